@@ -120,6 +120,7 @@ export type { StopReason } from './sim/kernel/run-loop.ts'
 export type { SrvRecord } from './sim/network/dns.ts'
 export type { NetworkInput, RejectedHandshake } from './sim/network/environment.ts'
 export type { FirewallAction, FirewallRule } from './sim/network/firewall.ts'
+export type { GrpcPreview } from './sim/network/grpc-preview.ts'
 export type {
   Body,
   Bytes,
@@ -127,6 +128,9 @@ export type {
   Endpoint,
   ExchangeId,
   ExtensionMethod,
+  FlowControl,
+  GrpcBody,
+  GrpcMessage,
   Headers,
   HttpRequest,
   Method,

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { describe, type TestContext, test } from 'vitest'
 import { requireInput } from '../support/required-input.ts'
 import { Child } from './child.ts'
-import { serve } from './served-world.ts'
+import { scenarioPath, serve } from './served-world.ts'
 
 const isInstalled = (program: string): boolean => spawnSync('which', [program]).status === 0
 
@@ -37,7 +37,7 @@ async function checkExample(
   { name, address, user }: Example,
   { expect, onTestFinished }: TestContext,
 ) {
-  const world = await serve()
+  const world = await serve(scenarioPath('etcd-3.6.yaml'))
   const env = {
     ETCD_ENDPOINTS: world.endpoints.join(),
     ETCDSIM_CONTROL: world.control,

@@ -1,9 +1,7 @@
 import { type ClientHttp2Session, connect, constants } from 'node:http2'
 import { connect as dial } from 'node:net'
 import seedrandom from 'seedrandom'
-import { METHODS, type MethodName } from '../../src/etcd/api/methods.ts'
-import { fromWire, type JsonMessage, toWire } from '../../src/etcd/api/protobuf.ts'
-import { encodeGrpcFrame, GrpcFrameDecoder } from '../../src/frontends/wire/grpc/framing.ts'
+import { GrpcCall } from '../support/grpc-client.ts'
 
 export interface HostileOptions {
   /** The client URL of each member. */
@@ -59,19 +57,21 @@ export async function runHostileClients(options: HostileOptions): Promise<Hostil
       next += 1
       const value = `v${next}`
       const abortMs = prng() < aborts ? prng() * MAX_ABORT_MS : undefined
-      const put = call(session, 'etcdserverpb.KV/Put', {
-        key: btoa(`${PREFIX}${number % 100}`),
-        value: btoa(value),
+      const put = new GrpcCall(session, 'etcdserverpb.KV/Put')
+      const cancel = (): void => {
+        if (prng() < 0.2) session.destroy()
+        else put.stream.close(constants.NGHTTP2_CANCEL)
+      }
+      const timer = abortMs === undefined ? undefined : setTimeout(cancel, abortMs)
+      const { status, text, messages } = await put.finish({
+        key: `${PREFIX}${number % 100}`,
+        value,
       })
-      const timer =
-        abortMs === undefined
-          ? undefined
-          : setTimeout(() => put.cancel(prng() < 0.2 ? session : undefined), abortMs)
-      const { status, messages } = await put.ended
       clearTimeout(timer)
-      if (status === '0') revisions.set(value, revisionOf(messages[0]))
+      if (status === '0') revisions.set(value, messages[0]?.header?.revision ?? 0)
       else revisions.set(value, undefined)
-      if (status !== '0' && abortMs === undefined) wrong.push(`${value} ended with ${status}`)
+      if (status !== '0' && abortMs === undefined)
+        wrong.push(`${value} ended with ${status} ${text}`)
       if (session.destroyed) session = open(memberOf(number))
       if (revisions.size % pulse.every === 0) pulse.callback()
       if (prng() < 0.02) sendGarbage(memberOf(number), GARBAGE[next % GARBAGE.length] ?? '')
@@ -87,9 +87,6 @@ export async function runHostileClients(options: HostileOptions): Promise<Hostil
     wrong: [...wrong, ...differences(revisions, puts)],
   }
 }
-
-const revisionOf = (message: JsonMessage | undefined): number =>
-  Number((message?.header as JsonMessage | undefined)?.revision)
 
 /**
  * Checks that each acknowledged Put was applied exactly once, at the returned revision, and each
@@ -116,53 +113,6 @@ function open(member: string): ClientHttp2Session {
   return session
 }
 
-interface CallResult {
-  /** The gRPC status code, or a description if none was received. */
-  readonly status: string
-  readonly messages: readonly JsonMessage[]
-}
-
-function call(
-  session: ClientHttp2Session,
-  method: MethodName,
-  message: JsonMessage,
-  onMessage: (message: JsonMessage) => void = () => {},
-) {
-  const stream = session.request({
-    ':method': 'POST',
-    ':path': `/${method}`,
-    'content-type': 'application/grpc',
-    te: 'trailers',
-  })
-  const messages: JsonMessage[] = []
-  const decoder = new GrpcFrameDecoder(undefined)
-  let status = 'nothing'
-  const recordStatus = (headers: Readonly<Record<string, unknown>>): void => {
-    status = String(headers['grpc-status'] ?? status)
-  }
-  stream.on('response', recordStatus).on('trailers', recordStatus)
-  stream.on('error', (error) => {
-    status = error.message
-  })
-  stream.on('data', (chunk: Buffer) => {
-    decoder.add(chunk)
-    for (let found = decoder.next(); found.kind === 'message'; found = decoder.next()) {
-      const read = fromWire(METHODS[method][1], found.bytes.toString('latin1')) ?? {}
-      messages.push(read)
-      onMessage(read)
-    }
-  })
-  stream.end(encodeGrpcFrame(toWire(METHODS[method][0], message)))
-  const ended = new Promise<CallResult>((resolve) => {
-    stream.on('close', () => resolve({ status, messages }))
-  })
-  const cancel = (connection: ClientHttp2Session | undefined): void => {
-    if (connection === undefined) stream.close(constants.NGHTTP2_CANCEL)
-    else connection.destroy()
-  }
-  return { ended, cancel }
-}
-
 /** Sends bytes and holds the connection open for a second, sometimes half-closed. */
 function sendGarbage(member: string, bytes: string): void {
   const { hostname, port } = new URL(member)
@@ -174,38 +124,26 @@ function sendGarbage(member: string, bytes: string): void {
   setTimeout(() => socket.destroy(), 1000)
 }
 
-interface PutEvent {
-  readonly kv: { readonly value: string; readonly mod_revision: string }
-}
-
 /**
  * Watches the prefix and collects the revisions of each value. `end` writes a sentinel and waits
  * for its event.
  */
 async function watchPuts(member: string) {
-  const puts = new Map<string, number[]>()
   const session = open(member)
-  const range = { key: btoa(PREFIX), range_end: btoa('hostile0') }
-  let onLast = (): void => {}
-  await new Promise<void>((resolve) => {
-    call(session, 'etcdserverpb.Watch/Watch', { create_request: range }, ({ events }) => {
-      resolve()
-      for (const { kv } of (events ?? []) as readonly PutEvent[]) {
-        const value = atob(kv.value)
-        puts.set(value, [...(puts.get(value) ?? []), Number(kv.mod_revision)])
-        if (value === 'last') onLast()
-      }
-    })
-  })
+  const watch = new GrpcCall(session, 'etcdserverpb.Watch/Watch')
+  watch.send({ createRequest: { key: PREFIX, rangeEnd: 'hostile0' } })
+  await watch.until(() => watch.messages.length > 0)
   const end = async (at: string): Promise<ReadonlyMap<string, readonly number[]>> => {
-    const last = new Promise<void>((resolve) => {
-      onLast = resolve
-    })
     const own = open(at)
-    await call(own, 'etcdserverpb.KV/Put', { key: btoa(`${PREFIX}x`), value: btoa('last') }).ended
-    await last
+    await new GrpcCall(own, 'etcdserverpb.KV/Put').finish({ key: `${PREFIX}x`, value: 'last' })
+    await watch.until(() => watch.messages.some(({ events }) => events?.[0]?.kv?.value === 'last'))
     own.destroy()
     session.destroy()
+    const puts = new Map<string, number[]>()
+    for (const { kv } of watch.messages.flatMap(({ events = [] }) => events)) {
+      const { value = '', modRevision = 0 } = kv ?? {}
+      puts.set(value, [...(puts.get(value) ?? []), modRevision])
+    }
     return puts
   }
   return { end }

@@ -6,7 +6,7 @@ control=${ETCDSIM_CONTROL:-http://127.0.0.1:7379}
 address=${ADDRESS:-127.0.0.1}
 
 dir=$(mktemp -d)
-trap 'kill -KILL $(jobs -p); wait 2>/dev/null; rm -rf "$dir"' EXIT
+trap 'kill -KILL $(jobs -p) || true; wait 2>/dev/null; rm -rf "$dir"' EXIT
 cd "$dir"
 
 api() { curl -sSk -m 30 -H 'Authorization: Bearer secret' "https://$address:6443$1" "${@:2}"; }

@@ -8,7 +8,7 @@ bin=$(printf '%s\n' /usr/lib/postgresql/*/bin | tail -n 1)
 
 dir=$(mktemp -d)
 stop() {
-  kill -KILL $(jobs -p)
+  kill -KILL $(jobs -p) || true
   for n in 1 2; do "$bin/pg_ctl" stop -s -m immediate -D "$dir/pg$n" 2>/dev/null || true; done
   rm -rf "$dir"
 }

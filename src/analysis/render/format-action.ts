@@ -140,8 +140,11 @@ const OTHER_ACTIONS: {
   },
   send: {
     shows: 'lane',
-    format: ({ id, body }) =>
-      `client of ${id} ${body === null ? 'closes its request stream' : 'sends more data'}`,
+    format({ id, body }) {
+      if (body === null) return `client of ${id} closes its request stream`
+      if (typeof body === 'string' || body.kind === 'grpc') return `client of ${id} sends more data`
+      return `client of ${id} ${body.isPaused ? 'stops' : 'resumes'} reading`
+    },
   },
   disconnect: { shows: 'lane', format: ({ id }) => `client of ${id} disconnects` },
   select: {

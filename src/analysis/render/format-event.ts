@@ -119,7 +119,7 @@ function formatEvent(event: TraceEvent): string {
     case 'client.head':
       return `client receives response headers (${event.status})`
     case 'client.chunk':
-      return `client receives ${event.body.length} bytes`
+      return `client receives ${event.grpc === undefined ? `${event.body.length} bytes` : 'a gRPC message'}`
     case 'client.responded':
       return `client receives ${event.status}`
     case 'client.failed':

@@ -1,6 +1,7 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { seconds } from '../../base/time.ts'
 import type { HttpRequested, HttpResponded } from '../../sim/network/event.ts'
+import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
 import { describeRpc, summarizeRpcResponse } from './format-rpc.ts'
 import type { Label } from './label.ts'
 
@@ -89,8 +90,7 @@ export function createResponseLabel(request: HttpRequested, response: HttpRespon
     default: {
       if (status >= 300) return createErrorLabel(status, body)
       const { method, path } = request
-      if (!isKey(path))
-        return [body.startsWith('{"error"') ? summarizeRpcResponse('', body).text : 'OK']
+      if (!isKey(path)) return [summarizeRpcResponse('', response).text || 'OK']
       return method === 'GET' ? [extractValue(body) || 'OK', 'OK'] : ['stored']
     }
   }
@@ -151,13 +151,15 @@ export interface ClientCall {
   readonly rpc?: string
 }
 
-export function describeClientCall(request: {
-  readonly method: string
-  readonly url: string
-  readonly body: string
-}): ClientCall {
+export function describeClientCall(
+  request: {
+    readonly method: string
+    readonly url: string
+    readonly body: string
+  } & GrpcPreview,
+): ClientCall {
   const path = request.url.replace(/^[a-z]+:\/\/[^/]*/, '')
-  const rpc = describeRpc(path, request.body)
+  const rpc = describeRpc(path, request)
   if (rpc !== undefined) return rpc
   if (!isKey(path)) {
     const location = request.url.replace(/^[a-z]+:\/\//, '').replace(/\/version$/, '')
@@ -180,16 +182,16 @@ export const formatFailedCall = ({ description, value }: ClientCall, reason: str
   `${description}: ${value === '' ? '' : `${value}, `}${reason}`
 
 /** Returns true if the response is an error. A missing key does not count as one. */
-export const isErrorResponse = ({ rpc }: ClientCall, { status, body }: CallResponse): boolean =>
-  rpc === undefined ? status >= 400 && status !== 404 : summarizeRpcResponse(rpc, body).isFailure
+export const isErrorResponse = ({ rpc }: ClientCall, response: CallResponse): boolean =>
+  rpc === undefined
+    ? response.status >= 400 && response.status !== 404
+    : summarizeRpcResponse(rpc, response).isFailure
 
 /** Formats a request with its result: the value written or read, or the error. */
-export function formatCompletedCall(
-  call: ClientCall,
-  { status, headers, body }: CallResponse,
-): string {
+export function formatCompletedCall(call: ClientCall, response: CallResponse): string {
+  const { status, headers, body } = response
   if (call.rpc !== undefined) {
-    const { isFailure, text } = summarizeRpcResponse(call.rpc, body)
+    const { isFailure, text } = summarizeRpcResponse(call.rpc, response)
     if (isFailure) return formatFailedCall(call, text)
     const result = text || call.value
     return result === '' ? call.description : `${call.description}: ${result}`
@@ -209,7 +211,7 @@ export function formatCompletedCall(
   return value === '' ? call.description : `${call.description}: ${value}`
 }
 
-type CallResponse = Pick<HttpResponded, 'status' | 'headers' | 'body'>
+type CallResponse = Pick<HttpResponded, 'status' | 'headers' | 'body' | 'grpcPreview'>
 
 /** Longer values are truncated or omitted. */
 const MAX_VALUE_LENGTH = 30

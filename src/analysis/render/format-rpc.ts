@@ -1,4 +1,5 @@
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
+import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
 
 const MAX_VALUE_LENGTH = 30
 
@@ -11,17 +12,18 @@ export const truncateValue = (text: string): string =>
 export const quoteName = (name: string): string =>
   name === '' || name.startsWith('/') ? name : `"${name}"`
 
-/** The JSON form of a v3 request or response. Keys and values are base64-encoded. */
-interface RpcJson {
+/** The fields of v3 requests and responses that descriptions use. Defaults are absent. */
+interface RpcFields {
   readonly key?: string
   readonly value?: string
   readonly name?: string
-  readonly TTL?: string
-  readonly kvs?: readonly RpcJson[]
-  readonly deleted?: string
+  readonly ttl?: number
+  readonly kvs?: readonly RpcFields[]
+  readonly count?: number
+  readonly deleted?: number
   readonly succeeded?: boolean
-  readonly success?: readonly { readonly request_put?: RpcJson }[]
-  readonly create_request?: RpcJson
+  readonly success?: readonly { readonly requestPut?: RpcFields }[]
+  readonly createRequest?: RpcFields
 }
 
 /** The description of a v3 API request. */
@@ -58,28 +60,27 @@ type DescriptionAndValue = readonly [description: string, value?: string]
 
 /** Descriptions that include the key, lock or election name. */
 const DETAILED_DESCRIPTIONS: Readonly<
-  Record<string, (message: RpcJson) => DescriptionAndValue | undefined>
+  Record<string, (message: RpcFields) => DescriptionAndValue | undefined>
 > = {
   Put: ({ key, value }) => [`writes ${decodeName(key)}`, decodeValue(value)],
   Range: ({ key }) => [`reads ${decodeName(key)}`],
   DeleteRange: ({ key }) => [`deletes ${decodeName(key)}`],
   Txn({ success = [] }) {
-    const put = success.find((op) => op.request_put !== undefined)?.request_put
+    const put = success.find((op) => op.requestPut !== undefined)?.requestPut
     return put && [`conditionally writes ${decodeName(put.key)}`, decodeValue(put.value)]
   },
-  Watch: ({ create_request: request }) =>
+  Watch: ({ createRequest: request }) =>
     request?.key === undefined ? undefined : [`watches ${decodeName(request.key)}`],
-  LeaseGrant: ({ TTL }) => ['requests a lease', `TTL ${TTL}s`],
+  LeaseGrant: ({ ttl = 0 }) => ['requests a lease', `TTL ${ttl}s`],
   Lock: ({ name }) => [`requests lock ${decodeName(name)}`],
   Campaign: ({ name }) => [`campaigns in election ${decodeName(name)}`],
 }
 
 /** Describes a v3 API request. Returns undefined for any other request. */
-export function describeRpc(path: string, body: string): RpcCall | undefined {
+export function describeRpc(path: string, { grpcPreview }: GrpcPreview): RpcCall | undefined {
   const [, rpc] = /^\/(?:etcdserver|v3lock|v3election)pb\.\w+\/(\w+)$/.exec(path) ?? []
   if (rpc === undefined) return undefined
-  const [line = ''] = body.split('\n', 1)
-  const message: RpcJson = line === '' ? {} : JSON.parse(line)
+  const message: RpcFields = grpcPreview?.messages[0] ?? {}
   const short = DESCRIPTIONS[rpc] ?? `calls ${rpc}`
   const [description, value = ''] = DETAILED_DESCRIPTIONS[rpc]?.(message) ?? [short]
   return { description, short, value, rpc }
@@ -91,30 +92,26 @@ export function describeRpc(path: string, body: string): RpcCall | undefined {
  */
 export function summarizeRpcResponse(
   rpc: string,
-  body: string,
+  { grpcPreview }: GrpcPreview,
 ): { readonly isFailure: boolean; readonly text: string } {
-  const [line = ''] = body.split('\n', 1)
-  const { result = {}, error } = (line === '' ? {} : JSON.parse(line)) as {
-    readonly result?: RpcJson
-    readonly error?: { readonly message: string }
-  }
+  const result: RpcFields = grpcPreview?.messages[0] ?? {}
+  const error = grpcPreview?.error
   if (error !== undefined) {
-    return { isFailure: true, text: error.message.replace(/(etcdserver|mvcc): /g, '') }
+    return { isFailure: true, text: error.text.replace(/(etcdserver|mvcc): /g, '') }
   }
-  const { kvs = [], deleted, succeeded } = result
+  const { kvs = [], count, deleted, succeeded } = result
   if (rpc === 'Range' && kvs.length > 0) {
     return {
       isFailure: false,
-      text: kvs.length > 1 ? `${kvs.length} keys` : decodeValue(kvs[0]?.value),
+      text: kvs.length > 1 ? `${count} keys` : decodeValue(kvs[0]?.value),
     }
   }
-  // The JSON encoding omits false, zero and empty fields.
   const isMissing = rpc === 'Range' || (rpc === 'DeleteRange' && deleted === undefined)
   if (isMissing) return { isFailure: false, text: 'key not found' }
   return { isFailure: false, text: rpc === 'Txn' && succeeded !== true ? 'compare failed' : '' }
 }
 
-const decodeValue = (base64 = ''): string =>
-  truncateValue(decodeUtf8Lossless(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))))
+const decodeValue = (bytes = ''): string =>
+  truncateValue(decodeUtf8Lossless(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0))))
 
-const decodeName = (base64 = ''): string => quoteName(decodeValue(base64))
+const decodeName = (bytes = ''): string => quoteName(decodeValue(bytes))

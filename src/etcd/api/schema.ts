@@ -3,8 +3,8 @@
 //
 // `MESSAGES` and `ENUMS` transcribe the .proto files, and the `Message` and `MessageInit` types are
 // derived from them. methods.ts lists the RPCs and errors.ts the gRPC errors. Inside the
-// simulation, messages travel as JSON (read-json.ts and write-json.ts); protobuf.ts converts them
-// to binary for real clients, and size.ts computes their encoded size.
+// simulation, messages travel as objects (message-forms.ts). read-json.ts and write-json.ts convert
+// them for the JSON gateway, and size.ts computes the size that they would have in protobuf.
 //
 // Upstream: etcd v3.6.14, etcdserverpb, mvccpb, authpb and rpctypes.
 
@@ -291,6 +291,13 @@ export const MESSAGES = {
   ResignRequest: { leader: [1, 'LeaderKey'] },
   ProclaimRequest: { leader: [1, 'LeaderKey'], value: [2, 'bytes'] },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, Field>>>>
+
+/** The fields of which a message has at most one. In protobuf, the last one sent wins. */
+export const ONEOFS: Readonly<Partial<Record<MessageName, readonly string[]>>> = {
+  RequestOp: Object.keys(MESSAGES.RequestOp),
+  WatchRequest: Object.keys(MESSAGES.WatchRequest),
+  Compare: ['version', 'createRevision', 'modRevision', 'value', 'lease'],
+}
 
 /**
  * Decoders stop at this nesting depth, so that a request cannot exhaust the stack. Only transactions

@@ -1,14 +1,15 @@
-import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
+import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
+import type { ConnectionFailure, GrpcBody, Headers } from '../../sim/network/http.ts'
 
 /** Trace events of a client request made by a scenario step, a test or the gateway. */
 export type ClientEvent =
-  | {
+  | ({
       readonly kind: 'client.requested'
       readonly id: string
       readonly method: string
       readonly url: string
       readonly body: string
-    }
+    } & GrpcPreview)
   /** The status and headers of a streamed response. */
   | {
       readonly kind: 'client.head'
@@ -16,13 +17,21 @@ export type ClientEvent =
       readonly status: number
       readonly headers: Headers
     }
-  /** A chunk of a streamed response body, as a byte string. */
-  | { readonly kind: 'client.chunk'; readonly id: string; readonly body: string }
+  /**
+   * A chunk of a response: a byte string in `body`, or messages in `grpc`. Unlike bytes, messages
+   * are not repeated in `client.responded`.
+   */
+  | {
+      readonly kind: 'client.chunk'
+      readonly id: string
+      readonly body: string
+      readonly grpc?: GrpcBody
+    }
   | ClientResponded
   | { readonly kind: 'client.failed'; readonly id: string; readonly failure: ConnectionFailure }
 
 /** A client received the complete response to its request. */
-export interface ClientResponded {
+export interface ClientResponded extends GrpcPreview {
   readonly kind: 'client.responded'
   readonly id: string
   readonly status: number

@@ -1,7 +1,15 @@
 import { type Micros, NEVER } from '../../base/time.ts'
 import type { Program } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import type { Endpoint, ExchangeId, HttpRequest, ResponseHead } from '../../sim/network/http.ts'
+import { withGrpcPreview } from '../../sim/network/grpc-preview.ts'
+import {
+  type Endpoint,
+  type ExchangeId,
+  type GrpcBody,
+  type HttpRequest,
+  isGrpcBody,
+  type ResponseHead,
+} from '../../sim/network/http.ts'
 import type { ClientEvent } from './event.ts'
 
 export interface RawRequestOptions {
@@ -21,6 +29,8 @@ export interface RawRequestState {
   readonly exchange: ExchangeId
   head: ResponseHead | null
   body: string
+  /** The first part of a gRPC response. */
+  firstGrpc: GrpcBody | null
 }
 
 /** Limit on the body buffered for `client.responded`, since a stream may never end. */
@@ -36,18 +46,25 @@ export const rawRequestProgram: Program<RawRequestState, RawRequestOptions> = {
   start(system, { id, to, request, connectTimeoutUs: dial = NEVER, timeoutUs: total = NEVER }) {
     const { method, path, body } = request
     const url = `http://${to.host}:${to.port}${path}`
-    emit(system, {
-      kind: 'client.requested',
-      id,
-      method,
-      url,
-      body: typeof body === 'string' ? body : '',
-    })
+    emit(
+      system,
+      withGrpcPreview(
+        {
+          kind: 'client.requested',
+          id,
+          method,
+          url,
+          body: typeof body === 'string' ? body : '',
+        },
+        body,
+      ),
+    )
     return {
       id,
       exchange: system.request(to, request, { dial, header: NEVER, total }),
       head: null,
       body: '',
+      firstGrpc: null,
     }
   },
   handle(state, input, system) {
@@ -59,9 +76,18 @@ export const rawRequestProgram: Program<RawRequestState, RawRequestOptions> = {
     } else if (input.kind === 'chunk' && typeof input.body === 'string') {
       if (state.body.length < MAX_BUFFERED_BYTES) state.body += input.body
       emit(system, { kind: 'client.chunk', id, body: input.body })
+    } else if (input.kind === 'chunk' && isGrpcBody(input.body)) {
+      state.firstGrpc ??= input.body
+      emit(system, { kind: 'client.chunk', id, body: '', grpc: input.body })
     } else if (input.kind === 'ended') {
       const { status, headers } = state.head ?? { status: 0, headers: [] }
-      emit(system, { kind: 'client.responded', id, status, headers, body: state.body })
+      emit(
+        system,
+        withGrpcPreview(
+          { kind: 'client.responded', id, status, headers, body: state.body },
+          state.firstGrpc,
+        ),
+      )
       system.exit(0)
     } else if (input.kind === 'failed') {
       emit(system, { kind: 'client.failed', id, failure: input.failure })

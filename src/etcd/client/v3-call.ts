@@ -1,9 +1,9 @@
-import type { Endpoint, Headers } from '../../sim/network/http.ts'
+import { assertDefined } from '../../base/assert.ts'
+import type { Endpoint, GrpcBody, Headers } from '../../sim/network/http.ts'
 import type { RpcStatus } from '../api/errors.ts'
+import { compactMessage, completeMessage } from '../api/message-forms.ts'
 import { METHODS, type MethodName, type RequestOf, type ResponseOf } from '../api/methods.ts'
-import { parseJsonMessage, parseJsonMessages } from '../api/read-json.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
-import { encodeTypedMessage, typedMessage } from '../api/typed-message.ts'
 
 /** A gRPC call to the v3 API. */
 export interface V3Call<M extends MethodName> {
@@ -36,19 +36,19 @@ export const GRPC_MARKER_HEADER = [':scheme', 'http'] as const
  */
 export function v3Call<M extends MethodName>(call: V3Call<M>) {
   const { id, from, to, method, messages, metadata = [], isOpen = false } = call
-  const body = messages.map((message) => encodeV3Request(method, message)).join('')
+  const body = toRequestBody(method, messages)
   const headers: Headers = [GRPC_MARKER_HEADER, ...metadata]
   const request = { method: 'POST', path: `/${method}`, headers, body } as const
   return { kind: 'raw-request', id, from, to, ...request, ...(isOpen ? { isOpen } : {}) } as const
 }
 
-/** Encodes a request message as one line of the request body. */
-export function encodeV3Request<M extends MethodName>(
+/** Returns the body, or the chunk of a stream, that carries some request messages. */
+export function toRequestBody<M extends MethodName>(
   method: M,
-  message: MessageInit<RequestOf<M>>,
-): string {
-  const name: RequestOf<M> = METHODS[method][0]
-  return `${encodeTypedMessage(typedMessage(name, message))}\n`
+  messages: readonly MessageInit<RequestOf<M>>[],
+): GrpcBody {
+  const [name] = METHODS[method]
+  return { kind: 'grpc', messages: messages.map((message) => compactMessage(name, message)) }
 }
 
 /**
@@ -62,25 +62,8 @@ export function v3Send<M extends MethodName>(
   return {
     kind: 'send',
     id,
-    body: message === undefined ? null : encodeV3Request(method, message),
+    body: message === undefined ? null : toRequestBody(method, [message]),
   } as const
-}
-
-/** Splits a streamed response body into lines. */
-export class LineSplitter {
-  private rest = ''
-
-  /** Returns the lines that this chunk completes. */
-  take(chunk: string): readonly string[] {
-    const lines = `${this.rest}${chunk}`.split('\n')
-    this.rest = lines.pop() ?? ''
-    return lines
-  }
-
-  /** Returns the last line if it has no trailing newline. */
-  end(): readonly string[] {
-    return this.rest === '' ? [] : [this.rest]
-  }
 }
 
 /** The response messages of a call received so far. */
@@ -90,29 +73,17 @@ export interface V3Response<M extends MethodName> {
   readonly failure: RpcStatus | undefined
 }
 
-const RESULT_PREFIX = '{"result":'
-
-/** Parses the messages of a request body. */
-export function parseV3Request<M extends MethodName>(
+/**
+ * Reads a response or a part of one.
+ * @param body The `grpc` field of a `client.chunk` event.
+ */
+export function parseV3Response<M extends MethodName>(
   method: M,
-  body: string,
-): readonly Message<RequestOf<M>>[] {
-  const name: RequestOf<M> = METHODS[method][0]
-  return parseJsonMessages(name, body).messages
-}
-
-/** Parses a complete or partial response body. */
-export function parseV3Response<M extends MethodName>(method: M, body: string): V3Response<M> {
+  body: GrpcBody | undefined,
+): V3Response<M> {
   const name: ResponseOf<M> = METHODS[method][1]
-  const messages: Message<ResponseOf<M>>[] = []
-  for (const line of body.split('\n')) {
-    if (line.startsWith(RESULT_PREFIX)) {
-      const parsed = parseJsonMessage(name, line.slice(RESULT_PREFIX.length, -1))
-      if (parsed.kind === 'message') messages.push(parsed.message)
-    } else if (line !== '') {
-      const { error } = JSON.parse(line)
-      return { messages, failure: { code: error.grpc_code, text: error.message } }
-    }
-  }
-  return { messages, failure: undefined }
+  const messages = (body?.messages ?? []).map((message) =>
+    assertDefined(completeMessage(name, message), 'a member sends well-typed messages'),
+  )
+  return { messages, failure: body?.error }
 }

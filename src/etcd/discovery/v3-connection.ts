@@ -4,10 +4,10 @@
 import { type Micros, NEVER, seconds } from '../../base/time.ts'
 import type { ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import type { Bytes, ExchangeId } from '../../sim/network/http.ts'
+import { type Bytes, type ExchangeId, type GrpcBody, isGrpcBody } from '../../sim/network/http.ts'
 import type { Message } from '../api/schema.ts'
 import { parseGrpcEndpoint, type TlsFlags } from '../client/grpc-endpoint.ts'
-import { encodeV3Request, GRPC_MARKER_HEADER, parseV3Response } from '../client/v3-call.ts'
+import { GRPC_MARKER_HEADER, parseV3Response, toRequestBody } from '../client/v3-call.ts'
 
 /** The `--discovery-*` flags of v3 discovery. */
 export interface V3DiscoverySettings {
@@ -91,11 +91,11 @@ function send(connection: RegistryConnection, call: RegistryCall, system: System
 
 function encodeCall(call: RegistryCall, revision: number) {
   const { key } = call
-  if (call.kind === 'put') return encodeV3Request(PUT, { key, value: call.value })
+  if (call.kind === 'put') return toRequestBody(PUT, [{ key, value: call.value }])
   const { rangeEnd } = call
   return call.kind === 'range'
-    ? encodeV3Request(RANGE, { key, rangeEnd })
-    : encodeV3Request(WATCH, { createRequest: { key, rangeEnd, startRevision: revision + 1 } })
+    ? toRequestBody(RANGE, [{ key, rangeEnd }])
+    : toRequestBody(WATCH, [{ createRequest: { key, rangeEnd, startRevision: revision + 1 } }])
 }
 
 /** Handles an input, and returns the result of the call if the input brings one. */
@@ -108,7 +108,8 @@ export function advanceConnection(
   if (call === null) return undefined
   if (input.kind === 'timer') return handleTimer(connection, call, input.timer, system)
   if (!('exchange' in input) || input.exchange !== connection.exchange) return undefined
-  if (input.kind === 'chunk' && typeof input.body === 'string') {
+  // A server that does not speak gRPC, such as a peer port, counts as no connection.
+  if (input.kind === 'chunk' && isGrpcBody(input.body)) {
     return call.kind === 'watch'
       ? handleWatchMessages(connection, input.body, system)
       : handleResponse(connection, call, input.body, system)
@@ -131,7 +132,7 @@ function handleTimer(
   if (timer === RECONNECT_TIMER) send(connection, call, system)
   else if (timer === KEEP_ALIVE_TIMER) {
     // Departure: a progress request stands in for the HTTP/2 ping.
-    system.send(connection.exchange, encodeV3Request(WATCH, { progressRequest: {} }))
+    system.send(connection.exchange, toRequestBody(WATCH, [{ progressRequest: {} }]))
     system.setTimer(DEADLINE_TIMER, 0, KEEP_ALIVE_TIMEOUT_US)
   } else if (timer === DEADLINE_TIMER) {
     reconnect(connection, system)
@@ -159,16 +160,12 @@ function complete(connection: RegistryConnection, result: CallResult, system: Sy
   return result
 }
 
-/** A server that does not speak gRPC, such as a peer port, counts as no connection. */
-const isGrpcBody = (body: string): boolean => body.startsWith('{')
-
 function handleResponse(
   connection: RegistryConnection,
   call: RegistryCall,
-  body: string,
+  body: GrpcBody,
   system: System,
 ): CallResult | undefined {
-  if (!isGrpcBody(body)) return undefined
   const { failure } = parseV3Response(METHODS[call.kind], body)
   if (failure !== undefined)
     return complete(connection, { kind: 'failed', error: failure.text }, system)
@@ -179,10 +176,9 @@ function handleResponse(
 
 function handleWatchMessages(
   connection: RegistryConnection,
-  body: string,
+  body: GrpcBody,
   system: System,
 ): CallResult | undefined {
-  if (!isGrpcBody(body)) return undefined
   system.clearTimer(DEADLINE_TIMER, 0)
   system.setTimer(KEEP_ALIVE_TIMER, 0, KEEP_ALIVE_US)
   const events = parseV3Response(WATCH, body).messages.flatMap((message) => message.events)

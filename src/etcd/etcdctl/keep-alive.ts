@@ -1,15 +1,10 @@
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
+import { toRequestBody } from '../client/v3-call.ts'
 import { exitWithError, type Session, type Task } from './command-step.ts'
 import { currentEndpoint, currentTask, type EtcdctlState, exitIfEnded } from './process-io.ts'
-import {
-  encodeRpcRequest,
-  isNonGrpcResponse,
-  type PendingRpc,
-  startRpc,
-  takeCompleteMessages,
-} from './rpc.ts'
+import { type PendingRpc, startRpc, takeMessages, withChunk } from './rpc.ts'
 
 /**
  * Delay before reopening a broken stream.
@@ -63,7 +58,8 @@ export function sendKeepAlive(
   lease: { readonly lease: string },
   system: System,
 ): void {
-  system.send(stream.exchange, encodeRpcRequest(keepAliveRequest(lease)))
+  const { method, message } = keepAliveRequest(lease)
+  system.send(stream.exchange, toRequestBody(method, [message]))
 }
 
 /** Returns the TTL in a keep-alive response; 0 if the lease has expired. */
@@ -102,9 +98,9 @@ export function handleKeepAliveInput(
     system.setTimer('renew', 0, STREAM_RETRY_US)
   }
   if (input.kind !== 'chunk') return
-  state.keepAliveStream = { ...renewal, body: `${renewal.body}${input.body}` }
-  if (state.isInterrupted || isNonGrpcResponse(state.keepAliveStream)) return
-  const { messages, rest } = takeCompleteMessages(state.keepAliveStream)
+  state.keepAliveStream = withChunk(renewal, input.body)
+  if (state.isInterrupted) return
+  const { messages, rest } = takeMessages(state.keepAliveStream)
   state.keepAliveStream = rest
   for (const message of messages) {
     const ttl = keepAliveTtl(message)

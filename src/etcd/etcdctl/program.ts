@@ -48,7 +48,8 @@ import {
   type PendingRpc,
   parseRpcResponse,
   startRpc,
-  takeCompleteMessages,
+  takeMessages,
+  withChunk,
 } from './rpc.ts'
 
 const DEFAULT_COMMAND_TIMEOUT_US = seconds(5)
@@ -139,8 +140,8 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
   }
   if (pending?.exchange !== input.exchange) return
   if (input.kind === 'chunk') {
-    state.call = { ...pending, body: `${pending.body}${input.body}` }
-    if (!isNonGrpcResponse(state.call)) handleStreamMessages(state, state.call, system)
+    state.call = withChunk(pending, input.body)
+    handleStreamMessages(state, state.call, system)
   } else if (input.kind === 'ended') {
     if (isNonGrpcResponse(pending)) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
     else handleResponse(state, pending, system)
@@ -190,11 +191,11 @@ function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSy
   }
 }
 
-/** Processes the complete messages buffered on a stream. */
+/** Processes the messages buffered on a stream. */
 function handleStreamMessages(state: EtcdctlState, pending: PendingRpc, system: ToolSystem): void {
   const task = currentTask(state)
   if (task.kind !== 'stream' && task.kind !== 'renew') return
-  const { messages, rest } = takeCompleteMessages(pending)
+  const { messages, rest } = takeMessages(pending)
   state.call = rest
   for (const message of messages) {
     if (task.kind === 'stream') {

@@ -1,19 +1,27 @@
 import { type Micros, NEVER, seconds } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
-import type { ConnectionFailure, Endpoint, ExchangeId, Headers } from '../../sim/network/http.ts'
+import {
+  type Body,
+  type ConnectionFailure,
+  type Endpoint,
+  type ExchangeId,
+  type GrpcBody,
+  type Headers,
+  isGrpcBody,
+  joinGrpcBodies,
+} from '../../sim/network/http.ts'
 import type { RpcStatus } from '../api/errors.ts'
 import { formatRpcStatus } from '../api/errors.ts'
-import { METHODS, type MethodName } from '../api/methods.ts'
-import { encodeTypedMessage } from '../api/typed-message.ts'
-import { parseV3Response } from '../client/v3-call.ts'
+import type { MethodName } from '../api/methods.ts'
+import { parseV3Response, toRequestBody } from '../client/v3-call.ts'
 import { PLAIN_SNAPSHOT_HEADER } from '../server/apply/v3/snapshot-db.ts'
 
 /** An RPC in progress. */
 export interface PendingRpc {
   readonly exchange: ExchangeId
   readonly method: MethodName
-  /** The part of the response that has been received but not yet parsed. */
-  readonly body: string
+  /** The part of the response that has been received but not yet read. Undefined before any. */
+  readonly body: GrpcBody | undefined
   readonly begunUs: Micros
 }
 
@@ -31,12 +39,6 @@ interface RpcRequest {
   readonly message: object
 }
 
-/** Encodes a request message as one line of the request body. */
-export function encodeRpcRequest({ method, message }: RpcRequest): string {
-  const fields = message as Readonly<Record<string, unknown>>
-  return `${encodeTypedMessage({ name: METHODS[method][0], fields })}\n`
-}
-
 /** Starts an RPC. */
 export function startRpc(
   rpc: RpcRequest,
@@ -45,7 +47,7 @@ export function startRpc(
   system: System,
 ): PendingRpc {
   const { method } = rpc
-  const body = encodeRpcRequest(rpc)
+  const body = toRequestBody(method, [rpc.message])
   const isOpen = BIDI_METHODS.has(method)
   const headers: Headers = [
     [':scheme', 'http'],
@@ -63,10 +65,14 @@ export function startRpc(
   return {
     exchange: system.request(endpoint, request, timeouts),
     method,
-    body: '',
+    body: undefined,
     begunUs,
   }
 }
+
+/** Adds a chunk to the response. One that is not gRPC is ignored. */
+export const withChunk = (pending: PendingRpc, chunk: Body): PendingRpc =>
+  isGrpcBody(chunk) ? { ...pending, body: joinGrpcBodies(pending.body, chunk) } : pending
 
 /** Parses the response received so far. */
 export const parseRpcResponse = ({
@@ -74,13 +80,10 @@ export const parseRpcResponse = ({
   body,
 }: PendingRpc): ReturnType<typeof parseV3Response> => parseV3Response(method, body)
 
-/**
- * Returns the complete messages buffered on a stream, and the stream with only the unparsed rest.
- */
-export function takeCompleteMessages(stream: PendingRpc) {
-  const end = stream.body.lastIndexOf('\n') + 1
-  const { messages } = parseRpcResponse({ ...stream, body: stream.body.slice(0, end) })
-  return { messages, rest: { ...stream, body: stream.body.slice(end) } }
+/** Returns the messages buffered on a stream, and the stream without them. */
+export function takeMessages(stream: PendingRpc) {
+  const { messages } = parseRpcResponse(stream)
+  return { messages, rest: { ...stream, body: stream.body && { ...stream.body, messages: [] } } }
 }
 
 /** The gRPC status code for a transient failure. */
@@ -105,11 +108,10 @@ export const isRetryable = ({ method }: PendingRpc, { code }: RpcStatus): boolea
   code === UNAVAILABLE && RETRYABLE_METHODS.has(method)
 
 /**
- * Returns true if the response came from a server that does not speak gRPC, such as a v2 proxy or a
+ * Returns true if a finished response came from a server that does not speak gRPC, such as a v2 proxy or a
  * peer port. Real etcdctl never connects to one, and retries until it times out.
  */
-export const isNonGrpcResponse = ({ body }: PendingRpc): boolean =>
-  body !== '' && !body.startsWith('{')
+export const isNonGrpcResponse = ({ body }: PendingRpc): boolean => body === undefined
 
 /** Failures before the request was sent, after which another endpoint can safely be tried. */
 const NOT_SENT: ReadonlySet<ConnectionFailure> = new Set([

@@ -11,6 +11,7 @@
 
 import { Random } from '../../base/random.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
+import type { GrpcBody } from '../../sim/network/http.ts'
 import { parseV3Response } from '../client/v3-call.ts'
 import {
   ALARM_CALLS,
@@ -68,8 +69,13 @@ interface Client {
 interface PendingCall {
   readonly client: number
   readonly call: Call
-  /** The latest part of a streamed response. */
-  readonly lastChunk: string
+  /** The latest part of the response. */
+  readonly lastChunk: ResponseBody
+}
+
+interface ResponseBody {
+  readonly body: string
+  readonly grpc?: GrpcBody | undefined
 }
 
 /** The state of a running workload. */
@@ -197,7 +203,7 @@ function send(
   )
   workload.requests += 1
   const id = `${config.id}-${workload.requests}`
-  workload.pending.set(id, { client, call, lastChunk: '' })
+  workload.pending.set(id, { client, call, lastChunk: { body: '' } })
   env.send({ at, id, call, endpoint, timeoutUs, token: workload.clients[client]?.token ?? '' })
 }
 
@@ -210,9 +216,13 @@ export function handleRequestSent(workload: Workload, id: string, env: WorkloadE
   continueClient(workload, createContext(workload, client, env), env)
 }
 
-export function handleResponseChunk({ pending }: Workload, id: string, lastChunk: string): void {
+export function handleResponseChunk(
+  { pending }: Workload,
+  id: string,
+  { body, grpc }: ResponseBody,
+): void {
   const call = pending.get(id)
-  if (call !== undefined) pending.set(id, { ...call, lastChunk })
+  if (call !== undefined) pending.set(id, { ...call, lastChunk: { body, grpc } })
 }
 
 /**
@@ -234,8 +244,8 @@ export function handleRequestEnded(
   workload.pending.delete(id)
   const { client, call, lastChunk } = pending
   const context = createContext(workload, client, env)
-  const response = status === null ? lastChunk : body
-  const { isOk, next } = react(workload, context, call, { status, body: response })
+  const response = status === null ? lastChunk : { ...lastChunk, body }
+  const { isOk, next } = react(workload, context, call, { status, ...response })
   if (client === auditorOf(workload.config)) {
     // After a failure, the audit of this member starts again.
     updateClient(workload, client, { plan: isOk ? planOf(workload, client) : next })
@@ -254,15 +264,14 @@ function react(
   workload: Workload,
   context: CallContext,
   call: Call,
-  { status, body }: { readonly status: number | null; readonly body: string },
+  { status, body, grpc }: { readonly status: number | null } & ResponseBody,
 ): { readonly isOk: boolean; readonly next: readonly Call[] } {
   if (call.api === 'v2') {
     learnFromKeysResponse(context, call, body)
     return { isOk: status !== null && status < 300, next: [] }
   }
   const { client, config } = context
-  // Only a member responds with gRPC. A proxy or a process that is starting does not.
-  const { messages, failure } = parseV3Response(call.method, (status ?? 200) === 200 ? body : '')
+  const { messages, failure } = parseV3Response(call.method, grpc)
   const last = messages.at(-1)
   if (failure !== undefined) {
     if (isError(failure, 'auth-not-enabled', 'invalid-token'))

@@ -1,4 +1,4 @@
-import type { Received, Upstream, UpstreamRequest } from '../wire/upstream.ts'
+import type { Received, RequestChunk, Upstream, UpstreamRequest } from '../wire/upstream.ts'
 import type { SimulatedPort } from './listeners.ts'
 import { withRealUrls } from './real-urls.ts'
 import type { Session } from './session.ts'
@@ -6,6 +6,7 @@ import type { Session } from './session.ts'
 /** A request from a real client that is in flight in the simulation. */
 export interface ExternalRequest {
   readonly id: string
+  readonly path: string
   /** True for a watch or stream, which is not expected to complete. */
   readonly isWatch: boolean
   received: Received
@@ -55,7 +56,7 @@ function submitRequest(
     external.received = 'all'
     reset()
   }
-  const external: ExternalRequest = { id, isWatch, received: 'none', abort }
+  const external: ExternalRequest = { id, path: request.path, isWatch, received: 'none', abort }
   session.subscribe(id, ({ event }) => {
     try {
       external.received = onEvent(event)
@@ -73,7 +74,7 @@ function submitRequest(
   return external
 }
 
-function sendChunk(context: BridgeContext, external: ExternalRequest, body: string | null): void {
+function sendChunk(context: BridgeContext, external: ExternalRequest, body: RequestChunk): void {
   if (external.received === 'all') return
   context.catchUp('more')
   context.session.apply({ kind: 'send', id: external.id, body })

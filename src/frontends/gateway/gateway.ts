@@ -50,18 +50,15 @@ const SYNC_INTERVAL_MS = 20
 
 /** At manual speed, the maximum virtual time that one external request advances. */
 const MAX_REQUEST_US = 10_000_000
-/** At manual speed, the time that a watch advances: enough to register it and send past events. */
-const WATCH_SETUP_US = 20_000
+/** At manual speed, the time that a request on a stream advances: enough to answer it. */
+const STREAM_REQUEST_US = 20_000
+/** A v3 watch needs longer, because members send past events only every 100 ms. */
+const V3_WATCH_REQUEST_US = 120_000
 /**
  * At manual speed, extra time for the effects of a request to reach other clients, such as
  * watchers.
  */
 const PROPAGATION_US = 5_000
-/**
- * Requests within this interval are submitted at the same virtual time, because advancing time
- * costs more than a request.
- */
-const BATCH_WINDOW_US = 500
 /** Events to process before yielding to the event loop. */
 const MAX_EVENTS_PER_TURN = 50_000
 
@@ -207,9 +204,10 @@ export class Gateway {
   private catchUp(input: 'new' | 'more'): void {
     const { session, speed, ticker } = this
     if (speed.kind !== 'scaled') return
+    // Requests that arrive together share a virtual time, so that Raft handles them as one batch.
+    if (input === 'new' && ticker.isTickScheduled) return
     const { now } = session.run
     const present = ticker.presentUs
-    if (input === 'new' && present - now < BATCH_WINDOW_US) return
     // Advance at least 1 µs, so that the request has started before its next chunk is sent.
     session.runGuarded(() => session.run.runUntil(Math.max(present, now + 1)))
   }
@@ -227,7 +225,8 @@ export class Gateway {
    */
   private runUntilComplete(request: ExternalRequest): void {
     const { run } = this.session
-    const by = run.now + (request.isWatch ? WATCH_SETUP_US : MAX_REQUEST_US)
+    const streamUs = /\/watch$/i.test(request.path) ? V3_WATCH_REQUEST_US : STREAM_REQUEST_US
+    const by = run.now + (request.isWatch ? streamUs : MAX_REQUEST_US)
     this.session.runGuarded(() => run.runUntil(() => request.received === 'all', { by }))
     if (this.open.size > 0) this.advanceBy(PROPAGATION_US)
     void this.syncListeners()

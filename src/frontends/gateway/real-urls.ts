@@ -1,9 +1,9 @@
-import type { Headers } from '../../sim/network/http.ts'
+import type { MessageInit } from '../../etcd/api/schema.ts'
+import { type GrpcBody, type Headers, isGrpcBody } from '../../sim/network/http.ts'
 import type { UpstreamRequest } from '../wire/upstream.ts'
 
 /** The paths whose responses list members, and the one that issues discovery URLs. */
-const LISTS_URLS =
-  /^\/(?:etcdserverpb\.Cluster\/|v3(?:beta)?\/cluster\/|v[12]\/(?:admin\/)?(?:members|machines)\b|new\b)/
+const LISTS_URLS = /^\/(?:v3(?:beta)?\/cluster\/|v[12]\/(?:admin\/)?(?:members|machines)\b|new\b)/
 
 /**
  * Makes the URLs that a response tells the client to connect to reachable: those in member lists
@@ -15,6 +15,16 @@ export function withRealUrls(
   translate: (text: string) => string,
 ): UpstreamRequest {
   const { request, onEvent } = submitted
+  if (isGrpcBody(request.body)) {
+    if (!request.path.startsWith('/etcdserverpb.Cluster/')) return submitted
+    return {
+      ...submitted,
+      onEvent(event) {
+        if (event.kind !== 'client.chunk' || event.grpc === undefined) return onEvent(event)
+        return onEvent({ ...event, grpc: mapClientUrls(event.grpc, translate) })
+      },
+    }
+  }
   if (!LISTS_URLS.test(request.path)) {
     return {
       ...submitted,
@@ -46,3 +56,14 @@ export function withRealUrls(
 
 const mapHeader = (headers: Headers, name: string, change: (value: string) => string): Headers =>
   headers.map(([key, value]) => [key, key === name ? change(value) : value])
+
+function mapClientUrls(body: GrpcBody, translate: (url: string) => string): GrpcBody {
+  const messages = body.messages.map((message: MessageInit<'MembersResponse'>) => ({
+    ...message,
+    members: message.members?.map((member) => ({
+      ...member,
+      clientUrls: member.clientUrls?.map(translate),
+    })),
+  }))
+  return { ...body, messages }
+}

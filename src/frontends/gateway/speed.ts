@@ -31,7 +31,8 @@ export class Ticker {
   /** Called after each tick. */
   private readonly onTick: () => void
   private timer: NodeJS.Timeout | undefined
-  private isTickScheduled = false
+  /** True from a `kick` until the tick that it schedules. */
+  isTickScheduled = false
   private isStopped = false
   /** The virtual time that corresponds to `performance.now() === 0`. */
   private offsetUs = Number.NEGATIVE_INFINITY

@@ -1,10 +1,10 @@
 import http2, { type ClientHttp2Session, type IncomingHttpHeaders } from 'node:http2'
 import type { RpcStatus } from '../../etcd/api/errors.ts'
-import { encodeGrpcFrame, GrpcFrameDecoder } from '../wire/grpc/framing.ts'
+import { encodeGrpcFrames, GrpcFrameDecoder } from '../wire/grpc/framing.ts'
 
-/** Receives the response of a call. Messages are protobuf, one character per byte. */
+/** Receives the response of a call. Messages are protobuf. */
 export interface RpcHandler {
-  message(bytes: string): void
+  message(bytes: Buffer): void
   /** Code 0 means success. May be called again, with a consequence of the first status. */
   end(status: RpcStatus): void
 }
@@ -31,7 +31,7 @@ export class GrpcClient {
       message,
       metadata,
       isOpen,
-    }: { path: string; message: string; metadata: object; isOpen: boolean },
+    }: { path: string; message: Uint8Array; metadata: object; isOpen: boolean },
     handler: RpcHandler,
   ): () => void {
     const session = this.connect()
@@ -54,7 +54,7 @@ export class GrpcClient {
     stream.on('data', (chunk: Buffer) => {
       decoder.add(chunk)
       for (let next = decoder.next(); next.kind === 'message'; next = decoder.next()) {
-        handler.message(next.bytes.toString('latin1'))
+        handler.message(next.bytes)
       }
     })
     stream.on('error', ({ cause, message: text }: Error) =>
@@ -68,7 +68,7 @@ export class GrpcClient {
     })
     this.openCalls += 1
     session.ref()
-    stream.write(encodeGrpcFrame(message))
+    stream.write(encodeGrpcFrames([message]))
     if (!isOpen) stream.end()
     return () => stream.close(http2.constants.NGHTTP2_CANCEL)
   }

@@ -1,14 +1,16 @@
+import { assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { RpcStatus } from '../../etcd/api/errors.ts'
+import { completeMessage } from '../../etcd/api/message-forms.ts'
 import {
   METHODS,
   type MethodName,
   type RequestOf,
   type ResponseOf,
 } from '../../etcd/api/methods.ts'
-import { messageFromWire, messageToWire } from '../../etcd/api/protobuf.ts'
-import type { Message, MessageInit } from '../../etcd/api/schema.ts'
+import type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
 import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import { decodeMessage, encodeMessage } from '../wire/grpc/protobuf.ts'
 import { type Duration, toMicros } from './duration.ts'
 import { GrpcClient } from './grpc-client.ts'
 import { currentProcess, throwOutsideApp } from './runtime/process.ts'
@@ -242,14 +244,14 @@ export class V3Client {
     const rpc = {
       path: `/${method}`,
       metadata: options.token === undefined ? {} : { token: options.token },
-      message: messageToWire(requestType, mapStrings(message, encodeUtf8)),
+      message: encodeMessage(requestType, mapStrings(message, encodeUtf8)),
       isOpen: METHODS[method][2] === 'stream' && timeoutUs === NO_TIMEOUT,
     }
     const cancel = process
       .local(url, () => new GrpcClient(url))
       .call(rpc, {
         message: (bytes) =>
-          responses.add(mapStrings(messageFromWire(responseType, bytes), decodeUtf8)),
+          responses.add(mapStrings(decodeResponse(responseType, bytes), decodeUtf8)),
         end,
       })
     const expire = () => end({ code: 4, text: 'context deadline exceeded' })
@@ -261,6 +263,14 @@ export class V3Client {
       cancel()
     }
   }
+}
+
+function decodeResponse<N extends MessageName>(name: N, bytes: Buffer): Message<N> {
+  const message = decodeMessage(name, bytes)
+  return assertDefined(
+    message && completeMessage(name, message),
+    'a member sends well-formed messages',
+  )
 }
 
 /** An unbounded queue that is read as an async iterator. */

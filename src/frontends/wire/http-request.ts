@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import { Backpressure } from './backpressure.ts'
 import { resetSocket } from './reset-socket.ts'
 import type { Received, Upstream } from './upstream.ts'
 
@@ -9,10 +10,8 @@ import type { Received, Upstream } from './upstream.ts'
  * Source: Go 1.19, net/http/request.go, parsePostForm.
  */
 const MAX_BODY_BYTES = 10 * 1024 * 1024 + 1
-/**
- * A client is disconnected when this much output is buffered for it, since a stream may never end.
- */
-const MAX_BUFFERED_BYTES = 16 * 1024 * 1024
+/** The v2 API has no flow control. Like etcd, we drop a watcher that falls too far behind. */
+const MAX_BUFFERED_V2_BYTES = 16 * 1024 * 1024
 
 type HeaderList = readonly (readonly [name: string, value: string])[]
 
@@ -31,10 +30,18 @@ export async function forwardHttpRequest(
   // Treat a half-close during a watch as a disconnect: TCP offers no other way to detect that the
   // client has gone.
   if (isWatch) request.socket.once('end', () => request.socket.destroy())
+  const backpressure = new Backpressure()
+  const limitOutput = (): void => {
+    if (path.startsWith('/v3')) backpressure.check(response, exchange)
+    else if (response.writableLength > MAX_BUFFERED_V2_BYTES) response.destroy()
+  }
   const exchange = upstream.submit({
     isWatch,
     request: { method: method as 'GET', path, headers: toHeaderList(request), body },
-    onEvent: (event) => writeResponseEvent(event, response),
+    onEvent(event) {
+      if (isWatch && event.kind === 'client.chunk') queueMicrotask(limitOutput)
+      return writeResponseEvent(event, response)
+    },
     reset: () => resetSocket(response.socket),
   })
   response.on('close', () => exchange.cancel())
@@ -70,7 +77,6 @@ function writeResponseEvent(event: TraceEvent, response: ServerResponse): Receiv
       return 'head'
     case 'client.chunk':
       response.write(event.body, 'latin1')
-      if (response.writableLength > MAX_BUFFERED_BYTES) response.destroy()
       return 'head'
     case 'client.responded':
       response.end()

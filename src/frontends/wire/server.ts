@@ -1,6 +1,6 @@
 // Translates the bytes of real etcd clients into simulated requests, and the responses back.
 //
-// Simulated members exchange whole HTTP messages, and gRPC messages as JSON lines. Node's own
+// Simulated members exchange whole HTTP messages, and gRPC messages as objects. Node's own
 // HTTP/1 and HTTP/2 servers do the parsing: protocol-mux.ts chooses between them, and
 // http-request.ts and grpc/ pass each request to an `Upstream`. Nothing here opens a port or knows
 // how time advances, so the gateway uses it behind real listeners and the test library behind

@@ -12,6 +12,8 @@ export type Received = 'none' | 'head' | 'all'
 
 type RawRequestAction = Extract<Action, { readonly kind: 'raw-request' }>
 
+export type RequestChunk = Extract<Action, { readonly kind: 'send' }>['body']
+
 /** A request to submit, with the callbacks for its response. */
 export interface UpstreamRequest {
   /** True for a watch or stream, which is not expected to complete. */
@@ -28,8 +30,8 @@ export interface UpstreamRequest {
 
 /** A request in flight. Both methods do nothing once the response is complete. */
 export interface Exchange {
-  /** Sends the next chunk of a request that has `isOpen`, or ends the request if null. */
-  send(body: string | null): void
+  /** Sends flow control, or the next chunk of a request that has `isOpen`. Null ends the request. */
+  send(body: RequestChunk): void
   /** Reports that the client has gone. */
   cancel(): void
 }

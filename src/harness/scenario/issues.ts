@@ -300,6 +300,10 @@ const ISSUES = {
     message: () => 'This request has both "body" and "body-file".',
     hint: () => 'Remove one of them.',
   }),
+  SCENARIO_BAD_MESSAGES: defineIssue<Record<string, never>>({
+    message: () => 'With "grpc", the body must be a JSON array of messages.',
+    hint: () => `Write a body such as '[{"key": "colour"}]'.`,
+  }),
   SCENARIO_BAD_METHOD: defineIssue<{ text: string }>({
     message: (d) => `Invalid HTTP method "${d.text}".`,
     hint: () => 'Use a single uppercase word, such as GET.',

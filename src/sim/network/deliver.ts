@@ -9,6 +9,7 @@ import {
   returnToPool,
   transmitRequest,
 } from './exchange.ts'
+import { withGrpcPreview } from './grpc-preview.ts'
 import type { Packet } from './packet.ts'
 import {
   type Connection,
@@ -327,12 +328,18 @@ function emitResponse(
   packet: Packet,
 ): void {
   exchange.reported = true
-  env.emit(connection.clientHost, {
-    kind: 'http.responded',
-    exchange: exchange.id,
-    from: network.hosts[connection.serverHost]?.name ?? exchange.target,
-    status: exchange.head?.status ?? 0,
-    headers: exchange.head?.headers ?? [],
-    body: typeof packet.body === 'string' ? packet.body.slice(0, MAX_TRACED_BODY_LENGTH) : '',
-  })
+  env.emit(
+    connection.clientHost,
+    withGrpcPreview(
+      {
+        kind: 'http.responded',
+        exchange: exchange.id,
+        from: network.hosts[connection.serverHost]?.name ?? exchange.target,
+        status: exchange.head?.status ?? 0,
+        headers: exchange.head?.headers ?? [],
+        body: typeof packet.body === 'string' ? packet.body.slice(0, MAX_TRACED_BODY_LENGTH) : '',
+      },
+      packet.body,
+    ),
+  )
 }

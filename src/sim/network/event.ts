@@ -1,3 +1,4 @@
+import type { GrpcPreview } from './grpc-preview.ts'
 import type { ConnectionFailure, ExchangeId, Headers, Method } from './http.ts'
 import type { HandshakeFailure } from './tls.ts'
 
@@ -19,7 +20,7 @@ export type NetworkEvent =
     }
 
 /** A client sent a request. Raft messages between peers are not recorded. */
-export interface HttpRequested {
+export interface HttpRequested extends GrpcPreview {
   readonly kind: 'http.requested'
   readonly exchange: ExchangeId
   /** The server's machine name, or the dialled address if no machine has it. */
@@ -33,7 +34,7 @@ export interface HttpRequested {
 }
 
 /** A client received a complete response, or the headers and first chunk of a streamed one. */
-export interface HttpResponded {
+export interface HttpResponded extends GrpcPreview {
   readonly kind: 'http.responded'
   readonly exchange: ExchangeId
   readonly from: string

@@ -3,12 +3,14 @@ import { NEVER, type SimTime } from '../../base/time.ts'
 import { reportBlockedDial } from './blocked-dial.ts'
 import { destinationAddress, resolveHost, sourceAddress } from './dns.ts'
 import type { NetworkEnv } from './environment.ts'
+import { withGrpcPreview } from './grpc-preview.ts'
 import {
   type ConnectionFailure,
   type Endpoint,
   type ExchangeId,
   type HttpRequest,
   hasConnectionClose,
+  peerMessageOf,
   type Timeouts,
 } from './http.ts'
 import { type Connection, type Exchange, MAX_HOSTS, type Network, NO_PACKETS } from './state.ts'
@@ -96,7 +98,7 @@ function classifyTraffic(
   serverHost: number,
   request: HttpRequest,
 ): 'recorded' | 'loopback' | 'peer-call' {
-  if (typeof request.body !== 'string') return 'peer-call'
+  if (peerMessageOf(request.body) !== undefined) return 'peer-call'
   return clientHost === serverHost ? 'loopback' : 'recorded'
 }
 
@@ -111,16 +113,23 @@ export function transmitRequest(
   armNextTimeout(env, connection, exchange, env.now + exchange.timeouts.header)
   const { request } = exchange
   if (exchange.traffic === 'recorded') {
-    env.emit(connection.clientHost, {
-      kind: 'http.requested',
-      exchange: exchange.id,
-      to: exchange.target,
-      port: connection.port,
-      method: request.method,
-      path: request.path,
-      headers: request.headers,
-      body: typeof request.body === 'string' ? request.body.slice(0, MAX_TRACED_BODY_LENGTH) : '',
-    })
+    env.emit(
+      connection.clientHost,
+      withGrpcPreview(
+        {
+          kind: 'http.requested',
+          exchange: exchange.id,
+          to: exchange.target,
+          port: connection.port,
+          method: request.method,
+          path: request.path,
+          headers: request.headers,
+          body:
+            typeof request.body === 'string' ? request.body.slice(0, MAX_TRACED_BODY_LENGTH) : '',
+        },
+        request.body,
+      ),
+    )
   }
   const payload = { exchange: exchange.id, request, head: null, body: null }
   sendToServer(network, env, connection, 'request', payload)

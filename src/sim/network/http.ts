@@ -24,8 +24,44 @@ export interface PeerCall {
   readonly message: object
 }
 
-/** The body of a request or response. */
-export type Body = Bytes | PeerCall
+/** A protobuf message as an object. Fields that have their default value may be absent. */
+export type GrpcMessage = Readonly<Record<string, unknown>>
+
+/** Messages of a gRPC call. They are immutable and passed by reference, never serialized. */
+export interface GrpcBody {
+  readonly kind: 'grpc'
+  readonly messages: readonly GrpcMessage[]
+  /** In a response: the status code and message of the error that ends the call. */
+  readonly error?: { readonly code: number; readonly text: string }
+}
+
+/**
+ * Tells a server that the client has stopped reading a streamed response, or reads again. It stands
+ * in for the windows of TCP and HTTP/2.
+ */
+export interface FlowControl {
+  readonly kind: 'flow-control'
+  readonly isPaused: boolean
+}
+
+/** The body of a request or response, or a chunk of one. */
+export type Body = Bytes | PeerCall | GrpcBody | FlowControl
+
+/** Returns the message of a peer call, or undefined for any other body. */
+export const peerMessageOf = (body: Body): object | undefined =>
+  typeof body !== 'string' && body.kind === 'peer-call' ? body.message : undefined
+
+/** Returns true if a body consists of gRPC messages. */
+export const isGrpcBody = (body: Body): body is GrpcBody =>
+  typeof body !== 'string' && body.kind === 'grpc'
+
+/** Returns true for a chunk that pauses or resumes a response. */
+export const isFlowControl = (body: Body): body is FlowControl =>
+  typeof body !== 'string' && body.kind === 'flow-control'
+
+/** Joins two consecutive parts of a gRPC request or response. */
+export const joinGrpcBodies = (first: GrpcBody | undefined, second: GrpcBody): GrpcBody =>
+  first === undefined ? second : { ...second, messages: [...first.messages, ...second.messages] }
 
 /** HTTP headers in wire order, with names in canonical case ("Content-Type"). */
 export type Headers = readonly (readonly [name: string, value: string])[]

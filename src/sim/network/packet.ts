@@ -82,7 +82,7 @@ export function packetFateCode(fate: PacketFate): number {
   }
 }
 
-/** Returns the length of a packet's body in bytes; 0 if it has none or carries a Raft message. */
+/** Returns the length of a packet's body in bytes; 0 if it has none or is passed by reference. */
 export function packetBodySize(packet: Packet): number {
   const body = packet.request === null ? packet.body : packet.request.body
   return typeof body === 'string' ? body.length : 0

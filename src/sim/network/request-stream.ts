@@ -1,5 +1,12 @@
 import type { NetworkEnv } from './environment.ts'
-import type { Body, ExchangeId } from './http.ts'
+import {
+  type Body,
+  type ExchangeId,
+  type HttpRequest,
+  isFlowControl,
+  isGrpcBody,
+  joinGrpcBodies,
+} from './http.ts'
 import type { Network } from './state.ts'
 import { sendToServer } from './transmit.ts'
 
@@ -8,7 +15,7 @@ import { sendToServer } from './transmit.ts'
  * the exchange has finished.
  *
  * An empty chunk may follow any request and acts as a keep-alive probe: a host that does not know
- * the connection resets it.
+ * the connection resets it. Flow control may follow any request too.
  */
 export function writeRequestChunk(
   network: Network,
@@ -17,15 +24,25 @@ export function writeRequestChunk(
   body: Body | null,
 ): void {
   const exchange = network.exchanges.get(id)
-  if (exchange === undefined || (exchange.request.isOpen !== true && body !== '')) return
+  if (exchange === undefined) return
+  const { request } = exchange
+  const isData = body === null || (body !== '' && !isFlowControl(body))
+  if (isData && request.isOpen !== true) return
   if (exchange.phase === 'dialing') {
-    const { request } = exchange
-    const isText = typeof request.body === 'string' && typeof body === 'string'
-    exchange.request = isText
-      ? { ...request, body: `${request.body}${body}` }
-      : { ...request, isOpen: false }
+    if (isData) exchange.request = appendChunk(request, body)
     return
   }
   const payload = { exchange: id, request: null, head: null, body }
   sendToServer(network, env, exchange.connection, body === null ? 'end' : 'chunk', payload)
+}
+
+/** Adds a chunk to a request that has not been sent yet. */
+function appendChunk(request: HttpRequest, chunk: Body | null): HttpRequest {
+  const { body } = request
+  if (chunk === null) return { ...request, isOpen: false }
+  if (isGrpcBody(chunk))
+    return { ...request, body: joinGrpcBodies(isGrpcBody(body) ? body : undefined, chunk) }
+  return typeof body === 'string' && typeof chunk === 'string'
+    ? { ...request, body: body + chunk }
+    : request
 }

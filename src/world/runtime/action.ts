@@ -6,7 +6,7 @@ import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
-import type { Endpoint, Headers, Method } from '../../sim/network/http.ts'
+import type { Endpoint, FlowControl, GrpcBody, Headers, Method } from '../../sim/network/http.ts'
 import type { LinkFault } from '../../sim/network/link-faults.ts'
 import type { EventPattern } from './pattern.ts'
 
@@ -295,7 +295,7 @@ export type InstantAction =
       /** Includes the query string. */
       readonly path: string
       readonly headers: Headers
-      readonly body: string
+      readonly body: string | GrpcBody
       /** Timeout of the whole request. Default: none. */
       readonly timeoutUs?: Micros
       /** Dial timeout. Default: none. */
@@ -304,7 +304,11 @@ export type InstantAction =
       readonly isOpen?: boolean
     }
   /** Sends another chunk of an open raw request. A null body ends the request stream. */
-  | { readonly kind: 'send'; readonly id: string; readonly body: string | null }
+  | {
+      readonly kind: 'send'
+      readonly id: string
+      readonly body: string | GrpcBody | FlowControl | null
+    }
   /** Closes the connection of a raw request. Has no effect once the response is complete. */
   | { readonly kind: 'disconnect'; readonly id: string }
   /** Enables an injected bug (see `world/bugs/`) from now on. */

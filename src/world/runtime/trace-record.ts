@@ -30,7 +30,7 @@ export interface WorldSink extends Sink<TraceRecord<DomainEvent>> {
   emitTransient(event: TraceRecord<DomainEvent>): void
   /**
    * Receives a delivered or dropped packet. Hosts, `PacketKind` and `PacketFate` are numeric codes.
-   * `size` is the body length in bytes, or 0 for messages between Raft peers.
+   * `size` is the body length in bytes, or 0 for gRPC and for messages between Raft peers.
    */
   packet(
     at: SimTime,

@@ -55,7 +55,7 @@ export class Workloads {
     const workload = this.running.find(({ pending }) => pending.has(id))
     if (workload === undefined) return
     if (event.kind === 'client.requested') handleRequestSent(workload, id, this.createEnv())
-    else if (event.kind === 'client.chunk') handleResponseChunk(workload, id, event.body)
+    else if (event.kind === 'client.chunk') handleResponseChunk(workload, id, event)
     else if (event.kind === 'client.responded')
       handleRequestEnded(workload, event, this.createEnv())
     else if (event.kind === 'client.failed') {

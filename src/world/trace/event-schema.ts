@@ -5,7 +5,7 @@ import type { TraceEvent } from '../runtime/trace-record.ts'
 /**
  * The type of an event field in a trace file. A trailing `?` also allows null. `record` has
  * arbitrary keys and `object` is a nested value with a `kind`; the contents of these two are not
- * validated.
+ * validated. An `optional object` may be absent.
  */
 export type FieldType =
   | 'text'
@@ -17,6 +17,7 @@ export type FieldType =
   | 'headers'
   | 'record'
   | 'object'
+  | 'optional object'
 
 type EventOf<K extends TraceEvent['kind']> = Extract<TraceEvent, { readonly kind: K }>
 
@@ -37,7 +38,9 @@ type FieldTypeOf<V> = [V] extends [string]
               ? 'headers'
               : string extends keyof V
                 ? 'record'
-                : 'object'
+                : undefined extends V
+                  ? 'optional object'
+                  : 'object'
 
 type FieldTable = {
   readonly [K in TraceEvent['kind']]: {
@@ -74,6 +77,7 @@ const TABLE: FieldTable = {
     path: 'text',
     headers: 'headers',
     body: 'text',
+    grpcPreview: 'optional object',
   },
   'http.responded': {
     exchange: 'number',
@@ -81,6 +85,7 @@ const TABLE: FieldTable = {
     status: 'number',
     headers: 'headers',
     body: 'text',
+    grpcPreview: 'optional object',
   },
   'http.failed': { exchange: 'number', to: 'text', port: 'number', failure: 'text' },
   'link.dropping': { from: 'text', to: 'text', reason: 'text' },
@@ -160,10 +165,22 @@ const TABLE: FieldTable = {
   'raft.snapshot-restored': { name: 'text', index: 'number' },
   'store.expired': { name: 'text', key: 'text', index: 'number' },
   'store.changed': { name: 'text', action: 'text', key: 'text', index: 'number' },
-  'client.requested': { id: 'text', method: 'text', url: 'text', body: 'text' },
+  'client.requested': {
+    id: 'text',
+    method: 'text',
+    url: 'text',
+    body: 'text',
+    grpcPreview: 'optional object',
+  },
   'client.head': { id: 'text', status: 'number', headers: 'headers' },
-  'client.chunk': { id: 'text', body: 'text' },
-  'client.responded': { id: 'text', status: 'number', headers: 'headers', body: 'text' },
+  'client.chunk': { id: 'text', body: 'text', grpc: 'optional object' },
+  'client.responded': {
+    id: 'text',
+    status: 'number',
+    headers: 'headers',
+    body: 'text',
+    grpcPreview: 'optional object',
+  },
   'client.failed': { id: 'text', failure: 'text' },
   'etcdctl.started': { id: 'text', args: 'texts', input: 'text' },
   'etcdctl.output': { id: 'text', text: 'text' },

@@ -210,6 +210,8 @@ function hasType(type: FieldType, field: string, value: unknown): boolean {
       return Array.isArray(value) && value.every(isHeader)
     case 'record':
       return typeof value === 'object' && value !== null && !Array.isArray(value)
+    case 'optional object':
+      return value === undefined || hasType('object', field, value)
     case 'object':
       return typeof value === 'object' && value !== null && 'kind' in value
   }

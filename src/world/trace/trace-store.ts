@@ -10,6 +10,7 @@
 
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
+import { isJsonObject } from '../../base/json.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { type EventBatch, emitAll } from '../../sim/kernel/sink.ts'
 import type { TraceEvent, TraceRecord, WorldSink } from '../runtime/trace-record.ts'
@@ -272,8 +273,19 @@ const isRepetition = (events: Part['events']): events is EventBatch<TraceRecord<
 /** Returns the body length of an event. Only request and response bodies can be large. */
 function bodyLength(event: TraceEvent): number {
   if (event.kind === 'action.applied')
-    return 'body' in event.action ? (event.action.body?.length ?? 0) : 0
+    return 'body' in event.action ? lengthOf(event.action.body) : 0
+  if ('grpc' in event) return lengthOf(event.grpc)
   return 'body' in event ? event.body.length : 0
+}
+
+/** Returns the total length of the strings in a value. */
+function lengthOf(value: unknown): number {
+  if (typeof value === 'string') return value.length
+  if (!isJsonObject(value)) return 0
+  let length = 0
+  if (Array.isArray(value)) for (const item of value) length += lengthOf(item)
+  else for (const name in value) length += lengthOf(value[name])
+  return length
 }
 
 const textLengthOf = (events: Part['events']): number =>

@@ -4,39 +4,45 @@ import {
   formatCompletedCall,
   isErrorResponse,
 } from '../../../src/analysis/render/format-http.ts'
+import { withGrpcPreview } from '../../../src/sim/network/grpc-preview.ts'
+import type { GrpcMessage } from '../../../src/sim/network/http.ts'
 
-const json = (message: object): string => `${JSON.stringify(message)}\n`
-const A = { key: btoa('a') }
-const kv = { ...A, value: btoa('1') }
+const carrying = (message: GrpcMessage) =>
+  withGrpcPreview({ body: '' }, { kind: 'grpc', messages: [message] })
+const A = { key: 'a' }
+const kv = { ...A, value: '1' }
 
 test.each([
-  ['KV/Put', kv, { result: {} }, 'writes "a": 1'],
-  ['KV/Range', A, { result: { kvs: [kv] } }, 'reads "a": 1'],
-  ['KV/Range', A, { result: { kvs: [kv, kv] } }, 'reads "a": 2 keys'],
-  ['KV/Range', A, { result: {} }, 'reads "a": key not found'],
-  ['KV/DeleteRange', A, { result: { deleted: '1' } }, 'deletes "a"'],
-  ['KV/DeleteRange', A, { result: {} }, 'deletes "a": key not found'],
+  ['KV/Put', kv, {}, 'writes "a": 1'],
+  ['KV/Range', A, { kvs: [kv] }, 'reads "a": 1'],
+  ['KV/Range', A, { kvs: Array(9).fill(kv), count: 9 }, 'reads "a": 9 keys'],
+  ['KV/Range', A, {}, 'reads "a": key not found'],
+  ['KV/DeleteRange', A, { deleted: 1 }, 'deletes "a"'],
+  ['KV/DeleteRange', A, {}, 'deletes "a": key not found'],
   [
-    ...(['KV/Txn', { success: [{ request_put: kv }] }, { result: {} }] as const),
+    ...(['KV/Txn', { success: [{ requestPut: kv }] }, {}] as const),
     'conditionally writes "a": compare failed',
   ],
-  ['KV/Txn', {}, { result: { succeeded: true } }, 'runs a transaction'],
-  ['Lease/LeaseGrant', { TTL: '5' }, { result: { ID: '7' } }, 'requests a lease: TTL 5s'],
-  ['Cluster/MemberList', {}, { result: {} }, 'lists members'],
+  ['KV/Txn', {}, { succeeded: true }, 'runs a transaction'],
+  ['Lease/LeaseGrant', { ttl: 5 }, { id: '7' }, 'requests a lease: TTL 5s'],
+  ['Cluster/MemberList', {}, {}, 'lists members'],
 ])('formats %s with request %j and response %j', (method, message, response, expected) => {
   const url = `http://10.10.10.1:2379/etcdserverpb.${method}`
-  const call = describeClientCall({ method: 'POST', url, body: json(message) })
+  const call = describeClientCall({ method: 'POST', url, ...carrying(message) })
 
-  expect(formatCompletedCall(call, { status: 200, headers: [], body: json(response) })).toBe(
+  expect(formatCompletedCall(call, { status: 200, headers: [], ...carrying(response) })).toBe(
     expected,
   )
 })
 
 test('treats a gRPC error as a failure although the HTTP status is 200', () => {
   const url = 'http://10.10.10.1:2379/etcdserverpb.KV/Put'
-  const call = describeClientCall({ method: 'POST', url, body: json(kv) })
-  const error = { grpc_code: 5, message: 'etcdserver: requested lease not found' }
-  const response = { status: 200, headers: [], body: JSON.stringify({ error }) }
+  const call = describeClientCall({ method: 'POST', url, ...carrying(kv) })
+  const error = { code: 5, text: 'etcdserver: requested lease not found' }
+  const response = withGrpcPreview(
+    { status: 200, headers: [], body: '' },
+    { kind: 'grpc', messages: [], error },
+  )
 
   expect(isErrorResponse(call, response)).toBe(true)
   expect(formatCompletedCall(call, response)).toBe('writes "a": 1, requested lease not found')

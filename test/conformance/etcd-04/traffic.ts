@@ -1,6 +1,6 @@
 import type { AppendRequest } from '../../../src/etcd/goraft/message.ts'
 import type { ProgramInput } from '../../../src/sim/host/program.ts'
-import type { Body, Endpoint, HttpRequest } from '../../../src/sim/network/http.ts'
+import { type Endpoint, type HttpRequest, peerMessageOf } from '../../../src/sim/network/http.ts'
 
 /** A log entry in an append request. */
 export interface SentEntry {
@@ -31,7 +31,7 @@ export class RaftTraffic {
     request: HttpRequest,
   ): void {
     const { at, from, exchange } = call
-    const message = messageIn(request.body)
+    const message = peerMessageOf(request.body)
     if (message === undefined) return
     const term = isAppend(message) ? message.term : null
     const entries = isAppend(message) ? message.entries.map(entryOf) : []
@@ -47,7 +47,7 @@ export class RaftTraffic {
     if (input.kind === 'failed') {
       if (['refused', 'dial-timeout', 'unknown-host'].includes(input.failure)) return
     } else if (input.status === 200) {
-      call.outcome = isGranted(messageIn(input.body)) ? 'accepted' : 'rejected'
+      call.outcome = isGranted(peerMessageOf(input.body)) ? 'accepted' : 'rejected'
     }
     this.calls.push(call)
   }
@@ -55,10 +55,6 @@ export class RaftTraffic {
 
 function entryOf({ index, command }: AppendRequest['entries'][number]): SentEntry {
   return { index, command: command.name }
-}
-
-function messageIn(body: Body): object | undefined {
-  return typeof body === 'string' ? undefined : body.message
 }
 
 function isAppend(message: object): message is AppendRequest {

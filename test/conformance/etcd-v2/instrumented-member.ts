@@ -97,7 +97,7 @@ function earlyBy(
   system: System,
 ): Micros {
   const body = input.kind === 'request' ? input.request.body : input.kind === 'chunk' && input.body
-  if (typeof body !== 'object') return 0
+  if (typeof body !== 'object' || body.kind !== 'peer-call') return 0
   // Peers exchange only Raft messages. Link heartbeats have no sender and are never held.
   const message = body.message as Message
   const nowMs = recordingMs(system.monotonic())

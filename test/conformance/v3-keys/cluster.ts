@@ -3,6 +3,7 @@ import type { EtcdVersion } from '../../../src/base/version.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { type Headers, parseHttpMethod } from '../../../src/sim/network/http.ts'
+import { fromJsonLines, toJsonLines } from '../../support/grpc-json.ts'
 
 /** The part of a response received so far. */
 export interface ReceivedResponse {
@@ -46,6 +47,7 @@ export class Cluster {
   readonly members: readonly Member[]
   readonly etcdVersion: EtcdVersion
   private readonly run: Simulation
+  private readonly paths = new Map<string, string>()
   private readonly responses = new Map<string, ReceivedResponse>()
   private readonly flags: readonly string[]
   private calls = 0
@@ -99,7 +101,8 @@ export class Cluster {
     })
     run.on('client.chunk', ({ event }) => {
       const call = responses.get(event.id)
-      if (call !== undefined) call.body += event.body
+      if (call !== undefined)
+        call.body += event.body + toJsonLines(this.paths.get(event.id) ?? '', event.grpc)
     })
     run.on('client.responded', ({ event }) => {
       const call = responses.get(event.id)
@@ -155,6 +158,7 @@ export class Cluster {
     const response: ReceivedResponse = { status: undefined, headers: [], body: '', end: 'none' }
     this.responses.set(id, response)
     const { path, headers, body, isOpen = false } = request
+    this.paths.set(id, path)
     this.run.apply({
       kind: 'raw-request',
       id,
@@ -163,14 +167,14 @@ export class Cluster {
       method: parseHttpMethod(request.method) ?? 'GET',
       path,
       headers,
-      body,
+      body: fromJsonLines(path, body),
       ...(isOpen ? { isOpen } : {}),
     })
     return { id, response }
   }
 
   send(id: string, body: string): void {
-    this.run.apply({ kind: 'send', id, body })
+    this.run.apply({ kind: 'send', id, body: fromJsonLines(this.paths.get(id) ?? '', body) })
   }
 
   disconnect(id: string): void {

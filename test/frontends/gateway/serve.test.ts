@@ -195,7 +195,9 @@ describe('TLS', () => {
 
   test('a member with --client-cert-auth serves only clients that have a certificate', async () => {
     const { endpoints, certificate } = await startSecureMember(
-      '--cert-file=/server.crt', '--key-file=/server.key', '--client-cert-auth',
+      '--cert-file=/server.crt',
+      '--key-file=/server.key',
+      '--client-cert-auth',
       '--trusted-ca-file=/ca.crt',
     )
     const url = `${endpoints[0]}/version`

@@ -139,7 +139,7 @@ export class MessageTracker {
 }
 
 function labelRequest(request: HttpRequested): Label {
-  const call = describeRpc(request.path, request.body)
+  const call = describeRpc(request.path, request)
   return call === undefined ? createRequestLabel(request) : [call.description, call.short]
 }
 

@@ -10,7 +10,7 @@ export interface V3Call {
   readonly exchange: ExchangeId
   readonly method: MethodName
   /**
-   * `gateway` is JSON over HTTP/1.1. `rpc` is gRPC, with each message encoded as one line of JSON.
+   * `gateway` is JSON over HTTP/1.1. `rpc` is gRPC, whose messages travel as objects.
    */
   readonly protocol: 'gateway' | 'rpc'
   /** Auth token, or empty if the client sent none. */

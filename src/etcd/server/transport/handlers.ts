@@ -5,6 +5,7 @@ import {
   getHeader,
   type Headers,
   type HttpRequest,
+  peerMessageOf,
 } from '../../../sim/network/http.ts'
 import { type HexId, parseHexId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
@@ -137,8 +138,8 @@ function serveMessage(
   }
   const from = parseHexId(getHeader(request.headers, 'X-Server-From') ?? '')
   addRemoteFromRequest(transport, from, request, system)
-  const message = typeof request.body === 'string' ? null : request.body.message
-  if (message === null || !isRaftMessage(message)) {
+  const message = peerMessageOf(request.body)
+  if (message === undefined || !isRaftMessage(message)) {
     const text = 'error unmarshalling raft message'
     sendError(
       exchange,

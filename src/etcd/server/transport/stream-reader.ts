@@ -1,7 +1,7 @@
 import { ms, NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
-import type { Headers } from '../../../sim/network/http.ts'
+import { type Headers, peerMessageOf } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
 import { logLine } from '../logger.ts'
 import { routeToPeer } from '../options/peer-dialer.ts'
@@ -194,7 +194,8 @@ export function readStreamChunk(
   if (link === undefined || selectStream(link.readers, call.stream).state !== 'open')
     return undefined
   resetReadTimeout(link, call.stream, system)
-  return typeof body !== 'string' && isRaftMessage(body.message) ? body.message : 'link-heartbeat'
+  const message = peerMessageOf(body)
+  return message !== undefined && isRaftMessage(message) ? message : 'link-heartbeat'
 }
 
 /** Returns true if a peer call's payload is a Raft message. */

@@ -1,5 +1,5 @@
 import type { System } from '../../../sim/host/system.ts'
-import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
+import { type ExchangeId, type HttpRequest, peerMessageOf } from '../../../sim/network/http.ts'
 import type {
   AppendRequest,
   SnapshotRecoveryRequest,
@@ -93,7 +93,7 @@ function raftMessageOf<M extends object>(
   { body }: HttpRequest,
   isKind: (message: object) => message is M,
 ): M | undefined {
-  const message = typeof body === 'string' ? undefined : body.message
+  const message = peerMessageOf(body)
   return message !== undefined && isKind(message) ? message : undefined
 }
 

@@ -1,6 +1,6 @@
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { Body } from '../../../sim/network/http.ts'
+import { type Body, peerMessageOf } from '../../../sim/network/http.ts'
 import type {
   AppendReply,
   SnapshotRecoveryReply,
@@ -47,7 +47,7 @@ export function handleRaftResponse(server: Server, input: ExchangeInput, system:
  * Source: etcd v0.4.9, server/transporter.go; measured.
  */
 function decode(call: OutgoingCall, body: Body, system: System): object | null {
-  if (typeof body !== 'string') return body.message
+  if (typeof body !== 'string') return peerMessageOf(body) ?? null
   if (body === '') return null
   const error = 'proto: field/encoding mismatch: wrong type for field'
   logLine(system, 'WARNING', `transporter.${RPC_ABBREVIATIONS[call.kind]}.decoding.error:${error}`)

@@ -1,8 +1,7 @@
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
-import { parseV3Request, parseV3Response } from '../../../etcd/client/v3-call.ts'
+import { parseV3Response } from '../../../etcd/client/v3-call.ts'
+import type { GrpcBody } from '../../../sim/network/http.ts'
 import type { Call } from './calls.ts'
-
-type Body = Parameters<typeof parseV3Response>[1]
 
 const MAX_BODY_LENGTH = 200
 const MAX_REQUEST_LENGTH = 60
@@ -14,21 +13,23 @@ function rpcOf({ path }: Call): MethodName | undefined {
 }
 
 /** Describes a request for the timeline: `m1 KV/Put {key: "a", value: "1"}`. */
-export function describeCall(call: Call, body: Body): string {
+export function describeCall(call: Call, body: string | GrpcBody): string {
   const rpc = rpcOf(call)
-  if (rpc === undefined)
+  if (rpc === undefined || typeof body === 'string')
     return `${call.callee} ${call.method} ${call.path} ${shorten(body)}`.trimEnd()
-  const messages = parseV3Request(rpc, body).map((message) =>
-    clip(formatFields(message), MAX_REQUEST_LENGTH),
-  )
+  const messages = body.messages.map((message) => clip(formatFields(message), MAX_REQUEST_LENGTH))
   return [call.callee, rpc.replace(/^\w+\./, ''), ...messages].join(' ')
 }
 
 /** Describes a response, or one chunk of it, and says whether it is bad news for the caller. */
-export function describeResponse(call: Call, status: number, body: Body) {
+export function describeResponse(
+  call: Call,
+  status: number,
+  { body, grpc }: { readonly body: string; readonly grpc?: GrpcBody },
+) {
   const rpc = rpcOf(call)
   if (rpc === undefined) return { text: `${status} ${shorten(body)}`, isFailure: status >= 400 }
-  const { messages, failure } = parseV3Response(rpc, body)
+  const { messages, failure } = parseV3Response(rpc, grpc)
   if (failure !== undefined)
     return { text: `${failure.text} (code ${failure.code})`, isFailure: true }
   const isRenewal = rpc === 'etcdserverpb.Lease/LeaseKeepAlive'
@@ -45,8 +46,8 @@ export function describeResponse(call: Call, status: number, body: Body) {
 const clip = (text: string, length: number): string =>
   text.length > length ? `${text.slice(0, length)}…` : text
 
-const shorten = (body: Body): string =>
-  String(body).slice(0, MAX_BODY_LENGTH).trim().replace(/\s+/g, ' ')
+const shorten = (body: string | GrpcBody): string =>
+  (typeof body === 'string' ? body : '').slice(0, MAX_BODY_LENGTH).trim().replace(/\s+/g, ' ')
 
 /** Formats a message without the fields that have their default value. */
 function formatFields(value: unknown): string {

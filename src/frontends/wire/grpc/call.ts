@@ -1,7 +1,6 @@
 // Serves gRPC to real clients on top of Node's HTTP/2 server.
 //
-// Simulated members exchange JSON lines, so each call is translated here: framing.ts splits the
-// stream into protobuf messages, which are converted to JSON and submitted to the upstream,
+// framing.ts splits each call's stream into messages, which protobuf.ts decodes for the upstream,
 // and responses go the opposite way. health.ts answers the gRPC health service. connection.ts and
 // pings.ts reproduce the connection-level behaviour of the upstream counterpart, grpc-go v1.33.3.
 
@@ -9,24 +8,20 @@ import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'nod
 import type { RpcStatus } from '../../../etcd/api/errors.ts'
 import { parseGrpcTimeout } from '../../../etcd/api/grpc-timeout.ts'
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
-import { lineFromWire, wireFromLine } from '../../../etcd/api/protobuf.ts'
-import {
-  GRPC_MARKER_HEADER,
-  GRPC_METADATA_KEYS,
-  LineSplitter,
-} from '../../../etcd/client/v3-call.ts'
+import { GRPC_MARKER_HEADER, GRPC_METADATA_KEYS } from '../../../etcd/client/v3-call.ts'
+import type { GrpcBody } from '../../../sim/network/http.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
+import { Backpressure } from '../backpressure.ts'
 import type { Exchange, Received, Upstream } from '../upstream.ts'
-import { encodeGrpcFrame, encodeGrpcMessage, GrpcFrameDecoder } from './framing.ts'
+import { encodeGrpcFrames, encodeGrpcMessage, GrpcFrameDecoder } from './framing.ts'
 import {
   type HealthMethod,
   handleHealthRequest,
   parseHealthMethod,
   unmarshalError,
 } from './health.ts'
+import { decodeMessage, encodeMessage } from './protobuf.ts'
 
-/** A call is cancelled when this much output is buffered for it, since a stream may never end. */
-const MAX_BUFFERED_BYTES = 64 * 1024 * 1024
 const GRPC_TYPE = /^application\/grpc(?:$|[+;])/
 
 /** Node supports this option, but its type definitions omit it. */
@@ -35,8 +30,7 @@ const NO_DATE = { sendDate: false }
 const OK: RpcStatus = { code: 0, text: '' }
 
 /**
- * Handles one gRPC call: forwards its messages to the simulation as JSON lines and returns the
- * responses as protobuf.
+ * Handles one gRPC call: forwards its messages to the simulation and returns the responses.
  * Source: grpc-go v1.33.3, internal/transport/http2_server.go, operateHeaders; server.go,
  * handleStream.
  */
@@ -72,12 +66,12 @@ class ServerCall {
   private readonly isStream: boolean
   private readonly unframer: GrpcFrameDecoder
   private exchange: Exchange | undefined
-  private readonly lines = new LineSplitter()
   /**
-   * The response of a unary call. It is sent together with the end of the stream, which halves the
-   * work.
+   * Messages not yet written. Each write is expensive, so a stream's messages are batched, and a
+   * unary response is sent together with the end of the call.
    */
-  private unaryResponse: string | undefined
+  private readonly output: Uint8Array[] = []
+  private readonly backpressure = new Backpressure()
   private headersSent = false
   private isEnded = false
 
@@ -109,7 +103,7 @@ class ServerCall {
     })
     // An unknown method is forwarded too, so that the simulated member produces the error.
     const isUnary = this.method !== undefined && !this.isStream
-    if (!isUnary && this.health === undefined) this.submit('')
+    if (!isUnary && this.health === undefined) this.submit({ kind: 'grpc', messages: [] })
     stream.on('data', (chunk: Buffer) => {
       // Discard data after the single message of a unary call.
       if (!this.acceptsInput) return
@@ -121,6 +115,10 @@ class ServerCall {
 
   private get acceptsInput(): boolean {
     return !this.isEnded && (this.isStream || this.exchange === undefined)
+  }
+
+  private get hasResponse(): boolean {
+    return this.headersSent || this.output.length > 0
   }
 
   private readMessages(): void {
@@ -137,23 +135,20 @@ class ServerCall {
       this.respondToHealthRequest(bytes)
       return
     }
-    const line = lineFromWire(this.method, bytes.toString('latin1'))
-    if (line === undefined) {
-      this.abort(unmarshalError(this.isStream))
-      return
-    }
-    if (this.isStream) this.exchange?.send(line)
-    else this.submit(line)
+    const message = decodeMessage(METHODS[this.method][0], bytes)
+    if (message === undefined) this.abort(unmarshalError(this.isStream))
+    else if (this.isStream) this.exchange?.send({ kind: 'grpc', messages: [message] })
+    else this.submit({ kind: 'grpc', messages: [message] })
   }
 
   private respondToHealthRequest(request: Buffer): void {
-    if (typeof this.health !== 'string' || this.headersSent) return
+    if (typeof this.health !== 'string' || this.hasResponse) return
     const { message, status } = handleHealthRequest(this.health, request)
     if (message !== undefined) this.send(message)
     if (status !== undefined) this.end(status)
   }
 
-  private submit(body: string): void {
+  private submit(body: GrpcBody): void {
     const { upstream, stream } = this.options
     this.exchange = upstream.submit({
       isWatch: this.isStream,
@@ -180,7 +175,7 @@ class ServerCall {
   private halfClose(): void {
     if (this.isEnded) return
     if (this.isStream && this.exchange !== undefined) this.exchange.send(null)
-    else if (this.exchange === undefined && !this.headersSent) {
+    else if (this.exchange === undefined && !this.hasResponse) {
       this.end({ code: 2, text: this.unframer.hasPartialMessage ? 'unexpected EOF' : 'EOF' })
     }
   }
@@ -190,10 +185,9 @@ class ServerCall {
       case 'client.head':
         return 'head'
       case 'client.chunk':
-        for (const line of this.lines.take(event.body)) this.handleLine(line)
+        this.handleResponse(event.grpc)
         return 'head'
       case 'client.responded':
-        for (const line of this.lines.end()) this.handleLine(line)
         this.end(OK)
         return 'all'
       default:
@@ -202,22 +196,27 @@ class ServerCall {
     }
   }
 
-  private handleLine(line: string): void {
-    const decoded = wireFromLine(this.method, line)
-    if (decoded.kind === 'failed') this.end(decoded)
-    else this.send(decoded.bytes)
+  private handleResponse(body: GrpcBody | undefined): void {
+    const { method } = this
+    if (body === undefined) throw new Error('The server does not speak gRPC.')
+    if (method !== undefined)
+      for (const message of body.messages) this.send(encodeMessage(METHODS[method][1], message))
+    if (body.error !== undefined) this.end(body.error)
   }
 
-  private send(message: string): void {
+  private send(message: Uint8Array): void {
+    if (this.output.push(message) === 1 && this.isStream) queueMicrotask(() => this.flush())
+  }
+
+  private flush(): void {
     const { stream } = this.options
-    if (stream.destroyed) return
-    if (!this.isStream) {
-      this.unaryResponse = message
-      return
-    }
+    if (this.isEnded || !stream.writable) return
     this.sendHeaders()
-    stream.write(encodeGrpcFrame(message))
-    if (stream.writableLength > MAX_BUFFERED_BYTES) stream.close(constants.NGHTTP2_CANCEL)
+    stream.write(encodeGrpcFrames(this.output.splice(0)))
+    if (this.exchange === undefined || stream.isPaused()) return
+    // More requests would only cause more responses.
+    if (this.backpressure.check(stream, this.exchange))
+      stream.pause().once('drain', () => stream.resume())
   }
 
   /** Sends the response headers if they have not been sent yet. */
@@ -236,14 +235,14 @@ class ServerCall {
 
   private end({ code, text }: RpcStatus): void {
     const { stream, type } = this.options
-    if (this.isEnded || stream.destroyed) return
+    if (this.isEnded || stream.destroyed || stream.closed) return
     this.isEnded = true
     const trailers = { 'grpc-status': String(code), 'grpc-message': encodeGrpcMessage(text) }
-    const { unaryResponse } = this
-    if (unaryResponse !== undefined) this.sendHeaders()
+    const hasOutput = this.output.length > 0
+    if (hasOutput) this.sendHeaders()
     if (this.headersSent) {
       stream.on('wantTrailers', () => stream.sendTrailers(trailers))
-      stream.end(unaryResponse === undefined ? undefined : encodeGrpcFrame(unaryResponse))
+      stream.end(hasOutput ? encodeGrpcFrames(this.output) : undefined)
     } else {
       const head = { ':status': 200, 'content-type': type, ...trailers }
       stream.respond(head, { endStream: true, ...NO_DATE })

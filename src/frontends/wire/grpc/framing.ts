@@ -75,13 +75,19 @@ export class GrpcFrameDecoder {
 
 const frameError = (code: number, text: string): FrameResult => ({ kind: 'error', code, text })
 
-/** Adds the gRPC prefix to a message given as a latin1 string. */
-export function encodeGrpcFrame(message: string): Buffer {
-  const frame = Buffer.allocUnsafe(PREFIX_BYTES + message.length)
-  frame[0] = 0
-  frame.writeUInt32BE(message.length, 1)
-  frame.write(message, PREFIX_BYTES, 'latin1')
-  return frame
+/** Joins messages, each with its gRPC prefix. */
+export function encodeGrpcFrames(messages: readonly Uint8Array[]): Buffer {
+  const frames = Buffer.allocUnsafe(
+    messages.reduce((size, { length }) => size + PREFIX_BYTES + length, 0),
+  )
+  let at = 0
+  for (const message of messages) {
+    frames[at] = 0
+    frames.writeUInt32BE(message.length, at + 1)
+    frames.set(message, at + PREFIX_BYTES)
+    at += PREFIX_BYTES + message.length
+  }
+  return frames
 }
 
 /**

@@ -1,10 +1,10 @@
 import type { RpcStatus } from '../../../etcd/api/errors.ts'
-import { fromWire } from '../../../etcd/api/protobuf.ts'
+import { decodeMessage } from './protobuf.ts'
 
 const SERVICE = 'grpc.health.v1.Health'
 
 /** The encoded `HealthCheckResponse` messages for SERVING and SERVICE_UNKNOWN. */
-const [SERVING, UNKNOWN] = ['\x08\x01', '\x08\x03']
+const [SERVING, UNKNOWN] = [Uint8Array.of(8, 1), Uint8Array.of(8, 3)]
 
 /** The methods of the gRPC health service. */
 export type HealthMethod = 'Check' | 'Watch'
@@ -22,7 +22,7 @@ export function parseHealthMethod(path: string): HealthMethod | RpcStatus | unde
 
 /** The stream stays open if there is no `status`. */
 export interface HealthResponse {
-  readonly message?: string
+  readonly message?: Uint8Array
   readonly status?: RpcStatus
 }
 
@@ -34,7 +34,7 @@ export interface HealthResponse {
  */
 export function handleHealthRequest(method: HealthMethod, request: Buffer): HealthResponse {
   // `AuthNameRequest` has the same wire format as `HealthCheckRequest`: one string field.
-  const decoded = fromWire('AuthNameRequest', request.toString('latin1'))
+  const decoded = decodeMessage('AuthNameRequest', request)
   if (decoded === undefined) return { status: unmarshalError(method === 'Watch') }
   const isServer = (decoded.name ?? '') === ''
   if (method === 'Watch') return { message: isServer ? SERVING : UNKNOWN }

@@ -4,6 +4,7 @@ import {
   decodeUtf8,
   type Endpoint,
   encodeUtf8,
+  type GrpcBody,
   parseHttpMethod,
 } from '../../../sim/network/http.ts'
 import { type CompanionFiles, canInline } from '../companion-files.ts'
@@ -17,6 +18,13 @@ import {
   type SerializeContext,
   type StepContext,
 } from './define-step.ts'
+
+const grpcSchema = z
+  .boolean()
+  .optional()
+  .describe('The body is a JSON array of gRPC messages, as `etcdsim serve --record` writes them.')
+
+const messagesSchema = z.array(z.record(z.string(), z.unknown()))
 
 const rawRequest = z
   .strictObject({
@@ -35,6 +43,7 @@ const rawRequest = z
       .optional()
       .describe('A file that contains the body, relative to the scenario file.'),
     timeout: durationSchema.optional().describe('Timeout of the whole request. Default: none.'),
+    grpc: grpcSchema,
     'connect-timeout': durationSchema
       .optional()
       .describe('Timeout of the connection attempt. Default: none.'),
@@ -46,6 +55,11 @@ const send = z
   .strictObject({
     to: stringSchema.describe('The name of the raw-request step.'),
     body: stringSchema.optional().describe('The next chunk of the body. Omit it to end the body.'),
+    grpc: grpcSchema,
+    paused: z
+      .boolean()
+      .optional()
+      .describe('Instead of sending, stops or resumes reading the response.'),
   })
   .describe('Sends more of the body of an open raw-request step.')
 
@@ -58,11 +72,21 @@ export const RAW_REQUEST_STEPS = {
   }),
   send: defineInstantStep({
     schema: send,
-    resolve: (_, { to, body }) => {
-      return { kind: 'send', id: to, body: body === undefined ? null : encodeUtf8(body) }
+    resolve(step, { to: id, body, grpc, paused }) {
+      if (paused !== undefined)
+        return { kind: 'send', id, body: { kind: 'flow-control', isPaused: paused } }
+      return {
+        kind: 'send',
+        id,
+        body: body === undefined ? null : toRequestBody(step, encodeUtf8(body), grpc),
+      }
     },
-    serialize: ({ id, body }: ActionOfKind<'send'>) => {
-      return body === null ? { to: id } : { to: id, body: decodeUtf8(body) }
+    serialize({ id: to, body }: ActionOfKind<'send'>) {
+      if (body === null) return { to }
+      if (typeof body === 'string') return { to, body: decodeUtf8(body) }
+      return body.kind === 'grpc'
+        ? { to, body: formatMessages(body), grpc: true }
+        : { to, paused: body.isPaused }
     },
   }),
   disconnect: defineInstantStep({
@@ -95,7 +119,7 @@ function resolveRawRequest(
     method: method ?? 'GET',
     path: input.path,
     headers: (input.headers ?? []).map(([header = '', value = '']) => [header, value] as const),
-    body: resolveBody(step, input),
+    body: toRequestBody(step, resolveBody(step, input), input.grpc),
     ...(input.timeout === undefined
       ? {}
       : { timeoutUs: resolveDuration(context, [...path, 'timeout'], input.timeout) }),
@@ -135,7 +159,8 @@ function serializeRawRequest(
     ...(method === 'GET' ? {} : { method }),
     path,
     ...(headers.length === 0 ? {} : { headers: headers.map(([name, value]) => [name, value]) }),
-    ...serializeBody(companionFiles, body),
+    ...serializeBody(companionFiles, typeof body === 'string' ? body : formatMessages(body)),
+    ...(typeof body === 'string' ? {} : { grpc: true }),
     ...(action.timeoutUs === undefined ? {} : { timeout: formatDuration(action.timeoutUs) }),
     ...(connectTimeoutUs === undefined
       ? {}
@@ -150,4 +175,26 @@ function serializeBody(companionFiles: CompanionFiles, body: string) {
   // Invalid UTF-8 decodes to U+FFFD, so such a body must go into a file.
   if (!text.includes('\ufffd') && canInline(text)) return { body: text }
   return { 'body-file': companionFiles.add('body', body, 'bin') }
+}
+
+/** Writes ASCII only, so that every byte survives the encodings of a scenario file. */
+function formatMessages({ messages }: GrpcBody): string {
+  return JSON.stringify(messages).replace(
+    /[\x7f-\xff]/g,
+    (byte) => `\\u00${byte.charCodeAt(0).toString(16)}`,
+  )
+}
+
+function toRequestBody(
+  { context, path }: StepContext,
+  text: string,
+  isGrpc = false,
+): string | GrpcBody {
+  if (!isGrpc) return text
+  try {
+    return { kind: 'grpc', messages: messagesSchema.parse(JSON.parse(text)) }
+  } catch {
+    context.errors.push(createIssue('SCENARIO_BAD_MESSAGES', [...path, 'grpc'], {}, 'key'))
+    return ''
+  }
 }

@@ -5,6 +5,7 @@ import { parseV3Response, type V3Response, v3Call } from '../../../../src/etcd/c
 import { Simulation } from '../../../../src/harness/run/simulation.ts'
 import type { SimulationOptions } from '../../../../src/harness/run/simulation-options.ts'
 import { scenario } from '../../../../src/harness/scenario/build.ts'
+import { type GrpcBody, joinGrpcBodies } from '../../../../src/sim/network/http.ts'
 
 const STARTUP_US = seconds(12)
 
@@ -63,13 +64,14 @@ export function startCall<M extends MethodName>(
 ): PendingCall<M> {
   calls += 1
   const id = `ask-${calls}`
-  let [body, isDone] = ['', false]
+  let body: GrpcBody | undefined
+  let isDone = false
   const onChunk = ({
     event,
   }: {
-    readonly event: { readonly id: string; readonly body: string }
+    readonly event: { readonly id: string; readonly grpc?: GrpcBody }
   }) => {
-    if (event.id === id) body += event.body
+    if (event.id === id && event.grpc !== undefined) body = joinGrpcBodies(body, event.grpc)
   }
   const onEnd = ({ event }: { readonly event: { readonly id: string } }): void => {
     if (event.id !== id) return

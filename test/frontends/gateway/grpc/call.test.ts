@@ -1,10 +1,16 @@
-import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2'
+import { once } from 'node:events'
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { request } from 'node:http'
+import { type ClientHttp2Session, connect, constants } from 'node:http2'
 import { connect as dial } from 'node:net'
-import { afterEach, expect, test } from 'vitest'
-import { METHODS, type MethodName } from '../../../../src/etcd/api/methods.ts'
-import { fromWire, type JsonMessage, toWire } from '../../../../src/etcd/api/protobuf.ts'
-import { encodeGrpcFrame, GrpcFrameDecoder } from '../../../../src/frontends/wire/grpc/framing.ts'
-import { type ServedCluster, serve } from '../../../../src/node.ts'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { afterEach, describe, expect, test } from 'vitest'
+import type { MethodName } from '../../../../src/etcd/api/methods.ts'
+import { loadScenario, runScenario, type ServedCluster, serve } from '../../../../src/node.ts'
+import { isFlowControl } from '../../../../src/sim/network/http.ts'
+import { GrpcCall } from '../../../support/grpc-client.ts'
 
 let serving: ServedCluster | undefined
 let session: ClientHttp2Session | undefined
@@ -16,103 +22,78 @@ afterEach(() => {
 
 /** Serves three members at manual speed and connects to the first. Returns its port. */
 async function open(): Promise<number> {
-  serving = await serve({ speed: 'manual' })
+  serving = await serve({ speed: 'manual', record: true })
   const url = new URL(serving.endpoints[0] ?? '')
   session = connect(url)
   session.on('error', () => {})
   return Number(url.port)
 }
 
-/** The response of one call, as received so far. */
-interface CallResult {
-  readonly stream: ClientHttp2Stream
-  readonly messages: readonly (JsonMessage | undefined)[]
-  status: string
-  text: string
-  readonly ended: Promise<void>
-}
-
-function request(path: string, headers: Readonly<Record<string, string>> = {}): ClientHttp2Stream {
+function call<M extends MethodName>(method: M, headers: Record<string, string> = {}): GrpcCall<M> {
   if (session === undefined) throw new Error('No HTTP/2 session is open.')
-  const type = { 'content-type': 'application/grpc', te: 'trailers' }
-  return session.request({ ':method': 'POST', ':path': path, ...type, ...headers })
+  return new GrpcCall(session, method, headers)
 }
 
-function call(path: string, headers: Readonly<Record<string, string>> = {}): CallResult {
-  const stream = request(path, headers)
-  const messages: (JsonMessage | undefined)[] = []
-  const unframer = new GrpcFrameDecoder(undefined)
-  const recordStatus = (trailers: Readonly<Record<string, unknown>>): void => {
-    result.status = String(trailers['grpc-status'] ?? result.status)
-    result.text = String(trailers['grpc-message'] ?? result.text)
-  }
-  stream.on('response', recordStatus)
-  stream.on('trailers', recordStatus)
-  stream.on('error', (error) => {
-    result.text = error.message
-  })
-  stream.on('data', (chunk: Buffer) => {
-    unframer.add(chunk)
-    for (let frame = unframer.next(); frame.kind === 'message'; frame = unframer.next()) {
-      messages.push(
-        fromWire(METHODS[path.slice(1) as MethodName][1], frame.bytes.toString('latin1')),
-      )
-    }
-  })
-  const ended = new Promise<void>((resolve) => stream.on('close', () => resolve()))
-  const result: CallResult = { stream, messages, status: '', text: '', ended }
-  return result
-}
+const PUT = 'etcdserverpb.KV/Put'
+const RANGE = 'etcdserverpb.KV/Range'
+const WATCH = 'etcdserverpb.Watch/Watch'
+const A = { key: 'a' }
 
-async function unaryCall(
-  method: MethodName,
-  message: JsonMessage,
-  headers = {},
-): Promise<CallResult> {
-  const result = call(`/${method}`, headers)
-  result.stream.end(encodeGrpcFrame(toWire(METHODS[method][0], message)))
-  await result.ended
-  return result
+async function watchA(): Promise<GrpcCall<typeof WATCH>> {
+  const watch = call(WATCH).send({ createRequest: A })
+  await watch.until(() => watch.messages.length > 0)
+  return watch
 }
-
-const A = { key: 'YQ==' }
 
 test('accepts a whole URL as :authority', async () => {
   const port = await open()
 
-  await unaryCall(
-    'etcdserverpb.KV/Put',
-    { ...A, value: 'Yg==' },
-    { ':authority': `http://127.0.0.1:${port}` },
-  )
-  const { messages, status } = await unaryCall('etcdserverpb.KV/Range', A)
+  await call(PUT, { ':authority': `http://127.0.0.1:${port}` }).finish({ ...A, value: 'b' })
+  const { messages, status } = await call(RANGE).finish(A)
 
-  expect(messages).toMatchObject([{ kvs: [{ ...A, value: 'Yg==' }], count: '1' }])
+  expect(messages).toMatchObject([{ kvs: [{ ...A, value: 'b' }], count: 1 }])
   expect(status).toBe('0')
 })
 
 test('a watch continues after the client half-closes', async () => {
   await open()
-  const watch = call('/etcdserverpb.Watch/Watch')
-  watch.stream.end(encodeGrpcFrame(toWire('WatchRequest', { create_request: A })))
-  await new Promise((resolve) => watch.stream.once('data', resolve))
+  const watch = await watchA()
+  watch.stream.end()
 
-  await unaryCall('etcdserverpb.KV/Put', { ...A, value: 'Yg==' })
-  if (watch.messages.length < 2) await new Promise((go) => watch.stream.once('data', go))
+  await call(PUT).finish(A)
+  await watch.until(() => watch.messages.length === 2)
 
   expect(watch.messages).toMatchObject([{ created: true }, { events: [{ kv: A }] }])
 })
 
+test('a watch from a past revision receives its events without an advance of time', async () => {
+  await open()
+  await call(PUT).finish(A)
+
+  const watch = call(WATCH).send({ createRequest: { ...A, startRevision: 1 } })
+  await watch.until(() => watch.messages.length === 2)
+
+  expect(watch.messages[1]).toMatchObject({ events: [{ kv: A }] })
+})
+
+test('a cancelled stream is closed in the simulation, even if it has only just been opened', async () => {
+  await open()
+  const disconnects = () =>
+    serving?.simulation.actions.filter(({ action }) => action.kind === 'disconnect')
+
+  ;(await watchA()).stream.close(constants.NGHTTP2_CANCEL)
+  call(WATCH).stream.close(constants.NGHTTP2_CANCEL)
+
+  await expect.poll(disconnects, { timeout: 20_000 }).toHaveLength(2)
+})
+
 test('answers LeaseKeepAlive requests in order and ends the stream when the client does', async () => {
   await open()
-  const renewal = call('/etcdserverpb.Lease/LeaseKeepAlive')
+  const ids = [{ id: '7' }, { id: '9223372036854775807' }] as const
 
-  renewal.stream.write(encodeGrpcFrame(toWire('LeaseRequest', { ID: '7' })))
-  renewal.stream.end(encodeGrpcFrame(toWire('LeaseRequest', { ID: '9223372036854775807' })))
-  await renewal.ended
+  const renewal = await call('etcdserverpb.Lease/LeaseKeepAlive').send(ids[0]).finish(ids[1])
 
-  expect(renewal.messages).toMatchObject([{ ID: '7' }, { ID: '9223372036854775807' }])
-  expect(renewal.status).toBe('0')
+  expect(renewal).toMatchObject({ messages: ids, status: '0' })
 })
 
 test.each([
@@ -122,7 +103,7 @@ test.each([
   ['/etcdserverpb.KV/Put', '2', 'EOF'],
 ])('rejects a call of %s without a message with status %s: %s', async (path, status, text) => {
   await open()
-  const result = call(path)
+  const result = call(PUT, { ':path': path })
   result.stream.end()
   await result.ended
 
@@ -132,41 +113,128 @@ test.each([
 test("returns etcd's status code and message for a failed call", async () => {
   await open()
 
-  const { status, text } = await unaryCall('etcdserverpb.KV/Put', { ...A, lease: '5' })
+  const { status, text } = await call(PUT).finish({ ...A, lease: '5' })
 
   expect([status, text]).toEqual(['5', 'etcdserver: requested lease not found'])
 })
 
-test('rejects a transaction with 40,000 empty comparisons as etcd 3.4.23 does', async () => {
+test('rejects a transaction with 200,000 empty comparisons as etcd does', async () => {
   await open()
-  const response = call('/etcdserverpb.KV/Txn')
 
-  response.stream.end(encodeGrpcFrame('\x0a\x00'.repeat(40_000)))
-  await response.ended
+  const { status, text } = await call('etcdserverpb.KV/Txn').finish(
+    Buffer.alloc(400_000, '0a00', 'hex'),
+  )
 
-  expect(response.status).toBe('3')
-  expect(response.text).toBe('etcdserver: too many operations in txn request')
+  expect([status, text]).toEqual(['3', 'etcdserver: too many operations in txn request'])
 })
 
 test('a health watch responds immediately and stays open', async () => {
   await open()
   const watch = async (service: string) => {
-    const stream = request('/grpc.health.v1.Health/Watch')
-    // `AuthNameRequest` has the same wire format as `HealthCheckRequest`.
-    stream.end(encodeGrpcFrame(toWire('AuthNameRequest', { name: service })))
-    const message = await new Promise<Buffer>((resolve) => stream.once('data', resolve))
-    return { stream, message }
+    // This request has the wire format of `HealthCheckRequest`: one string.
+    const { stream } = call('etcdserverpb.Auth/UserGet', {
+      ':path': '/grpc.health.v1.Health/Watch',
+    }).send({ name: service })
+    const [message] = await once(stream.removeAllListeners('data').end(), 'data')
+    return [message.toString('hex'), stream]
   }
 
-  const [server, other] = [await watch(''), await watch('etcdserverpb.KV')]
-  await unaryCall('etcdserverpb.KV/Put', { ...A, value: 'Yg==' })
+  const [[serving, first], [unknown, second]] = [await watch(''), await watch('etcdserverpb.KV')]
+  await call(PUT).finish(A)
 
-  // SERVING and SERVICE_UNKNOWN: etcd reports only the health of the whole server.
-  expect([server.message, other.message]).toEqual([
-    encodeGrpcFrame('\x08\x01'),
-    encodeGrpcFrame('\x08\x03'),
-  ])
-  expect([server.stream.closed, other.stream.closed]).toEqual([false, false])
+  // etcd reports only the health of the whole server.
+  expect([serving, unknown]).toEqual(['00000000020801', '00000000020803'])
+  expect([first.closed, second.closed]).toEqual([false, false])
+})
+
+test('a recording with binary keys and extreme integers replays with the same fingerprint', async () => {
+  await open()
+  const key = String.fromCharCode(...Array.from({ length: 256 }, (_, byte) => byte))
+  call(WATCH).send({ createRequest: { key } })
+  await call(PUT).finish({ key, value: key.repeat(20) })
+  await call('etcdserverpb.Auth/RoleAdd').finish({ name: '\xff' })
+  await call(RANGE).finish({ key, limit: 2 ** 63, revision: -1 })
+
+  expectReplay()
+})
+
+function expectReplay(): void {
+  const folder = mkdtempSync(join(tmpdir(), 'recording-'))
+  const { yaml = '', files = [] } = serving?.recording() ?? {}
+  for (const [name, bytes] of files) writeFileSync(join(folder, name), bytes, 'latin1')
+  writeFileSync(join(folder, 'session.yaml'), yaml)
+  expect(runScenario(loadScenario(join(folder, 'session.yaml'))).fingerprint).toBe(
+    serving?.simulation.fingerprint,
+  )
+}
+
+describe('a watcher that stops reading', () => {
+  const isPaused = () =>
+    serving?.simulation.actions.some(
+      ({ action }) => action.kind === 'send' && isFlowControl(action.body ?? ''),
+    )
+
+  /** Writes until the member has been told to hold back, and twice more. Returns the revisions. */
+  async function overflow(): Promise<number[]> {
+    const revisions: number[] = []
+    const put = async (value: string): Promise<void> => {
+      const { messages } = await call(PUT).finish({ ...A, value })
+      revisions.push(messages[0]?.header?.revision ?? 0)
+    }
+    while (!isPaused() && revisions.length < 100) await put('v'.repeat(1_000_000))
+    await put('')
+    await put('')
+    return revisions
+  }
+
+  const revisionsOf = ({ messages }: GrpcCall<typeof WATCH>) =>
+    messages.flatMap(({ events = [] }) => events.map(({ kv }) => kv?.modRevision))
+
+  test('receives every event once it reads again', async () => {
+    await open()
+    const watch = await watchA()
+    watch.stream.pause()
+
+    const revisions = await overflow()
+    watch.stream.resume()
+    await watch.until(() => revisionsOf(watch).length >= revisions.length)
+
+    expect(revisionsOf(watch)).toEqual(revisions)
+    expectReplay()
+  })
+
+  test('is cancelled if the events that it has not been sent are compacted', async () => {
+    await open()
+    const watch = await watchA()
+    watch.stream.pause()
+
+    const revisions = await overflow()
+    await call('etcdserverpb.KV/Compact').finish({ revision: revisions.at(-1) })
+    watch.stream.resume()
+    await watch.until(() => watch.messages.at(-1)?.canceled === true)
+
+    expect(revisionsOf(watch)).toEqual(revisions.slice(0, -2))
+    expect(watch.messages.at(-1)?.compactRevision).toBe(revisions.at(-1))
+  })
+
+  test('is held back over the JSON gateway too', async () => {
+    const port = await open()
+    const watch = request({ host: '127.0.0.1', port, path: '/v3/watch', method: 'POST' })
+    const [response] = await once(watch.end('{"create_request": {"key": "YQ=="}}'), 'response')
+
+    const revisions = await overflow()
+    const received: number[] = []
+    const lines = createInterface(response.on('error', () => {}))
+    for await (const line of lines) {
+      for (const { kv } of JSON.parse(line).result.events ?? [])
+        received.push(Number(kv.mod_revision))
+      if (received.length >= revisions.length) break
+    }
+    lines.close()
+    watch.destroy()
+
+    expect([isPaused(), received]).toEqual([true, revisions])
+  })
 })
 
 test('sends GOAWAY to a client that pings too often', async () => {
@@ -190,7 +258,7 @@ test('closes only the offending connection on a protocol error, without GOAWAY',
 
   socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n and then something else')
   await ended
-  const { status } = await unaryCall('etcdserverpb.KV/Range', A)
+  const { status } = await call(RANGE).finish(A)
 
   const [settings, ...rest] = chunks
   expect([settings?.at(3), rest, status]).toEqual([4, [], '0'])

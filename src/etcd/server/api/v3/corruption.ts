@@ -2,7 +2,7 @@ import { formatGoDuration } from '../../../../base/go/duration.ts'
 import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import type { HttpRequest } from '../../../../sim/network/http.ts'
+import { type HttpRequest, peerMessageOf } from '../../../../sim/network/http.ts'
 import { hashKeys, type KeyHash } from '../../../mvcc/key-hash.ts'
 import { isRejected } from '../../../mvcc/response.ts'
 import { ALARM_TYPE } from '../../apply/v3/backend.ts'
@@ -283,7 +283,7 @@ function hashResponse(server: ApiMember, { hash, compactRevision }: KeyHash): Ap
 
 function parseRevision(body: HttpRequest['body']): number | undefined {
   if (typeof body !== 'string') {
-    return (body.message as { readonly revision?: number }).revision ?? 0
+    return (peerMessageOf(body) as { readonly revision?: number } | undefined)?.revision ?? 0
   }
   try {
     const { revision = 0 } = JSON.parse(body) ?? {}

@@ -1,7 +1,7 @@
 import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import type { ExchangeId, HttpRequest } from '../../../../sim/network/http.ts'
+import { type ExchangeId, type HttpRequest, peerMessageOf } from '../../../../sim/network/http.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { toMemberId } from '../../apply/membership.ts'
 import { formatDecimalId } from '../../ids.ts'
@@ -203,7 +203,7 @@ export function handlePeerLeaseRequest(
   system: System,
 ): void {
   const recipient = { exchange, port: 'peer', isHead: false } as const
-  const message = typeof body === 'string' ? {} : body.message
+  const message = peerMessageOf(body) ?? {}
   const { id = '0', withKeys = false } = message as { id?: string; withKeys?: boolean }
   if (!server.backend.leases.isPrimary) {
     sendResponse(system, recipient, textError(400, 'not a primary lessor'))

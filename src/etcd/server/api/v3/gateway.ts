@@ -94,7 +94,3 @@ const GATEWAYS: Readonly<Record<ServerProfile['gateway'], Gateway>> = {
 }
 
 export const gatewayOf = (system: System): Gateway => GATEWAYS[profileOf(system).gateway]
-
-/** Formats the error that ends a gRPC call inside the simulation, in every version alike. */
-export const formatRpcError = (failure: RpcStatus): string =>
-  V1_9.streamErrorBody(failure, V1_9.httpStatus(failure.code))

@@ -1,7 +1,8 @@
 import { memoize } from '../../../../base/memoize.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import type { Headers } from '../../../../sim/network/http.ts'
+import type { Body, GrpcBody, ResponseHead } from '../../../../sim/network/http.ts'
 import { type RpcErrorName, type RpcStatus, toRpcStatus } from '../../../api/errors.ts'
+import { compactMessage } from '../../../api/message-forms.ts'
 import { METHODS } from '../../../api/methods.ts'
 import { encodeTypedMessage, type TypedMessage } from '../../../api/typed-message.ts'
 import { dateHeader } from '../../../shared/date-header.ts'
@@ -12,7 +13,7 @@ import type { V3Call } from '../../raft/continuation.ts'
 import { DEADLINE_EXCEEDED } from '../../raft/propose.ts'
 import { CORS_HEADERS, jsonResponse, sendResponse, startChunkedResponse } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
-import { formatRpcError, gatewayOf } from './gateway.ts'
+import { gatewayOf } from './gateway.ts'
 import { removeWatcher } from './remove-watcher.ts'
 
 /** Converts a hex ID to decimal. Memoized because every response header repeats the same IDs. */
@@ -40,7 +41,8 @@ const JSON_TYPE = ['Content-Type', 'application/json'] as const
 const GRPC_TYPE = ['Grpc-Metadata-Content-Type', 'application/grpc'] as const
 const TRAILER = ['Trailer', 'Grpc-Trailer-Content-Type'] as const
 const CHUNKED = ['Transfer-Encoding', 'chunked'] as const
-const RPC_HEADERS: Headers = [['Content-Type', 'application/grpc']]
+const RPC_HEAD: ResponseHead = { status: 200, headers: [['Content-Type', 'application/grpc']] }
+const NO_MESSAGES: GrpcBody = { kind: 'grpc', messages: [] }
 
 /** Sends a response message. A stream stays open. Does nothing if the call has no client. */
 export function sendRpcResponse(
@@ -52,34 +54,39 @@ export function sendRpcResponse(
   const { exchange, protocol } = call
   if (exchange === 0) return
   emitApiEvent(server, { kind: 'api.sent', exchange, response: message }, system)
-  const text = encodeTypedMessage(fillHeader(server, message))
+  const filled = fillHeader(server, message)
   if (isStream(call)) {
-    writeToStream(server, call, `{"result":${text}}\n`, system)
+    const chunk =
+      protocol === 'rpc' ? toGrpcBody(filled) : `{"result":${encodeTypedMessage(filled)}}\n`
+    writeToStream(server, call, chunk, system)
     return
   }
   server.calls.withDeadline.delete(exchange)
-  if (protocol === 'rpc') {
-    system.sendResponse(exchange, { status: 200, headers: RPC_HEADERS }, `{"result":${text}}\n`)
-  } else {
+  if (protocol === 'rpc') system.sendResponse(exchange, RPC_HEAD, toGrpcBody(filled))
+  else {
     const headers = [JSON_TYPE, GRPC_TYPE]
     const recipient = { exchange, port: 'client', isHead: false } as const
-    sendResponse(system, recipient, { status: 200, headers, body: text })
+    sendResponse(system, recipient, { status: 200, headers, body: encodeTypedMessage(filled) })
   }
+}
+
+function toGrpcBody({ name, fields }: TypedMessage): GrpcBody {
+  return { kind: 'grpc', messages: [compactMessage(name, fields)] }
 }
 
 function writeToStream(
   server: ApiMember,
   { exchange, protocol }: V3Call,
-  line: string,
+  chunk: Body,
   system: System,
 ): void {
   const { headersSent } = server.calls
   if (!headersSent.has(exchange)) {
     headersSent.add(exchange)
-    if (protocol === 'rpc') system.writeHead(exchange, { status: 200, headers: RPC_HEADERS })
+    if (protocol === 'rpc') system.writeHead(exchange, RPC_HEAD)
     else startChunkedResponse(system, exchange, [JSON_TYPE, GRPC_TYPE])
   }
-  system.write(exchange, line)
+  system.write(exchange, chunk)
 }
 
 /** Errors raised by the interceptor, before a call reaches its service. */
@@ -152,16 +159,18 @@ function failStream(server: ApiMember, call: V3Call, failure: RpcStatus, system:
   const { exchange, protocol } = call
   const gateway = gatewayOf(system)
   const status = gateway.httpStatus(failure.code)
-  const line =
-    protocol === 'rpc' ? formatRpcError(failure) : gateway.streamErrorBody(failure, status)
+  const body =
+    protocol === 'rpc'
+      ? { ...NO_MESSAGES, error: failure }
+      : gateway.streamErrorBody(failure, status)
   if (server.calls.headersSent.has(exchange)) {
-    system.write(exchange, line)
+    system.write(exchange, body)
     system.end(exchange)
   } else if (protocol === 'rpc') {
-    system.sendResponse(exchange, { status: 200, headers: RPC_HEADERS }, line)
+    system.sendResponse(exchange, RPC_HEAD, body)
   } else {
     const headers = [...CORS_HEADERS, JSON_TYPE, dateHeader(system), CHUNKED]
-    system.sendResponse(exchange, { status, headers }, line)
+    system.sendResponse(exchange, { status, headers }, body)
   }
   releaseCall(server, exchange, system)
 }
@@ -170,8 +179,7 @@ function failStream(server: ApiMember, call: V3Call, failure: RpcStatus, system:
 export function closeRpcStream(server: ApiMember, call: V3Call, system: System): void {
   const { exchange, protocol } = call
   if (server.calls.headersSent.has(exchange)) system.end(exchange)
-  else if (protocol === 'rpc')
-    system.sendResponse(exchange, { status: 200, headers: RPC_HEADERS }, '')
+  else if (protocol === 'rpc') system.sendResponse(exchange, RPC_HEAD, NO_MESSAGES)
   else {
     const headers = [...CORS_HEADERS, JSON_TYPE, dateHeader(system), CHUNKED]
     system.sendResponse(exchange, { status: 200, headers }, '')

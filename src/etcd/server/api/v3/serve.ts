@@ -7,15 +7,24 @@
 // requests.
 //
 // Background loops run on timers: watchable-store.ts, lease-expiry.ts, compactor.ts and
-// corruption.ts. Inside the simulation, a gRPC message is one line of JSON.
+// corruption.ts.
 //
 // Upstream: etcd v3.4.23, etcdserver/api/v3rpc and etcdserver/v3_server.go.
 
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { getHeader, type Headers, type HttpRequest } from '../../../../sim/network/http.ts'
+import {
+  type Body,
+  type GrpcBody,
+  getHeader,
+  type Headers,
+  type HttpRequest,
+  isFlowControl,
+  isGrpcBody,
+} from '../../../../sim/network/http.ts'
 import type { RpcErrorName } from '../../../api/errors.ts'
 import { parseGrpcTimeout } from '../../../api/grpc-timeout.ts'
+import { completeMessage } from '../../../api/message-forms.ts'
 import { METHOD_BY_GATEWAY_PATH, METHODS, type MethodName } from '../../../api/methods.ts'
 import { NULL_ELEMENT_ERROR, parseJsonMessage, parseJsonMessages } from '../../../api/read-json.ts'
 import type { MessageName } from '../../../api/schema.ts'
@@ -43,7 +52,7 @@ import { failCall, releaseCall, sendGatewayError } from './reply.ts'
 import { warnIfSlowRead } from './slow-read.ts'
 import { openStream, updateStream } from './stream.ts'
 import { WATCH_HANDLERS } from './watch.ts'
-import { notifyWatchers, restartWatchers } from './watchable-store.ts'
+import { notifyWatchers, restartWatchers, setStreamPaused } from './watchable-store.ts'
 
 const HANDLERS: RpcHandlers<''> = {
   ...KV_HANDLERS,
@@ -147,14 +156,14 @@ function startCall(
   system: System,
 ): void {
   const isStream = METHODS[call.method][2] === 'stream'
-  const body = typeof request.body === 'string' ? request.body : ''
-  const { messages, error } = parseRequest(call, body, system)
+  const { messages, error } = parseRequest(call, request.body, system)
   if (error === NULL_ELEMENT_ERROR && call.protocol === 'gateway') {
     system.drop(call.exchange)
     return
   }
   if (error !== undefined && messages.length === 0) {
-    sendGatewayError(call, { code: isStream ? 2 : 3, text: error }, system)
+    if (call.protocol === 'rpc') failCall(server, call, { code: 13, text: error }, system)
+    else sendGatewayError(call, { code: isStream ? 2 : 3, text: error }, system)
     return
   }
   const rejection = intercept(server, call, messages[0], needsLeader)
@@ -169,11 +178,14 @@ function startCall(
 
 function parseRequest(
   { method, protocol }: V3Call,
-  body: string,
+  input: Body,
   system: System,
 ): ReturnType<typeof parseJsonMessages> {
   const [name, , kind] = METHODS[method]
+  if (isGrpcBody(input)) return readGrpcMessages(name, input, kind === 'stream')
+  const body = typeof input === 'string' ? input : ''
   const parse = kind === 'stream' ? parseJsonMessages : parseUnary
+  // Recordings of release 0.2 have gRPC requests as JSON.
   if (protocol === 'rpc') return parse(name, body)
   const gateway = gatewayOf(system)
   const rewritten = gateway.rewrite(name, body)
@@ -181,6 +193,17 @@ function parseRequest(
     return { messages: [], error: rewritten.error }
   const { messages, error } = parse(name, rewritten.body)
   return { messages, error: error === undefined ? rewritten.error : gateway.rewordError(error) }
+}
+
+function readGrpcMessages(
+  name: MessageName,
+  body: GrpcBody,
+  isStream: boolean,
+): ReturnType<typeof parseJsonMessages> {
+  const messages = body.messages.flatMap((message) => completeMessage(name, message) ?? [])
+  if (messages.length === (isStream ? body.messages.length : 1))
+    return { messages, error: undefined }
+  return { messages: [], error: `grpc: error unmarshalling request: not a ${name}` }
 }
 
 function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJsonMessages> {
@@ -233,7 +256,7 @@ function closeSend(server: ApiMember, exchange: number, system: System): void {
   if (stream.renewals.length === 0) renewNextLease(server, exchange, system)
 }
 
-/** Handles more messages on an open stream, or the client's half-close. */
+/** Handles more messages on an open stream, flow control, or the client's half-close. */
 export function handleStreamInput(
   server: ApiMember,
   input: Extract<ProgramInput, { kind: 'request-chunk' | 'half-closed' }>,
@@ -245,8 +268,11 @@ export function handleStreamInput(
     closeSend(server, input.exchange, system)
     return
   }
-  const body = typeof input.body === 'string' ? input.body : ''
-  const { messages, error } = parseRequest(call, body, system)
+  if (isFlowControl(input.body)) {
+    setStreamPaused(server, input.exchange, input.body.isPaused, system)
+    return
+  }
+  const { messages, error } = parseRequest(call, input.body, system)
   for (const message of messages) dispatch(server, call, message, system)
   if (error !== undefined) failCall(server, call, { code: 13, text: error }, system)
 }

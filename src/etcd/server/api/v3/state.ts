@@ -15,6 +15,8 @@ export interface OpenStream {
   readonly needsLeader: boolean
   /** The client has finished sending. */
   readonly isHalfClosed: boolean
+  /** The client is not reading, so its watchers are sent nothing. */
+  readonly isPaused: boolean
   /** Key of the stream's progress timer. */
   readonly number: number
   /** Monotonic time at which the stream was opened. */

@@ -24,6 +24,7 @@ export function openStream(
     call,
     needsLeader,
     isHalfClosed: false,
+    isPaused: false,
     number: calls.nextStream,
     openedUs: system.monotonic(),
     watchers: new Map(),

@@ -56,6 +56,24 @@ function scheduleSync({ serving }: ApiMember, system: System): void {
   system.setTimer(SYNC_WATCHERS_TIMER, 0, timeToNextPeriod(sinceUs, SYNC_INTERVAL_US))
 }
 
+/**
+ * Pauses or resumes the watchers of a stream. A paused watcher becomes unsynced at its next event,
+ * and later catches up from the store, unless that event has been compacted by then.
+ * Source: etcd v3.4.23, mvcc/watchable_store.go, notify and moveVictims.
+ */
+export function setStreamPaused(
+  server: ApiMember,
+  exchange: ExchangeId,
+  isPaused: boolean,
+  system: System,
+): void {
+  updateStream(server, exchange, { isPaused })
+  if (!isPaused && server.calls.unsynced.size > 0) system.setTimer(SYNC_WATCHERS_TIMER, 0, 0)
+}
+
+const isPaused = ({ calls }: ApiMember, watcher: Watcher | undefined): boolean =>
+  calls.streams.get(watcher?.exchange ?? 0)?.isPaused === true
+
 /** Sends changes to the synced watchers: one response per revision, with events in apply order. */
 export function notifyWatchers(
   server: ApiMember,
@@ -86,6 +104,11 @@ function notifyRevision(
       const watcher = calls.watchers.get(number)
       if (watcher === undefined || calls.unsynced.has(number) || watcher.next > revision) continue
       if (!matchesWatchFilter(watcher, change)) continue
+      if (isPaused(server, watcher)) {
+        calls.watchers.set(number, { ...watcher, next: revision })
+        calls.unsynced.add(number)
+        continue
+      }
       const matching = changesByWatcher.get(number)
       if (matching === undefined) changesByWatcher.set(number, [change])
       else matching.push(change)
@@ -157,7 +180,10 @@ function splitIntoFragments(message: WatchMessage, maxBytes: number): readonly W
 export function onSyncWatchersTimer(server: ApiMember, system: System): void {
   const { calls, backend } = server
   const { keys } = backend
-  for (const number of [...calls.unsynced].slice(
+  const ready = [...calls.unsynced].filter(
+    (number) => !isPaused(server, calls.watchers.get(number)),
+  )
+  for (const number of ready.slice(
     0,
     server.rules.limits.watchersPerSync ?? MAX_WATCHERS_PER_SYNC,
   )) {
@@ -177,7 +203,7 @@ export function onSyncWatchersTimer(server: ApiMember, system: System): void {
     if (matching.length > 0) sendEvents(server, number, matching, keys.revision, system)
     if (next > keys.revision) calls.unsynced.delete(number)
   }
-  if (calls.unsynced.size > 0) scheduleSync(server, system)
+  if (ready.some((number) => calls.unsynced.has(number))) scheduleSync(server, system)
 }
 
 /**
