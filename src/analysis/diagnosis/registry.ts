@@ -42,6 +42,7 @@ import { discoveryOnMember } from './rules/discovery/discovery-on-member.ts'
 import { fullCluster } from './rules/discovery/full-cluster.ts'
 import { incompleteCluster } from './rules/discovery/incomplete-cluster.ts'
 import { noServiceResponse } from './rules/discovery/no-service-response.ts'
+import { notInSrv } from './rules/discovery/not-in-srv.ts'
 import { secondCluster } from './rules/discovery/second-cluster.ts'
 import { serviceUnreachable } from './rules/discovery/service-unreachable.ts'
 import { splitBrain } from './rules/discovery/split-brain.ts'
@@ -63,6 +64,7 @@ import { quorumLost } from './rules/membership/quorum-lost.ts'
 import { removedMember } from './rules/membership/removed-member.ts'
 import { dnsFailure } from './rules/network/dns-failure.ts'
 import { firewall } from './rules/network/firewall.ts'
+import { httpProxy } from './rules/network/http-proxy.ts'
 import { loopbackAdvertised } from './rules/network/loopback-advertised.ts'
 import { loopbackJoiner } from './rules/network/loopback-joiner.ts'
 import { loopbackListeners } from './rules/network/loopback-listeners.ts'
@@ -70,6 +72,7 @@ import { lossyNetwork } from './rules/network/lossy-network.ts'
 import { partitioned } from './rules/network/partitioned.ts'
 import { peerAddressChanged } from './rules/network/peer-address-changed.ts'
 import { peerPortMismatch } from './rules/network/peer-port-mismatch.ts'
+import { schemeMismatch } from './rules/network/scheme-mismatch.ts'
 import { sharedAddress } from './rules/network/shared-address.ts'
 import { slowNetwork } from './rules/network/slow-network.ts'
 import { unreachablePeerAddress } from './rules/network/unreachable-peer-address.ts'
@@ -111,6 +114,8 @@ export const RULES: readonly DiagnosisRule[] = [
   dnsFailure,
   loopbackListeners,
   peerPortMismatch,
+  schemeMismatch,
+  notInSrv,
   peerAddressChanged,
   loopbackAdvertised,
   listensOnLoopback,
@@ -144,6 +149,7 @@ export const RULES: readonly DiagnosisRule[] = [
   incompleteCluster,
   splitBrain,
   fullCluster,
+  httpProxy,
   userDataError,
   failedUnit,
   startupError,

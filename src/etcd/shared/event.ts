@@ -204,7 +204,8 @@ export interface EtcdConfigured {
   /**
    * Settings that affect clients and peers: `v2-off` (v2 API disabled), `force-new-cluster`
    * (`--force-new-cluster`), `tls` (it has certificates, which are assumed valid) and `http-proxy`
-   * (`HTTP_PROXY` or `HTTPS_PROXY` is set). `v3-discovery` tells the protocol of `discovery`.
+   * (it dials a peer in `cluster` through a proxy). `v3-discovery` tells the protocol of
+   * `discovery`.
    */
   readonly traits: readonly (
     | 'v2-off'

@@ -109,6 +109,13 @@ describe('SRV discovery', () => {
     expect(run.verdict).toEqual({ kind: 'passed' })
   })
 
+  it('diagnoses a member that has no record', () => {
+    const srv = { '_etcd-server._tcp.example.com': targets.slice(0, 2) }
+    const diagnosis = [{ at: '10s', diagnosis: 'not-in-srv-records' }]
+    const run = runScenario(world({ network: { srv }, steps, expect: diagnosis }))
+    expect(run.verdict).toEqual({ kind: 'passed' })
+  })
+
   it('ignores the records for http in etcd 3.4', () => {
     const run = runScenario(world({ 'etcd-version': '3.4', network, steps }))
     expect(journalOf(run, 'm1')).toContain('error querying DNS SRV records for _etcd-server-ssl')

@@ -14,13 +14,24 @@ export const membersOf = ({ memberLists }: RunFacts, clusterId: string): readonl
 
 /**
  * Returns the ID of the cluster in which the most machines have served clients. Ties go to the
- * first; empty if there is none.
+ * first; empty if there is none. A cluster that was restored from a snapshot replaces all others,
+ * unless more machines still run one of them.
  */
-export function mainClusterId({ starts }: RunFacts): string {
+export function mainClusterId({ starts, events }: RunFacts): string {
   const served = new Map<string, Set<string>>()
   for (const { clusterId, machine, servingSince } of starts) {
     if (clusterId === '' || servingSince === null) continue
     served.set(clusterId, (served.get(clusterId) ?? new Set()).add(machine))
+  }
+  const restore =
+    served.size > 1
+      ? events.findLast(({ event }) => event.kind === 'snapshot.restored')?.event
+      : undefined
+  if (restore?.kind === 'snapshot.restored' && served.has(restore.clusterId)) {
+    const running = (id: string): number =>
+      starts.filter(({ clusterId, exit }) => clusterId === id && exit === null).length
+    if ([...served.keys()].every((id) => running(id) <= running(restore.clusterId)))
+      return restore.clusterId
   }
   const sizes = [...served].map(([clusterId, machines]) => ({ clusterId, size: machines.size }))
   return sizes.reduce((a, b) => (b.size > a.size ? b : a), { clusterId: '', size: 0 }).clusterId

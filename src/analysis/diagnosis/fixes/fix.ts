@@ -104,14 +104,24 @@ export const withToken = (
   token = FRESH_TOKEN,
 ): readonly ConfigChange[] =>
   machines.flatMap((machine): readonly ConfigChange[] => {
-    const url = starts.find((start) => start.machine === machine)?.config.discovery ?? ''
+    const config = starts.find((start) => start.machine === machine)?.config
+    const url = config?.discovery ?? ''
     const old = /([^/]+)\/*$/.exec(url)?.[1]
     if (old === undefined || old === token) return []
+    const flags = config?.traits.includes('v3-discovery')
+      ? { 'discovery-token': token }
+      : { discovery: url.replace(old, token) }
     return [
       { kind: 'user-data', machine, find: old, put: token },
-      { kind: 'flags', machine, flags: { discovery: url.replace(old, token) } },
+      { kind: 'flags', machine, flags },
     ]
   })
+
+/** Returns the advice to replace a token: `forUrl`, unless the run uses v3 discovery, which has no URL. */
+export const newTokenAdvice = ({ starts }: RunFacts, forUrl: string): string =>
+  starts.some(({ config }) => config.traits.includes('v3-discovery'))
+    ? 'Create a new token on the discovery service ("etcdctl put /_etcd/registry/TOKEN/_config/size N") and pass it as --discovery-token on every machine.'
+    : forUrl
 
 /**
  * Returns flags that listen for clients on all interfaces and advertise the machine's private

@@ -1,5 +1,7 @@
+import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 import type { EtcdConfigured } from '../../shared/event.ts'
 import type { Config, ListenAddress } from './config.ts'
+import { findHttpProxy } from './peer-dialer.ts'
 import { isWithoutTls } from './tls.ts'
 
 /** What the process determined from its flags and data directory at start-up. */
@@ -15,7 +17,6 @@ export function createConfiguredEvent(
   { branch, storedMemberId }: StartupInfo,
 ): EtcdConfigured {
   const { v3Discovery: v3 } = config
-  const { httpProxy, httpsProxy } = config.peerDialer
   return {
     kind: 'etcd.configured',
     name: config.name,
@@ -34,11 +35,19 @@ export function createConfiguredEvent(
       ...(config.isV2Enabled ? [] : ['v2-off' as const]),
       ...(config.isNewClusterForced ? ['force-new-cluster' as const] : []),
       ...(Object.values(config.tls).every(isWithoutTls) ? [] : ['tls' as const]),
-      ...(httpProxy === '' && httpsProxy === '' ? [] : ['http-proxy' as const]),
+      ...(dialsThroughProxy(config) ? ['http-proxy' as const] : []),
       ...(v3 === null ? [] : ['v3-discovery' as const]),
     ],
   }
 }
+
+const dialsThroughProxy = ({ initialCluster, advertisePeerUrls, peerDialer }: Config): boolean =>
+  initialCluster.split(',').some((entry) => {
+    const url = entry.slice(entry.indexOf('=') + 1)
+    const peer = advertisePeerUrls.includes(url) ? undefined : parseRequestTarget(url)?.endpoint
+    const tls = url.startsWith('https:') ? 'anonymous' : 'off'
+    return peer !== undefined && findHttpProxy(peerDialer, { ...peer, tls }) !== undefined
+  })
 
 const formatListenAddress = ({ host, port }: ListenAddress): string =>
   `${host === '::' ? '0.0.0.0' : host}:${port}`

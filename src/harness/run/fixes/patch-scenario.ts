@@ -3,8 +3,10 @@ import { type ConfigChange, FRESH_TOKEN } from '../../../analysis/diagnosis/fixe
 import type { UserDataEdit } from '../../../analysis/diagnosis/fixes/step.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
+import { v3SizeKey } from '../../../etcd/discovery/v3-registry.ts'
 import { autofixCloudConfig } from '../../../machine/lint/autofix.ts'
 import type { Action } from '../../../world/runtime/action.ts'
+import { isV3Registry } from '../../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../../world/runtime/discovery-storage.ts'
 import { resolveDiscovery } from '../../scenario/resolve/discovery.ts'
 import type { Scenario } from '../../scenario/scenario.ts'
@@ -109,9 +111,14 @@ export function diffUserData(before: Scenario, after: Scenario): readonly UserDa
 export function createTokenRequest(
   { discovery }: Scenario,
   token: string,
-): Extract<Action, { readonly kind: 'request' }> {
+): Extract<Action, { readonly kind: 'request' | 'etcdctl' }> {
   const { port, directory } = getTokenLocation(discoveryServiceOf(discovery))
   const size = discovery?.size
+  if (isV3Registry(discovery)) {
+    const args = ['put', v3SizeKey(token), String(size ?? 3), `--endpoints=127.0.0.1:${port}`]
+    const id = 'fix:token'
+    return { kind: 'etcdctl', id, from: 'discovery', args, input: '', endpoints: [], limitUs: null }
+  }
   const key = size === undefined ? token : `${token}/_config/size`
   return {
     kind: 'request',

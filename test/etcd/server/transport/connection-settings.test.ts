@@ -48,9 +48,14 @@ describe('peer TLS', () => {
         ...ALL.map((name) => ({ at: '5s', do: startWithTls(name, ['--peer-auto-tls']) })),
         etcdctl('8s', 'put a 1', 'write'),
       ],
+      expect: [
+        { at: '14s', response: 'write', 'exit-code': 1 },
+        { at: '14s', diagnosis: 'peer-scheme-mismatch' },
+      ],
       duration: '14s',
     })
     expect(resultsOf(run)).toEqual({ write: '1 Error: context deadline exceeded' })
+    expect(run.verdict).toEqual({ kind: 'passed' })
     const journal = journalOf(run, 'm1')
     expect(journal).toMatch(
       /rejected connection from "10.10.10.2:\d+" \(error "tls: first record does not look like a TLS handshake"/,
@@ -120,12 +125,15 @@ describe('HTTP_PROXY', () => {
           do: start('m2', ['m1', 'm2'], { env, args: ['--initial-cluster-state=existing'] }),
         },
       ],
-      duration: '8s',
+      expect: 'no_proxy' in env ? [] : [{ at: '20s', diagnosis: 'http-proxy' }],
+      duration: '20s',
     })
 
   it('keeps a member from joining, unless its peers are in NO_PROXY', () => {
     const env = { HTTP_PROXY: 'http://127.0.0.1:9' }
-    const journal = journalOf(join(env), 'm2')
+    const run = join(env)
+    expect(run.verdict).toEqual({ kind: 'passed' })
+    const journal = journalOf(run, 'm2')
     expect(journal).toContain('proxyconnect tcp: dial tcp 127.0.0.1:9: connect: connection refused')
     expect(journal).toContain('cannot fetch cluster info from peer urls')
     expect(journalOf(join({ ...env, no_proxy: '10.0.0.0/8' }), 'm2')).toContain('ready to serve')

@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { etcdMachines } from '../../facts/members.ts'
-import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { newTokenAdvice, rebuildWith, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -59,8 +59,10 @@ function diagnose(
     name: 'incomplete-cluster',
     machine,
     causeText: `${machine} is waiting for ${more} to register at the discovery URL, and never times out. Until then, its ports accept connections but do not respond.`,
-    fixText:
+    fixText: newTokenAdvice(
+      facts,
       'Boot enough machines to reach the token\'s cluster size, or bootstrap again with a token of the right size ("curl https://discovery.etcd.io/new?size=N").',
+    ),
     ...fromEvidence(facts, [seq]),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith({ kind: 'token-size', size: all.length }, ...withToken(facts, all))],

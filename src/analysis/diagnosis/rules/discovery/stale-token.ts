@@ -5,7 +5,7 @@ import {
   isStaleV2Token,
 } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { newTokenAdvice, rebuildWith, withToken } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -51,7 +51,7 @@ function diagnose(
     name: 'stale-token',
     machine,
     causeText: `${machine} uses the stale token ${token}: its cluster no longer exists, and none of the registered peer addresses (${addresses}) belongs to a running member.`,
-    fixText: FIX_TEXT,
+    fixText: newTokenAdvice(facts, FIX_TEXT),
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith(...withToken(facts, [machine]))],
@@ -67,7 +67,7 @@ function diagnoseV2(
     name: 'stale-token',
     machine,
     causeText: `${machine} uses the stale token ${token}: it has already bootstrapped a cluster, and none of that cluster's initial members is running.`,
-    fixText: FIX_TEXT,
+    fixText: newTokenAdvice(facts, FIX_TEXT),
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
     fixes: [rebuildWith(...withToken(facts, [machine]))],

@@ -1,6 +1,6 @@
 import type { EtcdStart } from '../../facts/facts.ts'
 import { isLikelyTypo, tokenOf } from '../../facts/separate-cluster.ts'
-import { fixOf, withToken } from '../../fixes/fix.ts'
+import { fixOf, newTokenAdvice, withToken } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
@@ -53,8 +53,10 @@ export const unknownToken: DiagnosisRule = {
               name: 'unknown-token',
               causeText: `The token ${token} does not exist on the discovery service. It was never generated, or it has been deleted.`,
               problemKey: token,
-              fixText:
+              fixText: newTokenAdvice(
+                facts,
                 'Generate a discovery URL ("curl https://discovery.etcd.io/new?size=3") and use the complete URL on every machine.',
+              ),
               fixes: [{ kind: 'rebuild', changes: withToken(facts, [machine]) }],
             },
           ]

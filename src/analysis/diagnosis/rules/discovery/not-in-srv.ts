@@ -1,0 +1,31 @@
+import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { bootSymptoms, exitSymptoms } from '../../symptom.ts'
+
+/** A member that uses SRV discovery finds no record for its own peer URL. */
+export const notInSrv: DiagnosisRule = {
+  names: ['not-in-srv-records'],
+  detect: (facts, symptoms) =>
+    exitSymptoms(symptoms).flatMap(({ start }): readonly Finding[] => {
+      const { machine, config, at, seq } = start
+      const event = facts.events.findLast(
+        (record) => record.machine === machine && record.event.kind === 'discovery.srv-resolved',
+      )?.event
+      if (event?.kind !== 'discovery.srv-resolved' || event.own !== null) return []
+      if (!start.errorMessage.includes('SRV')) return []
+      const found = event.peers.join(', ') || 'none'
+      return [
+        {
+          name: 'not-in-srv-records',
+          machine,
+          at,
+          seq,
+          causeText: `No SRV record of ${event.domain} matches ${config.peerUrls.join(', ')}, which ${machine} advertises. Usable records: ${found}.`,
+          fixText:
+            'Give every member a record with the address and port of its --initial-advertise-peer-urls: _etcd-server-ssl._tcp for https, _etcd-server._tcp for http.',
+          explains: bootSymptoms(symptoms, machine),
+          isProven: true,
+          fixes: [],
+        },
+      ]
+    }),
+}
