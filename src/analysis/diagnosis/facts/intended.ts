@@ -1,4 +1,4 @@
-import type { RunFacts, StartAction } from './facts.ts'
+import type { EtcdStart, RunFacts, StartAction } from './facts.ts'
 import { flagValue, parseInitialCluster } from './flags.ts'
 import { findMachineByUrl, lastEtcdOn, membersOf, schemeOf } from './members.ts'
 
@@ -25,13 +25,23 @@ export function launchOf(facts: RunFacts, machine: string): StartAction | undefi
     `--listen-client-urls=${urls(config.clientListen, config.clientUrls)}`,
     `--initial-advertise-peer-urls=${config.peerUrls.join(',')}`,
     `--advertise-client-urls=${config.clientUrls.join(',')}`,
-    ...(config.discovery === '' ? [] : [`--discovery=${config.discovery}`]),
+    ...discoveryArgs(config),
     ...(config.discovery === '' && config.cluster !== ''
       ? [`--initial-cluster=${config.cluster}`]
       : []),
     ...(config.traits.includes('v2-off') ? [] : ['--enable-v2=true']),
   ]
   return { kind: 'start', machine, program, env: {}, args }
+}
+
+function discoveryArgs({ discovery, traits }: EtcdStart['config']): readonly string[] {
+  if (discovery === '') return []
+  if (!traits.includes('v3-discovery')) return [`--discovery=${discovery}`]
+  const slash = discovery.lastIndexOf('/')
+  return [
+    `--discovery-endpoints=${discovery.slice(0, slash)}`,
+    `--discovery-token=${discovery.slice(slash + 1)}`,
+  ]
 }
 
 /** Settings whose value identifies a cluster. */
