@@ -1,0 +1,29 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { assessHealth } from '../../src/harness/run/fixes/health.ts'
+import { diagnoseAndVerify } from '../../src/harness/run/fixes/verified-diagnoses.ts'
+import { propertyRuns } from '../support/long-suite.ts'
+import { causeDisaster, checkRecovery, type Disaster, disasters } from './disasters.ts'
+
+const numRuns = Number(process.env.ETCDSIM_RECOVERY_RUNS ?? propertyRuns(20))
+
+test('the printed fix gives one cluster with every surviving key', () => {
+  const recovers = (disaster: Disaster): void => {
+    const deployment = causeDisaster(disaster)
+    const { isHealthy } = assessHealth(deployment.simulation)
+    const commands = isHealthy ? [] : diagnoseAndVerify(deployment.simulation).flatMap((diagnosis) => diagnosis.commands)
+
+    expect(checkRecovery(deployment, commands), commands.join('\n')).toEqual([])
+  }
+  const seed = Number(process.env.ETCDSIM_RECOVERY_SEED ?? 1)
+
+  fc.assert(fc.property(disasters, recovers), { numRuns, seed, endOnFailure: true })
+}, 60_000 + numRuns * 20_000)
+
+test('the oracle notices a recovery from the member with the oldest data', () => {
+  const troubles = [{ name: 'power failure', victims: [0, 1] }] as const
+  const deployment = causeDisaster({ version: '3.4', size: 3, seed: 1, hasLaggard: true, troubles })
+  deployment.restart('m3', { 'force-new-cluster': 'true' })
+
+  expect(checkRecovery(deployment, [])).toEqual(['m3 does not return "late"'])
+})
