@@ -16,18 +16,30 @@ class Deployment {
   constructor({ version, size, seed }: Disaster) {
     this.members = Array.from({ length: size }, (_, index) => `m${index + 1}`)
     this.wanted = new Set(this.members)
-    for (const [index, name] of [...this.members, SPARE].entries()) this.addresses.set(name, `10.0.0.${index + 1}`)
-    const machines = [...this.addresses].map(([name, ip]) => ({ name, 'private-ipv4': ip, bare: true }))
-    this.simulation = Simulation.start(scenario({ 'etcd-version': version, seed: `${seed}`, machines, duration: '1s' }))
+    for (const [index, name] of [...this.members, SPARE].entries())
+      this.addresses.set(name, `10.0.0.${index + 1}`)
+    const machines = [...this.addresses].map(([name, ip]) => ({
+      name,
+      'private-ipv4': ip,
+      bare: true,
+    }))
+    this.simulation = Simulation.start(
+      scenario({ 'etcd-version': version, seed: `${seed}`, machines, duration: '1s' }),
+    )
   }
 
   peerUrl = (machine: string): string => `http://${this.addresses.get(machine)}:2380`
-  list = (machines: readonly string[]): string => machines.map((name) => `${name}=${this.peerUrl(name)}`).join()
+  list = (machines: readonly string[]): string =>
+    machines.map((name) => `${name}=${this.peerUrl(name)}`).join()
   apply = (action: Action): void => this.simulation.apply(action)
   wait = (duration: number) => this.simulation.runUntil(this.simulation.now + seconds(duration))
   etcdctl = (machine: string, ...args: string[]) =>
-    etcdctl(this.simulation, machine, [...args, `--endpoints=http://${this.addresses.get(machine)}:2379`])
-  kill = (machine: string) => this.apply({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
+    etcdctl(this.simulation, machine, [
+      ...args,
+      `--endpoints=http://${this.addresses.get(machine)}:2379`,
+    ])
+  kill = (machine: string) =>
+    this.apply({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
 
   /** Restarts etcd. Changed flags stay for later restarts. */
   restart(machine: string, changed: Record<string, string> = {}): void {
@@ -49,7 +61,8 @@ class Deployment {
   }
 
   write(key: string, holders: readonly string[]): void {
-    if (this.etcdctl(holders[0] ?? '', 'put', key, `value-of-${key}`).code === 0) this.holders.set(key, new Set(holders))
+    if (this.etcdctl(holders[0] ?? '', 'put', key, `value-of-${key}`).code === 0)
+      this.holders.set(key, new Set(holders))
     this.wait(1)
   }
 
@@ -66,7 +79,8 @@ class Deployment {
   }
 
   join(isAdded: boolean, flags: Record<string, string>, ...options: string[]): void {
-    if (isAdded) this.etcdctl('m1', 'member', 'add', SPARE, `--peer-urls=${this.peerUrl(SPARE)}`, ...options)
+    if (isAdded)
+      this.etcdctl('m1', 'member', 'add', SPARE, `--peer-urls=${this.peerUrl(SPARE)}`, ...options)
     const list = this.list([...this.members, SPARE])
     this.restart(SPARE, { 'initial-cluster': list, 'initial-cluster-state': 'existing', ...flags })
   }
@@ -78,7 +92,10 @@ type Trouble = (deployment: Deployment, victims: readonly [string, ...string[]])
 
 /** Does something to all victims, then restarts them with some flags. */
 const restarting =
-  (flags: Record<string, string>, before?: (deployment: Deployment, machine: string) => void): Trouble =>
+  (
+    flags: Record<string, string>,
+    before?: (deployment: Deployment, machine: string) => void,
+  ): Trouble =>
   (deployment, victims) => {
     for (const machine of victims) deployment.kill(machine)
     for (const machine of victims) before?.(deployment, machine)
@@ -92,15 +109,20 @@ const TROUBLES = {
     for (const machine of victims) deployment.wanted.delete(machine)
   },
   'lose disks, restart': restarting({}, (deployment, machine) => deployment.wipe(machine)),
-  'lose disks, rejoin': restarting({ 'initial-cluster-state': 'existing' }, (deployment, machine) => deployment.wipe(machine)),
-  'corrupt logs': restarting({}, (deployment, machine) => deployment.apply({ kind: 'corrupt-disk', machine })),
+  'lose disks, rejoin': restarting({ 'initial-cluster-state': 'existing' }, (deployment, machine) =>
+    deployment.wipe(machine),
+  ),
+  'corrupt logs': restarting({}, (deployment, machine) =>
+    deployment.apply({ kind: 'corrupt-disk', machine }),
+  ),
   'new addresses': restarting({}, (deployment, machine) => deployment.move(machine)),
   'other data directory': restarting({ 'data-dir': '/other' }),
   'unknown flag': restarting({ 'no-such-flag': '1' }),
   'bad timeout': restarting({ 'election-timeout': '100' }),
   'loopback listener': restarting({ 'listen-peer-urls': 'http://127.0.0.1:2380' }),
   'wrong peer port': restarting({ 'listen-peer-urls': 'http://0.0.0.0:2390' }),
-  'force new cluster': (deployment, [machine]) => deployment.restart(machine, { 'force-new-cluster': 'true' }),
+  'force new cluster': (deployment, [machine]) =>
+    deployment.restart(machine, { 'force-new-cluster': 'true' }),
   'power failure': (deployment, victims) => {
     for (const machine of victims) {
       deployment.apply({ kind: 'crash', machine, disk: 'unsynced-lost' })
@@ -118,7 +140,9 @@ const TROUBLES = {
   'join without member add': (deployment) => deployment.join(false, {}),
   'join as new': (deployment) => deployment.join(true, { 'initial-cluster-state': 'new' }),
   'join with a typo': (deployment) =>
-    deployment.join(true, { 'initial-cluster': `${deployment.list(deployment.members)},${SPARE}=http://10.0.0.99:2380` }),
+    deployment.join(true, {
+      'initial-cluster': `${deployment.list(deployment.members)},${SPARE}=http://10.0.0.99:2380`,
+    }),
   'join as a learner': (deployment) => deployment.join(true, {}, '--learner'),
 } as const satisfies Readonly<Record<string, Trouble>>
 
@@ -128,7 +152,10 @@ export interface Disaster {
   readonly seed: number
   /** Whether the last member is down during the second write. */
   readonly hasLaggard: boolean
-  readonly troubles: readonly { readonly name: keyof typeof TROUBLES; readonly victims: readonly number[] }[]
+  readonly troubles: readonly {
+    readonly name: keyof typeof TROUBLES
+    readonly victims: readonly number[]
+  }[]
 }
 
 export const disasters: fc.Arbitrary<Disaster> = fc.record({
@@ -158,9 +185,14 @@ export function causeDisaster(disaster: Disaster): Deployment {
     deployment.wanted.delete(laggard)
     deployment.wait(4)
   }
-  deployment.write('late', members.filter((machine) => machine !== laggard))
+  deployment.write(
+    'late',
+    members.filter((machine) => machine !== laggard),
+  )
   for (const { name, victims } of disaster.troubles) {
-    const [first = 'm1', ...others] = new Set(victims.map((index) => members[index % members.length] ?? ''))
+    const [first = 'm1', ...others] = new Set(
+      victims.map((index) => members[index % members.length] ?? ''),
+    )
     TROUBLES[name](deployment, [first, ...others])
     deployment.wait(4)
   }
@@ -172,20 +204,29 @@ export function causeDisaster(disaster: Disaster): Deployment {
  * Follows printed commands, and then checks with etcdctl alone that one cluster has every key that
  * survived on a disk. Returns what is wrong.
  */
-export function checkRecovery(deployment: Deployment, commands: readonly string[]): readonly string[] {
+export function checkRecovery(
+  deployment: Deployment,
+  commands: readonly string[],
+): readonly string[] {
   const { simulation, wanted, holders } = deployment
   followCommands(simulation, commands)
   deployment.wait(8)
   const running = simulation.members().map(({ machine }) => machine)
   const [first] = running
   const missing = [...wanted].filter((machine) => !running.includes(machine))
-  if (first === undefined || missing.length > 0) return missing.map((machine) => `${machine} is not running`)
+  if (first === undefined || missing.length > 0)
+    return missing.map((machine) => `${machine} is not running`)
   const written = deployment.etcdctl(first, 'put', 'after', 'value-of-after')
   if (written.code !== 0) return [`a write fails: ${written.output}`]
-  const keys = ['after', ...[...holders].flatMap(([key, machines]) => (machines.size === 0 ? [] : [key]))]
+  const keys = [
+    'after',
+    ...[...holders].flatMap(([key, machines]) => (machines.size === 0 ? [] : [key])),
+  ]
   return running.flatMap((machine) =>
     keys
-      .filter((key) => deployment.etcdctl(machine, 'get', key).output !== `${key}\nvalue-of-${key}\n`)
+      .filter(
+        (key) => deployment.etcdctl(machine, 'get', key).output !== `${key}\nvalue-of-${key}\n`,
+      )
       .map((key) => `${machine} does not return "${key}"`),
   )
 }

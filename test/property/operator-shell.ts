@@ -1,10 +1,15 @@
 import { type Simulation, seconds } from '../../src/index.ts'
 
 const splitShellWords = (line: string): string[] =>
-(line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''))
+  (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''))
 
 /** Runs etcdctl on a machine and waits for it. */
-export function etcdctl(simulation: Simulation, from: string, args: readonly string[], tool = 'etcdctl') {
+export function etcdctl(
+  simulation: Simulation,
+  from: string,
+  args: readonly string[],
+  tool = 'etcdctl',
+) {
   const id = `shell-${simulation.trace.length}`
   let result: { readonly code: number; readonly output: string } | undefined
   const first = simulation.trace.length + 1
@@ -29,7 +34,9 @@ export function followCommands(simulation: Simulation, lines: readonly string[])
   let id = ''
   const sleep = (duration: number) => simulation.runUntil(simulation.now + seconds(duration))
   const isRunning = () =>
-    simulation.machines().some(({ name, programs }) => name === machine && programs.includes('etcd'))
+    simulation
+      .machines()
+      .some(({ name, programs }) => name === machine && programs.includes('etcd'))
   const waitUntil = (line: string, isDone: () => boolean): void => {
     for (let tries = 0; !isDone(); tries += 1) {
       if (tries > 20) throw new Error(`"${line}" on ${machine} does not end`)
@@ -43,28 +50,68 @@ export function followCommands(simulation: Simulation, lines: readonly string[])
     return output
   }
   const handlers: readonly (readonly [RegExp, (...groups: string[]) => unknown])[] = [
-    [/^# On (\S+):$/, (_, name = '') => { machine = name }],
+    [
+      /^# On (\S+):$/,
+      (_, name = '') => {
+        machine = name
+      },
+    ],
     [/^# Power on (\S+)\.$/, (_, name = '') => simulation.apply({ kind: 'boot', machine: name })],
     [/^# Resume (\S+)\.$/, (_, name = '') => simulation.apply({ kind: 'resume', machine: name })],
     [/^# Repair the network\.$/, () => simulation.apply({ kind: 'heal' })],
-    [/^# Open port (\d+) /, (_, port) => simulation.apply({ kind: 'firewall', from: '*', to: '*', port: Number(port), action: 'accept' })],
+    [
+      /^# Open port (\d+) /,
+      (_, port) =>
+        simulation.apply({
+          kind: 'firewall',
+          from: '*',
+          to: '*',
+          port: Number(port),
+          action: 'accept',
+        }),
+    ],
     [/^# (?:Add|Change to|Remove) /, () => {}],
     [/^sleep (\d+)$/, (_, duration) => sleep(Number(duration))],
-    [/^pkill -x etcd; while/, (line = '') => {
-      simulation.apply({ kind: 'kill', machine, program: 'etcd', signal: 'SIGTERM' })
-      waitUntil(line, () => !isRunning())
-    }],
-    [/^(mv|cp -a) (\S+) (\S+)$/, (_, verb, from = '', to = '') =>
-      simulation.apply({ kind: verb === 'mv' ? 'move-dir' : 'copy-dir', machine, from, to })],
-    [/^etcd (.*) &$/, (_, args = '') => {
-      simulation.apply({ kind: 'start', machine, program: 'etcd', env: {}, args: splitShellWords(args) })
-      sleep(1)
-    }],
-    [/^until etcdctl (.*); do sleep 1; done$/, (line = '', args = '') =>
-      waitUntil(line, () => etcdctl(simulation, machine, splitShellWords(args)).code === 0)],
-    [/^id=\$\((.*) \| grep -F (\S+) \| cut -d, -f1\)$/, (_, list = '', text = '') => {
-      id = run(list).split('\n').find((row) => row.includes(text))?.split(',')[0] ?? ''
-    }],
+    [
+      /^pkill -x etcd; while/,
+      (line = '') => {
+        simulation.apply({ kind: 'kill', machine, program: 'etcd', signal: 'SIGTERM' })
+        waitUntil(line, () => !isRunning())
+      },
+    ],
+    [
+      /^(mv|cp -a) (\S+) (\S+)$/,
+      (_, verb, from = '', to = '') =>
+        simulation.apply({ kind: verb === 'mv' ? 'move-dir' : 'copy-dir', machine, from, to }),
+    ],
+    [
+      /^etcd (.*) &$/,
+      (_, args = '') => {
+        simulation.apply({
+          kind: 'start',
+          machine,
+          program: 'etcd',
+          env: {},
+          args: splitShellWords(args),
+        })
+        sleep(1)
+      },
+    ],
+    [
+      /^until etcdctl (.*); do sleep 1; done$/,
+      (line = '', args = '') =>
+        waitUntil(line, () => etcdctl(simulation, machine, splitShellWords(args)).code === 0),
+    ],
+    [
+      /^id=\$\((.*) \| grep -F (\S+) \| cut -d, -f1\)$/,
+      (_, list = '', text = '') => {
+        id =
+          run(list)
+            .split('\n')
+            .find((row) => row.includes(text))
+            ?.split(',')[0] ?? ''
+      },
+    ],
     [/^etcd[cu]tl /, (line = '') => run(line)],
   ]
   for (const line of lines) {

@@ -7,18 +7,24 @@ import { causeDisaster, checkRecovery, type Disaster, disasters } from './disast
 
 const numRuns = Number(process.env.ETCDSIM_RECOVERY_RUNS ?? propertyRuns(20))
 
-test('the printed fix gives one cluster with every surviving key', () => {
-  const recovers = (disaster: Disaster): void => {
-    const deployment = causeDisaster(disaster)
-    const { isHealthy } = assessHealth(deployment.simulation)
-    const commands = isHealthy ? [] : diagnoseAndVerify(deployment.simulation).flatMap((diagnosis) => diagnosis.commands)
+test(
+  'the printed fix gives one cluster with every surviving key',
+  () => {
+    const recovers = (disaster: Disaster): void => {
+      const deployment = causeDisaster(disaster)
+      const { isHealthy } = assessHealth(deployment.simulation)
+      const commands = isHealthy
+        ? []
+        : diagnoseAndVerify(deployment.simulation).flatMap((diagnosis) => diagnosis.commands)
 
-    expect(checkRecovery(deployment, commands), commands.join('\n')).toEqual([])
-  }
-  const seed = Number(process.env.ETCDSIM_RECOVERY_SEED ?? 1)
+      expect(checkRecovery(deployment, commands), commands.join('\n')).toEqual([])
+    }
+    const seed = Number(process.env.ETCDSIM_RECOVERY_SEED ?? 1)
 
-  fc.assert(fc.property(disasters, recovers), { numRuns, seed, endOnFailure: true })
-}, 60_000 + numRuns * 20_000)
+    fc.assert(fc.property(disasters, recovers), { numRuns, seed, endOnFailure: true })
+  },
+  60_000 + numRuns * 20_000,
+)
 
 test('the oracle notices a recovery from the member with the oldest data', () => {
   const troubles = [{ name: 'power failure', victims: [0, 1] }] as const

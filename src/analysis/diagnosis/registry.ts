@@ -36,6 +36,7 @@ import { startedTooEarly } from './rules/config/started-too-early.ts'
 import { startupError } from './rules/config/startup-error/startup-error.ts'
 import { tokenPlaceholder } from './rules/config/token-placeholder.ts'
 import { failedUnit, userDataError } from './rules/config/user-data.ts'
+import { versionMismatch } from './rules/config/version-mismatch.ts'
 import { alreadyRegistered } from './rules/discovery/already-registered.ts'
 import { deadCluster } from './rules/discovery/dead-cluster.ts'
 import { discoveryOnMember } from './rules/discovery/discovery-on-member.ts'
@@ -85,6 +86,7 @@ import { unexplained } from './rules/unexplained.ts'
 
 /** Every diagnosis rule. If two findings rank equally, the one from the earlier rule is reported. */
 export const RULES: readonly DiagnosisRule[] = [
+  versionMismatch,
   badPeerUrl,
   quorumLost,
   partitioned,

@@ -1,5 +1,5 @@
 import type { DiagnosisContext } from '../../analysis/diagnosis/facts/facts.ts'
-import { hasV3Api } from '../../base/version.ts'
+import { hasV3Api, V3_VERSIONS } from '../../base/version.ts'
 import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import { FLAGS as FLAGS_04 } from '../../etcd/v04/options/flag-table.ts'
 import { lintUserData } from '../../machine/lint/lint.ts'
@@ -50,6 +50,7 @@ export function createDiagnosisContext(
     tokens: discovery?.tokens ?? [],
     discoveryHosts: discovery === null ? [] : [...discovery.names, discovery.ip],
     flags: [...(hasV3Api(etcdVersion) ? flagsOf(etcdVersion) : FLAGS_04).keys()],
+    versionsWithFlag: (flag) => V3_VERSIONS.filter((version) => flagsOf(version).has(flag)),
     bugs: scenario.bugs,
     fsyncUs: network.fsyncLatency.to,
     latencyUs(from, to) {

@@ -32,7 +32,7 @@ test('formats the bootstrap events of the first machine', () => {
     'm1: sends PUT //506f6c1bc729377252232a0121247119/_state?prevExist=false to discovery:443',
     'm1: receives 201 from discovery',
     'm1: creates _state, so it is the initial leader',
-    'm1: bootstraps cluster m1@1206000',
+    'm1: bootstraps a new cluster',
     'm1: becomes leader in term 0',
   ])
 })

@@ -48,6 +48,8 @@ export interface DiagnosisContext {
   readonly discoveryHosts: readonly string[]
   /** The flags that etcd accepts, without leading dashes. */
   readonly flags: readonly string[]
+  /** Returns the simulated versions of etcd 3 that accept a flag. */
+  readonly versionsWithFlag: (flag: string) => readonly EtcdVersion[]
   /** The names of the bugs injected at the start of the run. */
   readonly bugs: readonly string[]
   /** The maximum fsync latency. */

@@ -23,6 +23,7 @@ export function factsOf(events: readonly TraceRecord[]): RunFacts {
       tokens: [],
       discoveryHosts: [],
       flags: [],
+      versionsWithFlag: () => [],
       bugs: [],
       fsyncUs: 0,
       latencyUs: () => 0,

@@ -3,7 +3,7 @@ import { seconds } from '../../../../base/time.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { flagValue } from '../../facts/flags.ts'
 import { intendedWith, launchOf } from '../../facts/intended.ts'
-import { isLoopback } from '../../facts/members.ts'
+import { isLoopback, parseInitialClusterUrls } from '../../facts/members.ts'
 import type { PlannedStep } from '../../fixes/fix.ts'
 import { configure, fixOf, RECOVER } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
@@ -35,7 +35,9 @@ export const bootstrapMismatch: DiagnosisRule = {
             (listed) => config.peerUrls.includes(listed.url) && wasAdded(list, listed),
           ),
         )
-      if (all.some(isJoiner)) return []
+      // Members that each list only themselves do not disagree about one cluster.
+      const isAlone = ({ config }: EtcdStart) => parseInitialClusterUrls(config.cluster).length < 2
+      if (all.some(isJoiner) || (all.every(isAlone) && facts.members.length === 0)) return []
       const clusterIds = [...new Set(all.map(({ clusterId }) => clusterId))]
       const groups = clusterIds
         .map((clusterId) => all.filter((start) => start.clusterId === clusterId))

@@ -5,6 +5,7 @@
 // builds the fixes that correct a flag.
 
 import { findClosestName } from '../../../../../base/text/suggest.ts'
+import { capabilitiesOf } from '../../../../../base/version.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import { addressOf, hostOf, hostPortOf, portOf } from '../../../facts/members.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
@@ -112,6 +113,17 @@ const PATTERNS: readonly ErrorPattern[] = [
   {
     pattern: /flag provided but not defined: -+(\S+)/,
     describe(failure, [, flag = '']) {
+      const { facts, machine } = failure
+      const versions = facts.versionsWithFlag(flag)
+      if (versions.length > 0) {
+        return {
+          name: 'flag-of-another-version',
+          causeText: `etcd on ${machine} was started with --${flag}, which is valid in etcd ${versions.join(', ')}, but not in ${versions.includes(facts.etcdVersion) ? 'the version that runs there' : capabilitiesOf(facts.etcdVersion).release}.`,
+          fixParams: [flag],
+          fixText: 'Remove the flag, or run a version that has it.',
+          flags: { [flag]: null },
+        }
+      }
       const near = findClosestName(flag, failure.facts.flags)
       const isFree = near !== undefined && configuredValue(failure, near) === ''
       return {
@@ -317,6 +329,7 @@ export const startupError: DiagnosisRule = {
     'address-in-use',
     'flag-env-conflict',
     'missing-advertise-client-urls',
+    'flag-of-another-version',
     'unknown-flag',
     'no-bootstrap-member',
     'peers-unreachable',
