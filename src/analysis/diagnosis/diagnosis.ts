@@ -85,7 +85,7 @@ export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>):
  *
  * @param since - The time of the cause.
  */
-export function formatEffects(effects: readonly Symptom[], since: SimTime): readonly string[] {
+function formatEffects(effects: readonly Symptom[], since: SimTime): readonly string[] {
   const groups = new Map<Symptom | string, Symptom[]>()
   for (const symptom of effects.map((symptom) => dateFromCause(symptom, since))) {
     const isShared = isOneOf(

@@ -37,10 +37,6 @@ export function mainClusterId({ starts, events }: RunFacts): string {
   return sizes.reduce((a, b) => (b.size > a.size ? b : a), { clusterId: '', size: 0 }).clusterId
 }
 
-/** Whether a cluster has ever served clients, and so may hold data. */
-export const hasFormed = ({ starts }: RunFacts, clusterId: string): boolean =>
-  starts.some((start) => start.clusterId === clusterId && start.servingSince !== null)
-
 export const hasServed = ({ starts }: RunFacts, machine: string): boolean =>
   starts.some((start) => start.machine === machine && start.servingSince !== null)
 

@@ -16,7 +16,7 @@ export const isLoopbackListener = (address: string): boolean =>
   /^(?:127\.0\.0\.1|localhost)(?::|$)/.test(address)
 
 /** Whether other machines can reach a member at its peer URL in the member list. */
-export function isRemotelyReachable(
+function isRemotelyReachable(
   { addresses }: RunFacts,
   { url }: Pick<MemberEntry, 'url'>,
   { machine, config }: EtcdStart,

@@ -4,8 +4,9 @@
 // operations guide are then tried from the least to the most drastic, each on its own fork:
 //
 // 1. `rejoin`: the members that share the source's history regain quorum, and the rest are replaced.
-// 2. `force`: the source becomes a single member with `--force-new-cluster`, and the rest join it.
-// 3. `restore`: the source's database is restored as a new member, and the rest join it.
+// 2. `restore`: the source's database is restored as a new member, and the rest join it.
+// 3. `force`: the source becomes a single member with `--force-new-cluster`, and the rest join it.
+//    This comes before `restore` only if there are v2 keys, which the database does not have.
 // 4. `bootstrap`, only if no cluster has ever worked: all members start afresh with one list.
 //
 // No procedure deletes anything. A directory that is in the way is moved aside.
@@ -125,14 +126,16 @@ function recoverCluster(operator: Operator, group: readonly string[]): Operator 
     return operator
   }
   const first = attempt((fork) => rejoin(fork, situation, 'configured', []))
+  // `--force-new-cluster` discards log entries that the database may already have applied. Members
+  // that join later replay the log, and silently lack those writes. Source: etcd 3.4.23, run.
+  const rebuilds = keys.some(({ api }) => api === 'v2') ? [force, restore] : [restore, force]
   const procedures = [
     // Members that looked sound may turn out not to be.
     ...(first.unwell.length > 0 && !first.unwell.includes(source.machine)
       ? [(fork: Operator) => rejoin(fork, situation, 'configured', first.unwell)]
       : []),
     (fork: Operator) => rejoin(fork, situation, 'listed', []),
-    (fork: Operator) => force(fork, situation),
-    (fork: Operator) => restore(fork, situation),
+    ...rebuilds.map((rebuild) => (fork: Operator) => rebuild(fork, situation)),
   ]
   const { fork } = procedures.reduce((last, next) => (last.isDone ? last : attempt(next)), first)
   copyKeys(fork, situation)
@@ -399,7 +402,10 @@ function rejoin(
     if (old !== peerUrl) operator.changeMember('update', old, { to: peerUrl, via })
   }
   for (const { peerUrl } of listed) {
-    if (!kept.has(peerUrl)) operator.changeMember('remove', peerUrl, { via })
+    if (kept.has(peerUrl)) continue
+    if (findMachineByUrl(facts, peerUrl) === undefined)
+      operator.note(`Remove the member at ${peerUrl}, an address that no machine has.`)
+    operator.changeMember('remove', peerUrl, { via })
   }
   for (const { machine, peerUrl } of [...keepers, ...awaited]) {
     const isLearner = (entryOf(machine) ?? unstarted(machine))?.isLearner === true
@@ -461,11 +467,20 @@ function restore(operator: Operator, situation: Situation): void {
   const { machine, name, peerUrl, dataDir } = first
   const others = hosts.filter((host) => host !== first)
   const isSnapshot = source.condition === 'snapshot'
-  operator.note(
-    isSnapshot
-      ? `No disk has any keys left, so restore the snapshot ${source.path}. Later writes are lost.`
-      : `The data directory of ${machine} is ${others.length === 0 ? 'the only copy of the data' : 'the best copy of the data'}, so keep it, and restore its database as a snapshot.`,
-  )
+  if (isSnapshot) {
+    operator.note(
+      `No disk has any keys left, so restore the snapshot ${source.path}. Later writes are lost.`,
+    )
+  } else if (source.condition === 'damaged') {
+    operator.note(
+      `The data directory of ${machine} is the ${others.length === 0 ? 'only' : 'best'} copy of the data, so keep it, and restore its database as a snapshot.`,
+    )
+  } else {
+    explainSource(operator, situation, [first])
+    operator.note(
+      `Quorum cannot be regained, so restore the database of ${machine} as a new cluster.`,
+    )
+  }
   if (others.length > 0) operator.note(`${formatJoin(others)}.`)
   for (const host of [...others, first]) operator.stop(host.machine)
   const moved = operator.setAside(machine, dataDir)

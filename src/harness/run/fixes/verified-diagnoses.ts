@@ -200,7 +200,11 @@ function advance(
     return undefined
   }
   const isLast = from.left.filter(affectsMembers).length <= 1
-  const isGood = (next: Attempt) => isSafe(next) || (!isLast && isProgress(next))
+  // Corrected flags that leave a problem behind are better applied as part of a recovery.
+  const changesFlags = ({ applied }: Attempt) =>
+    applied.at(-1)?.steps.some((step) => step.kind === 'start' && step.changes.length > 0) === true
+  const isGood = (next: Attempt) =>
+    isSafe(next) || (isProgress(next) && !(isLast && changesFlags(next)))
   const fallbacks = ordered
     .filter(affectsMembers)
     .slice(0, 1)

@@ -71,8 +71,8 @@ test('replaces a member that runs as a service', () => {
 })
 
 test('reports an upgrade that skips a version', () => {
-  const steps = [{ at: '10s', do: { upgrade: { machine: 'm1', to: '3.6' as const } } }]
-  const world = scenario({ 'etcd-version': '3.4', cluster: 1, steps, duration: '18s' })
+  const steps = [{ at: '10s', do: { upgrade: { machine: 'm1', to: '3.7' as const } } }]
+  const world = scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '18s' })
 
   expect(summarize(world)).toEqual(['skipped-version m1: unverified'])
 })
