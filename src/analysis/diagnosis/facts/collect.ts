@@ -16,6 +16,7 @@ import {
   recordMemberRemoved,
 } from './builder.ts'
 import type { DiagnosisContext, EtcdStart, RunFacts } from './facts.ts'
+import { commandOfService } from './flags.ts'
 import { isHostName } from './members.ts'
 import { clientHandlers } from './observe-clients.ts'
 import { etcdctlHandlers, recordCommand } from './observe-etcdctl.ts'
@@ -279,7 +280,7 @@ function handleProcessStarted(
   const installed =
     service === undefined
       ? null
-      : { kind: 'start' as const, machine, program, env: service.env, args: service.args }
+      : { kind: 'start' as const, machine, program, ...commandOfService(service) }
   // `respawn` repeats the last command line.
   const repeated = builder.units.has(process) ? null : (builder.lastLaunch.get(machine) ?? null)
   const [startAction = installed ?? repeated, ...others] = builder.startAction.get(machine) ?? []

@@ -1,3 +1,4 @@
+import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { StartAction } from './facts.ts'
 
 /** Flag values by name, without leading dashes. Null removes a flag. */
@@ -29,7 +30,7 @@ export const flagValue = (command: CommandLine, flag: string): string | undefine
 
 /**
  * Changes settings where they are made. If a setting is both a flag and a variable, which etcd
- * rejects, only the flag remains. Null also removes a positional argument of that name.
+ * rejects, the variable remains only if it already has the new value. Null also removes a positional argument of that name.
  */
 export function withFlags<T extends CommandLine>(command: T, flags: EtcdFlags): T {
   const env = { ...command.env }
@@ -41,12 +42,48 @@ export function withFlags<T extends CommandLine>(command: T, flags: EtcdFlags): 
       env[variable] = value
       continue
     }
-    delete env[variable]
-    const replacement = value === null ? [] : [`--${flag}=${value}`]
+    const isInEnv = env[variable] === value
+    if (!isInEnv) delete env[variable]
+    const replacement = value === null || isInEnv ? [] : [`--${flag}=${value}`]
     if (found !== undefined) args = args.toSpliced(found.index, found.length, ...replacement)
     else args = value === null ? args.filter((arg) => arg !== flag) : [...args, ...replacement]
   }
   return { ...command, env, args }
+}
+
+/** A top-level `key: value` line of a configuration file. Nested sections are not read. */
+const FILE_SETTING = /^([a-z][\w-]*): +["']?([^\s"'#]+)/
+
+/** Returns the configuration file of a service. etcd then ignores all flags and variables. */
+function configFileOf(service: EtcdService) {
+  const path = flagValue(service, 'config-file') ?? ''
+  const text = service.files[path]
+  return text === undefined ? undefined : { path, lines: text.trimEnd().split('\n') }
+}
+
+/** Returns the settings of a service as a command line, even if they are in a configuration file. */
+export function commandOfService(service: EtcdService): CommandLine {
+  const file = configFileOf(service)
+  if (file === undefined) return { env: service.env, args: service.args }
+  const settings = file.lines.map((line) => FILE_SETTING.exec(line))
+  return {
+    env: {},
+    args: settings.flatMap((match) => (match === null ? [] : [`--${match[1]}=${match[2]}`])),
+  }
+}
+
+/** Like `withFlags`, but edits the configuration file if the service has one. */
+export function withServiceFlags(service: EtcdService, flags: EtcdFlags): EtcdService {
+  const file = configFileOf(service)
+  if (file === undefined) return withFlags(service, flags)
+  const kept = file.lines.filter((line) => !(line.split(':', 1).join() in flags))
+  const added = Object.entries(flags).flatMap(([flag, value]) =>
+    value === null ? [] : [`${flag}: ${value}`],
+  )
+  return {
+    ...service,
+    files: { ...service.files, [file.path]: `${[...kept, ...added].join('\n')}\n` },
+  }
 }
 
 /** One `name=url` entry of an `--initial-cluster` value. */

@@ -1,4 +1,4 @@
-import { withFlags } from '../../../analysis/diagnosis/facts/flags.ts'
+import { withFlags, withServiceFlags } from '../../../analysis/diagnosis/facts/flags.ts'
 import { type ConfigChange, FRESH_TOKEN } from '../../../analysis/diagnosis/fixes/fix.ts'
 import type { UserDataEdit } from '../../../analysis/diagnosis/fixes/step.ts'
 import { seconds } from '../../../base/time.ts'
@@ -47,7 +47,7 @@ export function applyConfigChange(scenario: Scenario, change: ConfigChange): Sce
       const machines = scenario.machines.map((machine) => {
         const { name, etcd, userData } = machine
         if (hasStartAction || name !== change.machine) return machine
-        if (etcd !== undefined) return { ...machine, etcd: withFlags(etcd, change.flags) }
+        if (etcd !== undefined) return { ...machine, etcd: withServiceFlags(etcd, change.flags) }
         return userData === null
           ? machine
           : { ...machine, userData: withEtcdSettings(userData, change.flags) }

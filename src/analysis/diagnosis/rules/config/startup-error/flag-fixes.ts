@@ -77,7 +77,7 @@ function loadedValue({ cluster, name, peerUrls }: EtcdConfigured, flag: string):
 }
 
 /** The flags whose values contain URLs. */
-export const URL_FLAGS: readonly string[] = [
+const URL_FLAGS: readonly string[] = [
   'initial-cluster',
   'listen-peer-urls',
   'initial-advertise-peer-urls',

@@ -18,7 +18,6 @@ import {
   type ErrorPattern,
   findFailedStarts,
   restartFixes,
-  URL_FLAGS,
   withPorts,
 } from './flag-fixes.ts'
 import { FLAG_VALUE_PATTERNS } from './flag-value-errors.ts'
@@ -295,19 +294,45 @@ const PATTERNS: readonly ErrorPattern[] = [
     }),
   },
   {
-    pattern:
-      /KeyFile and CertFile|open (\S+): no such file or directory|must be provided for client url/,
-    describe: (failure, [, file]) => ({
+    pattern: /KeyFile and CertFile must both be present\[key: (\S*), cert: (\S*)\]/,
+    describe(failure, [, key = '', cert = '']) {
+      const [given, missing] = key === '' ? ['cert-file', 'key-file'] : ['key-file', 'cert-file']
+      const isPeer =
+        configuredValue(failure, `peer-${given}`) === key + cert &&
+        configuredValue(failure, `peer-${missing}`) === ''
+      const prefix = isPeer ? 'peer-' : ''
+      const path = `${(key + cert).replace(/\.\w+$/, '')}.${key === '' ? 'key' : 'crt'}`
+      return {
+        name: 'no-certificate',
+        causeText: `${failure.machine} has --${prefix}${given}, but --${prefix}${missing} is missing.`,
+        fixParams: [prefix, missing],
+        fixText: `Add --${prefix}${missing} with the path of that file, for example ${path}.`,
+        flags: { [`${prefix}${missing}`]: path },
+      }
+    },
+  },
+  {
+    pattern: /KeyFile and CertFile are not presented|must be provided for (client) url/,
+    describe({ machine }, [, side = 'peer']) {
+      const prefix = side === 'peer' ? 'peer-' : ''
+      return {
+        name: 'no-certificate',
+        causeText: `etcd on ${machine} listens on an https:// ${side} URL, but has no certificate for it.`,
+        fixParams: [side],
+        fixText: `Install a certificate and its key, and name them in --${prefix}cert-file and --${prefix}key-file.`,
+        flags: {
+          [`${prefix}cert-file`]: `/etc/etcd/${side}.crt`,
+          [`${prefix}key-file`]: `/etc/etcd/${side}.key`,
+        },
+      }
+    },
+  },
+  {
+    pattern: /open (\S+): no such file or directory/,
+    describe: ({ machine }, [, file]) => ({
       name: 'no-certificate',
-      causeText: `etcd on ${failure.machine} is configured for TLS, but ${file === undefined ? 'has no certificate' : `${file} does not exist`}.`,
-      fixText:
-        'Install a certificate and key and configure both, or use http:// instead of https://.',
-      flags: Object.fromEntries(
-        URL_FLAGS.flatMap((flag) => {
-          const value = configuredValue(failure, flag)
-          return value.includes('https://') ? [[flag, value.replaceAll('https://', 'http://')]] : []
-        }),
-      ),
+      causeText: `etcd on ${machine} is configured for TLS, but ${file} does not exist.`,
+      fixText: 'Install the file, or correct its path.',
     }),
   },
 ]
