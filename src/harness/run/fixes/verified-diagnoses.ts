@@ -210,7 +210,10 @@ function advance(
     .slice(0, 1)
     .flatMap((explanation): readonly Candidate[] => {
       const { fixes } = explanation.cause
-      const isUseless = fixes.some(recovers) || !hasV3Api(from.operator.scenario.etcdVersion)
+      // A known cause whose fix cannot be simulated is not to be worked around either.
+      const isUnfixable = fixes.length === 0 && explanation.cause.isProven === true
+      const isUseless =
+        isUnfixable || fixes.some(recovers) || !hasV3Api(from.operator.scenario.etcdVersion)
       // A mistake in user-data or discovery is to be corrected, not worked around.
       const isRebuild = fixes[0]?.kind === 'rebuild' && survey.keys.length === 0
       const fix = recoveryAfter(fixes.slice(0, 1))
