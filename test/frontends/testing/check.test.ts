@@ -88,8 +88,8 @@ describe('check', () => {
 
     expect((await check(1, options, writesOnce(true))).runs).toBe(4)
     const pairs = { ...options, everyStep: 'pairs', faults: { kinds: ['lose-response'] } } as const
-    // Two calls. A lost response to the first leaves two later calls, and one to the second leaves one.
-    expect((await check(1, pairs, writesOnce(true))).runs).toBe(5)
+    // One run for each of the two calls, and one for each call that follows a lost write.
+    expect((await check(1, pairs, writesOnce(true))).runs).toBe(4)
     expect(await messageOf(check(1, options, writesOnce(false)))).toContain(
       "on: { step: 'request', nth: 1 }, duration: '20s', action: { kind: 'lose-response', host: 'caller' }",
     )

@@ -42,15 +42,19 @@ export class Maintenance {
     const leader = this.findLeader()
     if (leader === undefined) return
     const { etcdVersion } = this.scheduler.lagging.scenario
-    const request = { id: this.nextId(), from: leader.machine, timeoutUs }
+    const request = { id: this.nextId(), from: leader.machine }
     if (hasV3Api(etcdVersion)) {
-      const hosts = change.kind === 'add' ? {} : { hosts: [this.addressOf(change.member)] }
-      const endpoint = this.endpointOf(leader.machine)
+      const member = change.kind === 'add' ? change.member : `$${change.member}`
+      const urls = 'peerUrls' in change ? [`--peer-urls=${change.peerUrls}`] : []
+      const args = ['member', change.kind, member, ...urls]
+      const endpoints = [this.endpointOf(leader.machine)]
       this.scheduler.apply({
-        kind: 'member',
+        kind: 'etcdctl',
         ...request,
-        endpoint,
-        change: { ...change, ...hosts },
+        args,
+        input: '',
+        endpoints,
+        limitUs: timeoutUs,
       })
       return
     }
@@ -68,6 +72,7 @@ export class Maintenance {
       headers: [],
       body: '',
       redirects: 1,
+      timeoutUs,
     })
   }
 
