@@ -77,7 +77,8 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
       title: `A cluster of ${size}`,
       'etcd-version': etcdVersion,
       seed: '0',
-      cluster: size,
+      // As in the bundled user-data, so that an application reaches its own machine's member at localhost.
+      cluster: { size, flags: ['--listen-client-urls=http://0.0.0.0:2379'] },
       duration: '1h',
     })
   }

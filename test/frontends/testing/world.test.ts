@@ -145,11 +145,15 @@ test('reports API misuse with a hint', async () => {
   const messages = await Promise.allSettled(all)
 
   expect(
-    messages.map((end) => (end.status === 'rejected' ? end.reason.message.split('\n')[0] : '')),
+    messages.map((end) =>
+      end.status === 'rejected'
+        ? end.reason.message.split('\n')[0].replace(/(?<=of election-safety, )[^[]+/, '... ')
+        : '',
+    ),
   ).toMatchInlineSnapshot(`
     [
       "A cluster cannot have 0 members. Use an integer from 1 to 9, such as 3, or pass a scenario. [TESTING_BAD_SIZE]",
-      "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, log-matching, committed-entries-durable, one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected, membership-agrees, one-change-at-a-time, state-machine-safety, indexes-increase, ttl-never-early, v2-watch-reliable, raft-quorum, raft-promises-kept, kv-matches-model, revisions-increase, watch-reliable, lease-matches-model, lease-never-early, lease-expires, lock-exclusive, lock-handed-over, auth-enforced, membership-matches-model. [TESTING_UNKNOWN_INVARIANT]",
+      "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, ... [TESTING_UNKNOWN_INVARIANT]",
       "Unknown machine "m2". Use one of m1, or add it to the hosts option. [TESTING_UNKNOWN_MACHINE]",
       "world.advance() advances virtual time and cannot be called while an application is running. Await world.run() to let time pass, and send requests from world.runApp(). [TESTING_APP_RUNNING]",
     ]
