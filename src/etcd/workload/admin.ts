@@ -30,6 +30,8 @@ const alarm = (action: number, options?: CallOptions): Call =>
 
 export const disarm = (): Call => alarm(ALARM_ACTION.DEACTIVATE)
 
+export const listAlarms = (options: CallOptions): Call => alarm(ALARM_ACTION.GET, options)
+
 export const ALARM_CALLS = oneOf(
   [2, (context) => alarm(ALARM_ACTION.ACTIVATE, { next: [put(context)] })],
   [2, () => alarm(ALARM_ACTION.GET)],
@@ -61,11 +63,13 @@ function addMember({ config, known }: CallContext): Call {
   return rpc('etcdserverpb.Cluster/MemberAdd', { peerUrls: [peerUrl], isLearner })
 }
 
-function promoteMember({ known }: CallContext): Call {
-  const learner = known.members.find(({ isLearner }) => isLearner)
-  return learner === undefined
-    ? listMembers()
-    : rpc('etcdserverpb.Cluster/MemberPromote', { id: learner.id })
+/** Returns a learner that has started. Promoting any other member must fail. */
+const findLearner = ({ known }: CallContext) =>
+  known.members.find(({ isLearner, name }) => isLearner && name !== '')
+
+function promoteMember(context: CallContext): Call {
+  const { id } = findLearner(context) ?? context.random.pick(context.known.members)
+  return rpc('etcdserverpb.Cluster/MemberPromote', { id })
 }
 
 /** Spares `minMembers` initial members, whatever becomes of the removals that are in flight. */
@@ -91,8 +95,8 @@ function updateMember({ known, random }: CallContext): Call {
 }
 
 const changeMembers = oneOf(
-  [4, addMember],
-  [4, promoteMember],
+  [7, addMember],
+  [1, promoteMember],
   [5, removeMember],
   [1, updateMember],
 )
@@ -101,6 +105,9 @@ const changeMembers = oneOf(
 export const MEMBERSHIP_CALLS: CallGenerator = (context) => {
   const { known, random } = context
   if (known.members.length === 0 || random.chance(20)) return listMembers()
+  if (known.members.some(({ isLearner }) => isLearner) && random.chance(60)) {
+    return findLearner(context) === undefined ? listMembers() : promoteMember(context)
+  }
   if (random.chance(50)) return changeMembers(context)
   const change = random.pick([changeMembers, removeMember])
   return {
@@ -130,6 +137,8 @@ const addUser = (name: string) => rpc('etcdserverpb.Auth/UserAdd', { name, passw
 const addRole = (name: string) => rpc('etcdserverpb.Auth/RoleAdd', { name })
 const grantRole = (user: string, role: string) =>
   rpc('etcdserverpb.Auth/UserGrantRole', { user, role })
+const changePassword = (password: string) =>
+  rpc('etcdserverpb.Auth/UserChangePassword', { name: USER, password })
 const enableAuth = rpc('etcdserverpb.Auth/AuthEnable', {})
 const grantSharedKeys = rpc('etcdserverpb.Auth/RoleGrantPermission', {
   name: ROLE,
@@ -184,7 +193,13 @@ const changeAuth = oneOf(
   ],
   [1, temporarily(rpc('etcdserverpb.Auth/UserDelete', { name: USER }), addUser(USER))],
   [1, temporarily(rpc('etcdserverpb.Auth/AuthDisable', {}), enableAuth)],
-  [1, () => rpc('etcdserverpb.Auth/UserChangePassword', { name: USER, password: PASSWORD })],
+  [2, temporarily(changePassword('other'), changePassword(PASSWORD))],
+  [1, () => rpc('etcdserverpb.Auth/Authenticate', { name: ROOT, password: 'wrong' })],
+  [
+    1,
+    ({ random }) =>
+      random.pick([rpc('etcdserverpb.Auth/UserList', {}), rpc('etcdserverpb.Auth/RoleList', {})]),
+  ],
   [1, () => rpc('etcdserverpb.Auth/RoleGet', { role: ROLE })],
   [1, () => rpc('etcdserverpb.Auth/UserGet', { name: USER })],
   [4, ({ random }) => random.pick(AUTH_SETUP.slice(3))],

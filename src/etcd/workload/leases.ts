@@ -97,6 +97,16 @@ const actAsFormerLeader: CallGenerator = (context) => {
   return context.random.chance(70) ? proclaim(context, leaderKey) : resign(leaderKey)
 }
 
+/** A campaign with the lease of an existing candidate keeps its place, and updates its value. */
+const campaignAgain: CallGenerator = ({ known: { leaderKey }, serial }) =>
+  leaderKey === undefined
+    ? findLeader()
+    : rpc('v3electionpb.Election/Campaign', {
+        name: ELECTION,
+        lease: leaderKey.lease,
+        value: `v${serial}`,
+      })
+
 export const ELECTION_CALLS = oneOf(
   [
     5,
@@ -104,6 +114,7 @@ export const ELECTION_CALLS = oneOf(
       rpc('v3electionpb.Election/Campaign', { name: ELECTION, lease, value: `v${serial}` }, WAIT),
     ),
   ],
+  [1, campaignAgain],
   [2, findLeader],
   [2, actAsFormerLeader],
   [1, (context) => rpc('v3electionpb.Election/Observe', { name: ELECTION }, inBackground(context))],

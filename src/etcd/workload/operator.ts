@@ -4,6 +4,7 @@
 import { parseUrl } from '../../base/go/url.ts'
 import { seconds } from '../../base/time.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
+import { listAlarms } from './admin.ts'
 import { type Call, type CallOptions, rpc } from './call.ts'
 import type { WorkloadConfig } from './config.ts'
 import { ALL_KEYS } from './kv.ts'
@@ -112,5 +113,12 @@ export function auditCalls(
     rpc('etcdserverpb.KV/Range', ALL_KEYS, options),
     rpc('etcdserverpb.Lease/LeaseLeases', {}, options),
     rpc('etcdserverpb.Cluster/MemberList', {}, options),
+    ...(config.mix.alarm ? [listAlarms(options)] : []),
+    ...(config.mix.auth
+      ? [
+          rpc('etcdserverpb.Auth/UserList', {}, options),
+          rpc('etcdserverpb.Auth/RoleList', {}, options),
+        ]
+      : []),
   ]
 }

@@ -46,7 +46,24 @@ const set: CallGenerator = (context) => {
   return keysCall('PUT', `/${drawKey(context)}`, newValue(context), { next })
 }
 
+/** These paths are sometimes keys, sometimes directories, and sometimes hidden or missing. */
+const TREE_PATHS = ['/k/d', '/k/d/x', '/k/d/x/y', '/k/d/_hidden', '/k/d/z']
+
+const useTree: CallGenerator = (context) => {
+  const { random } = context
+  const path = random.pick(TREE_PATHS)
+  return random.pick([
+    keysCall('PUT', path, newValue(context)),
+    keysCall('PUT', `${path}?prevExist=${random.chance(50)}`, newValue(context)),
+    keysCall('PUT', `${path}?prevIndex=${context.known.v2Index}`, newValue(context)),
+    keysCall('PUT', path, 'dir=true'),
+    keysCall('GET', `${path}?recursive=${random.chance(50)}`),
+    keysCall('DELETE', path + random.pick(['', '?dir=true', '?recursive=true', '?prevValue=none'])),
+  ])
+}
+
 export const V2_CALLS = oneOf(
+  [8, useTree],
   [10, set],
   [4, (context) => keysCall('PUT', drawCondition(context), newValue(context))],
   [
@@ -85,6 +102,10 @@ const withTtl = (context: CallContext): string =>
 export const V2_TTL_CALLS = oneOf(
   [2, (context) => keysCall('PUT', `/${drawKey(context)}`, withTtl(context))],
   [1, (context) => keysCall('PUT', drawCondition(context), withTtl(context))],
+  // etcd 0.4 has no `refresh`, and sets an empty value instead.
+  [1, (context) => keysCall('PUT', `/${drawKey(context)}?prevExist=true`, 'refresh=true&ttl=2')],
+  [1, () => keysCall('GET', '/k/session?quorum=true')],
+  [1, ({ random }) => keysCall('PUT', `/k/d?prevExist=${random.chance(50)}`, 'dir=true&ttl=1')],
   // Nothing else overwrites this key, so it lives until it expires.
   [2, (context) => keysCall('PUT', '/k/session?prevExist=false', withTtl(context))],
 )
@@ -92,7 +113,7 @@ export const V2_TTL_CALLS = oneOf(
 export const V2_WATCH_CALLS: CallGenerator = (context) => {
   const { random, known } = context
   const target = random.chance(50)
-    ? `/${drawKey(context)}?wait=true`
+    ? `${random.chance(70) ? `/${drawKey(context)}` : random.pick(TREE_PATHS)}?wait=true`
     : '/k?wait=true&recursive=true'
   const index = random.pick([
     0,

@@ -23,7 +23,7 @@ const V3_ODDS: Odds = [
   ['alarm', 12, 2],
   ['transfer', 25, 2],
   ['auth', 15, 8],
-  ['membership', 30, 3],
+  ['membership', 30, 5],
 ]
 
 const V2_ODDS: Odds = [
