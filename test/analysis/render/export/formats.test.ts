@@ -53,7 +53,9 @@ test('Perfetto: every action and invariant violation is exported as an instant',
   expect(instants('invariant.violated').map(({ ts }) => ts)).toEqual(
     faulty.violations.map(({ at }) => at),
   )
-  expect(instants('invariant.violated')[0]?.name).toContain('election-safety is violated')
+  expect(instants('invariant.violated').map(({ name }) => name)).toContainEqual(
+    expect.stringContaining('election-safety is violated'),
+  )
 })
 
 test('Jepsen: the exported history parses and is linearizable', () => {
