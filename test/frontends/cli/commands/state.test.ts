@@ -163,7 +163,7 @@ test('--json prints the machines, members and discovery registry', async () => {
 
   expect(header).toEqual({
     scenario: 'late-joiner-v2-discovery',
-    etcdVersion: '3.4',
+    etcdVersion: '3.5',
     seed: '1',
     time: seconds(50),
     date: '2022-08-10T14:00:50Z',

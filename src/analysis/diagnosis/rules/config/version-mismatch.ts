@@ -39,6 +39,11 @@ function findRefusals({ events }: RunFacts, symptoms: readonly Symptom[]): reado
       const fixText = `Keep the data directory and go back to ${old}. Then upgrade all members one minor version at a time.`
       return [{ ...common, name: 'skipped-version', causeText, fixText }]
     }
+    if (reason === 'unknown-request') {
+      const causeText = `${machine} runs etcd ${etcdVersion} and panics on a log entry from a member that is two minor versions ahead.`
+      const fixText = `Upgrade ${machine} too, because the entry stays in the log. In future, upgrade one minor version at a time.`
+      return [{ ...common, name: 'skipped-version', causeText, fixText }]
+    }
     if (reason === 'v2-data') {
       const causeText = `The data of ${machine} has v2 keys, which etcd ${etcdVersion} does not support.`
       const fixText = `Keep the data directory and go back to ${old}. Copy the v2 keys to the v3 API and delete them before you upgrade.`

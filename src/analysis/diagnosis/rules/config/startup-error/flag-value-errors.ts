@@ -56,7 +56,7 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
     }),
   },
   {
-    pattern: /'(.*?)' is not a valid flag/,
+    pattern: /['"](.*?)['"] is not a valid flag/,
     describe({ machine }, [, word = '']) {
       return {
         name: 'unexpected-argument',
