@@ -63,28 +63,40 @@ const RULES: readonly Rule[] = [
     description:
       'the etcd 0.4 machine that creates _state fails before it has bootstrapped, and no machine can do so after it',
     isForV3: false,
-    matches: (trace) =>
-      recordsOf(trace, 'discovery.state-found').length > 0 &&
-      !recordsOf(trace, 'cluster.created').some(({ event }) => event.token !== null),
+    matches: hasStateButNoLeader,
   },
   {
     // Source: etcd v0.4.9, server/join_command.go. Not compared with a run of real etcd 0.4.9.
     name: 'added-but-never-joined',
     description:
-      'an etcd 0.4 cluster counts a machine whose join it has committed, although that machine missed the response, and so lacks the quorum to accept it again',
+      'an etcd 0.4 cluster counts a machine whose join it has committed, although that machine missed the response or lost its log, and so lacks the quorum to accept it again',
     isForV3: false,
     matches: hasMemberThatNeverJoined,
   },
 ]
 
+function hasStateButNoLeader(trace: Trace): boolean {
+  const registered = new Set(recordsOf(trace, 'discovery.registered').map(({ machine }) => machine))
+  const hadLeader = recordsOf(trace, 'raft.became-leader').some(({ machine }) =>
+    registered.has(machine),
+  )
+  return !hadLeader && recordsOf(trace, 'discovery.state-found').length > 0
+}
+
+/** Looks for a member that last started without a log, and has not joined since. */
 function hasMemberThatNeverJoined(trace: Trace): boolean {
-  const started = [
+  const starts = recordsOf(trace, 'etcd.configured')
+  const joins = [
     ...recordsOf(trace, 'cluster.created'),
     ...recordsOf(trace, 'cluster.join-accepted'),
   ]
-  return recordsOf(trace, 'member.added').some(
-    ({ event: { member } }) => !started.some(({ event }) => event.name === member),
-  )
+  return recordsOf(trace, 'member.added').some(({ event: { member } }) => {
+    const start = starts.findLast(({ event }) => event.name === member)
+    return (
+      start?.event.storedMemberId === '' &&
+      !joins.some(({ seq, event }) => event.name === member && seq > start.seq)
+    )
+  })
 }
 
 function isRemovalUnknownToSurvivors(trace: Trace): boolean {

@@ -13,7 +13,7 @@ import {
   onEvent,
   SYSTEMD_RESTART_US,
 } from './faults.ts'
-import { interruptReconfiguration, SEQUENCES } from './sequences.ts'
+import { blackOut, interruptReconfiguration, SEQUENCES } from './sequences.ts'
 
 export interface FaultScheduleOptions {
   readonly cluster: FaultContext['cluster']
@@ -134,8 +134,10 @@ function generateSequences(
   random: Random,
   { cluster, from, until }: FaultScheduleOptions,
 ): readonly ScheduledStep[] {
+  // The other sequences need followers.
+  const kinds = cluster.members.length + cluster.spares.length === 1 ? [blackOut] : SEQUENCES
   // One kind alone lets a leader that is stuck stay in office, where the audit finds it.
-  const mix = Array.from({ length: random.between(1, 2) }, () => random.pick(SEQUENCES))
+  const mix = Array.from({ length: random.between(1, 2) }, () => random.pick(kinds))
   const steps: ScheduledStep[] = []
   for (let at = from; at < until; ) {
     const sequence = random.pick(mix)({ random, cluster }, `sequence-${steps.length}`)

@@ -87,7 +87,7 @@ const restartVoters: Sequence = (context, alias) => {
 }
 
 /** Cuts the power of all members right after a commit, and brings them back in any order. */
-const blackOut: Sequence = (context) => {
+export const blackOut: Sequence = (context) => {
   const { random, cluster } = context
   const { members, electionUs } = cluster
   const slowDisks = members

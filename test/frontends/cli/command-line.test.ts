@@ -90,7 +90,10 @@ describe('without a command', () => {
                                      diagram
         schema                       print the JSON Schema of scenario files, for
                                      editors
-        validate <FILE...>           check user-data and scenario files for errors
+        validate <FILE...>           check user-data, deployment and scenario files
+                                     for errors
+        diagnose <FILE|DIR...>       boot the cluster that deployment files describe,
+                                     and explain what is wrong
         serve [FILE]                 serve a simulated cluster to real clients on
                                      loopback addresses
         playground [FILE]            open a scenario in the browser to pause, rewind
