@@ -4,15 +4,15 @@
  * @module etcdsim/node
  */
 
-export {
-  type ServedCluster,
-  type ServedMachine,
-  type ServeOptions,
-  type StepInput,
-  type StepOptions,
-  serve,
-  type TlsOptions,
-} from './frontends/gateway/serve.ts'
+export { serve } from './frontends/gateway/serve.ts'
+export type {
+  ServedCluster,
+  ServedMachine,
+  ServeOptions,
+  StepInput,
+  StepOptions,
+  TlsOptions,
+} from './frontends/gateway/served-cluster.ts'
 export * from './index.ts'
 export { loadScenario } from './load-scenario.ts'
 export { builtinScenarios, packageVersion } from './package.ts'

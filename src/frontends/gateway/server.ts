@@ -10,7 +10,7 @@ import { listen } from './listeners.ts'
 import { relocateToLoopback } from './loopback-addresses.ts'
 import { serializeSession } from './recording.ts'
 import { DISCOVERY_HOST, joinHostPort } from './router.ts'
-import type { ServedCluster, ServeOptions } from './serve.ts'
+import type { ServedCluster, ServeOptions } from './served-cluster.ts'
 import { MAX_SPEED_FACTOR, type Speed } from './speed.ts'
 
 const LOOPBACK = '127.0.0.1'

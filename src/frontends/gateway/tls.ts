@@ -3,7 +3,7 @@ import type { Server, Socket } from 'node:net'
 import { createSecureContext, createServer } from 'node:tls'
 import { throwIssue } from '../../base/errors.ts'
 import { createSelfSignedCertificate, type KeyPair } from './certificate.ts'
-import type { TlsOptions } from './serve.ts'
+import type { TlsOptions } from './served-cluster.ts'
 
 /**
  * HTTP/2 carries only gRPC here, and gRPC clients offer nothing else. Others, such as curl, offer

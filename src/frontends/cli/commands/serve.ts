@@ -7,12 +7,8 @@ import { hasV3Api } from '../../../base/version.ts'
 import { readDocument } from '../../../load-scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { createDefaultScenario } from '../../gateway/default-scenario.ts'
-import {
-  type ServedCluster,
-  type ServeOptions,
-  serve,
-  type TlsOptions,
-} from '../../gateway/serve.ts'
+import { serve } from '../../gateway/serve.ts'
+import type { ServedCluster, ServeOptions, TlsOptions } from '../../gateway/served-cluster.ts'
 import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'

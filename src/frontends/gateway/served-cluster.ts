@@ -1,0 +1,129 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+
+import type { Micros, SimTime } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { ScenarioInput } from '../../harness/scenario/schema.ts'
+import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
+
+/** Options for {@link serve}. */
+export interface ServeOptions {
+  /** The scenario to serve. Default: a healthy cluster of three members, m1 to m3. */
+  readonly scenario?: Scenario | undefined
+  /** The version of the default cluster. A scenario names its own. Default: 3.6. */
+  readonly etcdVersion?: EtcdVersion | undefined
+  /**
+   * Virtual seconds per real second, or `manual`: time then advances only to serve a request and
+   * through {@link ServedCluster.advance}. Default: 1.
+   */
+  readonly speed?: number | 'manual' | undefined
+  /** Virtual time at which serving starts. Default: shortly after the last machine has booted. */
+  readonly at?: SimTime | undefined
+  /** The first machine's port. Each further one is 10 higher. Default: 0, for any free ports. */
+  readonly port?: number | undefined
+  /** The address that client ports listen on, such as 0.0.0.0. Default: 127.0.0.1. */
+  readonly listenHost?: string | undefined
+  /**
+   * The host in the URLs that clients are told. Default: `listenHost`, or 127.0.0.1 if that is a
+   * wildcard.
+   */
+  readonly advertiseHost?: string | undefined
+  /**
+   * Gives each machine a loopback address of its own instead of a port, with all its ports open:
+   * with "127.0.4", machine n is at 127.0.4.(10+n). Excludes `port`, `listenHost` and
+   * `advertiseHost`, and needs a system that has such addresses, as Linux does.
+   */
+  readonly ipPrefix?: string | undefined
+  /** The port of the control API. Default: 0, for any free port. */
+  readonly controlPort?: number | undefined
+  /** The address of the control API, which has no authentication. Default: 127.0.0.1. */
+  readonly controlHost?: string | undefined
+  /** Serves all client ports with TLS. Default: only those that the scenario gives an https URL. */
+  readonly tls?: TlsOptions | undefined
+  /** Retains every request and fault for {@link ServedCluster.recording}. Default: false. */
+  readonly record?: boolean | undefined
+  /**
+   * Called for an error after startup, such as a defect in the simulation. Default: `close` rejects
+   * with the first one.
+   */
+  readonly onError?: ((error: Error) => void) | undefined
+}
+
+/** The TLS settings of the client ports. All values are in PEM format. */
+export interface TlsOptions {
+  /** The server's certificate chain. Default: a new self-signed certificate. */
+  readonly cert?: string | undefined
+  /** The private key of `cert`. */
+  readonly key?: string | undefined
+  /** Makes clients present a certificate that one of these authorities has signed. */
+  readonly trustedCa?: string | undefined
+}
+
+/** A machine of a {@link ServedCluster}. */
+export interface ServedMachine {
+  /** The name by which faults refer to it. */
+  readonly name: string
+  /** Its private address inside the simulation. */
+  readonly ip: string
+  /** The real URL of its client port. */
+  readonly client: string
+  /** Whether that port was open when serving started. */
+  readonly isListening: boolean
+}
+
+/** What a scenario step does, such as `{ kill: 'leader' }`: the value of `do` in a scenario. */
+export type StepInput = NonNullable<ScenarioInput['steps']>[number]['do']
+
+/** Options for {@link ServedCluster.apply}. */
+export interface StepOptions {
+  /** How long a fault lasts, such as "5s". Default: until it is healed. */
+  readonly duration?: string
+  /** A name by which `heal` can end the fault. */
+  readonly as?: string
+}
+
+/** A simulated cluster on real ports. Close it, or declare it with `await using`. */
+export interface ServedCluster extends AsyncDisposable {
+  /** The client URLs of the machines that were listening when serving started. */
+  readonly endpoints: readonly string[]
+  /** All machines, in scenario order. */
+  readonly machines: readonly ServedMachine[]
+  /** The base URL of the control API, through which other processes can inject faults. */
+  readonly control: string
+  /** The discovery URL, or null if the scenario has no discovery service. */
+  readonly discovery: string | null
+  /** The server certificate in PEM format, for clients to trust. Null if no port uses TLS. */
+  readonly certificate: string | null
+  /** The current simulation, for inspection. A reset replaces it. */
+  readonly simulation: Simulation
+  /**
+   * Injects a fault or applies any other scenario step. Resolves once it has taken effect.
+   * @throws {SimError} if the step is invalid. Nothing is applied then.
+   */
+  apply(step: StepInput, options?: StepOptions): Promise<void>
+  /**
+   * Advances virtual time by a number of microseconds, such as `seconds(5)`.
+   * @throws {SimError} CONTROL_SPEED_NOT_MANUAL, CONTROL_BAD_DURATION, or CONTROL_ADVANCE_ABORTED
+   *   if the cluster is reset or closed first.
+   */
+  advance(duration: Micros): Promise<void>
+  /**
+   * Saves the current state and returns its ID, for `reset`.
+   * @throws {SimError} CONTROL_TOO_MANY_FORKS.
+   */
+  fork(): Promise<number>
+  /**
+   * Returns to the state in which serving started, or to a fork. The ports stay the same, and the
+   * connections of unfinished calls are reset.
+   * @throws {SimError} CONTROL_UNKNOWN_FORK.
+   */
+  reset(fork?: number): Promise<void>
+  /**
+   * Returns the session so far as a scenario that replays it. Also works after `close`.
+   * @throws {SimError} RUN_NOT_SERIALIZABLE without the option `record`.
+   */
+  recording(): SerializedScenario
+  /** Closes all ports and connections. Can be called more than once. */
+  close(): Promise<void>
+}
