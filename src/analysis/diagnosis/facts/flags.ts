@@ -38,7 +38,8 @@ export function withFlags<T extends CommandLine>(command: T, flags: EtcdFlags): 
   for (const [flag, value] of Object.entries(flags)) {
     const found = findArgument(args, flag)
     const variable = variableOf(flag)
-    if (found === undefined && value !== null && variable in env) {
+    // A command without arguments gets new settings as variables too.
+    if (found === undefined && value !== null && (variable in env || args.length === 0)) {
       env[variable] = value
       continue
     }

@@ -58,7 +58,7 @@ export class Operator {
   /** The command lines of machines that have never run etcd. */
   private installed: ReadonlyMap<string, StartAction> = new Map()
   private arePeersSettled = true
-  private lastOutput = ''
+
   private cached: { readonly records: number; readonly facts: RunFacts } | undefined
 
   /** Takes over `simulation`, which should be a fork. */
@@ -217,7 +217,7 @@ export class Operator {
     const target = this.findEndpoint(peerUrl, via)
     if (target === undefined) return
     const args = ['member', 'add', name, `--peer-urls=${peerUrl}`, ...target.connection]
-    this.reconfigure({ kind: 'etcdctl', machine: target.machine, args })
+    this.perform({ kind: 'etcdctl', machine: target.machine, args })
   }
 
   changeMember(
@@ -228,7 +228,7 @@ export class Operator {
     if (verb !== 'update') this.settlePeers()
     const target = this.findEndpoint(peerUrl, via)
     const flags = to === undefined ? [] : [`--peer-urls=${to}`]
-    if (target !== undefined) this.reconfigure({ kind: 'member', ...target, verb, peerUrl, flags })
+    if (target !== undefined) this.perform({ kind: 'member', ...target, verb, peerUrl, flags })
   }
 
   /** Sends a request without recording it as a step, and waits for its outcome. */
@@ -404,7 +404,6 @@ export class Operator {
   }
 
   private expect({ isOk, output }: Reply, what: string): void {
-    this.lastOutput = output
     if (!isOk) this.fail(`${what} fails (${output.trim().split('\n').at(-1)})`)
   }
 
@@ -412,21 +411,6 @@ export class Operator {
     const until = this.simulation.now + seconds(duration)
     pollUntil(this.simulation, () => false, seconds(duration))
     if (this.simulation.now < until) this.fail('the machines flood each other with requests')
-  }
-
-  /**
-   * Changes the member list. A dial from before a restart can fail late, and make a peer count as
-   * newly connected again. The refused command has no effect, so it is replaced by a longer wait.
-   */
-  private reconfigure(step: FixStep): void {
-    if (this.failure !== null) return
-    const { steps } = this
-    this.perform(step)
-    if (!this.lastOutput.includes('etcdserver: unhealthy cluster')) return
-    this.steps = steps
-    this.failure = null
-    this.perform({ kind: 'sleep', seconds: 2 * RECONFIGURATION_DELAY })
-    this.perform(step)
   }
 
   private settlePeers(): void {

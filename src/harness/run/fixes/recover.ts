@@ -513,7 +513,8 @@ function joinInTurn(
 ): void {
   for (const [index, host] of joiners.entries()) {
     const all = [...members, ...joiners.slice(0, index + 1)]
-    operator.addMember(host.name, host.peerUrl, via)
+    // Older members may count the newest as inactive, after a dial from before its start timed out.
+    operator.addMember(host.name, host.peerUrl, joiners[index - 1]?.machine ?? via)
     startJoiner(
       operator,
       host,

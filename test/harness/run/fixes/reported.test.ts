@@ -169,7 +169,7 @@ const MEMBERSHIP_PROBLEMS: readonly ReportedProblem[] = [
   ],
   [
     'an added member already runs its own cluster',
-    'quorum-lost m2',
+    'bootstrapped-separately m2',
     2,
     [
       [0, start(1, [1])],
