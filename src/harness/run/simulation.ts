@@ -329,7 +329,7 @@ export class Simulation implements RunView {
    * @internal
    */
   stepFailures(expectations: readonly ExpectationResult[]): readonly FailureFacts[] {
-    return this.stepMonitor.failures(expectations, this.now)
+    return this.stepMonitor.failures(expectations, this.now, this.world.missingRequestCounts())
   }
 
   /**

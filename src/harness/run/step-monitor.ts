@@ -32,6 +32,11 @@ interface CheckedRequest {
   readonly outcome: RequestOutcome | null
 }
 
+interface AppliedAction {
+  readonly action: Action
+  readonly at: SimTime
+}
+
 /**
  * Finds the steps that did not do their job: requests that failed or never finished, and actions
  * that had nothing to act on. Only steps with a `check` are examined.
@@ -41,6 +46,8 @@ export class StepMonitor implements WorldSink {
   private readonly view: RunView
   private readonly requests: Map<string, CheckedRequest>
   private readonly ineffective: FailureFacts[]
+  /** The `tamper-response` actions so far, whose effect is only known at the end. */
+  private readonly responseFaults: AppliedAction[]
   /** The arguments of `heal` that have had something to heal; undefined for none. */
   private readonly healable: Set<string | undefined>
 
@@ -49,6 +56,7 @@ export class StepMonitor implements WorldSink {
     this.view = view
     this.requests = new Map(from?.requests ?? listCheckedRequests(scenario))
     this.ineffective = [...(from?.ineffective ?? [])]
+    this.responseFaults = [...(from?.responseFaults ?? [])]
     this.healable = new Set(from?.healable)
   }
 
@@ -69,14 +77,28 @@ export class StepMonitor implements WorldSink {
 
   packet(): void {}
 
-  /** Returns the failed steps that no expectation covers, as if the run ended at `now`. */
-  failures(expectations: readonly ExpectationResult[], now: SimTime): readonly FailureFacts[] {
+  /**
+   * Returns the failed steps that no expectation covers, as if the run ended at `now`.
+   * @param missingRequestCounts See `World.missingRequestCounts`.
+   */
+  failures(
+    expectations: readonly ExpectationResult[],
+    now: SimTime,
+    missingRequestCounts: readonly number[],
+  ): readonly FailureFacts[] {
+    const unmatched = this.responseFaults.flatMap((applied, index) => {
+      const missing = missingRequestCounts[index] ?? 0
+      if (missing === 0 || applied.action.kind !== 'tamper-response') return []
+      const { nth } = applied.action
+      const count = missing === nth ? 'no request' : `only ${nth - missing} of ${nth} requests`
+      return this.describeNoEffect(applied, `${count} matched`)
+    })
     const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {
       if (outcome === null || !isProblem(outcome)) return []
       if (expectations.some((result) => covers(result, outcome))) return []
       return [describeRequestFailure(step, outcome, this.view, now)]
     })
-    return [...this.ineffective, ...requests].sort((a, b) => a.at - b.at)
+    return [...this.ineffective, ...unmatched, ...requests].sort((a, b) => a.at - b.at)
   }
 
   /** An action is recorded before it takes effect, so the view shows the state that it meets. */
@@ -84,24 +106,33 @@ export class StepMonitor implements WorldSink {
     if (isFault(action) && action.id !== undefined) this.healable.add(action.id)
     if (NETWORK_FAULT_KINDS.has(action.kind)) this.healable.add(undefined)
     if (!canFail(action) || isRequestAction(action)) return
+    if (action.kind === 'tamper-response') this.responseFaults.push({ action, at })
     const reason = this.explainNoEffect(action)
-    const check = reason === undefined ? undefined : this.findStep(action, at)?.check
-    if (reason === undefined || check === undefined) return
+    if (reason !== undefined)
+      this.ineffective.push(...this.describeNoEffect({ action, at }, reason))
+  }
+
+  /** Returns nothing if the action is not from a step, or is allowed to fail. */
+  private describeNoEffect({ action, at }: AppliedAction, reason: string): readonly FailureFacts[] {
+    const check = this.findStep(action, at)?.check
+    if (check === undefined) return []
     const time = formatDuration(at)
     const message =
       action.kind === 'select'
         ? `A step at ${time} was skipped because ${reason}.`
         : `The step at ${time} (${formatAction(action)}) had no effect, because ${reason}.`
-    this.ineffective.push({
-      kind: 'step',
-      name: action.kind,
-      message,
-      expected: 'the step to take effect',
-      received: reason,
-      hint: 'Change the step, or add `allow-failure: true` to it.',
-      at,
-      location: check.location,
-    })
+    return [
+      {
+        kind: 'step',
+        name: action.kind,
+        message,
+        expected: 'the step to take effect',
+        received: reason,
+        hint: 'Change the step, or add `allow-failure: true` to it.',
+        at,
+        location: check.location,
+      },
+    ]
   }
 
   private explainNoEffect(action: Action): string | undefined {
@@ -125,9 +156,15 @@ export class StepMonitor implements WorldSink {
   /** The step may name its machine by a role or an alias, which the applied action has replaced. */
   private findStep(action: Action, at: SimTime): ScenarioStep | undefined {
     const { steps, machines } = this.scenario
-    const machineOf = (other: Action) => ('machine' in other ? other.machine : undefined)
+    const machineOf = (other: Action) => {
+      if (other.kind === 'tamper-response') return other.from
+      return 'machine' in other ? other.machine : undefined
+    }
+    const requestOf = (other: Action) =>
+      other.kind === 'tamper-response' ? `${other.nth} ${other.method} ${other.path}` : undefined
     const isSource = (planned: Action): boolean =>
       planned.kind === action.kind &&
+      requestOf(planned) === requestOf(action) &&
       (machineOf(planned) === machineOf(action) ||
         !machines.some(({ name }) => name === machineOf(planned)))
     return steps.findLast((step) =>

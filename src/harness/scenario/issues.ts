@@ -179,6 +179,14 @@ const ISSUES = {
     message: () => 'etcd 0.4 has no members API: machines join the cluster automatically.',
     hint: () => 'Boot another machine with the same discovery token instead: `boot: m4`.',
   }),
+  SCENARIO_NO_V2_API: defineIssue<{ step: string; version: string; command: string }>({
+    message: (d) => `The "${d.step}" step uses the v2 API, which etcd ${d.version} does not have.`,
+    hint: (d) => `Write \`etcdctl: ${d.command}\`, or use etcd 3.5 with --enable-v2.`,
+  }),
+  SCENARIO_NOTHING_TO_ISOLATE_FROM: defineIssue<Record<string, never>>({
+    message: () => 'This step has no effect: it leaves no host on the other side of the partition.',
+    hint: () => 'To separate machines from each other, write `partition: [[m1], [m2], [m3]]`.',
+  }),
   SCENARIO_NO_V3_API: defineIssue<Record<string, never>>({
     message: () => 'The "etcdctl" step uses the v3 API, which etcd 0.4 does not have.',
     hint: () => 'Write `etcd-version: "3.4"`, or use put, get, delete and watch.',

@@ -202,7 +202,7 @@ function matchResponseFault(
   let hit: ResponseFault | null = null
   // Every matching fault counts this exchange, even if another one triggers on it.
   for (const fault of network.responseFaults) {
-    if (fault.from !== connection.clientHost || fault.remaining === 0) continue
+    if (fault.from !== connection.clientHost || fault.remaining === 0 || fault.isHealed) continue
     if (fault.method !== exchange.request.method || !matchesRequestPath(path, fault.path)) continue
     fault.remaining -= 1
     if (fault.remaining === 0) hit ??= { ...fault }

@@ -125,6 +125,8 @@ export interface ResponseFault {
   readonly effect: { readonly kind: 'lost' } | { readonly kind: 'delayed'; readonly byUs: number }
   /** Counts matching requests down. The fault triggers on the one that makes it 0. */
   remaining: number
+  /** A healed fault matches nothing, and is kept to tell whether it had triggered. */
+  readonly isHealed?: true
 }
 
 /** The network state of a world. */

@@ -347,6 +347,11 @@ export class World {
     return listMachines(this.core)
   }
 
+  /** Returns how many more requests each `tamper-response` action so far needed, oldest first. */
+  missingRequestCounts(): readonly number[] {
+    return this.core.network.responseFaults.map(({ remaining }) => remaining)
+  }
+
   /**
    * Returns all running cluster members (see `Program.inspect`), ordered by machine and then by
    * age.

@@ -2,6 +2,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
@@ -37,6 +38,15 @@ describe('files that a scenario names', () => {
   ]
 
   afterEach(() => vi.unstubAllEnvs())
+
+  test('a report does not overwrite the scenario', async () => {
+    const scenario = writeScenario('title: kept')
+
+    expect(await etcdsim('run', scenario, '--reporter', `json=${scenario}`)).toMatchObject({
+      code: 2,
+    })
+    expect(readFileSync(scenario, 'utf8')).toContain('title: kept')
+  })
 
   test.each([
     '../outside.txt',

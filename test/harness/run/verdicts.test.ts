@@ -105,7 +105,6 @@ describe('a step', () => {
     ['do: { curl: { url: "http://10.10.10.1:2379/nothing" } }', 'returned 404'],
     ['do: { curl: { url: "http://10.10.10.1:1/" } }', 'got no response: refused'],
     ['do: { raw-request: { to: "10.10.10.1:2379", path: /nothing } }', 'returned 404'],
-    ['do: { member: { remove: m3, from: m1 } }', 'returned 404'],
     ['do: { etcdctl: { run: get /a, from: operator, to: m3, timeout: 1m } }', 'still pending'],
     ['do: { etcdctl: { run: lock l, from: operator, to: m3 } }', 'still pending'],
     ['do: { boot: m1 }', 'm1 was already powered on'],
@@ -273,5 +272,56 @@ describe('a failure', () => {
     expect(renderWalkthrough(saved, { explain: true }).join('\n')).toMatch(
       /timeline[\s\S]*etcdctl put \/a 100/,
     )
+  })
+})
+
+const parseText = (text: string) => parseScenario(text, { file: 'c.yaml', read: () => undefined })
+
+describe('a response fault', () => {
+  const drop = (path: string, nth = 1, more = '') =>
+    `{ at: 5s, do: { drop-response: { from: m1, method: GET, path: ${path}, nth: ${nth} } }${more} }`
+  const failuresOf = (...steps: readonly string[]) =>
+    runScenario(
+      parseText(`cluster: 1
+discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
+duration: 8s
+steps:
+  - { at: 7s, do: { curl: { url: "http://10.10.10.1:2379/health", from: m1 } }, allow-failure: true }
+${steps.map((step) => `  - ${step}\n`).join('')}`),
+    ).failures.map(({ location, received }) => `${location?.line}: ${received}`)
+
+  test('fails the run unless it triggers or is allowed to fail', () => {
+    expect(
+      failuresOf(
+        drop('/typo'),
+        drop('/health', 2),
+        drop('/health'),
+        drop('/other', 1, ', allow-failure: true'),
+      ),
+    ).toEqual(['6: no request matched', '7: only 1 of 2 requests matched'])
+  })
+
+  test('must trigger before it is healed', () => {
+    expect(failuresOf(drop('/health', 1, ', duration: 1s'))).toEqual(['6: no request matched'])
+    expect(failuresOf(drop('/health', 1, ', duration: 2500ms'))).toEqual([])
+  })
+})
+
+describe('a step that cannot work', () => {
+  test.each([
+    'put: { key: /a, value: b, from: m1 }',
+    'get: { key: /a, from: leader }',
+    'delete: { key: /a, from: m1 }',
+    'watch: { key: /a, from: m1 }',
+    'member: { remove: m3, from: m1 }',
+  ])('%s is an input error without the v2 API', (step) => {
+    const rest = `steps: [{ at: 5s, do: { ${step} } }]\nduration: 9s\n`
+
+    expect(() => parseText(`cluster: 3\n${rest}`)).toThrow(/v2 API, which etcd 3.6 does not have/)
+    expect(() => parseText(`cluster: { size: 3, version: "3.5" }\n${rest}`)).not.toThrow()
+  })
+
+  test('isolating every machine is an input error', () => {
+    expect(() => parse(['{ at: 5s, do: { isolate: [m1, m2, m3] } }'])).toThrow(/has no effect/)
   })
 })

@@ -170,7 +170,9 @@ describe('roles and aliases in steps', () => {
       expect(simulation.members().map(({ machine }) => machine)).not.toContain(followers[0])
       expect(simulation.members()).toHaveLength(2)
     }
-    expect(applied('do: { member: { remove: follower, to: leader } }')).toMatchObject([
+    expect(
+      applied('do: { member: { remove: follower, to: leader } }, allow-failure: true'),
+    ).toMatchObject([
       { change: { member: followers[0], hosts: [`10.10.10.${followers[0]?.slice(1)}`] } },
     ])
   })

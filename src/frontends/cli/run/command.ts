@@ -6,6 +6,7 @@
 // in plan order, so the output does not depend on `--jobs`. The remaining files implement
 // individual options, such as `--watch` and `--resume`.
 
+import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { formatFuzzName } from '../../../harness/fuzz/names.ts'
 import type { Run } from '../../../harness/run/run.ts'
@@ -170,11 +171,27 @@ async function loadInputs(args: readonly string[], options: RunCommandOptions): 
   }
   const files = [...args, ...previous.invalidFiles, ...seedsByFile.keys()]
   const loaded = await openScenarios(files, builtin ? builtinScenarioFiles() : [])
+  rejectReportsOverInputs(options.reporter ?? [], loaded)
   const requests = loaded.scenarios.flatMap((scenario): readonly ScenarioRequest[] => {
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
   return { requests, loaded, bugs: [...new Set([...requestedBugs, ...previous.bugs])] }
+}
+
+function rejectReportsOverInputs(
+  reporters: readonly ReporterSpec[],
+  { scenarios, invalidFiles }: LoadedScenarios,
+): void {
+  const inputs = [...scenarios, ...invalidFiles].flatMap(({ file }) => (file ? resolve(file) : []))
+  for (const { name, file } of reporters) {
+    if (!file || !inputs.includes(resolve(file))) continue
+    throwIssue({
+      code: 'CLI_FILE_EXISTS',
+      message: `The ${name} report would overwrite the scenario "${file}".`,
+      hint: 'Choose another file for --reporter.',
+    })
+  }
 }
 
 function throwNoScenarios(): never {

@@ -1,4 +1,5 @@
 import { NEVER, type SimTime } from '../../../base/time.ts'
+import { capabilitiesOf } from '../../../base/version.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { listHosts, renameHosts } from '../../../world/runtime/role-aliases.ts'
@@ -75,6 +76,7 @@ export function resolveSteps(
   }
   const steps = resolved.map(({ step }) => step)
   validateDiskRestores(context, steps)
+  validateV2Steps(context, shapes, actionsByStep.flat())
   const addressChanges = findAddressChanges(steps)
   if (addressChanges.length === 0) return resolved
   // Resolve requests again, so that each goes to the address its target has at that time.
@@ -87,6 +89,41 @@ export function resolveSteps(
     const actions = resolveStepActions(contextAtStep, ['steps', index], shape, response)
     return { ...original, step: { ...step, actions } }
   })
+}
+
+/** The step types that use the v2 API, each with an etcdctl command to use instead. */
+const V3_COMMANDS: Readonly<Partial<Record<string, string>>> = {
+  put: 'put KEY VALUE',
+  get: 'get KEY',
+  delete: 'del KEY',
+  watch: 'watch KEY',
+  member: 'member add|remove|update|promote ...',
+}
+
+/**
+ * Reports each step that must succeed on the v2 API, if no etcd of the scenario can have it.
+ * User-data may name any version in an image tag.
+ */
+function validateV2Steps(
+  { etcdVersion, machines, errors }: ResolveContext,
+  shapes: readonly StepShape[],
+  actions: readonly Action[],
+): void {
+  const configs = [...machines.values()]
+  if (configs.some(({ bare, etcd }) => !bare && etcd === undefined)) return
+  const versions = [
+    ...configs.map((config) => config.etcdVersion ?? etcdVersion),
+    ...actions.flatMap((action) => ('etcdVersion' in action ? (action.etcdVersion ?? []) : [])),
+  ]
+  const [version] = versions
+  if (version === undefined || versions.some((one) => capabilitiesOf(one).hasV2Api)) return
+  for (const [index, shape] of shapes.entries()) {
+    const [step = ''] = Object.keys(shape.do)
+    const command = V3_COMMANDS[step]
+    if (command === undefined || shape['allow-failure'] === true) continue
+    const path: DocumentPath = ['steps', index, 'do', step]
+    errors.push(createIssue('SCENARIO_NO_V2_API', path, { step, version, command }, 'key'))
+  }
 }
 
 /** Reports each `restore-disk` that has no earlier `backup-disk`. */

@@ -37,7 +37,7 @@ const member = z
       .describe('Required for update. Default for add: http://PRIVATE-IPV4:2380.'),
     ...requestTargetFields,
   })
-  .describe('Changes the cluster membership through the members API (etcd 3.4 only).')
+  .describe('Changes the cluster membership through the v2 API (etcd 3.4 and 3.5).')
 
 type MemberShape = z.output<typeof member>
 

@@ -74,7 +74,10 @@ function resolveIsolate(
     validateHostName(context, typeof input === 'string' ? path : [...path, index], name)
   }
   const hosts = [...context.machines.keys(), ...discoveryHostNames(context)]
-  return { kind: 'partition', groups: [isolated, hosts.filter((name) => !isolated.includes(name))] }
+  const others = hosts.filter((name) => !isolated.includes(name))
+  if (others.length === 0)
+    context.errors.push(createIssue('SCENARIO_NOTHING_TO_ISOLATE_FROM', path, {}))
+  return { kind: 'partition', groups: [isolated, others] }
 }
 
 /** Network faults, and `heal`. */

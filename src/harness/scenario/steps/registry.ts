@@ -104,6 +104,7 @@ const CONDITIONAL_KINDS: ReadonlySet<Action['kind']> = new Set<Action['kind']>([
   'kill',
   'heal',
   'select',
+  'tamper-response',
 ])
 
 /** Returns true if the action can fail or have no effect, so that `allow-failure` applies to it. */
