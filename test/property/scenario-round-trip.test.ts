@@ -58,7 +58,8 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   ),
   start: fc.record({ machine, env: fc.dictionary(text, text), args: fc.array(text) }),
   partition: fc.constantFrom([['m1'], ['m2', 'discovery']], [[], ['m1']]),
-  isolate: fc.constantFrom('m1', 'leader', 'followers', ['m1', 'm2']),
+  // No roles: a step with a role is serialized as two steps, the first of them a `select`.
+  isolate: fc.constantFrom('m1', ['m1', 'm2']),
   'partition-oneway': fc.record(link),
   block: fc.record({ ...link, port }, { requiredKeys: ['from', 'to'] }),
   firewall: fc.record(
