@@ -12,7 +12,7 @@ import { formatFields, serializeAssertions } from '../scenario/serialize-asserti
 import { isDisruptive } from '../scenario/steps/registry.ts'
 import { deadlineOf, isHistoryAssertion } from '../scenario/timing.ts'
 import { describeEmptyJournal, formatTimeMs, type Observation } from './assertions/actual.ts'
-import { type Aliases, bindAlias } from './assertions/bind-machines.ts'
+import { bindAlias } from './assertions/bind-machines.ts'
 import {
   assertionHolds,
   canObserve,
@@ -25,7 +25,7 @@ import {
 import { collectFailureData } from './assertions/failure-data.ts'
 import { advanceHistory, canMatchKind, EMPTY_HISTORY, type History } from './assertions/history.ts'
 import { checkRunLinearizability } from './assertions/linearizable.ts'
-import type { RunView } from './run-view.ts'
+import type { Aliases, RunView } from './run-view.ts'
 
 /** The outcome of one expectation. */
 export interface ExpectationResult {

@@ -29,3 +29,6 @@ export interface RunView {
   /** Diagnoses the run. Expensive: it scans the whole trace. */
   diagnoses(): readonly Diagnosis[] | null
 }
+
+/** The machines that each `select` action so far has named. */
+export type Aliases = ReadonlyMap<string, readonly string[]>

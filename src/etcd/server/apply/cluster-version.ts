@@ -12,7 +12,7 @@ import { logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { profileOf, type ServerProfile } from '../profile.ts'
 import { storeClusterVersion } from './membership.ts'
-import type { Replica } from './state-machine.ts'
+import type { Replica, VersionRecord } from './state-machine.ts'
 
 /** Returns the major and minor version: "3.4" for "3.4.23". */
 export const shortVersion = (version: string): string => version.split('.').slice(0, 2).join('.')
@@ -25,20 +25,6 @@ export const isOlder = (a: string, b: string): boolean => shortVersion(a) < shor
 
 /** The cluster version while some member's version is still unknown. */
 export const MIN_CLUSTER_VERSION = '3.0.0'
-
-/** What a data directory records about versions. */
-export interface VersionRecord {
-  /** The last cluster version that was applied. Unlike the membership's, replay does not rewind it. */
-  readonly cluster: string | null
-  /** The applied index at which `cluster` was set. */
-  readonly index: number
-  /** The storage version, or null if it has never been migrated. */
-  readonly storage: string | null
-  /** The version of the last process. */
-  readonly etcdVersion: EtcdVersion
-  /** The versions that ran before it, oldest first, each with the last v3 request it applied. */
-  readonly earlier: readonly { readonly etcdVersion: EtcdVersion; readonly lastIndex: number }[]
-}
 
 /** Departure: etcd keeps the cluster and storage versions in the backend database. */
 const versionFile = ({ dataDir }: Config): string => `${dataDir}/member/snap/versions`

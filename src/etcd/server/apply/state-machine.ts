@@ -1,4 +1,5 @@
 import type { Micros } from '../../../base/time.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { RpcErrorName } from '../../api/errors.ts'
 import type { RpcResult } from '../../api/typed-message.ts'
@@ -9,7 +10,6 @@ import type { Etcd34Rules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import type { Transport } from '../transport/state.ts'
-import type { VersionRecord } from './cluster-version.ts'
 import type { MemberChangeError, Membership } from './membership.ts'
 import type { Backend } from './v3/backend.ts'
 
@@ -71,3 +71,17 @@ export type ApplyResult =
   | { readonly kind: 'done' }
   /** A membership change was rejected at apply time. */
   | { readonly kind: 'rejected'; readonly reason: MemberChangeError }
+
+/** What a data directory records about versions. */
+export interface VersionRecord {
+  /** The last cluster version that was applied. Unlike the membership's, replay does not rewind it. */
+  readonly cluster: string | null
+  /** The applied index at which `cluster` was set. */
+  readonly index: number
+  /** The storage version, or null if it has never been migrated. */
+  readonly storage: string | null
+  /** The version of the last process. */
+  readonly etcdVersion: EtcdVersion
+  /** The versions that ran before it, oldest first, each with the last v3 request it applied. */
+  readonly earlier: readonly { readonly etcdVersion: EtcdVersion; readonly lastIndex: number }[]
+}

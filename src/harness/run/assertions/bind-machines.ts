@@ -1,11 +1,8 @@
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
-import type { RunView } from '../run-view.ts'
+import type { Aliases, RunView } from '../run-view.ts'
 import { followersOf, leaderOf } from './state.ts'
-
-/** The machines that each `select` action so far has named. */
-export type Aliases = ReadonlyMap<string, readonly string[]>
 
 /** Returns the machines that a name stands for now. A name that selects none is left as it is. */
 function machinesOf(name: string, aliases: Aliases, view: RunView): readonly string[] {
