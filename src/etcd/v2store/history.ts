@@ -3,7 +3,7 @@ import type { Owner } from './node.ts'
 import { isDescendant } from './path.ts'
 
 /** Maximum number of events in a store's history. */
-export const HISTORY_CAPACITY = 1000
+const HISTORY_CAPACITY = 1000
 
 /**
  * The store's most recent events, one per index. Their fields are flattened into one array, because

@@ -42,7 +42,7 @@ export const nameMachines = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, index) => `m${index + 1}`)
 
 /** Machine `mN` has the address 10.10.10.N. */
-export const ipOf = (name: string): string => `10.10.10.${name.slice(1)}`
+const ipOf = (name: string): string => `10.10.10.${name.slice(1)}`
 
 export const peerUrlOf = (name: string): string => `http://${ipOf(name)}:2380`
 

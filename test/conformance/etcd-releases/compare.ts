@@ -13,7 +13,7 @@ export const isObject = (value: Json | undefined): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Compares a value with a recorded one, in which `*` stands for anything. Field order is ignored. */
-export function matches(actual: Json | undefined, recorded: Json | undefined): boolean {
+function matches(actual: Json | undefined, recorded: Json | undefined): boolean {
   if (recorded === '*') return actual !== undefined
   if (typeof recorded === 'string' && typeof actual === 'string')
     return matchesText(actual, recorded)

@@ -201,7 +201,7 @@ function proposeKeys(
 }
 
 /** Builds the Raft log request for a client's v2 request. */
-export function toV2LogRequest(
+function toV2LogRequest(
   { method, path }: Pick<V2LogRequest, 'method' | 'path'>,
   options: KeyOptions,
 ): V2LogRequest {

@@ -4,7 +4,6 @@
 //
 // Upstream: etcdserver/api/membership/cluster.go, SetVersion; etcdserver/version.
 
-import type { EtcdVersion } from '../../../base/version.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import type { EtcdVersionRefused } from '../../shared/event.ts'

@@ -177,7 +177,7 @@ export interface V2ApplyContext {
 }
 
 /** Applies a client's request to a v2 store. Source: etcd v3.4.23, etcdserver/apply_v2.go. */
-export function applyToStore(
+function applyToStore(
   store: Store,
   request: V2LogRequest,
   { nowUs, draw }: V2ApplyContext,

@@ -5,7 +5,6 @@ import {
   MIN_CLUSTER_VERSION,
   readVersionRecord,
 } from '../apply/cluster-version.ts'
-import type { VersionRecord } from '../apply/state-machine.ts'
 import { logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { profileOf } from '../profile.ts'

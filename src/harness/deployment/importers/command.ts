@@ -3,7 +3,7 @@ import { type Position, throwNotUnderstood, type Word } from '../deployment.ts'
 /** Matches `quay.io/coreos/etcd:v3.5.21`, `bitnami/etcd` and `etcd-amd64:3.5.15-0@sha256:...`. */
 const ETCD_IMAGE = /(?:^|\/)etcd(?:-(?:amd64|arm64|development))?(?::([^@/]+))?(?:@.*)?$/
 
-export const isEtcdImage = (image: string): boolean => ETCD_IMAGE.test(image)
+const isEtcdImage = (image: string): boolean => ETCD_IMAGE.test(image)
 
 /** Returns `latest` for an etcd image without a tag, and null for any other image. */
 export function findImageTag(image: string): string | null {
