@@ -104,6 +104,7 @@ export type {
 } from './harness/scenario/scenario.ts'
 export type { ScenarioInput } from './harness/scenario/schema.ts'
 export { type SerializedScenario, serializeScenario } from './harness/scenario/serialize.ts'
+export type { EtcdService } from './machine/init/etcd-service.ts'
 export type { Disk, WriteId } from './sim/host/disk.ts'
 export type { DomainEvent } from './sim/host/event.ts'
 export type {

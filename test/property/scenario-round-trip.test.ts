@@ -13,7 +13,7 @@ const text = fc.oneof(
   fc.constantFrom('a\n', '\n  b\n\tc ', 'a\r\nb', '\u0085', '\u2028x', '\ufeff', '\ufffd', '{ a }'),
 )
 const machine = fc.constantFrom('m1', 'm2')
-const machines = fc.oneof(machine, fc.subarray(['m1', 'm2']))
+const machines = fc.oneof(machine, fc.subarray(['m1', 'm2'], { minLength: 1 }))
 const ip = fc.constantFrom('10.0.0.7', '127.0.0.12')
 const machineOverrides = fc.record(
   { machine, 'private-ipv4': ip, 'public-ipv4': ip, 'user-data': text },
@@ -130,7 +130,8 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   ),
 }
 
-const faultOptions = fc.record({ duration, as: text }, { requiredKeys: [] })
+const faultDuration = duration.filter((value) => value !== '0us')
+const faultOptions = fc.record({ duration: faultDuration, as: text }, { requiredKeys: [] })
 
 const step = fc.constantFrom(...Object.entries(STEP_ARGUMENTS)).chain(([stepType, args]) => {
   const entry = STEP_TYPES[stepType as keyof StepAction]

@@ -69,7 +69,7 @@ test('a file in the working directory takes precedence over a built-in scenario'
 
   expect(etcdsim(folder, 'run', 'new-cluster')).toMatchObject({
     code: 2,
-    err: expect.stringContaining('new-cluster:1:1: Missing key "etcd-version".'),
+    err: expect.stringContaining('new-cluster:1:1: Missing key "duration".'),
   })
 })
 

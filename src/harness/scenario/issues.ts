@@ -79,6 +79,10 @@ const ISSUES = {
     message: (d) => `"${d.name}" stands for several machines, but one is needed here.`,
     hint: () => 'Use "follower" for the first follower, or name a machine.',
   }),
+  SCENARIO_NO_EFFECT: defineIssue<{ reason: string }>({
+    message: (d) => `This step can have no effect, because ${d.reason}.`,
+    hint: () => 'Correct the step, or remove it.',
+  }),
   SCENARIO_BAD_ALIAS: defineIssue<{ name: string }>({
     message: (d) => `"${d.name}" already names a host or a role, so it cannot be an alias.`,
     hint: () => 'Choose another name, such as `as: old-leader`.',

@@ -191,6 +191,8 @@ describe('roles and aliases in steps', () => {
     ['do: { etcdctl: member remove $followers }', 'SCENARIO_SEVERAL_MACHINES'],
     ['do: { crash: leader }, as: m1', 'SCENARIO_BAD_ALIAS'],
     ['do: { select: { role: leader, as: follower } }', 'SCENARIO_BAD_ALIAS'],
+    ['do: { crash: [] }', 'SCENARIO_NO_EFFECT'],
+    ['do: { pause: m1 }, duration: 0s', 'SCENARIO_NO_EFFECT'],
     ['do: { isolate: m9 }', 'SCENARIO_UNKNOWN_MACHINE'],
   ])('rejects %s', (step, code) => {
     expect(listErrors(withSteps(step))).toEqual([`3 ${code}`])

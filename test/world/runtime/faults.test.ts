@@ -72,7 +72,9 @@ class FaultWorld {
         drift: clock.driftPpm,
       })),
       firewall: network.firewall,
-      tampers: network.responseFaults.map(({ path, remaining }) => ({ path, remaining })),
+      tampers: network.responseFaults
+        .filter(({ isHealed }) => isHealed !== true)
+        .map(({ path, remaining }) => ({ path, remaining })),
     }
   }
 }

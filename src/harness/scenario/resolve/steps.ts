@@ -1,3 +1,4 @@
+import { parseDuration } from '../../../base/text/duration.ts'
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
@@ -237,6 +238,7 @@ export function resolveStepActions(
     read({ context, path: [...at, type], name }, Object.values(fields)[0] as never),
   ].flat()
   validateSingleRequest(context, [...at, type], actions)
+  validateHasEffect(context, [...at, type], shape, actions)
   const selected = withRoleSelection(context, actions, { as: shape.as, name })
   for (const action of selected) {
     if (action.kind !== 'select' || isFreeName(context, action.name)) continue
@@ -244,6 +246,27 @@ export function resolveStepActions(
     context.errors.push(createIssue('SCENARIO_BAD_ALIAS', keyPath, { name: action.name }))
   }
   return withNameAndDuration(context, path, shape, selected)
+}
+
+/** Reports a fault that cannot affect anything, and so would let any expectation pass. */
+function validateHasEffect(
+  context: ResolveContext,
+  path: DocumentPath,
+  { do: fields, duration }: Omit<StepShape, 'at'>,
+  actions: readonly Action[],
+): void {
+  const [[type, value] = []] = Object.entries(fields)
+  // `boot: []` is how a step without actions is saved.
+  if (Array.isArray(value) && value.length === 0 && type !== 'boot') {
+    context.errors.push(createIssue('SCENARIO_NO_EFFECT', path, { reason: 'it names no machine' }))
+  }
+  // Cutting the power for no time still restarts the machine.
+  const needsTime = actions.some(
+    (action) => isFault(action) && action.kind !== 'crash' && action.kind !== 'stop',
+  )
+  if (needsTime && duration !== undefined && parseDuration(duration) === 0) {
+    context.errors.push(createIssue('SCENARIO_NO_EFFECT', path, { reason: 'its duration is 0' }))
+  }
 }
 
 /** A step has one response, so only the endpoints of etcdctl may name several machines. */

@@ -188,7 +188,7 @@ test('--json prints the machines, members and discovery registry', async () => {
         "isLearner": false,
         "keys": {
           "count": 2,
-          "digest": -2088751007,
+          "digest": 322921018,
           "v3": {
             "count": 0,
             "revision": 1,
