@@ -24,7 +24,7 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Fault[]>
   /**
    * If true, nothing is generated and `runs` is ignored. Instead, there is one run for each call of
-   * the run without faults and each kind of fault that can strike at a call. With
+   * the run without faults and each kind of fault that can be injected at a call. With
    * `pairs`, each of those runs is repeated with a second fault at each later call. Default: false.
    */
   readonly everyStep?: boolean | 'pairs'
@@ -191,7 +191,7 @@ async function tryEveryStep(
   return throwIssue({
     code: 'TESTING_NO_STEPS',
     message: `everyStep has nothing to try: the test makes ${baseline.calls.length} calls.`,
-    hint: 'Run an application that makes calls, and allow a kind of fault that strikes at a call, such as lose-response.',
+    hint: 'Run an application that makes calls, and allow a kind of fault that is injected at a call, such as lose-response.',
   })
 }
 

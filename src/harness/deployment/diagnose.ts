@@ -91,7 +91,7 @@ export function diagnoseFiles(
       findings: [],
       checkRestarts: () => checkRestarts(simulation, layout.members),
     }
-  // An obstacle hides the mistakes in etcd's own configuration, so those are looked for without it.
+  // An obstacle hides the errors in etcd's own configuration, so those are looked for without it.
   const corrected = obstacles.length === 0 ? cluster : boot(true)
   const findings = [
     ...obstacles.map((obstacle) => toFinding(obstacle, corrected)),

@@ -53,11 +53,11 @@ export function toScenario(
   const joiners = members
     .filter(({ joinsLater }) => joinsLater)
     .toSorted((a, b) => listInitialCluster(a).length - listInitialCluster(b).length)
-  const founder = members.find(({ joinsLater }) => !joinsLater)
+  const initialMember = members.find(({ joinsLater }) => !joinsLater)
   const steps = joiners.flatMap((member, index) =>
-    founder === undefined
+    initialMember === undefined
       ? []
-      : toJoinSteps(member, founder, { at: (index + 1) * JOIN_SECONDS, rewrite }),
+      : toJoinSteps(member, initialMember, { at: (index + 1) * JOIN_SECONDS, rewrite }),
   )
   const discovery =
     toV3Discovery(members) ?? toSrvRecords(members) ?? toUrlDiscovery(members, version)
@@ -128,7 +128,7 @@ function toMachine(member: PlacedMember, rewrite: Rewrite): MachineInput {
 
 function toJoinSteps(
   member: PlacedMember,
-  founder: PlacedMember,
+  initialMember: PlacedMember,
   { at, rewrite }: { readonly at: number; readonly rewrite: Rewrite },
 ): Steps {
   const name = getSetting(member, 'name')?.text ?? 'default'
@@ -141,10 +141,10 @@ function toJoinSteps(
     'add',
     name,
     `--peer-urls=${peerUrls.join()}`,
-    ...listConnectionFlags(founder),
+    ...listConnectionFlags(initialMember),
   ].map(rewrite)
   return [
-    { at: `${at}s`, do: { etcdctl: { run, from: founder.name } } },
+    { at: `${at}s`, do: { etcdctl: { run, from: initialMember.name } } },
     { at: `${at + 1}s`, do: { boot: member.name } },
   ]
 }

@@ -91,12 +91,12 @@ const isEntryOf = (member: Member, { name, url }: ClusterEntry): boolean =>
 
 /** A member with the state `existing` must be added first, unless the first members list it. */
 function joinsLater(member: Member, all: readonly Member[]): boolean {
-  const founders = all.filter((other) => !isJoiner(other))
+  const initialMembers = all.filter((other) => !isJoiner(other))
   return (
     isJoiner(member) &&
-    founders.length > 0 &&
-    !founders.some((founder) =>
-      listInitialCluster(founder).some((entry) => isEntryOf(member, entry)),
+    initialMembers.length > 0 &&
+    !initialMembers.some((initialMember) =>
+      listInitialCluster(initialMember).some((entry) => isEntryOf(member, entry)),
     )
   )
 }
@@ -106,13 +106,13 @@ function assumeListedMembers(given: readonly Member[]): readonly Member[] {
   const assumed = new Map<string, Member>()
   for (const lister of given.filter((member) => describesOneHost(member, given))) {
     const entries = listInitialCluster(lister)
-    const founders = entries.filter(
+    const initialMembers = entries.filter(
       (entry) => !given.some((member) => isJoiner(member) && isEntryOf(member, entry)),
     )
     for (const entry of entries) {
       if (assumed.has(entry.name) || given.some((member) => isEntryOf(member, entry))) continue
       const urls = entries.filter(({ name }) => name === entry.name).map(({ url }) => url)
-      const list = `--initial-cluster=${founders.map(({ name, url }) => `${name}=${url}`).join()}`
+      const list = `--initial-cluster=${initialMembers.map(({ name, url }) => `${name}=${url}`).join()}`
       assumed.set(
         entry.name,
         createAssumedMember(lister, entry.name, urls, [

@@ -155,7 +155,7 @@ class ScenarioSubject implements EnumerationSubject {
       run.runUntil(run.now + POLL_US)
     const needsSteps = faults.length < (this.options.maxFaults ?? 1)
     return {
-      outcome: judge(run, clusters, members),
+      outcome: classifyOutcome(run, clusters, members),
       steps: needsSteps ? this.listSteps(run, healedAt) : [],
     }
   }
@@ -223,7 +223,7 @@ function countFollowing(run: Simulation): number {
   return Math.max(0, ...sizes)
 }
 
-function judge(run: Simulation, clusters: number, members: number): Trial['outcome'] {
+function classifyOutcome(run: Simulation, clusters: number, members: number): Trial['outcome'] {
   const created = countClusters(run)
   if (created > Math.max(1, clusters)) {
     return {

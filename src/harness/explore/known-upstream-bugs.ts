@@ -1,4 +1,4 @@
-// Flaws of real etcd that the simulator reproduces, and that faults alone can trigger. A run that
+// Bugs of real etcd that the simulator reproduces, and that faults alone can trigger. A run that
 // meets one is reported under its name: it is neither a pass nor a new failure.
 
 import { hasV3Api } from '../../base/version.ts'

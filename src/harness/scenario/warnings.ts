@@ -77,7 +77,7 @@ const ASSUMPTIONS = [
   },
 ] as const
 
-/** Returns the assumptions that a run of this scenario makes. They are not mistakes in the file. */
+/** Returns the assumptions that a run of this scenario makes. They are not errors in the file. */
 export function findAssumptions(file: string, { machines, steps }: Scenario): readonly Issue[] {
   const launches = steps
     .flatMap(({ actions }) => actions.map(withoutTrigger))

@@ -169,7 +169,7 @@ export interface V3State {
   /** IDs of clusters that were bootstrapped again, which starts another history. */
   readonly reborn: Set<string>
   /** Members that have bootstrapped, by cluster and member ID. */
-  readonly founders: Set<string>
+  readonly initialMembers: Set<string>
   /** By cluster ID: the highest index of a put that any member has applied. */
   readonly lastPutIndexes: Map<string, number>
   /** By key and value: puts that clients sent, less those that were committed. */
@@ -214,7 +214,7 @@ export const cloneV3State = (state: V3State): V3State => ({
   candidates: new Map(state.candidates),
   floors: new Map(state.floors),
   reborn: new Set(state.reborn),
-  founders: new Set(state.founders),
+  initialMembers: new Set(state.initialMembers),
   lastPutIndexes: new Map(state.lastPutIndexes),
   puts: new Map(state.puts),
   renewals: new Map(state.renewals),

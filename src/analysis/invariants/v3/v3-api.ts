@@ -165,7 +165,7 @@ export const v3Api: InvariantGroup<V3State> = {
     floors: new Map(),
     globalFloor: undefined,
     reborn: new Set(),
-    founders: new Set(),
+    initialMembers: new Set(),
     lastPutIndexes: new Map(),
     puts: new Map(),
     renewals: new Map(),
@@ -199,17 +199,17 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
 }
 
 function trackBootstrap(
-  { founders, reborn, floors, shadows }: V3State,
+  { initialMembers, reborn, floors, shadows }: V3State,
   machine: string,
   { clusterId, id, members }: { clusterId: string; id: string; members: readonly string[] },
 ): void {
   const isRepeated =
-    members.length === 1 ? floors.has(clusterId) : founders.has(`${clusterId} ${id}`)
+    members.length === 1 ? floors.has(clusterId) : initialMembers.has(`${clusterId} ${id}`)
   if (isRepeated) reborn.add(clusterId)
   // A restored backup looks like a restart, but begins with no term and no vote.
   const before = shadows.get(memberKey(machine, id))
   if (before !== undefined) before.raft.promised = NO_PROMISES
-  founders.add(`${clusterId} ${id}`)
+  initialMembers.add(`${clusterId} ${id}`)
 }
 
 function onApiEvent(

@@ -55,7 +55,7 @@ export interface FaultArbitraryOptions {
   readonly weightedChoices: readonly number[]
   /** The choices that make an application reconnect, each repeated according to its weight. */
   readonly breakingChoices: readonly number[]
-  /** The choices for a fault that strikes while an application recovers from another. */
+  /** The choices for a fault that is injected while an application recovers from another. */
   readonly followUpChoices: readonly number[]
   readonly max: number
   /** Latest start time in milliseconds. */

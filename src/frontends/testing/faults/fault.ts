@@ -26,7 +26,7 @@ export interface Fault {
 
 /** Selects one of the calls that applications make from a fault's start time on. */
 export interface FaultTrigger {
-  /** Whether the fault strikes as the request reaches the server, or as the response leaves it. */
+  /** Whether the fault is injected as the request reaches the server, or as the response leaves it. */
   readonly step: 'request' | 'response'
   /** Counted from 1. Default: 1. */
   readonly nth?: number

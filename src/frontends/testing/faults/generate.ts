@@ -127,7 +127,7 @@ export function faults(
   })
 }
 
-/** Returns a fault of each kind that can strike at the nth call of a run. */
+/** Returns a fault of each kind that can be injected at the nth call of a run. */
 export function listFaultsAtCall(nth: number, options: FaultOptions): readonly Fault[] {
   const { maxDuration: duration = '20s' } = options
   return selectKinds(options).flatMap((kind): readonly Fault[] => {

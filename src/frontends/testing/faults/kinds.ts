@@ -171,6 +171,6 @@ export const DEFAULT_FAULT_KINDS = FAULT_KINDS.filter(
   (kind) => kind !== 'clock-skew' && kind !== 'wipe' && kind !== 'remove-member',
 )
 
-/** The end of a call that a triggered fault of this kind strikes. */
+/** The end of a call at which a triggered fault of this kind is injected. */
 export const roleOf = ({ on }: FaultKindSpec): 'caller' | 'callee' =>
   on === 'etcd' ? 'callee' : 'caller'

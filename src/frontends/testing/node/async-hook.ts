@@ -23,7 +23,7 @@ interface Resource {
   readonly buffer?: unknown
 }
 
-const LONGEST_DELAY_MS = 2 ** 31 - 1
+const MAX_DELAY_MS = 2 ** 31 - 1
 /** Resources that run on the thread pool: files, hashing and key generation. */
 const THREAD_POOL_TYPES = /^FSREQ|CLOSEREQ$|(?<!CLIENT)REQUEST$/
 /** The immediates that a process may still set after it has ended, for Node to clean up with. */
@@ -121,7 +121,7 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
   // Node's cache of the Date header is shared by the whole real process.
   if (timer._onTimeout.name === 'resetCache') return
   const delayUs = ms(Math.trunc(timer._idleTimeout))
-  timer._idleTimeout = LONGEST_DELAY_MS
+  timer._idleTimeout = MAX_DELAY_MS
   if (!process.isAlive) {
     queueMicrotask(() => clearTimeout(timer))
     return

@@ -92,7 +92,7 @@ function send(
   const { origin, method, query, body, upgrade } = options
   const url = new URL(origin)
   if (url.protocol !== 'http:')
-    process.refuse(`fetch ${url.origin} over TLS`, 'Use an http:// URL in tests.')
+    process.forbid(`fetch ${url.origin} over TLS`, 'Use an http:// URL in tests.')
   const path = query ? `${options.path}?${new URLSearchParams(query)}` : options.path
   const request = http.request(url, { agent, method, path })
   for (const [name, value] of toHeaderList(options.headers)) {

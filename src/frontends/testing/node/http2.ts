@@ -23,7 +23,7 @@ export function shimHttp2(): void {
     ({ process, self, real }, headers?: OutgoingHttpHeaders, options?: unknown) => {
       const socket = socketOf(self)
       if (self.socket !== undefined && socket === undefined) {
-        process.refuse(
+        process.forbid(
           'use a real HTTP/2 session that was opened outside it',
           'Create the client inside the application.',
         )

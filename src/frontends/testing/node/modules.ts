@@ -23,7 +23,7 @@ interface Module {
 
 const registries = new WeakMap<AppProcess, ModuleRegistry>()
 
-/** Evaluates an entry module and everything that it imports afresh. Resolves to its exports. */
+/** Evaluates an entry module and everything that it imports anew. Resolves to its exports. */
 export async function loadEntry(
   process: AppProcess,
   file: string,

@@ -39,7 +39,7 @@ export function shimNet(): void {
   replace(Socket.prototype, 'connect', (real) => interceptConnect(real as Callback))
   shim(Server.prototype as NodeServer, 'listen', listen)
   shim(Socket.prototype, '_writeGeneric', ({ process, self, real }, ...args) =>
-    self.remoteAddress === undefined ? real(...args) : refuseRealConnection(process),
+    self.remoteAddress === undefined ? real(...args) : forbidRealConnection(process),
   )
   // Every TLS socket calls this when it is constructed, before it has a connection.
   // The package http2-wrapper constructs one around a dummy stream when it is loaded.
@@ -48,7 +48,7 @@ export function shimNet(): void {
     '_wrapHandle',
     ({ process, real }, wrapped?: { stream?: object }, ...rest: unknown[]) =>
       wrapped?.stream === undefined || wrapped.stream instanceof Socket
-        ? refuseTls(process)
+        ? forbidTls(process)
         : real(wrapped, ...rest),
   )
   // Processes that share an agent, such as the global one, must not share its connections.
@@ -65,18 +65,18 @@ function nextAgentPartition(): number {
   return agentPartitions
 }
 
-function refuseRealConnection(process: AppProcess): never {
-  return process.refuse(
+function forbidRealConnection(process: AppProcess): never {
+  return process.forbid(
     'use a real connection that was opened outside it',
     'Create the client inside the application.',
   )
 }
 
-const refuseTls = (process: AppProcess): never =>
-  process.refuse('use TLS', 'Use http:// addresses and plaintext credentials in tests.')
+const forbidTls = (process: AppProcess): never =>
+  process.forbid('use TLS', 'Use http:// addresses and plaintext credentials in tests.')
 
-const refuseUnixSocket = (process: AppProcess): never =>
-  process.refuse('use a Unix socket or an inherited one', 'Use a TCP port.')
+const forbidUnixSocket = (process: AppProcess): never =>
+  process.forbid('use a Unix socket or an inherited one', 'Use a TCP port.')
 
 /** Splits the arguments of `connect` or `listen`, which `net.connect` passes already split. */
 function parseArguments(args: readonly unknown[]): readonly [Options, Callback | null] {
@@ -106,7 +106,7 @@ function interceptConnect(real: Callback): Callback {
 
 function connect(process: AppProcess, socket: Socket, args: readonly unknown[]): Socket {
   const [options, callback] = parseArguments(args)
-  if (options.path) refuseUnixSocket(process)
+  if (options.path) forbidUnixSocket(process)
   const { host: name = 'localhost', lookup = dns.lookup as LookupFunction } = options
   const port = Number(options.port)
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
@@ -140,9 +140,9 @@ function connect(process: AppProcess, socket: Socket, args: readonly unknown[]):
 
 function listen({ process, self: server }: Intercepted<NodeServer>, ...args: unknown[]): Server {
   const [options, callback] = parseArguments(args)
-  if (server instanceof tls.Server) refuseTls(process)
+  if (server instanceof tls.Server) forbidTls(process)
   if (options.path || 'fd' in options || 'handle' in options || '_handle' in options)
-    refuseUnixSocket(process)
+    forbidUnixSocket(process)
   if (server.listening) {
     const error = new Error('Listen method has been called more than once without closing.')
     throw Object.assign(error, { code: 'ERR_SERVER_ALREADY_LISTEN' })

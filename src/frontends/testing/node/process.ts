@@ -54,7 +54,7 @@ export function shimProcess(): void {
   replace(mainGlobal.process, 'emit', (real) => catchErrorsOfApps(real as Callback))
   shimOutput()
   shimOs()
-  refuseEscapes()
+  forbidEscapes()
 }
 
 function shimProcessObject(real: NodeJS.Process): void {
@@ -84,12 +84,12 @@ function shimProcessObject(real: NodeJS.Process): void {
   shim(real, 'abort', ({ process }) => exit(process, 134))
   shim(real, 'kill', ({ process }, pid: number, signal: string | 0 = 'SIGTERM') => {
     if (pid !== process.options.pid)
-      process.refuse('signal another process', 'Use the kill method of a service.')
+      process.forbid('signal another process', 'Use the kill method of a service.')
     if (signal !== 0) process.kill(signal)
     return true
   })
   shim(real, 'chdir', ({ process }) =>
-    process.refuse('change the working directory', 'Use absolute paths.'),
+    process.forbid('change the working directory', 'Use absolute paths.'),
   )
   shim(real, 'memoryUsage', () => ({ ...MEMORY }))
   shim(real, 'cpuUsage', () => ({ user: 0, system: 0 }))
@@ -160,14 +160,14 @@ function shimOs(): void {
   })
 }
 
-function refuseEscapes(): void {
+function forbidEscapes(): void {
   const hint = 'Run the other program with world.start(), or replace it in the test.'
-  const spawn = ({ process }: Intercepted<unknown>) => process.refuse('spawn a process', hint)
+  const spawn = ({ process }: Intercepted<unknown>) => process.forbid('spawn a process', hint)
   shim(childProcess.ChildProcess.prototype, 'spawn', spawn)
   for (const name of ['spawnSync', 'execSync', 'execFileSync']) shim(childProcess, name, spawn)
   for (const name of ['bind', 'connect', 'send']) {
     shim(dgram.Socket.prototype, name, ({ process }) =>
-      process.refuse('use UDP', 'Turn it off in tests.'),
+      process.forbid('use UDP', 'Turn it off in tests.'),
     )
   }
   replace(
@@ -176,7 +176,7 @@ function refuseEscapes(): void {
     (real) =>
       new Proxy(real as typeof workerThreads.Worker, {
         construct(target, args, newTarget) {
-          currentProcess()?.refuse('start a worker thread', hint)
+          currentProcess()?.forbid('start a worker thread', hint)
           return Reflect.construct(target, args, newTarget)
         },
       }),

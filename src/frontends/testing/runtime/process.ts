@@ -188,7 +188,7 @@ export class AppProcess implements TaskOwner {
    * error.
    * @throws {SimError} TESTING_NOT_SIMULATED.
    */
-  refuse(attempt: string, hint: string): never {
+  forbid(attempt: string, hint: string): never {
     try {
       const message = `The application on ${this.host} tried to ${attempt}, which is not simulated.`
       return throwIssue({ code: 'TESTING_NOT_SIMULATED', message, hint })
@@ -203,7 +203,7 @@ export class AppProcess implements TaskOwner {
     scheduler.eventLoop.clockReads += 1
     if (scheduler.eventLoop.clockReads <= MAX_CLOCK_READS) return scheduler.now
     scheduler.eventLoop.clockReads = 0
-    return this.refuse(
+    return this.forbid(
       'busy-wait on the clock',
       'Use a timer: virtual time does not advance while code runs.',
     )

@@ -14,7 +14,7 @@ import { findConfigPath, isReadByEtcd, needsPeers } from '../settings.ts'
 import { applyImageDefaults, baseName, findEtcdArgs, findImageTag } from './command.ts'
 import { type Field, parseDocuments } from './yaml.ts'
 
-/** Larger values are surely mistakes, and would take long to simulate. */
+/** Larger values are surely errors, and would take long to simulate. */
 const MAX_REPLICAS = 15
 
 /** A Pod, StatefulSet or Deployment with an etcd container. */

@@ -64,7 +64,7 @@ export function examine(fork: Simulation, options: HealthOptions): Condition {
   const isServing = clusters.length > 0 && fork.members().length > 0
   if (!isServing || problems.some(({ kind }) => kind !== 'stopped')) return { clusters, problems }
   const facts = collectFacts(fork, options)
-  // Whoever restores a snapshot means to go back to it.
+  // Restoring a snapshot discards later writes on purpose.
   if (facts.events.some(({ event }) => event.kind === 'snapshot.restored'))
     return { clusters, problems }
   const { dirs, keys } = surveyDisks(fork, facts)

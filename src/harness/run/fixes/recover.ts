@@ -7,7 +7,7 @@
 // 2. `restore`: the source's database is restored as a new member, and the rest join it.
 // 3. `force`: the source becomes a single member with `--force-new-cluster`, and the rest join it.
 //    This comes before `restore` only if there are v2 keys, which the database does not have.
-// 4. `bootstrap`, only if no cluster has ever worked: all members start afresh with one list.
+// 4. `bootstrap`, only if no cluster has ever worked: all members start empty with one list.
 //
 // No procedure deletes anything. A directory that is in the way is moved aside.
 

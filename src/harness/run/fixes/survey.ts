@@ -166,7 +166,7 @@ const POLL_US = ms(100)
 /** A healthy cluster handles a few hundred events per second. */
 const MAX_EVENTS_PER_POLL = 5_000
 
-/** Runs a simulation until a condition holds. Returns false after a timeout or an event storm. */
+/** Runs a simulation until a condition holds. Returns false after a timeout or too many events. */
 export function pollUntil(
   simulation: Simulation,
   isDone: () => boolean,

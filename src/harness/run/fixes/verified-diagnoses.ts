@@ -186,7 +186,7 @@ function advance(
   survey: Survey,
   original: readonly Explanation[],
 ): Attempt | undefined {
-  // The general recovery works best once the specific mistakes have been corrected.
+  // The general recovery works best once the specific errors have been corrected.
   const ordered = from.left.toSorted(
     (a, b) => Number(recovers(a.cause.fixes[0])) - Number(recovers(b.cause.fixes[0])),
   )
