@@ -274,7 +274,7 @@ test('keeps the step and the selected machine when switching the etcd version', 
   await press(page, '4')
   expect(await m4.getAttribute('aria-label')).toContain('proxy')
 
-  await page.getByRole('button', { name: 'etcd 3.4' }).click()
+  await page.getByRole('button', { name: 'etcd 3.5' }).click()
   await settled(page)
   expect(await step.textContent()).toBe('3')
   expect(await m4.getAttribute('aria-pressed')).toBe('true')
