@@ -42,7 +42,8 @@ const SHELL_STYLE: FixStyle = {
       ? 'pkill -x etcd; while pgrep -x etcd; do sleep 1; done'
       : `systemctl stop ${unit}`,
   ],
-  start({ changes, command, unit }) {
+  start({ changes, command, unit, isUnitRestart = false }) {
+    if (isUnitRestart) return [`systemctl restart ${unit}`]
     const edits = changes.map(formatChange)
     if (command === null) {
       return edits.length === 0 ? ['reboot'] : ['# In the cloud-config:', ...edits, 'reboot']

@@ -14,6 +14,8 @@ export type FixStep =
       readonly machine: string
       readonly changes: readonly FlagChange[]
       readonly unit: string | null
+      /** True if systemd restarts the running, unchanged unit of a cloud-config, without a reboot. */
+      readonly isUnitRestart?: boolean
       /** The resulting command line, or null if the machine is rebooted with a cloud-config. */
       readonly command: {
         readonly env: Readonly<Record<string, string>>

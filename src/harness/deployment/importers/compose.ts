@@ -10,7 +10,7 @@ import {
   throwNotUnderstood,
   type Word,
 } from '../deployment.ts'
-import { findConfigPath, isReadByEtcd, needsPeers } from '../settings.ts'
+import { findConfigPath, findVolume, getSetting, isReadByEtcd, needsPeers } from '../settings.ts'
 import { applyImageDefaults, baseName, findEtcdArgs, findImageTag } from './command.ts'
 import { readVariables } from './environment.ts'
 import { type Field, parseDocuments } from './yaml.ts'
@@ -37,17 +37,27 @@ export function importCompose(source: SourceText, options: ImportOptions): Deplo
   const services =
     (root?.get('services').exists === true ? root.get('services') : root)?.entries ?? []
   const members = services.flatMap(([name, service]) => importService(file, name, service) ?? [])
-  const deadlocks = options.isCorrected
+  const networks = new Set(
+    services
+      .filter(([name]) => members.some((member) => member.name === name))
+      .map(([, service]) => listNetworks(service).toSorted().join()),
+  )
+  if (networks.size > 1)
+    file.assumptions.push('The members can reach each other, although their networks differ.')
+  const holds = options.isCorrected
     ? []
-    : services.flatMap(([name, service]) => findDeadlocks(members, name, service))
+    : [
+        ...services.flatMap(([name, service]) => findDeadlocks(members, name, service)),
+        ...findConflicts(file, members, new Map(services)),
+      ]
   return mergeDeployments([
     {
       members: members.map((member) => ({
         ...member,
-        isHeldBack: deadlocks.some(({ waiter }) => waiter === member.name),
+        isHeldBack: holds.some(({ waiter }) => waiter === member.name),
       })),
       assumptions: file.assumptions,
-      obstacles: deadlocks,
+      obstacles: holds,
     },
   ])
 }
@@ -183,6 +193,13 @@ function readEnvironment(file: ComposeFile, service: Field): ReadonlyMap<string,
   return new Map([...fromFiles, ...expanded])
 }
 
+function listNetworks(service: Field): readonly string[] {
+  const networks = service.get('networks')
+  return networks.isList
+    ? networks.items.map(({ word }) => word.text)
+    : networks.entries.map(([name]) => name)
+}
+
 function readContainer(file: ComposeFile, name: string, service: Field): Container {
   const networks = service.get('networks').entries.map(([, network]) => network)
   const names = [
@@ -260,12 +277,15 @@ function findMountedConfig(
   )
 }
 
+/** An obstacle that keeps the member `waiter` from running. */
+type Hold = Obstacle & { readonly waiter: string }
+
 /** A member that waits for another one to be healthy keeps that one from having a quorum. */
 function findDeadlocks(
   members: readonly Member[],
   waiter: string,
   service: Field,
-): readonly (Obstacle & { readonly waiter: string })[] {
+): readonly Hold[] {
   if (!members.some(({ name }) => name === waiter)) return []
   return service.get('depends_on').entries.flatMap(([name, dependency]) => {
     const member = members.find((candidate) => candidate.name === name)
@@ -278,6 +298,66 @@ function findDeadlocks(
       at: condition.at,
       cause: `${waiter} starts only once ${name} is healthy, but ${name} does not serve clients without a quorum.`,
       fix: `Remove ${name} from the depends_on of ${waiter}, so that the members start together.`,
+    }
+  })
+}
+
+/** Something on the host that only one container can use. */
+interface Claim {
+  readonly name: 'host-port-conflict' | 'shared-data-dir'
+  readonly resource: string
+  readonly at: Obstacle['at']
+}
+
+function listClaims(file: ComposeFile, member: Member, service: Field): readonly Claim[] {
+  // A Swarm service may be on another host, and a service with a profile may not be started.
+  if (service.get('deploy', 'placement').exists || service.get('profiles').exists) return []
+  const ports = (member.container === null ? [] : service.get('ports').items).flatMap((port) => {
+    const text = interpolate(file, port.word)
+    const [, published] = /^(?:0\.0\.0\.0:)?((?:.+:)?[1-9]\d*):\d+(?:\/tcp)?$/.exec(text) ?? []
+    return published === undefined
+      ? []
+      : ({ name: 'host-port-conflict', resource: `port ${published}`, at: port.at } as const)
+  })
+  const dataDir = getSetting(member, 'data-dir')?.text ?? ''
+  const [innermost] = service
+    .get('volumes')
+    .items.map((volume) => ({ volume, ...readMount(file, volume) }))
+    .filter((mount) => findVolume({ ...member, volumes: [mount] }, dataDir) !== undefined)
+    .toSorted((a, b) => b.inside.length - a.inside.length)
+  if (innermost === undefined || innermost.host === '') return ports
+  const { volume, host, inside } = innermost
+  // The value of a variable may be unknown.
+  if ((volume.text ?? volume.get('source').text)?.includes('$') === true) return ports
+  const path = `${host}/${dataDir.slice(inside.length)}`.replace(/\/+(?=\/|$)/g, '')
+  return [...ports, { name: 'shared-data-dir', resource: `data directory ${path}`, at: volume.at }]
+}
+
+/** Finds members that cannot run beside an earlier one. Separate simulated machines would hide it. */
+function findConflicts(
+  file: ComposeFile,
+  members: readonly Member[],
+  services: ReadonlyMap<string, Field>,
+): readonly Hold[] {
+  const claims = members.flatMap((member) => {
+    const waiter = member.name ?? ''
+    const service = services.get(waiter)
+    return service === undefined
+      ? []
+      : listClaims(file, member, service).map((claim) => ({ ...claim, waiter }))
+  })
+  return claims.flatMap(({ name, resource, at, waiter }) => {
+    const owner = claims.find((other) => other.resource === resource)?.waiter
+    if (owner === waiter) return []
+    return {
+      waiter,
+      name,
+      at,
+      cause: `${owner} and ${waiter} both use the ${resource} on the host, so only one of them can run.`,
+      fix:
+        name === 'shared-data-dir'
+          ? 'Give each member a volume of its own. Keep the shared one for the member whose data it holds.'
+          : `Publish ${waiter} on another port of the host.`,
     }
   })
 }

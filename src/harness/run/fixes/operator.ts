@@ -157,7 +157,10 @@ export class Operator {
     if (!isManaged || this.facts.services.has(machine)) this.stop(machine)
     const hasCommand = launch !== undefined && (!isManaged || this.facts.services.has(machine))
     const command = hasCommand ? { env: launch.env, args: launch.args } : null
-    this.perform({ kind: 'start', machine, changes, unit: this.unitOf(machine), command })
+    // A reboot would repeat a mistake in the boot order.
+    const isUnitRestart = command === null && changes.length === 0 && this.isRunning(machine)
+    const step = { kind: 'start', machine, changes, unit: this.unitOf(machine), command } as const
+    this.perform(isUnitRestart ? { ...step, isUnitRestart } : step)
   }
 
   /** Like `restart`, but lets a member of a working cluster recover before the next step. */
@@ -337,7 +340,8 @@ export class Operator {
     if (!pollUntil(this.simulation, isStopped, seconds(120))) this.fail(`${machine} does not stop`)
   }
 
-  private executeStart({ machine, changes, command }: Extract<FixStep, { kind: 'start' }>): void {
+  private executeStart(step: Extract<FixStep, { kind: 'start' }>): void {
+    const { machine, changes, command, isUnitRestart = false } = step
     const launch = this.launchOf(machine)
     const pending = this.pending.get(machine) ?? {}
     this.pending = new Map(this.pending).set(machine, {})
@@ -356,7 +360,14 @@ export class Operator {
       const onStart: RunListener<'process.started'> = (record) => {
         hasStarted ||= record.machine === machine && isEtcd(record.event.program)
       }
-      this.simulation.on('process.started', onStart).apply({ kind: 'reboot', machine, change })
+      this.simulation.on('process.started', onStart)
+      // The units of CoreOS have Restart=always.
+      const program = isUnitRestart ? this.machine(machine)?.programs.find(isEtcd) : undefined
+      this.simulation.apply(
+        program === undefined
+          ? { kind: 'reboot', machine, change }
+          : { kind: 'kill', machine, program, signal: 'SIGTERM' },
+      )
       pollUntil(this.simulation, () => hasStarted, seconds(60))
       this.simulation.off('process.started', onStart)
     }

@@ -71,6 +71,19 @@ describe('deployments that were tried on real etcd', () => {
     )
   })
 
+  test('spaces in --initial-cluster are removed, not added to the name', async () => {
+    const text = fixture('env-lists-differ/db3.env').replaceAll(',db', ', db')
+
+    const { out } = await diagnose({ 'db3.env': text }, '--json')
+
+    expect(JSON.parse(out).findings).toMatchObject([
+      {
+        fix: 'Remove the spaces from --initial-cluster.',
+        verification: expect.stringMatching(/^verified/),
+      },
+    ])
+  })
+
   test('validate reports the cause as an error', async () => {
     expect(await etcdsim('validate', join(FIXTURES, 'compose-token-differs.yml'))).toMatchObject({
       code: 2,
@@ -112,6 +125,16 @@ describe('healthy variations', () => {
         ),
       },
       'etcd_1 to etcd_3',
+    ],
+    [
+      'Compose with one volume, and a directory, a host address and a network for each member',
+      {
+        'compose.yml': compose(
+          (number) =>
+            `command: etcd ${flags(number, byService).replace('/data', `/data/${number}`)}\nvolumes: ["data:/data"]\nports: ["127.0.0.${number}:2379:2379", "2380"]\nnetworks: [back, own${number}]`,
+        ),
+      },
+      'their networks differ',
     ],
     [
       'Compose with static addresses',
@@ -244,6 +267,14 @@ describe('mistakes in how the platform starts etcd', () => {
         (number) =>
           `command: etcd ${flags(number, byService)}${number === 1 ? '' : '\ndepends_on: { etcd_1: { condition: service_healthy } }'}`,
       ),
+    ],
+    [
+      'host-port-conflict',
+      compose((number) => `command: etcd ${flags(number, byService)}\nports: ["2379:2379"]`),
+    ],
+    [
+      'shared-data-dir',
+      compose((number) => `command: etcd ${flags(number, byService)}\nvolumes: ["./data:/data"]`),
     ],
   ])('%s', async (name, text) => {
     const { code, out } = await diagnose({ 'a.yaml': text })

@@ -241,11 +241,6 @@ test.each<Row>([
   ],
   ['URLs without a scheme', put('http://$', '$'), 'invalid-flag-value m1+m2+m3'],
   [
-    'TLS without a certificate',
-    put('peer-urls: http:', 'peer-urls: https:'),
-    'no-certificate m1+m2+m3',
-  ],
-  [
     'every machine has the same name',
     put('etcd2:\n', 'etcd2:\n    name: core\n'),
     'duplicate-name m2+m1+m3',
@@ -261,12 +256,6 @@ test.each<Row>([
     put('http://0.0.0.0', 'http://$private_ipv4'),
     'listen-address-mismatch m1',
     { steps: [{ at: '20s', do: { curl: { url: 'http://127.0.0.1:2379/version', from: 'm1' } } }] },
-  ],
-  [
-    'etcd2 is enabled and starts before it is configured',
-    put('start\n    - name: fleet', 'start\n      enable: true\n    - name: fleet'),
-    'started-too-early m3',
-    { steps: [{ at: '20s', do: { reboot: 'm3' } }] },
   ],
   [
     'etcd listens on the EC2 public address',
@@ -293,6 +282,37 @@ test.each<Row>([
   ],
 ])('etcd 2: %s', (_, edit, cause, more) => {
   expect(summarize(worldOf(CONFIG_2015, edit, more))).toEqual([`${cause}: ${WORKS}`])
+})
+
+test('does not verify a fix that installs a certificate on machines with user-data', () => {
+  expect(summarize(worldOf(CONFIG_2015, put('peer-urls: http:', 'peer-urls: https:')))).toEqual([
+    'no-certificate m1+m2+m3: unverified',
+  ])
+})
+
+test('an etcd2 that started too early is restarted, not rebooted or reprovisioned', () => {
+  const edit = put('start\n    - name: fleet', 'start\n      enable: true\n    - name: fleet')
+  const world = worldOf(CONFIG_2015, edit, { steps: [{ at: '20s', do: { reboot: 'm3' } }] })
+
+  expect(runScenario(world).verifyFixes()).toMatchObject([
+    {
+      name: 'started-too-early',
+      machines: ['m3'],
+      outcome: WORKS,
+      commands: expect.arrayContaining(['systemctl restart etcd2']),
+    },
+  ])
+})
+
+test('reports a certificate that the user-data names but does not provide', () => {
+  const files = 'etcd2:\n    peer-cert-file: /pki/peer.crt\n    peer-key-file: /pki/peer.key\n'
+
+  expect(runScenario(worldOf(CONFIG_2015, put('etcd2:\n', files))).verifyFixes()).toMatchObject([
+    {
+      cause: expect.stringContaining('/pki/peer.crt does not exist'),
+      fix: expect.stringContaining('if something else provides the file'),
+    },
+  ])
 })
 
 test('verifies the fix for a drop-in that overrides the peer URL by rerunning the scenario', () => {

@@ -1,14 +1,7 @@
 import { minutes } from '../../../../base/time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { etcdMachines, isLoopback, lastEtcdOn } from '../../facts/members.ts'
-import {
-  type Fix,
-  fixOf,
-  rebuildWith,
-  restart,
-  userDataChange,
-  withToken,
-} from '../../fixes/fix.ts'
+import { type Fix, fixOf, restart, userDataChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -36,8 +29,11 @@ export const startedTooEarly: DiagnosisRule = {
       const later = symptoms.filter((other) => other.at >= at && isConnectivitySymptom(other))
       // In etcd 0.4, a peer that dials the loopback address reaches itself and exits, and the
       // cluster does not recover.
-      const isUnrecoverable = !hasV3Api(facts.etcdVersion) && exitSymptoms(later).length > 0
-      const unit = !hasV3Api(facts.etcdVersion) ? 'etcd' : 'etcd2'
+      const isUnrecoverable = !hasV3Api(facts.etcdVersion)
+      const hasExits = isUnrecoverable && exitSymptoms(later).length > 0
+      const reason = hasExits
+        ? `, because the other members now dial themselves instead of ${machine} and exit`
+        : ''
       const all = etcdMachines(facts)
       const advice = 'Do not enable units that require etcd ("command: start" is enough)'
       const rebuildFix: Fix = {
@@ -51,19 +47,13 @@ export const startedTooEarly: DiagnosisRule = {
           at,
           seq,
           causeText: `An enabled unit started etcd on ${machine} at ${formatTime(at)}, before coreos-cloudinit had written its configuration. etcd is running with the defaults, so it advertises or listens on 127.0.0.1.`,
-          fixParams: [isUnrecoverable],
+          fixParams: [hasExits],
           fixText: isUnrecoverable
-            ? `${advice}. Back up the keys and bootstrap again with a new discovery token, because the other members now dial themselves instead of ${machine} and exit.`
-            : `Restart etcd ("systemctl restart ${unit}") to load the configuration. ${advice}, or the problem will recur at the next boot.`,
-          explains: isUnrecoverable ? later : symptomsOn(later, machine),
+            ? `${advice}. Back up the keys and bootstrap again with a new discovery token${reason}.`
+            : `Restart etcd ("systemctl restart etcd2") to load the configuration. ${advice}, or the problem will recur at the next boot.`,
+          explains: hasExits ? later : symptomsOn(later, machine),
           isProven: true,
-          fixes: isUnrecoverable
-            ? [rebuildFix]
-            : [
-                rebuildWith(userDataChange(machine, 'enable: true\n', '\n')),
-                fixOf(restart(machine)),
-                rebuildFix,
-              ],
+          fixes: isUnrecoverable ? [rebuildFix] : [fixOf(restart(machine)), rebuildFix],
         },
       ]
     }),

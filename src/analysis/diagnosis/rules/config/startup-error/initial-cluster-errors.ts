@@ -61,6 +61,16 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           flags: { 'initial-cluster': list },
         }
       }
+      if (ownName?.trim() === name) {
+        const list = configuredValue(failure, 'initial-cluster') ?? ''
+        return {
+          name: 'name-not-in-initial-cluster',
+          causeText: `--initial-cluster on ${failure.machine} contains spaces, which become part of the names: it lists "${ownName}", not "${name}".`,
+          fixParams: ['spaces'],
+          fixText: 'Remove the spaces from --initial-cluster.',
+          flags: { 'initial-cluster': list.replace(/\s*([,=])\s*/g, '$1').trim() },
+        }
+      }
       return {
         name: 'name-not-in-initial-cluster',
         causeText: `etcd on ${failure.machine} is named "${name}", but that name is not in --initial-cluster${ownName === undefined ? '' : `, which lists its peer URL under "${ownName}"`}.`,

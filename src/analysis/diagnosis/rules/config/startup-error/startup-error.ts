@@ -313,8 +313,10 @@ const PATTERNS: readonly ErrorPattern[] = [
   },
   {
     pattern: /KeyFile and CertFile are not presented|must be provided for (client) url/,
-    describe({ machine }, [, side = 'peer']) {
+    describe({ facts, machine }, [, side = 'peer']) {
       const prefix = side === 'peer' ? 'peer-' : ''
+      // With user-data, etcd looks for the peer certificate, and a fix cannot install files.
+      const isUnverifiable = side === 'peer' && facts.userData.has(machine)
       return {
         name: 'no-certificate',
         causeText: `etcd on ${machine} listens on an https:// ${side} URL, but has no certificate for it.`,
@@ -324,6 +326,7 @@ const PATTERNS: readonly ErrorPattern[] = [
           [`${prefix}cert-file`]: `/etc/etcd/${side}.crt`,
           [`${prefix}key-file`]: `/etc/etcd/${side}.key`,
         },
+        ...(isUnverifiable ? { fixes: [] } : {}),
       }
     },
   },
@@ -332,7 +335,8 @@ const PATTERNS: readonly ErrorPattern[] = [
     describe: ({ machine }, [, file]) => ({
       name: 'no-certificate',
       causeText: `etcd on ${machine} is configured for TLS, but ${file} does not exist.`,
-      fixText: 'Install the file, or correct its path.',
+      fixText:
+        'Install the file, or correct its path. Only the user-data was seen: if something else provides the file, make sure that it does so before etcd starts.',
     }),
   },
 ]
