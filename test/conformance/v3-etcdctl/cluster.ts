@@ -23,6 +23,22 @@ interface GatewayResponse {
   readonly members?: readonly { readonly ID: string; readonly name: string }[]
 }
 
+/** The recorded members were plain processes: once stopped, nothing restarted them. */
+function withoutSystemd(scenario: Scenario): Scenario {
+  return {
+    ...scenario,
+    machines: scenario.machines.map(({ etcd: _, ...machine }) => ({
+      ...machine,
+      bare: true,
+      bootAt: null,
+    })),
+    steps: scenario.machines.map(({ name, etcd }) => ({
+      at: 0,
+      actions: [{ kind: 'start', machine: name, program: 'etcd', env: {}, args: etcd?.args ?? [] }],
+    })),
+  }
+}
+
 /** A simulated three-member cluster that listens on real ports. */
 export class Cluster {
   readonly net = IP_PREFIX
@@ -40,7 +56,7 @@ export class Cluster {
   /** Starts `etcdsim serve` with additional etcd flags. */
   static async serve(flags: readonly string[]): Promise<Cluster> {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-scenario-'))
-    const scenario = createDefaultScenario('3.4', flags)
+    const scenario = withoutSystemd(createDefaultScenario('3.4', flags))
     const file = join(folder, 'scenario.yaml')
     writeFileSync(file, serializeScenario(scenario).yaml)
     try {
