@@ -10,7 +10,15 @@ import {
   throwNotUnderstood,
   type Word,
 } from '../deployment.ts'
-import { findConfigPath, findVolume, getSetting, isReadByEtcd, needsPeers } from '../settings.ts'
+import {
+  findConfigPath,
+  findVolume,
+  getSetting,
+  hostOf,
+  isReadByEtcd,
+  listInitialCluster,
+  needsPeers,
+} from '../settings.ts'
 import { applyImageDefaults, baseName, findEtcdArgs, findImageTag } from './command.ts'
 import { readVariables } from './environment.ts'
 import { type Field, parseDocuments } from './yaml.ts'
@@ -37,18 +45,12 @@ export function importCompose(source: SourceText, options: ImportOptions): Deplo
   const services =
     (root?.get('services').exists === true ? root.get('services') : root)?.entries ?? []
   const members = services.flatMap(([name, service]) => importService(file, name, service) ?? [])
-  const networks = new Set(
-    services
-      .filter(([name]) => members.some((member) => member.name === name))
-      .map(([, service]) => listNetworks(service).toSorted().join()),
-  )
-  if (networks.size > 1)
-    file.assumptions.push('The members can reach each other, although their networks differ.')
   const holds = options.isCorrected
     ? []
     : [
         ...services.flatMap(([name, service]) => findDeadlocks(members, name, service)),
         ...findConflicts(file, members, new Map(services)),
+        ...findSeparateNetworks(members, new Map(services)),
       ]
   return mergeDeployments([
     {
@@ -195,6 +197,7 @@ function readEnvironment(file: ComposeFile, service: Field): ReadonlyMap<string,
 
 function listNetworks(service: Field): readonly string[] {
   const networks = service.get('networks')
+  if (!networks.exists) return ['default']
   return networks.isList
     ? networks.items.map(({ word }) => word.text)
     : networks.entries.map(([name]) => name)
@@ -298,6 +301,38 @@ function findDeadlocks(
       at: condition.at,
       cause: `${waiter} starts only once ${name} is healthy, but ${name} does not serve clients without a quorum.`,
       fix: `Remove ${name} from the depends_on of ${waiter}, so that the members start together.`,
+    }
+  })
+}
+
+/** The simulation has one network, so a member that cannot reach an earlier one is held back. */
+function findSeparateNetworks(
+  members: readonly Member[],
+  services: ReadonlyMap<string, Field>,
+): readonly Hold[] {
+  return members.flatMap((member, index) => {
+    const waiter = member.name ?? ''
+    const service = services.get(waiter)
+    if (service === undefined || member.container === null) return []
+    const hosts = listInitialCluster(member).map(({ url }) => hostOf(url))
+    const unreachable = members.slice(0, index).find(({ name, container }) => {
+      const other = services.get(name ?? '')
+      const isDialed = hosts.some(
+        (host) => container?.hostnames.includes(host) || container?.address === host,
+      )
+      return (
+        isDialed &&
+        other !== undefined &&
+        !listNetworks(other).some((network) => listNetworks(service).includes(network))
+      )
+    })
+    if (unreachable === undefined) return []
+    return {
+      waiter,
+      name: 'separate-networks',
+      at: service.get('networks').at,
+      cause: `${waiter} and ${unreachable.name} have no network in common, so they cannot reach each other.`,
+      fix: 'Attach all members to one network.',
     }
   })
 }

@@ -10,7 +10,14 @@ import {
   type Word,
 } from '../deployment.ts'
 import { REDACTED } from '../redact.ts'
-import { findConfigPath, isReadByEtcd, needsPeers } from '../settings.ts'
+import {
+  findConfigPath,
+  hostOf,
+  isReadByEtcd,
+  listInitialCluster,
+  listUrls,
+  needsPeers,
+} from '../settings.ts'
 import { applyImageDefaults, baseName, findEtcdArgs, findImageTag } from './command.ts'
 import { type Field, parseDocuments } from './yaml.ts'
 
@@ -29,6 +36,8 @@ interface Workload {
   readonly isCorrected: boolean
   /** Distinguishes the addresses of several workloads. */
   readonly number: number
+  /** The headless Service that a corrected manifest would have. */
+  readonly assumedService?: string | undefined
 }
 
 /** Imports the pods that run the etcd server. Services and ConfigMaps may be in any of the files. */
@@ -78,11 +87,21 @@ function importWorkload(workload: Workload): Deployment {
       `Use a StatefulSet with 1 to ${MAX_REPLICAS} replicas.`,
     )
   }
-  const names = Array.from({ length: count }, (_, index) =>
-    isStatefulSet(workload) ? `${name}-${index}` : name,
+  const nameOf = (index: number) => (isStatefulSet(workload) ? `${name}-${index}` : name)
+  const [first] = importPod(workload, nameOf(0), 0).members
+  const listed = first === undefined ? [] : listInitialCluster(first)
+  const needed =
+    Array.from({ length: isStatefulSet(workload) ? MAX_REPLICAS : 0 }).findLastIndex((_, index) =>
+      listed.some(({ url }) => hostOf(url).startsWith(`${nameOf(index)}.`)),
+    ) + 1
+  const names = Array.from({ length: isCorrected ? Math.max(count, needed) : count }, (_, index) =>
+    nameOf(index),
   )
-  const pods = mergeDeployments(names.map((pod, index) => importPod(workload, pod, index)))
-  const [first] = pods.members
+  const missingService = first === undefined ? undefined : findMissingService(workload, first)
+  const assumedService = isCorrected ? missingService : undefined
+  const pods = mergeDeployments(
+    names.map((pod, index) => importPod({ ...workload, assumedService }, pod, index)),
+  )
   const isStuck =
     !isCorrected && first !== undefined && needsPeers(first) && hasServingProbe(workload)
   const ordered = isStuck ? findOrderedStart(workload, names) : []
@@ -95,9 +114,39 @@ function importWorkload(workload: Workload): Deployment {
       (hidden.length > 0 ? { ...member.container, hostnames: [] } : member.container),
   }))
   // Every pod of a workload has the same obstacles.
-  const obstacles = [...pods.obstacles.slice(0, 1), ...ordered, ...hidden]
+  const obstacles = [
+    ...pods.obstacles.slice(0, 1),
+    ...(needed > count ? [describeMissingReplicas(replicas, count, needed)] : []),
+    ...(missingService === undefined ? [] : [describeMissingService(workload, missingService)]),
+    ...ordered,
+    ...hidden,
+  ]
   return { ...pods, members, obstacles }
 }
+
+const describeMissingReplicas = ({ at }: Field, count: number, needed: number): Obstacle => ({
+  name: 'too-few-replicas',
+  at,
+  cause: `--initial-cluster lists ${needed} pods of the StatefulSet, but it has only ${count}.`,
+  fix: `Set replicas: ${needed}.`,
+})
+
+/** Returns the Service in a pod's peer URL (`POD.SERVICE`), if it gives the pod no such name. */
+function findMissingService(workload: Workload, member: Member): string | undefined {
+  const [url = ''] = listUrls(member, 'initial-advertise-peer-urls')
+  const [pod, service] = hostOf(url).split('.')
+  const isExpected = isStatefulSet(workload) && pod === member.name && service !== undefined
+  return isExpected && member.container?.hostnames.includes(`${pod}.${service}`) === false
+    ? service
+    : undefined
+}
+
+const describeMissingService = ({ object }: Workload, service: string): Obstacle => ({
+  name: 'no-pod-dns-names',
+  at: object.get('spec', 'serviceName').at,
+  cause: `The peer URLs use names of the form POD.${service}, but the pods do not get those names.`,
+  fix: `Set serviceName: ${service}, and define the Service ${service} with clusterIP: None, publishNotReadyAddresses: true and a selector that matches the pods.`,
+})
 
 function importPod(workload: Workload, name: string, index: number): Deployment {
   const { pod, container, namespace, number, isCorrected } = workload
@@ -264,7 +313,7 @@ function findHostnames(workload: Workload, name: string, index: number) {
   const { object, objects, namespace } = workload
   const services = listServices(workload)
   const serviceNames = services.map((service) => service.get('metadata', 'name').word.text)
-  const governing = object.get('spec', 'serviceName').text
+  const governing = workload.assumedService ?? object.get('spec', 'serviceName').text
   const isAssumed =
     governing !== undefined && !objects.some((other) => other.get('kind').text === 'Service')
   const isHeadless = services.some(
@@ -274,7 +323,9 @@ function findHostnames(workload: Workload, name: string, index: number) {
   )
   // Departure: a Service always leads to the first of its pods.
   const names = [
-    ...(isAssumed || isHeadless ? [`${name}.${governing}`] : []),
+    ...(isAssumed || isHeadless || workload.assumedService !== undefined
+      ? [`${name}.${governing}`]
+      : []),
     ...(index === 0 ? serviceNames : []),
   ]
   const suffixes = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`]

@@ -134,7 +134,7 @@ describe('healthy variations', () => {
             `command: etcd ${flags(number, byService).replace('/data', `/data/${number}`)}\nvolumes: ["data:/data"]\nports: ["127.0.0.${number}:2379:2379", "2380"]\nnetworks: [back, own${number}]`,
         ),
       },
-      'their networks differ',
+      'Healthy: etcd_1 to etcd_3',
     ],
     [
       'Compose with static addresses',
@@ -257,6 +257,19 @@ describe('healthy variations', () => {
 
 describe('mistakes in how the platform starts etcd', () => {
   test.each([
+    ['too-few-replicas', fixture('statefulset-healthy.yaml').replace('replicas: 3', 'replicas: 1')],
+    [
+      'no-pod-dns-names',
+      fixture('statefulset-healthy.yaml').replace('serviceName: peers', 'serviceName: kv'),
+    ],
+    ['no-pod-dns-names', fixture('statefulset-healthy.yaml').replace('  clusterIP: None\n', '')],
+    [
+      'separate-networks',
+      compose(
+        (number) =>
+          `command: etcd ${flags(number, byService)}${number === 3 ? '\nnetworks: [back]' : ''}`,
+      ),
+    ],
     [
       'unready-pods-not-published',
       fixture('statefulset-healthy.yaml').replace('  publishNotReadyAddresses: true\n', ''),
