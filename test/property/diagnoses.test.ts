@@ -81,10 +81,15 @@ const PROBLEMS: Readonly<Record<string, (victim: number) => readonly StepAction[
 }
 
 test('reports exactly the two injected problems and verifies both fixes', () => {
-  const pairs = fc.uniqueArray(fc.constantFrom(...Object.keys(PROBLEMS)), {
-    minLength: 2,
-    maxLength: 2,
-  })
+  // Two problems must not interact: m6 is started only once, and the cluster accepts "member add"
+  // only while all its members are connected.
+  const pairs = fc
+    .uniqueArray(fc.constantFrom(...Object.keys(PROBLEMS)), { minLength: 2, maxLength: 2 })
+    .filter(
+      ([first, second]) =>
+        second !== 'bootstrapped-separately' &&
+        !(first === 'bootstrapped-separately' && second === 'member-not-added'),
+    )
   fc.assert(
     fc.property(pairs, fc.nat({ max: 99 }), (names, seed) => {
       const steps = names.flatMap((name, position) =>
@@ -100,6 +105,6 @@ test('reports exactly the two injected problems and verifies both fixes', () => 
       expect(diagnoses.map(({ name }) => name).sort()).toEqual([...names].sort())
       for (const { outcome } of diagnoses) expect(outcome).toBe('works')
     }),
-    { numRuns: 5 },
+    { numRuns: 12 },
   )
 })

@@ -322,10 +322,12 @@ function report(
     applied.length > 0 &&
     !hasCause(left, cause) &&
     effects.some((symptom) => symptom.kind !== 'violated')
-  // A cause that disappears with another one's fix was its effect, unless it is known to be a
-  // mistake and the general recovery has dealt with it.
-  const isSeparate = (other: Explanation) =>
-    other.cause.isProven === true && applied.some(({ fix }) => recovers(fix))
+  // A cause that disappears with another one's fix was its effect, unless the general recovery
+  // has dealt with it and it is proven or lies on a machine that the fixed causes do not involve.
+  const isElsewhere = ({ name, machine }: Cause) =>
+    name !== 'unexplained' && !applied.some(({ cause }) => cause.machines.includes(machine))
+  const isSeparate = ({ cause }: Explanation) =>
+    (cause.isProven === true || isElsewhere(cause)) && applied.some(({ fix }) => recovers(fix))
   const isReplaced = ({ effects }: Explanation) => applied.some((own) => own.effects === effects)
   const merged = rest.filter((other) => isGone(other) && !isSeparate(other) && !isReplaced(other))
   const separate = rest.filter((other) => isGone(other) && isSeparate(other) && !isReplaced(other))

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
+import { seconds } from '../../../../base/time.ts'
 import type { ClientRequest, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
 import { computeQuorum, type MissingMember } from '../../facts/quorum.ts'
@@ -73,6 +74,9 @@ function removeFirst(
   }
 }
 
+/** A member that was added longer ago than this, and is running, has finished joining. */
+const MAX_JOIN_US = seconds(15)
+
 /**
  * Describes adding several members at once. The leader accepts the next one only after the previous
  * one has been connected for 5 s.
@@ -87,11 +91,17 @@ function oneAtATime(
   const before =
     absent?.machine ?? findMachineByUrl(facts, late?.url ?? '') ?? 'the previous member'
   const isTried = lastEtcdOn(facts, machine) !== undefined
+  const isJoining = absent !== undefined || request.at - (late?.at ?? 0) < MAX_JOIN_US
+  const reason = isJoining
+    ? `${before} had been added before it and had not finished joining`
+    : 'the member that got the request had not been connected to all others for 5 s'
   return {
     machine,
-    causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${before} had been added before it and had not finished joining.`,
+    causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${reason}.`,
     fixParams: ['wait', absent === undefined ? null : before],
-    fixText: 'Add one member at a time, and start it before adding the next.',
+    fixText: isJoining
+      ? 'Add one member at a time, and start it before adding the next.'
+      : 'Add the member once all members are connected.',
     fixes: [
       isTried
         ? fixOf(RECOVER)
