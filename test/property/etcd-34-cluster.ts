@@ -78,7 +78,8 @@ class ClusterSink implements WorldSink {
     const isMember = !('program' in event) || event.program === 'etcd'
     if (isExit && isMember) this.pending.delete(String(record.machine))
     // A world only emits known event kinds, so the cast is safe.
-    if (/^(client|store)/.test(event.kind)) this.historyEvents.push(record as TraceRecord)
+    if (/^(client|store|action|fault|cluster|raft\.became)/.test(event.kind))
+      this.historyEvents.push(record as TraceRecord)
   }
 
   emitTransient(record: TraceRecord<DomainEvent>): void {
