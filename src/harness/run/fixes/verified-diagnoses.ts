@@ -366,7 +366,7 @@ function report(
     ...fixed,
     ...separate.map((other) => ({
       ...describe(other),
-      fix: other.cause.fixText || 'See above.',
+      fix: (other.cause.isProven === true && other.cause.fixText) || 'See above.',
       outcome,
       verification: verification(false, false),
     })),
