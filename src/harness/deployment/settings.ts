@@ -19,8 +19,7 @@ export const isReadByEtcd = (variable: string): boolean =>
   /^(ETCD_|(HTTPS?|NO)_PROXY$)/i.test(variable)
 
 /** Returns the flag of an argument, or undefined if it is a value. */
-const flagOf = ({ text }: Word): string | undefined =>
-  /^--?([a-z][\w-]*)(?:=|$)/.exec(text)?.[1]
+const flagOf = ({ text }: Word): string | undefined => /^--?([a-z][\w-]*)(?:=|$)/.exec(text)?.[1]
 
 export function findFlag({ args }: Launch, flag: string): Setting | undefined {
   const index = args.findLastIndex((arg) => flagOf(arg) === flag)
