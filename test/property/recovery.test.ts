@@ -7,18 +7,19 @@ import { causeDisaster, checkRecovery, type Disaster, disasters } from './disast
 
 const numRuns = Number(process.env.ETCDSIM_RECOVERY_RUNS ?? propertyRuns(20))
 
+function recovers(disaster: Disaster): void {
+  const deployment = causeDisaster(disaster)
+  const { isHealthy } = assessHealth(deployment.simulation)
+  const commands = isHealthy
+    ? []
+    : diagnoseAndVerify(deployment.simulation).flatMap((diagnosis) => diagnosis.commands)
+
+  expect(checkRecovery(deployment, commands), commands.join('\n')).toEqual([])
+}
+
 test(
   'the printed fix gives one cluster with every surviving key',
   () => {
-    const recovers = (disaster: Disaster): void => {
-      const deployment = causeDisaster(disaster)
-      const { isHealthy } = assessHealth(deployment.simulation)
-      const commands = isHealthy
-        ? []
-        : diagnoseAndVerify(deployment.simulation).flatMap((diagnosis) => diagnosis.commands)
-
-      expect(checkRecovery(deployment, commands), commands.join('\n')).toEqual([])
-    }
     const seed = Number(process.env.ETCDSIM_RECOVERY_SEED ?? 1)
 
     fc.assert(fc.property(disasters, recovers), { numRuns, seed, endOnFailure: true })
@@ -33,3 +34,47 @@ test('the oracle notices a recovery from the member with the oldest data', () =>
 
   expect(checkRecovery(deployment, [])).toEqual(['m3 does not return "late"'])
 })
+
+// Counterexamples from longer searches that are not fixed yet. Each test fails once its case works.
+test.fails.each<Disaster>([
+  {
+    version: '3.6',
+    size: 3,
+    seed: 143,
+    hasLaggard: true,
+    troubles: [
+      { name: 'join as new', victims: [1] },
+      { name: 'join without member add', victims: [1, 0, 4] },
+    ],
+  },
+  {
+    version: '3.6',
+    size: 2,
+    seed: 991,
+    hasLaggard: false,
+    troubles: [
+      { name: 'partition', victims: [1, 0, 4, 3] },
+      { name: 'join as a learner', victims: [4, 1] },
+    ],
+  },
+  {
+    version: '3.4',
+    size: 3,
+    seed: 138,
+    hasLaggard: true,
+    troubles: [
+      { name: 'bad timeout', victims: [2] },
+      { name: 'other data directory', victims: [3, 1] },
+    ],
+  },
+  {
+    version: '3.6',
+    size: 3,
+    seed: 529,
+    hasLaggard: true,
+    troubles: [
+      { name: 'other data directory', victims: [2] },
+      { name: 'lose disks, restart', victims: [4, 0, 3] },
+    ],
+  },
+])('known defect: the fix for $troubles.0.name and $troubles.1.name is incomplete', recovers)
