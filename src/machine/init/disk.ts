@@ -135,6 +135,12 @@ export class StoredDisk {
     }
   }
 
+  /** Returns the processes that hold a lock on a directory or on a file in it. */
+  findLockOwners(directory: string): readonly ProcessId[] {
+    const locks = [...this.locks].filter(([file]) => `${file}/`.startsWith(`${directory}/`))
+    return [...new Set(locks.map(([, owner]) => owner))]
+  }
+
   /** Copies or moves the files in a directory, after making all writes durable. */
   copyDirectory(from: string, to: string, isMove: boolean): void {
     this.undos = []

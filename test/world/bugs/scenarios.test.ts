@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { formatCheckId, listFailures, runToEnd } from '../../../src/harness/explore/failure.ts'
 import { scenarioSize } from '../../../src/harness/explore/scenario-size.ts'
+import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
 import { BUG_NAMES } from '../../../src/world/bugs/registry.ts'
 
@@ -14,4 +15,10 @@ test.each(BUG_NAMES)('%s: its scenario fails with the bug and passes without it'
   expect(failedChecks).toContain(scenario.expectedFailure)
   expect(controlFailures).toEqual([])
   expect(scenarioSize(scenario)).toBeLessThanOrEqual(12)
+})
+
+test('a fix can be tried that moves a data directory while its unit has restarted etcd', () => {
+  const run = runScenario(loadScenario('scenarios/bugs/rejoin-empty-directory.yaml'))
+
+  expect(run.verifyFixes()).not.toEqual([])
 })

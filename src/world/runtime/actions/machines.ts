@@ -162,10 +162,20 @@ export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>
   }
 }
 
-/** Copies a directory, and removes the original for `move-dir`. */
+/**
+ * Copies a directory, and removes the original for `move-dir`. A process that is using a moved
+ * directory keeps its open files. Departure: its later writes do not reach the new directory.
+ */
 export function copyDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): void {
-  for (const disk of core.machineByName(action.machine).disks.values())
-    disk.copyDirectory(action.from, action.to, action.kind === 'move-dir')
+  const machine = core.machineByName(action.machine)
+  const isMove = action.kind === 'move-dir'
+  for (const disk of machine.disks.values()) {
+    for (const owner of isMove ? disk.findLockOwners(action.from) : []) {
+      machine.deletedFiles.set(owner, disk.clone())
+      disk.releaseProcess(owner)
+    }
+    disk.copyDirectory(action.from, action.to, isMove)
+  }
 }
 
 /** Installs a version of etcd, and restarts the machine's etcd processes on it. */
