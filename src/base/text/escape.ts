@@ -19,4 +19,6 @@ export const escapeOutput = (text: string): string =>
     .replace(UNSAFE_CHARACTERS, (char) => (char === '\n' || char === '\t' ? char : toEscape(char)))
     .replace(WORKFLOW_COMMAND, toEscape)
 
-const toEscape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
+/** Returns the `\uXXXX` escape of one UTF-16 code unit, as JSON and YAML write it. */
+export const toEscape = (char: string): string =>
+  `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`

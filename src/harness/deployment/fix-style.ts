@@ -1,15 +1,9 @@
+import { variableOf } from '../../analysis/diagnosis/facts/flags.ts'
 import { formatFixSteps } from '../../analysis/diagnosis/fixes/commands.ts'
 import type { FixStep, FlagChange } from '../../analysis/diagnosis/fixes/step.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { Position } from './deployment.ts'
-import {
-  findFlag,
-  findVariable,
-  findVolume,
-  getSetting,
-  type Setting,
-  toVariable,
-} from './settings.ts'
+import { findFlag, findVariable, findVolume, getSetting, type Setting } from './settings.ts'
 import type { PlacedMember } from './topology.ts'
 
 /** Returns where a member's file has the setting that a change is about, if it has it. */
@@ -33,7 +27,7 @@ function formatChange(
   const setting = findChangedSetting(member, change)
   const spelling =
     setting?.spelling ??
-    (member.configFile !== null ? flag : source === 'env' ? toVariable(flag) : `--${flag}`)
+    (member.configFile !== null ? flag : source === 'env' ? variableOf(flag) : `--${flag}`)
   const assignment = `${spelling}${member.configFile === null ? '=' : ': '}${to}`
   const edit =
     to === null

@@ -1,6 +1,7 @@
 // Reads a member's settings, to lay out the cluster and to find their lines. It is lenient, because
 // judging the settings is left to the simulated etcd.
 
+import { variableOf } from '../../analysis/diagnosis/facts/flags.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
 import type { Member, Volume, Word } from './deployment.ts'
 import { findLine } from './importers/environment.ts'
@@ -11,9 +12,6 @@ type Launch = Pick<Member, 'args' | 'env'>
 export interface Setting extends Word {
   readonly spelling: string
 }
-
-export const toVariable = (flag: string): string =>
-  `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
 
 export const isReadByEtcd = (variable: string): boolean =>
   /^(ETCD_|(HTTPS?|NO)_PROXY$)/i.test(variable)
@@ -31,7 +29,7 @@ export function findFlag({ args }: Launch, flag: string): Setting | undefined {
 }
 
 export function findVariable({ env }: Launch, flag: string): Setting | undefined {
-  const spelling = toVariable(flag)
+  const spelling = variableOf(flag)
   const word = env.get(spelling)
   return word === undefined || word.text === '' ? undefined : { ...word, spelling }
 }
@@ -73,10 +71,6 @@ export const needsPeers = (member: Member): boolean =>
 /** Returns the volume that contains a path of the container. */
 export const findVolume = ({ volumes }: Member, path: string): Volume | undefined =>
   volumes?.find(({ inside }) => `${path}/`.startsWith(`${inside.replace(/\/$/, '')}/`))
-
-export const hostOf = (url: string): string => /^\w+:\/\/([^/:]*)/.exec(url)?.[1] ?? ''
-
-export const portOf = (url: string): string => /:(\d+)\/?$/.exec(url)?.[1] ?? ''
 
 export const isLoopback = (host: string): boolean => host === 'localhost' || host.startsWith('127.')
 

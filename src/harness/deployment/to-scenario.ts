@@ -1,15 +1,14 @@
+import { hostOf, portOf } from '../../analysis/diagnosis/facts/members.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { MachineInput, ScenarioInput } from '../scenario/schema.ts'
 import type { Deployment } from './deployment.ts'
 import { redactArgs, redactText, redactVariable } from './redact.ts'
 import {
   getSetting,
-  hostOf,
   isReadByEtcd,
   listConnectionFlags,
   listInitialCluster,
   listUrls,
-  portOf,
 } from './settings.ts'
 import { type PlacedMember, placeMembers, type Topology } from './topology.ts'
 import { chooseVersion } from './versions.ts'

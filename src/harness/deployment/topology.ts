@@ -1,3 +1,4 @@
+import { hostOf, portOf } from '../../analysis/diagnosis/facts/members.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { isIpv4 } from '../scenario/resolve/context.ts'
 import { isValidHostname, isValidMachineName } from '../scenario/resolve/machines.ts'
@@ -5,11 +6,9 @@ import type { Member, Word } from './deployment.ts'
 import {
   type ClusterEntry,
   getSetting,
-  hostOf,
   isLoopback,
   listInitialCluster,
   listUrls,
-  portOf,
 } from './settings.ts'
 
 /** A member on a simulated machine of its own. */

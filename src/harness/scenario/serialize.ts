@@ -1,6 +1,7 @@
 import { Document, isMap, visit } from 'yaml'
 import { formatRfc3339 } from '../../base/date.ts'
 import { formatDuration, formatDurationRange } from '../../base/text/duration.ts'
+import { toEscape } from '../../base/text/escape.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { Bytes } from '../../sim/network/http.ts'
 import {
@@ -63,16 +64,13 @@ export function serializeScenario(scenario: Scenario): SerializedScenario {
   })
   const yaml = document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: 1e9 })
   return {
-    yaml: yaml.replace(new RegExp(NEEDS_ESCAPE, 'gu'), escapeCharacter),
+    yaml: yaml.replace(new RegExp(NEEDS_ESCAPE, 'gu'), toEscape),
     files: companionFiles.files,
   }
 }
 
 /** Control and other special characters, which must be escaped in a double-quoted string. */
 const NEEDS_ESCAPE = /(?![\t\n])[\p{Cc}\p{Cs}\u2028\u2029\ufeff\ufffd]/u
-
-const escapeCharacter = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 
 const hasNewline = (value: unknown): boolean => JSON.stringify(value).includes('\\n')
 

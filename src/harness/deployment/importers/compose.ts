@@ -1,3 +1,4 @@
+import { hostOf } from '../../../analysis/diagnosis/facts/members.ts'
 import type { SourceText } from '../../../base/text/source.ts'
 import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import {
@@ -14,7 +15,6 @@ import {
   findConfigPath,
   findVolume,
   getSetting,
-  hostOf,
   isReadByEtcd,
   listInitialCluster,
   needsPeers,

@@ -1,3 +1,4 @@
+import { hostOf } from '../../../analysis/diagnosis/facts/members.ts'
 import { createSourceText, type SourceText } from '../../../base/text/source.ts'
 import {
   type Deployment,
@@ -12,7 +13,6 @@ import {
 import { REDACTED } from '../redact.ts'
 import {
   findConfigPath,
-  hostOf,
   isReadByEtcd,
   listInitialCluster,
   listUrls,

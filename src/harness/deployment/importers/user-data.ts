@@ -1,3 +1,4 @@
+import { variableOf } from '../../../analysis/diagnosis/facts/flags.ts'
 import type { SourceText } from '../../../base/text/source.ts'
 import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
 import type { Deployment, Member, Word } from '../deployment.ts'
@@ -56,7 +57,7 @@ export function importUserData(source: SourceText, isOnlyFile: boolean): Deploym
 
 /** Finds `--flag=value`, `--flag value`, `ETCD_FLAG=value` or, under `coreos.etcd`, `flag: value`. */
 function findSetting(source: SourceText, flag: string): Word | undefined {
-  const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+  const variable = variableOf(flag)
   // `name:` is also a key of every unit, where it ends in a unit type.
   const key = `^ +${flag.replaceAll('-', '[-_]')}: +(?!\\S+\\.[a-z]+["']?\\s*$(?<=^ +name:.*))`
   const pattern = new RegExp(

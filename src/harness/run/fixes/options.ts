@@ -1,4 +1,5 @@
 import type { EtcdFlags } from '../../../analysis/diagnosis/facts/flags.ts'
+import { variableOf } from '../../../analysis/diagnosis/facts/flags.ts'
 
 /**
  * Returns user-data with changed etcd settings. Null removes a setting.
@@ -22,7 +23,7 @@ const UNUSED_VARIABLE = 'ETCDCTL_API=2'
 
 function withOption(text: string, setting: Setting): string {
   const { flag, value } = setting
-  const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+  const variable = variableOf(flag)
   const changed = text
     .replace(new RegExp(`(\\s--?${flag})=(?:"[^"\\n]*"|[^\\s"\\\\]+)`, 'g'), (_, name) =>
       value === null ? '' : `${name}=${value}`,
