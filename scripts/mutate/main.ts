@@ -100,7 +100,7 @@ function runJob(code: string, job: Job): JobResult {
   return result
 }
 
-async function judge(mutant: Mutant, original: string): Promise<Outcome> {
+async function testMutant(mutant: Mutant, original: string): Promise<Outcome> {
   const versions = versionsOf(mutant.file)
   const runs = Array.from({ length: MAX_SEEDS }, (_, index) => ({
     version: versions[index % versions.length] ?? '3.4',
@@ -145,7 +145,7 @@ const mutants =
 const original = await bundle()
 const kinds: Outcome['kind'][] = []
 for (const mutant of mutants) {
-  const { kind, detail } = await judge(mutant, original)
+  const { kind, detail } = await testMutant(mutant, original)
   kinds.push(kind)
   console.log(`${kinds.length}/${mutants.length} ${kind}: ${mutant.id}`)
   console.log(`    ${abbreviate(mutant.original, 100)}  =>  ${abbreviate(mutant.replacement, 100)}`)

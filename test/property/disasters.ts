@@ -88,21 +88,21 @@ class Deployment {
 
 const SPARE = 'spare'
 
-type Trouble = (deployment: Deployment, victims: readonly [string, ...string[]]) => void
+type Problem = (deployment: Deployment, victims: readonly [string, ...string[]]) => void
 
 /** Does something to all victims, then restarts them with some flags. */
 const restarting =
   (
     flags: Record<string, string>,
     before?: (deployment: Deployment, machine: string) => void,
-  ): Trouble =>
+  ): Problem =>
   (deployment, victims) => {
     for (const machine of victims) deployment.kill(machine)
     for (const machine of victims) before?.(deployment, machine)
     for (const machine of victims) deployment.restart(machine, flags)
   }
 
-const TROUBLES = {
+const PROBLEMS = {
   'lose disks': (deployment, victims) => {
     for (const machine of victims) deployment.wipe(machine)
     // If all disks are gone and nothing is started again, there is no cluster to speak of.
@@ -144,7 +144,7 @@ const TROUBLES = {
       'initial-cluster': `${deployment.list(deployment.members)},${SPARE}=http://10.0.0.99:2380`,
     }),
   'join as a learner': (deployment) => deployment.join(true, {}, '--learner'),
-} as const satisfies Readonly<Record<string, Trouble>>
+} as const satisfies Readonly<Record<string, Problem>>
 
 export interface Disaster {
   readonly version: '3.4' | '3.5' | '3.6'
@@ -152,8 +152,8 @@ export interface Disaster {
   readonly seed: number
   /** Whether the last member is down during the second write. */
   readonly hasLaggard: boolean
-  readonly troubles: readonly {
-    readonly name: keyof typeof TROUBLES
+  readonly problems: readonly {
+    readonly name: keyof typeof PROBLEMS
     readonly victims: readonly number[]
   }[]
 }
@@ -163,9 +163,9 @@ export const disasters: fc.Arbitrary<Disaster> = fc.record({
   size: fc.constantFrom(1, 2, 3, 3, 3, 3, 5),
   seed: fc.nat({ max: 999 }),
   hasLaggard: fc.boolean(),
-  troubles: fc.array(
+  problems: fc.array(
     fc.record({
-      name: fc.constantFrom(...(Object.keys(TROUBLES) as (keyof typeof TROUBLES)[])),
+      name: fc.constantFrom(...(Object.keys(PROBLEMS) as (keyof typeof PROBLEMS)[])),
       victims: fc.uniqueArray(fc.nat({ max: 4 }), { minLength: 1, maxLength: 4 }),
     }),
     { minLength: 1, maxLength: 2 },
@@ -189,11 +189,11 @@ export function causeDisaster(disaster: Disaster): Deployment {
     'late',
     members.filter((machine) => machine !== laggard),
   )
-  for (const { name, victims } of disaster.troubles) {
+  for (const { name, victims } of disaster.problems) {
     const [first = 'm1', ...others] = new Set(
       victims.map((index) => members[index % members.length] ?? ''),
     )
-    TROUBLES[name](deployment, [first, ...others])
+    PROBLEMS[name](deployment, [first, ...others])
     deployment.wait(4)
   }
   deployment.wait(3)

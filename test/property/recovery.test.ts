@@ -28,8 +28,8 @@ test(
 )
 
 test('the oracle notices a recovery from the member with the oldest data', () => {
-  const troubles = [{ name: 'power failure', victims: [0, 1] }] as const
-  const deployment = causeDisaster({ version: '3.4', size: 3, seed: 1, hasLaggard: true, troubles })
+  const problems = [{ name: 'power failure', victims: [0, 1] }] as const
+  const deployment = causeDisaster({ version: '3.4', size: 3, seed: 1, hasLaggard: true, problems })
   deployment.restart('m3', { 'force-new-cluster': 'true' })
 
   expect(checkRecovery(deployment, [])).toEqual(['m3 does not return "late"'])
@@ -42,7 +42,7 @@ test.fails.each<Disaster>([
     size: 3,
     seed: 143,
     hasLaggard: true,
-    troubles: [
+    problems: [
       { name: 'join as new', victims: [1] },
       { name: 'join without member add', victims: [1, 0, 4] },
     ],
@@ -52,7 +52,7 @@ test.fails.each<Disaster>([
     size: 2,
     seed: 991,
     hasLaggard: false,
-    troubles: [
+    problems: [
       { name: 'partition', victims: [1, 0, 4, 3] },
       { name: 'join as a learner', victims: [4, 1] },
     ],
@@ -62,7 +62,7 @@ test.fails.each<Disaster>([
     size: 3,
     seed: 138,
     hasLaggard: true,
-    troubles: [
+    problems: [
       { name: 'bad timeout', victims: [2] },
       { name: 'other data directory', victims: [3, 1] },
     ],
@@ -72,9 +72,9 @@ test.fails.each<Disaster>([
     size: 3,
     seed: 529,
     hasLaggard: true,
-    troubles: [
+    problems: [
       { name: 'other data directory', victims: [2] },
       { name: 'lose disks, restart', victims: [4, 0, 3] },
     ],
   },
-])('known defect: the fix for $troubles.0.name and $troubles.1.name is incomplete', recovers)
+])('known defect: the fix for $problems.0.name and $problems.1.name is incomplete', recovers)

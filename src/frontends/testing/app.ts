@@ -29,7 +29,7 @@ export interface AppContext {
  * Application code: a function, or the path or file URL of an entry module (CommonJS, ESM or
  * TypeScript). A relative path starts at the working directory.
  *
- * Every process evaluates an entry module, and all that it imports, anew. A function shares its
+ * Every process evaluates an entry module, and all that it imports, itself. A function shares its
  * variables and imports with the test.
  */
 export type App = ((host: string, context: AppContext) => unknown) | string | URL

@@ -23,7 +23,7 @@ interface Module {
 
 const registries = new WeakMap<AppProcess, ModuleRegistry>()
 
-/** Evaluates an entry module and everything that it imports anew. Resolves to its exports. */
+/** Evaluates an entry module and everything that it imports, with new module state. Resolves to its exports. */
 export async function loadEntry(
   process: AppProcess,
   file: string,

@@ -3,7 +3,7 @@
 // Each shim (shim.ts) looks up the simulated process in the async context, and calls the original
 // function if there is none. Sockets are intercepted at `node:net`, so everything above them is the
 // real code of Node and of the application's libraries. Timers are not replaced but adopted
-// (async-hook.ts). modules.ts loads an entry module anew for every process.
+// (async-hook.ts). modules.ts loads an entry module separately for every process.
 //
 // This isolates tests. It is not a security boundary: code that wants to can reach the originals.
 

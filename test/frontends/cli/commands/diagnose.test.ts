@@ -255,7 +255,7 @@ describe('healthy variations', () => {
   })
 })
 
-describe('mistakes in how the platform starts etcd', () => {
+describe('errors in how the platform starts etcd', () => {
   test.each([
     ['too-few-replicas', fixture('statefulset-healthy.yaml').replace('replicas: 3', 'replicas: 1')],
     [
