@@ -47,7 +47,7 @@ function smallerByOne(scenario: Scenario): readonly Scenario[] {
   ]
 }
 
-test.each(['half-is-a-majority', 'lease-not-refreshed-on-promote'])(
+test.each(['half-is-a-majority', 'watch-gap', 'lease-not-refreshed-on-promote'])(
   'shrinks a fuzz run that detects %s to a minimal scenario of size 8 or less',
   (name) => {
     const [detection] = detectBugs(findBugs([name]), { maxRuns: 50 })

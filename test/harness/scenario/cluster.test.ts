@@ -150,6 +150,17 @@ describe('roles and aliases in steps', () => {
     expect(applied(`do: { ${step} }`)).toEqual([{ kind: 'partition', groups }])
   })
 
+  test.each([
+    'isolate: leader',
+    'isolate: followers',
+    'pause: followers',
+    'etcdctl: member remove $follower',
+  ])('%s runs the same after serialization', (step) => {
+    const scenario = parse(withSteps(`do: { ${step} }`))
+
+    expect(runScenario(roundTrip(scenario)).fingerprint).toBe(runScenario(scenario).fingerprint)
+  })
+
   test('a fault on the followers applies to each, and its name heals all', () => {
     const simulation = simulate(
       withSteps('do: { pause: followers }, as: rest', 'do: { heal: rest }'),
