@@ -49,7 +49,7 @@ export {
 } from './base/errors.ts'
 export { days, hours, type Micros, minutes, ms, type SimTime, seconds } from './base/time.ts'
 export type { EtcdVersion } from './base/version.ts'
-export type { TokenEntry, TokenView } from './etcd/discovery/token-view.ts'
+export type { TokenEntry, TokenView } from './etcd/discovery/service/token-view.ts'
 export type { InternalLimits } from './etcd/shared/limits.ts'
 export type { WorkloadConfig, WorkloadFeature, WorkloadJoiner } from './etcd/workload/config.ts'
 export {

@@ -9,7 +9,7 @@
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { unreachable } from '../../base/unreachable.ts'
-import type { DiscoveryFailureReason } from '../../etcd/discovery/event.ts'
+import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'

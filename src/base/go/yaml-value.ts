@@ -6,7 +6,7 @@ import {
   type GoYamlNode,
   MAX_YAML_DEPTH,
 } from './yaml-node.ts'
-import { resolveScalarV1, validateScalarTag, type YamlValue } from './yaml-scalar.ts'
+import { resolveScalarV1, validateScalarTag, type YamlValue } from './yaml-v1-scalar.ts'
 
 export type YamlDecodeResult =
   | { readonly kind: 'value'; readonly value: YamlValue }

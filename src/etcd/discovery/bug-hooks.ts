@@ -1,4 +1,4 @@
-import { isClusterFull, type Registration } from './v2-decision.ts'
+import { isClusterFull, type Registration } from './v2/decision.ts'
 
 /** The evidence on which a machine decides whether to bootstrap a new cluster. */
 export interface BootstrapEvidence {

@@ -7,7 +7,7 @@ import type { ExpiryRules } from '../shared/expiry-rules.ts'
 import type { InternalLimits } from '../shared/limits.ts'
 
 /** The safety-critical decisions of the etcd 3.4 server. An injected bug overrides one of them. */
-export interface Etcd34Rules {
+export interface EtcdServerRules {
   readonly raft: RaftHooks
   readonly expiry: ExpiryRules
   readonly discovery: DiscoveryRules

@@ -17,10 +17,10 @@ import { decodeEntry } from './apply/entry.ts'
 import { toMemberId } from './apply/membership.ts'
 import { KEYS_NAMESPACE } from './apply/v2.ts'
 import { TICK_TIMER } from './raft/raft-node.ts'
-import type { Etcd34, Server } from './state.ts'
+import type { EtcdServer, Server } from './state.ts'
 
 /** Returns a view of the Raft node of an etcd 3, or undefined if it is not a running member. */
-export function inspectRaft({ phase }: Etcd34): RaftView | undefined {
+export function inspectRaft({ phase }: EtcdServer): RaftView | undefined {
   if (phase.kind !== 'member') return undefined
   const { server } = phase
   const { log } = server.raft

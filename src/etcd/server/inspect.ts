@@ -9,10 +9,10 @@ import { KEYS_NAMESPACE } from './apply/v2.ts'
 import { sortedMembers } from './member.ts'
 import { maxMessageBytes } from './options/v3-config.ts'
 import { digestState } from './raft/apply-entry.ts'
-import type { Etcd34, Server } from './state.ts'
+import type { EtcdServer, Server } from './state.ts'
 
 /** Returns a read-only view of an etcd 3.x process for checkers and reports. */
-export function inspectEtcd34({ phase }: Etcd34): MemberView {
+export function inspectEtcdServer({ phase }: EtcdServer): MemberView {
   switch (phase.kind) {
     case 'booting': {
       const { config, step } = phase.boot

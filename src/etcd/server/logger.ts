@@ -4,8 +4,8 @@
 import { formatStampMicros } from '../../base/date.ts'
 import type { Micros } from '../../base/time.ts'
 import type { System, TimestampFormatter } from '../../sim/host/system.ts'
-import type { CapnslogLine, LogEvent, LogLevel, ZapLevel } from '../discovery/log-event.ts'
 import { emitEvent } from '../shared/emit.ts'
+import type { CapnslogLine, LogEvent, LogLevel, ZapLevel } from '../shared/log-event.ts'
 import { profileOf } from './profile.ts'
 
 export type { CapnslogLine, LogEvent, LogLevel }

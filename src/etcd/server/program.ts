@@ -1,7 +1,7 @@
 // The server of etcd 3.4 to 3.7, simulated as a `Program` that runs on a machine. Upstream: etcdmain, embed
 // and etcdserver.
 //
-// A process (`Etcd34` in `state.ts`) parses its configuration (`options/`) and boots (`boot/`). It
+// A process (`EtcdServer` in `state.ts`) parses its configuration (`options/`) and boots (`boot/`). It
 // then runs either as a v2 proxy (`proxy/`) or as a member (`Server`, started by
 // `start-member.ts`). A member drives Raft and the WAL (`raft/`), exchanges messages with its peers
 // (`transport/`), applies committed entries (`apply/`) and serves the v2 and v3 APIs (`api/`).
@@ -15,8 +15,8 @@ import { NEVER } from '../../base/time.ts'
 import { V3_VERSIONS } from '../../base/version.ts'
 import type { Program, ProgramInput } from '../../sim/host/program.ts'
 import type { System } from '../../sim/host/system.ts'
-import { V2_DISCOVERY_TIMERS } from '../discovery/v2-client.ts'
-import { V3_DISCOVERY_TIMERS } from '../discovery/v3-client.ts'
+import { V2_DISCOVERY_TIMERS } from '../discovery/v2/client.ts'
+import { V3_DISCOVERY_TIMERS } from '../discovery/v3/client.ts'
 import { cancelV2Watches } from '../shared/v2-watch.ts'
 import { MERGE_LOG_TIMER, onMergeLogTimer } from './api/merge-logger.ts'
 import { handlePromotionRelayInput, isPromotionRelayInput } from './api/promotion.ts'
@@ -53,8 +53,8 @@ import { DATABASE_LOCK_TIMER } from './boot/data-dir.ts'
 import { logRejectedHandshake } from './boot/listeners.ts'
 import { handleRemovalByPeer, onShutdownTimer, onSignal } from './boot/shutdown.ts'
 import type { Boot } from './boot/state.ts'
-import type { Etcd34Rules } from './bug-hooks.ts'
-import { inspectEtcd34 } from './inspect.ts'
+import type { EtcdServerRules } from './bug-hooks.ts'
+import { inspectEtcdServer } from './inspect.ts'
 import { inspectRaft } from './inspect-raft.ts'
 import { handleProxyInput, PROXY_TIMERS } from './proxy/proxy.ts'
 import { REQUEST_TIMEOUT_TIMER } from './raft/pending-requests.ts'
@@ -74,9 +74,9 @@ import {
   isVersionMonitorInput,
   onVersionTimer,
 } from './raft/version-monitor.ts'
-import { cloneEtcd34 } from './server.ts'
+import { cloneEtcdServer } from './server.ts'
 import { ACTIVE_PEERS_TIMER, onActivePeersTimer, startMember } from './start-member.ts'
-import type { Etcd34, Server } from './state.ts'
+import type { EtcdServer, Server } from './state.ts'
 import { readStreamChunk } from './transport/stream-reader.ts'
 import { handleTransportInput, isTransportInput, TRANSPORT_TIMERS } from './transport/transport.ts'
 
@@ -116,7 +116,7 @@ type V3TimerHandler = (server: Server, system: System, key: number) => void
  *
  * Source: etcd v3.4.23, etcdmain/etcd.go.
  */
-export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
+export function createEtcdServer(rules: EtcdServerRules): Program<EtcdServer> {
   return {
     name: 'etcd',
     etcdVersions: V3_VERSIONS,
@@ -138,13 +138,13 @@ export function createEtcd34(rules: Etcd34Rules): Program<Etcd34> {
     },
     fastForwardLimits: ({ phase }, host) =>
       phase.kind === 'member' ? fastForwardLimits(phase.server, host) : [],
-    inspect: inspectEtcd34,
+    inspect: inspectEtcdServer,
     inspectRaft,
-    clone: cloneEtcd34,
+    clone: cloneEtcdServer,
   }
 }
 
-function handle(etcd: Etcd34, input: ProgramInput, system: System): void {
+function handle(etcd: EtcdServer, input: ProgramInput, system: System): void {
   const { phase } = etcd
   switch (phase.kind) {
     case 'booting':
@@ -160,7 +160,7 @@ function handle(etcd: Etcd34, input: ProgramInput, system: System): void {
   }
 }
 
-function handleBooting(etcd: Etcd34, boot: Boot, input: ProgramInput, system: System): void {
+function handleBooting(etcd: EtcdServer, boot: Boot, input: ProgramInput, system: System): void {
   if (input.kind === 'request') boot.held = [...boot.held, input]
   else if (input.kind === 'handshake-rejected') logRejectedHandshake(boot.config, input, system)
   else if (input.kind === 'aborted') {

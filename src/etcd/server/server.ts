@@ -1,6 +1,6 @@
 import type { System } from '../../sim/host/system.ts'
-import { cloneV2Discovery } from '../discovery/v2-client.ts'
-import { cloneV3Discovery } from '../discovery/v3-client.ts'
+import { cloneV2Discovery } from '../discovery/v2/client.ts'
+import { cloneV3Discovery } from '../discovery/v3/client.ts'
 import { cloneRaft, createRaft } from '../raft/create.ts'
 import type { MemoryStorage } from '../raft/log/memory-storage.ts'
 import { recoverStore } from '../v2store/snapshot.ts'
@@ -22,7 +22,7 @@ import { createPendingReads } from './raft/read-index.ts'
 import { createRaftConfig, ServerRaftContext } from './raft/settings.ts'
 import type { RaftDriver } from './raft/state.ts'
 import { type LoadedMember, readConsistentIndex } from './raft/storage.ts'
-import type { Etcd34, ProcessPhase, Server } from './state.ts'
+import type { EtcdServer, ProcessPhase, Server } from './state.ts'
 import { createTransportView } from './transport/request.ts'
 import { cloneTransport, createTransport } from './transport/state.ts'
 
@@ -100,7 +100,7 @@ function createDriver(
 }
 
 /** Returns a deep copy of the process state. Only immutable values are shared. */
-export function cloneEtcd34({ phase }: Etcd34): Etcd34 {
+export function cloneEtcdServer({ phase }: EtcdServer): EtcdServer {
   return { phase: clonePhase(phase) }
 }
 

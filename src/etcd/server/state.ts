@@ -3,8 +3,8 @@ import type { NonMemberPhase } from './boot/state.ts'
 import type { V2SyncMember } from './raft/v2-sync.ts'
 import type { VersionMonitorMember } from './raft/version-monitor.ts'
 
-/** The state of one etcd 3.4 process. */
-export interface Etcd34 {
+/** The state of one process of etcd 3.4 to 3.7. */
+export interface EtcdServer {
   phase: ProcessPhase
 }
 
@@ -13,7 +13,7 @@ export type ProcessPhase = NonMemberPhase | { readonly kind: 'member'; readonly 
 
 /**
  * The state of a running member, combined from the interfaces that its subsystems declare.
- * Upstream: `EtcdServer`.
+ * Upstream: `etcdserver.EtcdServer`.
  */
 export interface Server extends ApiMember, V2SyncMember, VersionMonitorMember {
   /** Remaining polls for active peers before `adjustTicks` gives up. */

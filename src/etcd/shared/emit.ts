@@ -1,5 +1,5 @@
 import type { System } from '../../sim/host/system.ts'
-import type { DiscoveryEvent } from '../discovery/event.ts'
+import type { DiscoveryEvent } from './discovery-event.ts'
 import type { EtcdEvent, EtcdTransientEvent } from './event.ts'
 
 /** Emits an event that is recorded in the trace. */

@@ -1,7 +1,7 @@
 import { NEVER } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
 import { InFlightMap } from '../../sim/network/in-flight.ts'
-import { cloneDiscoveryClient, discoveryToken } from '../discovery/v04-client.ts'
+import { cloneDiscoveryClient, discoveryToken } from '../discovery/v04/client.ts'
 import { cloneRaft, type RaftSettings } from '../goraft/raft.ts'
 import { dropV2Watches } from '../shared/v2-watch.ts'
 import { cloneStore } from '../v2store/store.ts'

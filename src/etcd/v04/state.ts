@@ -7,7 +7,7 @@ import type {
   Timeouts,
 } from '../../sim/network/http.ts'
 import type { InFlightMap } from '../../sim/network/in-flight.ts'
-import type { DiscoveryClient } from '../discovery/v04-client.ts'
+import type { DiscoveryClient } from '../discovery/v04/client.ts'
 import type { AppendReply, AppendRequest } from '../goraft/message.ts'
 import type { GoRaft } from '../goraft/raft.ts'
 import type { FollowerStats } from '../shared/follower-stats.ts'

@@ -4,7 +4,7 @@
 import type { Random } from '../../base/random.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
-import { V3_REGISTRY_ROOT } from '../../etcd/discovery/v3-registry.ts'
+import { V3_REGISTRY_ROOT } from '../../etcd/discovery/v3/registry.ts'
 import { profileOf } from '../../etcd/server/profile.ts'
 import {
   DEFAULT_NETWORK,

@@ -1,6 +1,6 @@
 import { days, type SimTime, seconds } from '../../base/time.ts'
-import type { TokenView } from '../../etcd/discovery/token-view.ts'
-import { V3_REGISTRY_ROOT, v3MembersPrefix, v3SizeKey } from '../../etcd/discovery/v3-registry.ts'
+import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
+import { V3_REGISTRY_ROOT, v3MembersPrefix, v3SizeKey } from '../../etcd/discovery/v3/registry.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 
 /** Identifies a discovery token and the time at which it is read. */

@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
-import type { TokenView } from '../../etcd/discovery/token-view.ts'
+import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 

@@ -18,7 +18,7 @@ import {
 } from '../../analysis/render/narration.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
-import type { TokenView } from '../../etcd/discovery/token-view.ts'
+import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import { formatPattern } from '../../world/runtime/pattern.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'

@@ -6,7 +6,7 @@ import type { LinearizabilityResult } from '../../analysis/linearizability/v2-ch
 import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { TokenView } from '../../etcd/discovery/token-view.ts'
+import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'

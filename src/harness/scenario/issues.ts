@@ -177,7 +177,7 @@ const ISSUES = {
     message: (d) => `etcd ${d.version} cannot run in a scenario for etcd ${d.main}.`,
     hint: () => `Only these versions can be mixed: ${V3_VERSIONS.join(', ')}.`,
   }),
-  SCENARIO_REQUIRES_ETCD_34: defineIssue<{ key: string }>({
+  SCENARIO_REQUIRES_ETCD_3: defineIssue<{ key: string }>({
     message: (d) =>
       `"${d.key}" does not apply to etcd 0.4, whose discovery protocol has no cluster size.`,
     hint: (d) => `Remove "${d.key}".`,

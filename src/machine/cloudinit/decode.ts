@@ -10,7 +10,7 @@ import {
   resolveScalarV1,
   validateScalarTag,
   type YamlValue,
-} from '../../base/go/yaml-scalar.ts'
+} from '../../base/go/yaml-v1-scalar.ts'
 import { findMergedMaps, isMergeKey } from '../../base/go/yaml-value.ts'
 import type { CloudConfigSchema, ListSchema, StructSchema } from './schema.ts'
 

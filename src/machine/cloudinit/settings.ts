@@ -1,4 +1,4 @@
-import type { YamlValue } from '../../base/go/yaml-scalar.ts'
+import type { YamlValue } from '../../base/go/yaml-v1-scalar.ts'
 import type { TypedValue } from './decode.ts'
 import { findElements, findKey, indexLines, type LineIndex } from './line-locator.ts'
 import { CLOUD_CONFIG_SCHEMA, type CloudConfigSchema } from './schema.ts'

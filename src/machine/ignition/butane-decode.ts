@@ -1,10 +1,4 @@
 import { decodeBase64 } from '../../base/go/decode-content.ts'
-import {
-  decodeYamlBool,
-  type ResolvedScalar,
-  resolveScalarV3,
-  shortYamlTag,
-} from '../../base/go/go-yaml-scalar.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import type {
   GoYamlDocument,
@@ -14,6 +8,12 @@ import type {
   YamlMark,
 } from '../../base/go/yaml-node.ts'
 import { MAX_YAML_DEPTH } from '../../base/go/yaml-node.ts'
+import {
+  decodeYamlBool,
+  type ResolvedScalar,
+  resolveScalarV3,
+  shortYamlTag,
+} from '../../base/go/yaml-v3-scalar.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 import type { TypedStruct, TypedValue } from '../cloudinit/decode.ts'
 import { keyText } from './butane-report.ts'

@@ -76,7 +76,7 @@ const STOP_TIMEOUT_US = seconds(90)
  */
 export const INIT_PROGRAM: Program<InitState, InitOptions, InitSystem> = {
   name: 'init',
-  timers: ['restart', 'stop-limit', 'agent', 'start-limit'],
+  timers: ['restart', 'stop-timeout', 'agent', 'start-timeout'],
   handlesSignals: true,
   start(system, options) {
     const stored = system.disk.value('files') as
@@ -214,13 +214,13 @@ function handleInput(state: InitState, input: ProgramInput, systemd: Supervisor)
   } else if (input.kind === 'signal' && !state.isShuttingDown) {
     state.isShuttingDown = true
     for (const { definition } of units) requestJob(systemd, 'stop', definition.name)
-    system.setTimer('stop-limit', 0, STOP_TIMEOUT_US)
-  } else if (input.kind === 'timer' && input.timer === 'stop-limit') {
+    system.setTimer('stop-timeout', 0, STOP_TIMEOUT_US)
+  } else if (input.kind === 'timer' && input.timer === 'stop-timeout') {
     for (const { process } of units) if (process > 0) system.kill(process, 'SIGKILL')
   } else if (input.kind === 'timer' && !state.isShuttingDown) {
     const agent = state.agents[input.key]
     if (input.timer === 'restart') handleRestart(systemd, input.key)
-    else if (input.timer === 'start-limit') handleTimeout(systemd, input.key)
+    else if (input.timer === 'start-timeout') handleTimeout(systemd, input.key)
     else if (agent !== undefined) agent.waitingFor = null
   }
 }

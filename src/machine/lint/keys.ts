@@ -1,5 +1,5 @@
 import type { GoYamlNode } from '../../base/go/yaml-node.ts'
-import { resolveScalarV1 } from '../../base/go/yaml-scalar.ts'
+import { resolveScalarV1 } from '../../base/go/yaml-v1-scalar.ts'
 import { followAlias } from '../../base/go/yaml-value.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import {

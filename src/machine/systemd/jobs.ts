@@ -119,7 +119,7 @@ export function handleReady(systemd: Supervisor, process: ProcessId): void {
   const unit = systemd.units.find((unit) => unit.process === process)
   if (unit?.state !== 'starting' || unit.definition.type !== 'notify') return
   unit.state = 'active'
-  systemd.system.clearTimer('start-limit', systemd.units.indexOf(unit))
+  systemd.system.clearTimer('start-timeout', systemd.units.indexOf(unit))
   log(systemd, `Started ${unit.definition.description}.`)
   finishJob(systemd, unit, 'done')
   runJobs(systemd)

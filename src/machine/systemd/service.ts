@@ -72,7 +72,8 @@ function runCommand(systemd: Supervisor, unit: Unit): JobProgress {
   if (type === 'notify' || type === 'oneshot' || isPreCommand) {
     unit.state = 'starting'
     const { units, system } = systemd
-    if (startTimeoutUs < NEVER) system.setTimer('start-limit', units.indexOf(unit), startTimeoutUs)
+    if (startTimeoutUs < NEVER)
+      system.setTimer('start-timeout', units.indexOf(unit), startTimeoutUs)
     return 'running'
   }
   unit.state = 'active'
@@ -133,7 +134,7 @@ export function recordExit(systemd: Supervisor, unit: Unit, exit: Exit): JobProg
   const ignoresStatus = state === 'stopping' || lines[unit.command]?.mayFail === true
   const isClean = exit.code === 0 || (!runsToCompletion && CLEAN_SIGNALS.has(exit.signal))
   const failure = isClean ? '' : exit.signal === null ? 'exit-code' : 'signal'
-  systemd.system.clearTimer('start-limit', systemd.units.indexOf(unit))
+  systemd.system.clearTimer('start-timeout', systemd.units.indexOf(unit))
   unit.process = 0
   const role = isPreCommand ? 'Control' : 'Main'
   if (!ignoresStatus && !isClean)

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts'
-import { PUBLIC_URL_VARIABLE } from '../../etcd/discovery/service-response.ts'
-import { v3SizeKey } from '../../etcd/discovery/v3-registry.ts'
+import { PUBLIC_URL_VARIABLE } from '../../etcd/discovery/service/response.ts'
+import { v3SizeKey } from '../../etcd/discovery/v3/registry.ts'
 import { NO_ID } from '../../etcd/mvcc/event.ts'
 import { beginWriteTxn, endWriteTxn, putKey } from '../../etcd/mvcc/write.ts'
 import { createBackend, saveBackend } from '../../etcd/server/apply/v3/backend.ts'

@@ -1,6 +1,6 @@
 import type { ClientEvent } from '../../etcd/client/event.ts'
-import type { DiscoveryEvent } from '../../etcd/discovery/event.ts'
 import type { EtcdctlEvent, SnapshotEvent } from '../../etcd/etcdctl/event.ts'
+import type { DiscoveryEvent } from '../../etcd/shared/discovery-event.ts'
 import type { EtcdEvent } from '../../etcd/shared/event.ts'
 import type { WorkloadFinished } from '../../etcd/workload/config.ts'
 import type { ProvisioningEvent } from '../../machine/cloudinit/event.ts'

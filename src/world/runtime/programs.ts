@@ -3,10 +3,10 @@ import type { EtcdVersion } from '../../base/version.ts'
 import { memberCommand } from '../../etcd/client/member.ts'
 import { rawRequestProgram } from '../../etcd/client/raw-request.ts'
 import { curl } from '../../etcd/client/request.ts'
-import { discoveryService2014 } from '../../etcd/discovery/service-2014.ts'
-import { discoveryService2019 } from '../../etcd/discovery/service-2019.ts'
+import { discoveryService2014 } from '../../etcd/discovery/service/2014/program.ts'
+import { discoveryService2019 } from '../../etcd/discovery/service/2019/program.ts'
 import { etcdctl } from '../../etcd/etcdctl/program.ts'
-import { createEtcd34 } from '../../etcd/server/program.ts'
+import { createEtcdServer } from '../../etcd/server/program.ts'
 import { createEtcd04 } from '../../etcd/v04/program.ts'
 import { INIT_PROGRAM } from '../../machine/init/boot.ts'
 import { STUB_PROGRAM } from '../../machine/init/stub-program.ts'
@@ -41,7 +41,7 @@ export function createProgramTable(hooks: WorldHooks, extra: readonly AnyProgram
   const programs = [
     eraseProgramTypes(INIT_PROGRAM),
     eraseProgramTypes(createEtcd04(hooks)),
-    eraseProgramTypes(createEtcd34(hooks)),
+    eraseProgramTypes(createEtcdServer(hooks)),
     eraseProgramTypes(discoveryService2014),
     eraseProgramTypes(discoveryService2019),
     eraseProgramTypes(curl),

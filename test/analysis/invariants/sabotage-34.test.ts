@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { createEtcd34 } from '../../../src/etcd/server/program.ts'
-import type { Etcd34, Server } from '../../../src/etcd/server/state.ts'
+import { createEtcdServer } from '../../../src/etcd/server/program.ts'
+import type { EtcdServer, Server } from '../../../src/etcd/server/state.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
 import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
@@ -9,8 +9,8 @@ import { MACHINES, SmallCluster, type V2Request } from '../../property/etcd-34-c
 
 /** A single-member cluster whose state is corrupted before each input. */
 function corruptedCluster(corrupt: (server: Server) => void): SmallCluster {
-  const etcd = createEtcd34(CORRECT_HOOKS)
-  const program: Program<Etcd34> = {
+  const etcd = createEtcdServer(CORRECT_HOOKS)
+  const program: Program<EtcdServer> = {
     ...etcd,
     handle(state, input, system) {
       if (state.phase.kind === 'member') corrupt(state.phase.server)

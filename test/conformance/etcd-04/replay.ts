@@ -3,7 +3,7 @@ import { ms, seconds } from '../../../src/base/time.ts'
 import {
   type DiscoveryService2014,
   discoveryService2014,
-} from '../../../src/etcd/discovery/service-2014.ts'
+} from '../../../src/etcd/discovery/service/2014/program.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
 import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'

@@ -3,14 +3,14 @@
 // Each recording (vector.ts) holds a command line, environment variables and files, with the output
 // and exit code of the real process. The driver first compares the result of parsing the
 // configuration. If the configuration is valid, it also runs the member in a simulation
-// (run-etcd34.ts), with the data directory and discovery registry that the recording had
+// (run-server.ts), with the data directory and discovery registry that the recording had
 // (environment.ts), and compares its log (compare-run.ts).
 
 import { type ConfigResult, parseEtcdConfig } from '../../../src/etcd/server/options/config.ts'
 import type { OutputLine } from '../../../src/etcd/server/options/output-line.ts'
 import type { SyncConformanceKind } from '../kind.ts'
 import { compareRun } from './compare-run.ts'
-import { runEtcd34 } from './run-etcd34.ts'
+import { runEtcdServer } from './run-server.ts'
 import { splitLines, type Vector } from './vector.ts'
 
 export const etcdFlags: SyncConformanceKind = {
@@ -18,7 +18,7 @@ export const etcdFlags: SyncConformanceKind = {
   play(text) {
     const vector = JSON.parse(text) as Vector
     if (vector.compared === 'exit-code') {
-      return differ('exit code', runEtcd34(vector).exitCode, vector.exitCode)
+      return differ('exit code', runEtcdServer(vector).exitCode, vector.exitCode)
     }
     const result = parseEtcdConfig({
       etcdVersion: '3.4',
@@ -28,7 +28,7 @@ export const etcdFlags: SyncConformanceKind = {
     })
     return result.kind === 'exits'
       ? compareExit(result, vector)
-      : (compareStart(result, vector) ?? compareRun(runEtcd34(vector), vector))
+      : (compareStart(result, vector) ?? compareRun(runEtcdServer(vector), vector))
   },
 }
 

@@ -1,7 +1,7 @@
 import { type Micros, ms } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
 import { withCommandFirst } from '../../../src/etcd/etcdctl/command-line.ts'
-import { createEtcd34 } from '../../../src/etcd/server/program.ts'
+import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { decodeUtf8, encodeUtf8, type Method } from '../../../src/sim/network/http.ts'
@@ -55,7 +55,7 @@ export class Lab {
     files: ReadonlyMap<string, string> = new Map(),
     dns: RecordedDns = { names: {}, srv: [] },
   ) {
-    const real = createEtcd34(CORRECT_HOOKS)
+    const real = createEtcdServer(CORRECT_HOOKS)
     const etcd: typeof real = {
       ...real,
       start: (system, options) => real.start(system, { ...options, files }),

@@ -1,6 +1,6 @@
 import { type Micros, ms } from '../../../src/base/time.ts'
 import type { Message } from '../../../src/etcd/raft/message.ts'
-import type { Etcd34, Server } from '../../../src/etcd/server/state.ts'
+import type { EtcdServer, Server } from '../../../src/etcd/server/state.ts'
 import { LINK_HEARTBEAT_TIMER } from '../../../src/etcd/server/transport/stream-writer.ts'
 import type { Program, ProgramInput } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
@@ -40,8 +40,8 @@ export interface ReplayContext {
  */
 export function createInstrumentedMember(
   context: ReplayContext,
-  real: Program<Etcd34>,
-): Program<Etcd34> {
+  real: Program<EtcdServer>,
+): Program<EtcdServer> {
   const hosts = new Map<System, System>()
   const persistedCommits = new Map<System, number | undefined>()
   const startCounts = new Map<string, number>()
@@ -92,7 +92,7 @@ export function createInstrumentedMember(
  */
 function earlyBy(
   { arrivals }: ReplayContext,
-  etcd: Etcd34,
+  etcd: EtcdServer,
   input: ProgramInput,
   system: System,
 ): Micros {

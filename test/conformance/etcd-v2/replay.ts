@@ -1,5 +1,5 @@
 import { ms, seconds } from '../../../src/base/time.ts'
-import { createEtcd34 } from '../../../src/etcd/server/program.ts'
+import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import type { Server } from '../../../src/etcd/server/state.ts'
 import { CORRECT_HOOKS } from '../../../src/world/runtime/bug-hooks.ts'
 import {
@@ -81,7 +81,7 @@ export function replayRecording(
     senderOf: (exchange) => run.senderOf(exchange),
     arrivalOf: createArrivalLookup(recording),
   })
-  const real = createEtcd34(CORRECT_HOOKS)
+  const real = createEtcdServer(CORRECT_HOOKS)
   const member = createInstrumentedMember(context, real)
   const world = World.create(toWorldConfig(recording, guess), run, {
     programs: [

@@ -8,7 +8,7 @@ import { computeAddedMemberId } from '../../../src/etcd/server/ids.ts'
 import type { Member } from '../../../src/etcd/server/member.ts'
 import { parseEtcdUrls } from '../../../src/etcd/server/options/urls.ts'
 import { proposeMemberChange, proposeV2Request } from '../../../src/etcd/server/raft/propose.ts'
-import type { Etcd34, Server } from '../../../src/etcd/server/state.ts'
+import type { EtcdServer, Server } from '../../../src/etcd/server/state.ts'
 import type { ProgramInput } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 
@@ -29,7 +29,11 @@ const MICROS_PER_SECOND = 1_000_000
  * E2: intercepts the driver's stand-ins for v3 RPCs and proposes the corresponding Raft entries.
  * Returns the input that the member should handle instead.
  */
-export function interceptV3Rpc(etcd: Etcd34, input: ProgramInput, system: System): ProgramInput {
+export function interceptV3Rpc(
+  etcd: EtcdServer,
+  input: ProgramInput,
+  system: System,
+): ProgramInput {
   if (input.kind !== 'request' || etcd.phase.kind !== 'member') return input
   const { server } = etcd.phase
   if (input.request.path.startsWith(MEMBERS_PATH)) return changeMembers(server, input, system)

@@ -3,14 +3,14 @@ import type {
   DiscoveryLogger,
   DiscoveryOptions,
   DiscoveryOutcome,
-} from '../../../src/etcd/discovery/v04-client.ts'
+} from '../../../src/etcd/discovery/v04/client.ts'
 import {
   advanceDiscovery,
   cloneDiscoveryClient,
   DISCOVERY_TIMERS,
   isDiscoveryInput,
   startDiscovery,
-} from '../../../src/etcd/discovery/v04-client.ts'
+} from '../../../src/etcd/discovery/v04/client.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 

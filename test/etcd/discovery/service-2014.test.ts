@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { curl } from '../../../src/etcd/client/request.ts'
-import { discoveryService2014 } from '../../../src/etcd/discovery/service-2014.ts'
+import { discoveryService2014 } from '../../../src/etcd/discovery/service/2014/program.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { Headers, Method } from '../../../src/sim/network/http.ts'
 import { Lab } from './lab.ts'

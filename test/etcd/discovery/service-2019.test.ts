@@ -3,8 +3,8 @@ import { minutes } from '../../../src/base/time.ts'
 import {
   shouldCollectToken,
   toClientResponse,
-} from '../../../src/etcd/discovery/service-2019-response.ts'
-import { parseTokenSize, routeService2019 } from '../../../src/etcd/discovery/service-2019-route.ts'
+} from '../../../src/etcd/discovery/service/2019/response.ts'
+import { parseTokenSize, routeService2019 } from '../../../src/etcd/discovery/service/2019/route.ts'
 import { getHeader } from '../../../src/sim/network/http.ts'
 import { createService } from './service-world.ts'
 

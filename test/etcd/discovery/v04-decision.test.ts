@@ -5,7 +5,7 @@ import {
   decideRegistration,
   NO_PEERS_ERROR,
   withoutScheme,
-} from '../../../src/etcd/discovery/v04-decision.ts'
+} from '../../../src/etcd/discovery/v04/decision.ts'
 
 const KEY_EXISTS_412 =
   '{"errorCode":105,"message":"Key already exists","cause":"/_etcd/registry/t/_state","index":6}\n'

@@ -8,7 +8,7 @@ import {
   parseClusterSize,
   type Registration,
   registrationsToCluster,
-} from '../../../src/etcd/discovery/v2-decision.ts'
+} from '../../../src/etcd/discovery/v2/decision.ts'
 import { countNames } from './v2-machine.ts'
 
 const ids = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'))

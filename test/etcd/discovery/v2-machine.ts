@@ -5,15 +5,15 @@ import {
   isV2DiscoveryInput,
   startV2Discovery,
   V2_DISCOVERY_TIMERS,
-} from '../../../src/etcd/discovery/v2-client.ts'
+} from '../../../src/etcd/discovery/v2/client.ts'
 import type {
   V2DiscoveryContext,
   V2DiscoveryOutcome,
-} from '../../../src/etcd/discovery/v2-outcome.ts'
+} from '../../../src/etcd/discovery/v2/outcome.ts'
 import type {
   V2DiscoveryClient,
   V2DiscoveryOptions,
-} from '../../../src/etcd/discovery/v2-request.ts'
+} from '../../../src/etcd/discovery/v2/request.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'

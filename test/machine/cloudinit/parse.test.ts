@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { resolveScalarV1 } from '../../../src/base/go/yaml-scalar.ts'
+import { resolveScalarV1 } from '../../../src/base/go/yaml-v1-scalar.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import { formatDropIn, optionsToEnvironment } from '../../../src/machine/cloudinit/drop-in.ts'
 import { type StructSchema, schemaAt } from '../../../src/machine/cloudinit/schema.ts'

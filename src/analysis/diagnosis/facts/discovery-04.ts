@@ -1,4 +1,4 @@
-import type { DiscoveryFailureReason } from '../../../etcd/discovery/event.ts'
+import type { DiscoveryFailureReason } from '../../../etcd/shared/discovery-event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'

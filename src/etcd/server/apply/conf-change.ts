@@ -191,7 +191,7 @@ export function panicOnInvalidUrls(
 }
 
 /** Timer that drives a graceful shutdown. */
-export const SHUTDOWN_TIMER = 'leaving'
+export const SHUTDOWN_TIMER = 'shutdown'
 
 /**
  * Time that a removed member keeps serving before it stops. Source: etcd v3.4.23, server.go,

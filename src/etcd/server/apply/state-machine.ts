@@ -6,7 +6,7 @@ import type { RpcResult } from '../../api/typed-message.ts'
 import type { Raft } from '../../raft/raft.ts'
 import type { StoreResult } from '../../v2store/event.ts'
 import type { Store } from '../../v2store/store.ts'
-import type { Etcd34Rules } from '../bug-hooks.ts'
+import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import type { Transport } from '../transport/state.ts'
@@ -18,7 +18,7 @@ import type { Backend } from './v3/backend.ts'
  */
 export interface Replica {
   readonly config: Config
-  readonly rules: Etcd34Rules
+  readonly rules: EtcdServerRules
   readonly id: HexId
   raft: Raft
   /** The v2 store. */

@@ -19,11 +19,11 @@ import {
   advanceV2Discovery,
   isV2DiscoveryInput,
   startV2Discovery,
-} from '../../discovery/v2-client.ts'
-import type { V2DiscoveryOutcome } from '../../discovery/v2-outcome.ts'
-import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3-client.ts'
+} from '../../discovery/v2/client.ts'
+import type { V2DiscoveryOutcome } from '../../discovery/v2/outcome.ts'
+import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3/client.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
-import type { Etcd34Rules } from '../bug-hooks.ts'
+import type { EtcdServerRules } from '../bug-hooks.ts'
 import { computeMemberId } from '../ids.ts'
 import { type CapnslogLine, type LogEvent, logEvent, logLine } from '../logger.ts'
 import { type Config, parseEtcdConfig } from '../options/config.ts'
@@ -90,7 +90,7 @@ const FETCH_CLUSTER_TIMEOUT_US = seconds(10)
  * Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2; embed/etcd.go, StartEtcd.
  */
 export function startEtcd(
-  rules: Etcd34Rules,
+  rules: EtcdServerRules,
   system: System,
   options: StartOptions,
 ): NonMemberPhase {
@@ -98,7 +98,7 @@ export function startEtcd(
 }
 
 function readAndBoot(
-  rules: Etcd34Rules,
+  rules: EtcdServerRules,
   system: System,
   options: StartOptions,
 ): NonMemberPhase | undefined {
@@ -195,7 +195,7 @@ function validateProxyConfig(config: Config, system: System): string | undefined
 
 interface MemberBoot {
   readonly config: Config
-  readonly rules: Etcd34Rules
+  readonly rules: EtcdServerRules
   readonly hasMember: boolean
   readonly branch: MemberBootstrapMode
   readonly files: NonNullable<StartOptions['files']>

@@ -5,7 +5,7 @@
 // Recordings: fixtures/etcd-3.5/discovery-srv.
 
 import type { System } from '../../../sim/host/system.ts'
-import type { DiscoveryEvent } from '../../discovery/event.ts'
+import type { DiscoveryEvent } from '../../shared/discovery-event.ts'
 import { logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { joinHostPort, parseUrlAddress } from '../options/urls.ts'

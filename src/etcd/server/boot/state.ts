@@ -1,8 +1,8 @@
 import type { Micros } from '../../../base/time.ts'
-import type { V2DiscoveryClient } from '../../discovery/v2-request.ts'
-import type { V3DiscoveryClient } from '../../discovery/v3-client.ts'
+import type { V2DiscoveryClient } from '../../discovery/v2/request.ts'
+import type { V3DiscoveryClient } from '../../discovery/v3/client.ts'
 import type { IncomingRequest } from '../api/state.ts'
-import type { Etcd34Rules } from '../bug-hooks.ts'
+import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
@@ -22,7 +22,7 @@ export type NonMemberPhase =
  */
 export interface Boot {
   readonly config: Config
-  readonly rules: Etcd34Rules
+  readonly rules: EtcdServerRules
   /** Process start time, on the monotonic clock. */
   readonly startedUs: Micros
   /** Whether the member directory already exists, which rules out the proxy fallback. */

@@ -1,4 +1,4 @@
-import type { YamlValue } from '../../../base/go/yaml-scalar.ts'
+import type { YamlValue } from '../../../base/go/yaml-v1-scalar.ts'
 import { compareBytes } from '../../v2store/path.ts'
 
 /** The Go type of a configuration file field. */

@@ -1,6 +1,6 @@
 import { formatGoYamlV2Error } from '../../../base/go/yaml-error.ts'
 import { parseGoYaml } from '../../../base/go/yaml-parse.ts'
-import type { YamlValue } from '../../../base/go/yaml-scalar.ts'
+import type { YamlValue } from '../../../base/go/yaml-v1-scalar.ts'
 import { decodeYamlDocument } from '../../../base/go/yaml-value.ts'
 import type { ServerProfile } from '../profile.ts'
 import {

@@ -10,7 +10,7 @@ import { goQuote } from '../../../base/go/quote.ts'
 import { memoize } from '../../../base/memoize.ts'
 import { type Micros, ms } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import type { V3DiscoverySettings } from '../../discovery/v3-connection.ts'
+import type { V3DiscoverySettings } from '../../discovery/v3/connection.ts'
 import { createLogLine } from '../logger.ts'
 import { profileOf, type ServerProfile } from '../profile.ts'
 import {

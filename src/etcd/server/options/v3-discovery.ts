@@ -1,6 +1,6 @@
 import { parseGoDuration } from '../../../base/go/duration.ts'
 import { readTlsFlags } from '../../client/grpc-endpoint.ts'
-import type { V3DiscoverySettings } from '../../discovery/v3-connection.ts'
+import type { V3DiscoverySettings } from '../../discovery/v3/connection.ts'
 import { getSetting, type Settings } from './flags.ts'
 
 const CREDENTIALS = ['cert', 'key', 'cacert', 'user', 'password']

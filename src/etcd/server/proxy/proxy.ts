@@ -13,8 +13,8 @@ import {
   cloneV2Discovery,
   isV2DiscoveryInput,
   startV2Discovery,
-} from '../../discovery/v2-client.ts'
-import type { V2DiscoveryOutcome } from '../../discovery/v2-outcome.ts'
+} from '../../discovery/v2/client.ts'
+import type { V2DiscoveryOutcome } from '../../discovery/v2/outcome.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
 import { compareBytes } from '../../v2store/path.ts'
 import { CORS_HEADERS } from '../api/responses.ts'

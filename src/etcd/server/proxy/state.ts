@@ -1,5 +1,5 @@
 import type { ExchangeId, HttpRequest, ResponseHead } from '../../../sim/network/http.ts'
-import type { V2DiscoveryClient } from '../../discovery/v2-request.ts'
+import type { V2DiscoveryClient } from '../../discovery/v2/request.ts'
 import type { Config } from '../options/config.ts'
 import type { MembersFetch } from '../transport/members-fetch.ts'
 

@@ -118,7 +118,7 @@ export function completeRequest(
 }
 
 /** Timer for the earliest request deadline. */
-export const REQUEST_TIMEOUT_TIMER = 'request-limit'
+export const REQUEST_TIMEOUT_TIMER = 'request-timeout'
 
 /** Sets the timer to the earliest deadline, or clears it if there is none. */
 export function armRequestTimeout({ deadlines: [first] }: PendingRequests, system: System): void {

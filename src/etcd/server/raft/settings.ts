@@ -1,7 +1,7 @@
 import type { System } from '../../../sim/host/system.ts'
 import type { RaftConfig, RaftContext } from '../../raft/config.ts'
 import type { RaftEvent } from '../../raft/trace-events.ts'
-import type { Etcd34Rules } from '../bug-hooks.ts'
+import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { Config } from '../options/config.ts'
 import { profileOf } from '../profile.ts'
 
@@ -23,7 +23,11 @@ const MAX_IN_FLIGHT = 512
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, startNode.
  */
-export function createRaftConfig(config: Config, rules: Etcd34Rules, raftId: number): RaftConfig {
+export function createRaftConfig(
+  config: Config,
+  rules: EtcdServerRules,
+  raftId: number,
+): RaftConfig {
   return {
     id: raftId,
     electionTicks: config.electionTicks,

@@ -38,7 +38,7 @@ import {
 /** Timer for the next attempt to dial a stream. */
 export const REDIAL_TIMER = 'stream-redial'
 /** Timer for a stream's read timeout. */
-export const STREAM_READ_TIMER = 'stream-read-limit'
+export const STREAM_READ_TIMER = 'stream-read-timeout'
 
 /**
  * Minimum interval between attempts to dial one stream.

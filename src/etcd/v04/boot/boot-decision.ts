@@ -1,5 +1,5 @@
-import type { DiscoveryFailureReason } from '../../discovery/event.ts'
-import type { DiscoveryOutcome } from '../../discovery/v04-client.ts'
+import type { DiscoveryOutcome } from '../../discovery/v04/client.ts'
+import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 
 /** `restart` if the data directory has a log, otherwise `first`. */
 export type BootKind = 'first' | 'restart'

@@ -10,8 +10,8 @@
 
 import type { StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { DiscoveryFailureReason } from '../../discovery/event.ts'
-import { type DiscoveryOutcome, startDiscovery } from '../../discovery/v04-client.ts'
+import { type DiscoveryOutcome, startDiscovery } from '../../discovery/v04/client.ts'
+import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import type { EtcdConfigured } from '../../shared/event.ts'
 import { unsortedMemberNames } from '../api/client-api.ts'

@@ -3,7 +3,7 @@ import { type ConfigChange, FRESH_TOKEN } from '../../../analysis/diagnosis/fixe
 import type { UserDataEdit } from '../../../analysis/diagnosis/fixes/step.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
-import { v3SizeKey } from '../../../etcd/discovery/v3-registry.ts'
+import { v3SizeKey } from '../../../etcd/discovery/v3/registry.ts'
 import { autofixCloudConfig } from '../../../machine/lint/autofix.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { isV3Registry } from '../../../world/runtime/config.ts'

@@ -1,6 +1,6 @@
 import { isIpv4 } from '../../../base/go/url.ts'
 import { hasV3Api } from '../../../base/version.ts'
-import { V3_REGISTRY_ROOT } from '../../../etcd/discovery/v3-registry.ts'
+import { V3_REGISTRY_ROOT } from '../../../etcd/discovery/v3/registry.ts'
 import type { SrvRecord } from '../../../sim/network/dns.ts'
 import type { DiscoveryConfig, DiscoveryService } from '../../../world/runtime/config.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
@@ -58,7 +58,7 @@ function validateProtocol({ errors, etcdVersion }: DiscoveryContext, shape: Disc
   }
   if (isV3 && !hasV3Api(etcdVersion)) {
     const key = 'token'
-    errors.push(createIssue('SCENARIO_REQUIRES_ETCD_34', ['discovery', key], { key }, 'key'))
+    errors.push(createIssue('SCENARIO_REQUIRES_ETCD_3', ['discovery', key], { key }, 'key'))
   }
 }
 
@@ -89,7 +89,7 @@ function resolveSize(
   if (hasV3Api(context.etcdVersion)) return { size: size ?? DEFAULT_SIZE }
   if (size !== undefined) {
     const key = 'size'
-    context.errors.push(createIssue('SCENARIO_REQUIRES_ETCD_34', [...path, key], { key }, 'key'))
+    context.errors.push(createIssue('SCENARIO_REQUIRES_ETCD_3', [...path, key], { key }, 'key'))
   }
   return service === 'public-2019' ? { size: DEFAULT_SIZE } : {}
 }

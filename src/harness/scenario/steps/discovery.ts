@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { v3SizeKey } from '../../../etcd/discovery/v3-registry.ts'
+import { v3SizeKey } from '../../../etcd/discovery/v3/registry.ts'
 import { isV3Registry } from '../../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../../world/runtime/discovery-storage.ts'
 import { createIssue } from '../issues.ts'

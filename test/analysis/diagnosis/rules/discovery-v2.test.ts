@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { DiscoveryFailureReason } from '../../../../src/etcd/discovery/event.ts'
+import type { DiscoveryFailureReason } from '../../../../src/etcd/shared/discovery-event.ts'
 import { type EventSpec, runOf } from '../../../world/trace/run-builder.ts'
 import { findingsIn } from './findings.ts'
 

@@ -18,7 +18,7 @@ import { proposeInternal } from './propose.ts'
 import { timeToNextPeriod } from './stream.ts'
 
 /** Timer for the leader's next scan for expired leases. */
-export const LEASE_EXPIRY_TIMER = 'lease-rounds'
+export const LEASE_EXPIRY_TIMER = 'lease-expiry'
 
 /** Source: etcd v3.4.23, lease/lessor.go, runLoop; expiredLeaseRetryInterval; leaseRevokeRate. */
 const SCAN_INTERVAL_US = ms(500)

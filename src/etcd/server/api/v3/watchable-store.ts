@@ -15,7 +15,7 @@ import type { Watcher } from './state.ts'
 import { timeToNextPeriod, updateStream } from './stream.ts'
 
 /** Timer that sends past events to unsynced watchers. */
-export const SYNC_WATCHERS_TIMER = 'watch-history'
+export const SYNC_WATCHERS_TIMER = 'sync-watchers'
 /** Timer for a watch stream's progress notifications. */
 export const WATCH_PROGRESS_TIMER = 'watch-progress'
 

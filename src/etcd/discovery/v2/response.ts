@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '../../base/json.ts'
+import { isJsonObject, type JsonObject } from '../../../base/json.ts'
 
 /** A v2 store node in a response from the discovery service. */
 export interface RegistryNode {

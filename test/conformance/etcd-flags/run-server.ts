@@ -1,5 +1,5 @@
 import { seconds } from '../../../src/base/time.ts'
-import { createEtcd34 } from '../../../src/etcd/server/program.ts'
+import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import type { DomainEvent } from '../../../src/sim/host/event.ts'
 import { CORRECT_HOOKS } from '../../../src/world/runtime/bug-hooks.ts'
 import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
@@ -22,9 +22,9 @@ const RECORDED_US = seconds(4)
 const TIMESTAMP = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} /
 
 /** Runs the recorded command line in a simulation and returns the output and exit code. */
-export function runEtcd34(vector: Vector): Run {
+export function runEtcdServer(vector: Vector): Run {
   const output = new OutputCollector()
-  const real = createEtcd34(CORRECT_HOOKS)
+  const real = createEtcdServer(CORRECT_HOOKS)
   const files = new Map(Object.entries(vector.input.files ?? {}))
   const member: typeof real = {
     ...real,

@@ -1,6 +1,6 @@
-import type { System } from '../../sim/host/system.ts'
-import type { DiscoveryRules } from './bug-hooks.ts'
-import type { LogEvent } from './log-event.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type { LogEvent } from '../../shared/log-event.ts'
+import type { DiscoveryRules } from '../bug-hooks.ts'
 
 export type V2DiscoveryOutcome =
   /** `text` is the initial cluster string: the `name=url` pairs of exactly `size` registrations. */

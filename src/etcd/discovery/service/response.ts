@@ -1,7 +1,7 @@
-import { formatHttpDate } from '../../base/date.ts'
-import type { StartOptions } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
-import type { ExchangeId, Headers } from '../../sim/network/http.ts'
+import { formatHttpDate } from '../../../base/date.ts'
+import type { StartOptions } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type { ExchangeId, Headers } from '../../../sim/network/http.ts'
 
 /** A response that the discovery service generates itself instead of relaying it. */
 export interface ServiceResponse {

@@ -39,20 +39,20 @@ export type DiscoveryEvent =
 /** Why a machine could not join a cluster. Each reason names the file that decides it. */
 export type DiscoveryFailureReason =
   /**
-   * Stale token in 0.4: `_state` exists, but no other machine is registered. See `v04-decision.ts`.
+   * Stale token in 0.4: `_state` exists, but no other machine is registered. See `v04/decision.ts`.
    */
   | 'no-peer-listed'
   /**
    * Stale token in 0.4: every registered peer is down or partitioned. See `etcd/v04/boot/join.ts`.
    */
   | 'no-peer-answers'
-  /** Requests to the discovery service failed or timed out. See `v04-client.ts`, `v2-client.ts`. */
+  /** Requests to the discovery service failed or timed out. See `v04/client.ts`, `v2/client.ts`. */
   | 'service-unreachable'
-  /** The discovery service returned an error. See `v04-decision.ts`, `v2-client.ts`. */
+  /** The discovery service returned an error. See `v04/decision.ts`, `v2/client.ts`. */
   | 'service-error'
   /**
    * Stale token in v2 and v3 discovery: other machines, which may be gone, hold the first `size`
-   * registrations. See `v2-decision.ts`. In 0.4 it means that the cluster has reached its active
+   * registrations. See `v2/decision.ts`. In 0.4 it means that the cluster has reached its active
    * size, and the machine becomes a standby. See `etcd/v04/boot/join-decision.ts`.
    */
   | 'cluster-full'
@@ -62,13 +62,13 @@ export type DiscoveryFailureReason =
   | 'version-mismatch'
   /** A member with a different name already uses this peer address. See `etcd/v04/boot/join.ts`. */
   | 'address-taken'
-  /** This member ID is already registered under the token. See `v2-client.ts`. */
+  /** This member ID is already registered under the token. See `v2/client.ts`. */
   | 'previously-registered'
-  /** Two registrations use the same member name. See `v2-decision.ts`. */
+  /** Two registrations use the same member name. See `v2/decision.ts`. */
   | 'duplicate-name'
-  /** `_config/size` is not an unsigned integer. See `v2-progress.ts`. */
+  /** `_config/size` is not an unsigned integer. See `v2/progress.ts`. */
   | 'bad-size'
-  /** The token has no `_config/size` in v3 discovery. See `v3-client.ts`. */
+  /** The token has no `_config/size` in v3 discovery. See `v3/client.ts`. */
   | 'no-size'
-  /** A registration has an invalid peer URL in v3 discovery. See `v3-client.ts`. */
+  /** A registration has an invalid peer URL in v3 discovery. See `v3/client.ts`. */
   | 'bad-registration'

@@ -1,8 +1,8 @@
-import { formatRfc3339 } from '../../base/date.ts'
-import { isJsonObject, parseJsonObject, stringField } from '../../base/json.ts'
-import type { System } from '../../sim/host/system.ts'
-import type { Endpoint, HttpRequest } from '../../sim/network/http.ts'
-import { REGISTRY_PREFIX } from './service-2019-response.ts'
+import { formatRfc3339 } from '../../../../base/date.ts'
+import { isJsonObject, parseJsonObject, stringField } from '../../../../base/json.ts'
+import type { System } from '../../../../sim/host/system.ts'
+import type { Endpoint, HttpRequest } from '../../../../sim/network/http.ts'
+import { REGISTRY_PREFIX } from './response.ts'
 
 /** The backing etcd, which runs on the same host as the service. */
 export const STORAGE_ENDPOINT: Endpoint = { host: '127.0.0.1', port: 2379 }

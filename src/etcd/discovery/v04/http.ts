@@ -1,10 +1,16 @@
-import { ms, NEVER, seconds } from '../../base/time.ts'
-import type { ProgramInput } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
-import type { ExchangeId, Headers, Method, ResponseHead, Timeouts } from '../../sim/network/http.ts'
-import { getHeader } from '../../sim/network/http.ts'
-import { parseRequestTarget, resolveLocation } from '../../sim/network/request-url.ts'
-import type { DiscoveryResponse } from './v04-decision.ts'
+import { ms, NEVER, seconds } from '../../../base/time.ts'
+import type { ProgramInput } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type {
+  ExchangeId,
+  Headers,
+  Method,
+  ResponseHead,
+  Timeouts,
+} from '../../../sim/network/http.ts'
+import { getHeader } from '../../../sim/network/http.ts'
+import { parseRequestTarget, resolveLocation } from '../../../sim/network/request-url.ts'
+import type { DiscoveryResponse } from './decision.ts'
 
 /** Fires when the delay after a failed attempt ends. Keyed by the call's `key`. */
 export const DISCOVERY_RETRY_TIMER = 'discovery-retry'

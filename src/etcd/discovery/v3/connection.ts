@@ -1,13 +1,18 @@
 // The part of clientv3 that v3 discovery needs: one call at a time, which waits for a connection
 // to any endpoint until the request timeout, and a watch that resumes by itself.
 
-import { type Micros, NEVER, seconds } from '../../base/time.ts'
-import type { ProgramInput } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
-import { type Bytes, type ExchangeId, type GrpcBody, isGrpcBody } from '../../sim/network/http.ts'
-import type { Message } from '../api/schema.ts'
-import { parseGrpcEndpoint, type TlsFlags } from '../client/grpc-endpoint.ts'
-import { GRPC_MARKER_HEADER, parseV3Response, toRequestBody } from '../client/v3-call.ts'
+import { type Micros, NEVER, seconds } from '../../../base/time.ts'
+import type { ProgramInput } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import {
+  type Bytes,
+  type ExchangeId,
+  type GrpcBody,
+  isGrpcBody,
+} from '../../../sim/network/http.ts'
+import type { Message } from '../../api/schema.ts'
+import { parseGrpcEndpoint, type TlsFlags } from '../../client/grpc-endpoint.ts'
+import { GRPC_MARKER_HEADER, parseV3Response, toRequestBody } from '../../client/v3-call.ts'
 
 /** The `--discovery-*` flags of v3 discovery. */
 export interface V3DiscoverySettings {

@@ -1,7 +1,7 @@
-import { NEVER } from '../../base/time.ts'
-import { unreachable } from '../../base/unreachable.ts'
-import type { Program, ProgramInput } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
+import { NEVER } from '../../../../base/time.ts'
+import { unreachable } from '../../../../base/unreachable.ts'
+import type { Program, ProgramInput } from '../../../../sim/host/program.ts'
+import type { System } from '../../../../sim/host/system.ts'
 import type {
   Endpoint,
   ExchangeId,
@@ -9,18 +9,18 @@ import type {
   HttpRequest,
   ResponseHead,
   Timeouts,
-} from '../../sim/network/http.ts'
-import { getHeader } from '../../sim/network/http.ts'
-import { parseRequestTarget, resolveLocation } from '../../sim/network/request-url.ts'
-import type { ServiceRoute2014 } from './service-2014-route.ts'
-import { routeService2014 } from './service-2014-route.ts'
+} from '../../../../sim/network/http.ts'
+import { getHeader } from '../../../../sim/network/http.ts'
+import { parseRequestTarget, resolveLocation } from '../../../../sim/network/request-url.ts'
 import {
   documentationRedirect,
   generateDiscoveryToken,
   plainTextResponse,
   sendServiceResponse,
   startDiscoveryService,
-} from './service-response.ts'
+} from '../response.ts'
+import type { ServiceRoute2014 } from './route.ts'
+import { routeService2014 } from './route.ts'
 
 /** State of the 2014 discovery service. Tokens are stored in the backing etcd, not here. */
 export interface DiscoveryService2014 {

@@ -1,4 +1,4 @@
-import type { Method } from '../../sim/network/http.ts'
+import type { Method } from '../../../../sim/network/http.ts'
 
 /** The handler that the 2014 discovery service selects for a request. */
 export type ServiceRoute2014 =

@@ -3,18 +3,18 @@
 // A member checks the registry (the size, then the members), registers itself, checks again, and
 // watches until `size` members have registered. Unlike in v2 discovery, the registration is an
 // unconditional put, so a restarted member keeps its place and neither a reused ID nor a duplicate
-// name is detected. `v3-connection.ts` carries the calls, and `v3-registry.ts` has the key layout.
+// name is detected. `v3/connection.ts` carries the calls, and `v3/registry.ts` has the key layout.
 
-import { formatGoDuration } from '../../base/go/duration.ts'
-import { seconds } from '../../base/time.ts'
-import type { ProgramInput } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
-import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
-import type { Message } from '../api/schema.ts'
-import type { DiscoveryRules } from './bug-hooks.ts'
-import type { DiscoveryEvent, DiscoveryFailureReason } from './event.ts'
-import type { LogEvent, LogFields } from './log-event.ts'
-import { backoffSeconds, type Registration } from './v2-decision.ts'
+import { formatGoDuration } from '../../../base/go/duration.ts'
+import { seconds } from '../../../base/time.ts'
+import type { ProgramInput } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
+import type { Message } from '../../api/schema.ts'
+import type { DiscoveryEvent, DiscoveryFailureReason } from '../../shared/discovery-event.ts'
+import type { LogEvent, LogFields } from '../../shared/log-event.ts'
+import type { DiscoveryRules } from '../bug-hooks.ts'
+import { backoffSeconds, type Registration } from '../v2/decision.ts'
 import {
   advanceConnection,
   type CallResult,
@@ -24,8 +24,8 @@ import {
   startCall,
   V3_CONNECTION_TIMERS,
   type V3DiscoverySettings,
-} from './v3-connection.ts'
-import { v3MembersPrefix, v3SizeKey } from './v3-registry.ts'
+} from './connection.ts'
+import { v3MembersPrefix, v3SizeKey } from './registry.ts'
 
 const BACKOFF_TIMER = 'v3-discovery-backoff'
 

@@ -1,23 +1,31 @@
-import { parseRfc3339 } from '../../base/date.ts'
-import { hours, minutes, NEVER } from '../../base/time.ts'
-import { unreachable } from '../../base/unreachable.ts'
-import type { Program, ProgramInput } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
+import { parseRfc3339 } from '../../../../base/date.ts'
+import { hours, minutes, NEVER } from '../../../../base/time.ts'
+import { unreachable } from '../../../../base/unreachable.ts'
+import type { Program, ProgramInput } from '../../../../sim/host/program.ts'
+import type { System } from '../../../../sim/host/system.ts'
 import type {
   ExchangeId,
   HttpRequest,
   Method,
   ResponseHead,
   Timeouts,
-} from '../../sim/network/http.ts'
+} from '../../../../sim/network/http.ts'
+import {
+  documentationRedirect,
+  generateDiscoveryToken,
+  plainTextResponse,
+  type ServiceResponse,
+  sendServiceResponse,
+  startDiscoveryService,
+} from '../response.ts'
 import {
   badRequestResponse,
   REGISTRY_PREFIX,
   shouldCollectToken,
   toClientResponse,
   WATCH_TIMEOUT_RESPONSE,
-} from './service-2019-response.ts'
-import { parseTokenSize, routeService2019, type ServiceRoute2019 } from './service-2019-route.ts'
+} from './response.ts'
+import { parseTokenSize, routeService2019, type ServiceRoute2019 } from './route.ts'
 import {
   createTokenRequests,
   deleteTokenRequests,
@@ -29,15 +37,7 @@ import {
   storageDeleteRequest,
   storageGetRequest,
   storageSetRequest,
-} from './service-2019-storage.ts'
-import {
-  documentationRedirect,
-  generateDiscoveryToken,
-  plainTextResponse,
-  type ServiceResponse,
-  sendServiceResponse,
-  startDiscoveryService,
-} from './service-response.ts'
+} from './storage.ts'
 
 /** State of the 2019 discovery service. Tokens are stored in the backing etcd, not here. */
 export interface DiscoveryService2019 {

@@ -1,5 +1,5 @@
-import { baseName, compareBytes } from '../v2store/path.ts'
-import type { RegistryNode } from './v2-response.ts'
+import { baseName, compareBytes } from '../../v2store/path.ts'
+import type { RegistryNode } from './response.ts'
 
 /** A member's entry in the discovery registry. */
 export interface Registration {

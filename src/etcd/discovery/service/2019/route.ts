@@ -1,5 +1,5 @@
-import { parseGoBool } from '../../base/go/number.ts'
-import type { Method } from '../../sim/network/http.ts'
+import { parseGoBool } from '../../../../base/go/number.ts'
+import type { Method } from '../../../../sim/network/http.ts'
 
 /** The handler that the 2019 discovery service selects for a request. */
 export type ServiceRoute2019 =

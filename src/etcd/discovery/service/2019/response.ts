@@ -1,6 +1,6 @@
-import { isJsonObject, parseJsonObject } from '../../base/json.ts'
-import { getHeader, type ResponseHead } from '../../sim/network/http.ts'
-import { plainTextResponse, type ServiceResponse } from './service-response.ts'
+import { isJsonObject, parseJsonObject } from '../../../../base/json.ts'
+import { getHeader, type ResponseHead } from '../../../../sim/network/http.ts'
+import { plainTextResponse, type ServiceResponse } from '../response.ts'
 
 /** Key prefix of all tokens in the backing etcd. It is stripped from responses. */
 export const REGISTRY_PREFIX = '/_etcd/registry'

@@ -1,18 +1,18 @@
 // The v2 discovery client (upstream: etcdserver/api/v2discovery). It reads the cluster size, lists
 // the registrations, registers this member, and watches until `size` members have registered. This
-// file handles inputs, errors and retries. `v2-request.ts` holds the state and sends requests,
-// `v2-response.ts` parses responses, and `v2-progress.ts` moves to the next step after a success.
+// file handles inputs, errors and retries. `v2/request.ts` holds the state and sends requests,
+// `v2/response.ts` parses responses, and `v2/progress.ts` moves to the next step after a success.
 
-import { seconds } from '../../base/time.ts'
-import { unreachable } from '../../base/unreachable.ts'
-import type { ProgramInput } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
-import { formatGoDialError } from '../../sim/network/go-errors.ts'
-import { type ConnectionFailure, getHeader } from '../../sim/network/http.ts'
-import { parseRequestTarget } from '../../sim/network/request-url.ts'
-import { backoffSeconds, formatBackoff } from './v2-decision.ts'
-import { failedOutcome, type V2DiscoveryContext, type V2DiscoveryOutcome } from './v2-outcome.ts'
-import { handleRegistryNode, nilPointerPanic } from './v2-progress.ts'
+import { seconds } from '../../../base/time.ts'
+import { unreachable } from '../../../base/unreachable.ts'
+import type { ProgramInput } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import { formatGoDialError } from '../../../sim/network/go-errors.ts'
+import { type ConnectionFailure, getHeader } from '../../../sim/network/http.ts'
+import { parseRequestTarget } from '../../../sim/network/request-url.ts'
+import { backoffSeconds, formatBackoff } from './decision.ts'
+import { failedOutcome, type V2DiscoveryContext, type V2DiscoveryOutcome } from './outcome.ts'
+import { handleRegistryNode, nilPointerPanic } from './progress.ts'
 import {
   BACKOFF_TIMER,
   createV2DiscoveryClient,
@@ -22,8 +22,8 @@ import {
   type V2DiscoveryClient,
   type V2DiscoveryOptions,
   watchRegistry,
-} from './v2-request.ts'
-import { parseRegistryResponse, type RegistryResponse } from './v2-response.ts'
+} from './request.ts'
+import { parseRegistryResponse, type RegistryResponse } from './response.ts'
 
 /** The client's timers. A program that embeds the client must declare them. */
 export const V2_DISCOVERY_TIMERS = [BACKOFF_TIMER]

@@ -1,46 +1,46 @@
 // Cluster discovery. This file is the etcd 0.4 client (upstream: discovery/discovery.go). It
 // registers the peer address with a TTL, tries to create `_state`, and then bootstraps or lists the
-// peers to join. `v2-client.ts` is the v2 discovery client of etcd 3.4 (v2discovery), and
+// peers to join. `v2/client.ts` is the v2 discovery client of etcd 3.4 (v2discovery), and
 // `service-2014.ts` and `service-2019.ts` are discovery.etcd.io. The `*-decision.ts` files are pure
 // logic, and `event.ts` lists every failure reason.
 //
 // A stale token is one whose cluster is gone. Reusing it fails in one of these places:
 // - 0.4, old registrations have not expired: `handleJoinFailure` in `../v04/boot/boot.ts`.
-// - 0.4, they have expired but `_state` remains: `decidePeerList` in `v04-decision.ts`.
-// - v2, other machines hold the first `size` registrations: `isClusterFull` in `v2-decision.ts`.
-// - v2, this member ID is already registered: `handleResponse` in `v2-client.ts`.
+// - 0.4, they have expired but `_state` remains: `decidePeerList` in `v04/decision.ts`.
+// - v2, other machines hold the first `size` registrations: `isClusterFull` in `v2/decision.ts`.
+// - v2, this member ID is already registered: `handleResponse` in `v2/client.ts`.
 // `mayBootstrap` in `bug-hooks.ts` explains why 0.4 does not just bootstrap again.
 
-import { assertDefined } from '../../base/assert.ts'
-import { type Micros, seconds } from '../../base/time.ts'
-import { unreachable } from '../../base/unreachable.ts'
-import type { ProgramInput, TimerName } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
-import { encodeForm } from '../../sim/network/request-url.ts'
-import type { DiscoveryUrl } from './discovery-url.ts'
+import { assertDefined } from '../../../base/assert.ts'
+import { type Micros, seconds } from '../../../base/time.ts'
+import { unreachable } from '../../../base/unreachable.ts'
+import type { ProgramInput, TimerName } from '../../../sim/host/program.ts'
+import type { System } from '../../../sim/host/system.ts'
+import { encodeForm } from '../../../sim/network/request-url.ts'
+import type { DiscoveryEvent, DiscoveryFailureReason } from '../../shared/discovery-event.ts'
+import type { DiscoveryUrl } from '../discovery-url.ts'
 import {
   createStateUrl,
   listPeersUrl,
   parseDiscoveryUrl,
   registrationUrl,
-} from './discovery-url.ts'
-import type { DiscoveryEvent, DiscoveryFailureReason } from './event.ts'
-import type { DiscoveryResponse } from './v04-decision.ts'
+} from '../discovery-url.ts'
+import type { DiscoveryResponse } from './decision.ts'
 import {
   decideCreateState,
   decidePeerList,
   decideRegistration,
   SERVICE_UNREACHABLE_ERROR,
   withoutScheme,
-} from './v04-decision.ts'
-import type { GoEtcdCall, GoEtcdResult } from './v04-http-client.ts'
+} from './decision.ts'
+import type { GoEtcdCall, GoEtcdResult } from './http.ts'
 import {
   advanceGoEtcdCall,
   cloneGoEtcdCall,
   DISCOVERY_RETRY_TIMER,
   isGoEtcdInput,
   startGoEtcdCall,
-} from './v04-http-client.ts'
+} from './http.ts'
 
 /** Seven days. */
 const REGISTRATION_TTL_SECONDS = 604_800
@@ -362,4 +362,4 @@ function parsedUrlOf(client: DiscoveryClient): DiscoveryUrl {
   return assertDefined(client.parsedUrl, 'discovery sends requests only for a valid URL')
 }
 
-export { discoveryToken } from './discovery-url.ts'
+export { discoveryToken } from '../discovery-url.ts'

@@ -1,10 +1,10 @@
-import { parseUrl } from '../../base/go/url.ts'
-import { type Micros, NEVER, seconds } from '../../base/time.ts'
-import type { System } from '../../sim/host/system.ts'
-import type { ExchangeId, Headers, Timeouts } from '../../sim/network/http.ts'
-import { encodeForm, escapePath, parseRequestTarget } from '../../sim/network/request-url.ts'
-import { joinPath, normalizeKey } from '../v2store/path.ts'
-import type { Registration } from './v2-decision.ts'
+import { parseUrl } from '../../../base/go/url.ts'
+import { type Micros, NEVER, seconds } from '../../../base/time.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type { ExchangeId, Headers, Timeouts } from '../../../sim/network/http.ts'
+import { encodeForm, escapePath, parseRequestTarget } from '../../../sim/network/request-url.ts'
+import { joinPath, normalizeKey } from '../../v2store/path.ts'
+import type { Registration } from './decision.ts'
 
 /** Fires when a backoff ends, or immediately to report a URL that cannot be dialed. */
 export const BACKOFF_TIMER = 'v2-discovery-backoff'

@@ -1,25 +1,20 @@
-import { unreachable } from '../../base/unreachable.ts'
-import type { System } from '../../sim/host/system.ts'
-import { REAL_DISCOVERY_RULES } from './bug-hooks.ts'
-import { discoveryToken } from './discovery-url.ts'
-import type { DiscoveryEvent } from './event.ts'
-import type { LogEvent } from './log-event.ts'
-import type { Registration } from './v2-decision.ts'
+import { unreachable } from '../../../base/unreachable.ts'
+import type { System } from '../../../sim/host/system.ts'
+import type { DiscoveryEvent } from '../../shared/discovery-event.ts'
+import type { LogEvent } from '../../shared/log-event.ts'
+import { REAL_DISCOVERY_RULES } from '../bug-hooks.ts'
+import { discoveryToken } from '../discovery-url.ts'
+import type { Registration } from './decision.ts'
 import {
   listRegistrations,
   parseClusterSize,
   registrationsToCluster,
   toRegistration,
-} from './v2-decision.ts'
-import { failedOutcome, type V2DiscoveryContext, type V2DiscoveryOutcome } from './v2-outcome.ts'
-import type { V2DiscoveryClient, V2DiscoveryStep } from './v2-request.ts'
-import {
-  registerSelf,
-  requestClusterSize,
-  requestRegistrations,
-  watchRegistry,
-} from './v2-request.ts'
-import type { RegistryResponse } from './v2-response.ts'
+} from './decision.ts'
+import { failedOutcome, type V2DiscoveryContext, type V2DiscoveryOutcome } from './outcome.ts'
+import type { V2DiscoveryClient, V2DiscoveryStep } from './request.ts'
+import { registerSelf, requestClusterSize, requestRegistrations, watchRegistry } from './request.ts'
+import type { RegistryResponse } from './response.ts'
 
 const LOG_PACKAGE = 'discovery'
 const PANIC = 'panic: runtime error: invalid memory address or nil pointer dereference'
