@@ -1,11 +1,9 @@
 // Entry point of `npm run bench [NAME] [FLAGS]`. Each case runs in its own process, and costs are
 // CPU time. `users` compares whole operations with real etcd, and `detection` measures how soon
-// fuzzing finds each injected bug. The others measure one layer each.
+// fuzzing finds each injected bug. docs/performance.md lists all of them, with their figures.
 
 import { appsBenchmark } from './apps.ts'
 import { detectionBenchmark } from './detection.ts'
-import { kernelBenchmark } from './kernel.ts'
-import { keyMemoryBenchmark } from './key-memory.ts'
 import { pageBenchmark } from './page.ts'
 import { raftBenchmark } from './raft.ts'
 import { scaleBenchmark } from './scale.ts'
@@ -14,7 +12,6 @@ import { startupBenchmark } from './startup.ts'
 import { stepBackBenchmark } from './step-back.ts'
 import { CASE } from './subprocess.ts'
 import { usersBenchmark } from './users/users.ts'
-import { worldBenchmark } from './world.ts'
 
 export interface Benchmark {
   readonly name: string
@@ -32,12 +29,9 @@ const BENCHMARKS: readonly Benchmark[] = [
   appsBenchmark,
   detectionBenchmark,
   serveBenchmark,
-  kernelBenchmark,
-  worldBenchmark,
   scaleBenchmark,
   raftBenchmark,
   startupBenchmark,
-  keyMemoryBenchmark,
   stepBackBenchmark,
   pageBenchmark,
 ]

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { assert, assertDefined } from '../../src/base/assert.ts'
-import { calibrate } from './calibration.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds } from './measure.ts'
 import { type Baseline, GO_BASELINES } from './raft-go.ts'
@@ -41,12 +40,6 @@ interface ScaleLine extends Line {
   readonly electionMessages: number
   /** Peak resident set size; 0 on platforms other than Linux. */
   readonly peakMegabytes: number
-}
-
-interface Measured {
-  readonly line: Line | ScaleLine
-  /** Operations of the calibration loop per CPU second. */
-  readonly calibration: number
 }
 
 function toLine(scenario: string, nodes: number, work: Work): Line {
@@ -120,10 +113,9 @@ function measureLine(scenario: string, nodes: number, isQuick: boolean): Line | 
   }
 }
 
-function measure(label: string, flags: readonly string[]): Measured | undefined {
+function measure(label: string, flags: readonly string[]): Line | undefined {
   const [scenario = '', nodes = ''] = label.split(' ')
-  const line = measureLine(scenario, Number(nodes), flags.includes(QUICK))
-  return line === undefined ? undefined : { line, calibration: calibrate() }
+  return measureLine(scenario, Number(nodes), flags.includes(QUICK))
 }
 
 /** Converts a result to the unit of the baseline. */
@@ -142,45 +134,34 @@ function toBaselineUnit({ cpuSeconds, ...line }: Line | ScaleLine, unit: Baselin
   }
 }
 
-const COLUMNS = ['scenario', 'nodes', 'here', 'Go', 'unit', 'x Go', 'x heap', 'memory']
+const COLUMNS = ['scenario', 'nodes', 'here', 'Go', 'unit', 'x Go', 'memory']
 
 /** Prints JSON lines on stdout and a table on stderr. */
 function run(flags: readonly string[]): boolean {
   const isQuick = flags.includes(QUICK)
-  console.error('raft (per CPU second; x heap: messages per operation of a 4-ary heap, hold 1k)')
+  console.error('raft (per CPU second)')
   printRow(COLUMNS)
   let isMet = true
   for (const baseline of GO_BASELINES) {
     const label = `${baseline.scenario} ${baseline.nodes}`
-    const measured = measureInSubprocess<Measured>('raft', label, isQuick ? [QUICK] : [])
-    console.log(JSON.stringify(measured.line))
-    const ratio = printComparison(measured, baseline, isQuick)
+    const line = measureInSubprocess<Line | ScaleLine>('raft', label, isQuick ? [QUICK] : [])
+    console.log(JSON.stringify(line))
+    const ratio = printComparison(line, baseline, isQuick)
     if (baseline.scenario !== 'scale' && ratio < MIN_SPEEDUP) isMet = false
   }
   return isMet || isQuick
 }
 
 /** Prints one table row and returns the speed-up over Go. */
-function printComparison(
-  { line, calibration }: Measured,
-  baseline: Baseline,
-  isQuick: boolean,
-): number {
+function printComparison(line: Line | ScaleLine, baseline: Baseline, isQuick: boolean): number {
   const { unit } = baseline
   const found = toBaselineUnit(line, unit)
   // The baseline's seconds are for the full workload.
   const value = unit === 's' && isQuick ? baseline.value / 10 : baseline.value
   const ratio = unit === 's' ? value / found : found / value
-  const scaled = line.messages / line.cpuSeconds / calibration
   const memory = 'peakMegabytes' in line ? `${line.peakMegabytes} MB` : ''
   const { scenario, nodes } = line
-  const figures = [
-    formatValue(found),
-    formatValue(value),
-    unit,
-    ratio.toFixed(2),
-    scaled.toFixed(3),
-  ]
+  const figures = [formatValue(found), formatValue(value), unit, ratio.toFixed(2)]
   printRow([scenario, `${nodes}`, ...figures, memory])
   return ratio
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { IDLE_34 } from '../../../scripts/bench/idle-34.ts'
 import { computeMemberId } from '../../../src/etcd/server/ids.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { requestStep } from '../../conformance/etcd-v2/external-request.ts'
+import { IDLE_34 } from '../../support/idle-34.ts'
 import { RecordingSink } from '../../world/runtime/toy.ts'
 
 // Observed with etcd 3.4.23: 0 to 4 cancelled attempts over 60 starts, each count half as frequent

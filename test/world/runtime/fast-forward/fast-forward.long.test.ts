@@ -1,6 +1,5 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { IDLE_34 } from '../../../../scripts/bench/idle-34.ts'
 import { hours, minutes, ms, seconds } from '../../../../src/base/time.ts'
 import { compile } from '../../../../src/harness/run/compile.ts'
 import { scenario } from '../../../../src/harness/scenario/build.ts'
@@ -8,6 +7,7 @@ import type { Action } from '../../../../src/world/runtime/action.ts'
 import type { WorldConfig } from '../../../../src/world/runtime/config.ts'
 import { World } from '../../../../src/world/runtime/world.ts'
 import { TraceStore } from '../../../../src/world/trace/trace-store.ts'
+import { IDLE_34 } from '../../../support/idle-34.ts'
 import { TOKEN, USER_DATA } from '../../../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
