@@ -13,14 +13,13 @@ import type { Terminal } from './terminal.ts'
 
 /**
  * Loads one scenario by path or built-in name.
- * @param terminal If given, deprecation warnings and assumptions are written to its stderr.
+ * @param terminal If given, its stderr receives the scenario's assumptions, and a warning if the
+ *   scenario names an etcd patch release that is not simulated.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
 export async function openScenario(arg: string, terminal?: Terminal): Promise<Scenario> {
   const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(arg))
-  const notices = warnings.filter(
-    ({ code }) => code === 'SCENARIO_DEPRECATED_NAMES' || code === 'SCENARIO_OTHER_RELEASE',
-  )
+  const notices = warnings.filter(({ code }) => code === 'SCENARIO_OTHER_RELEASE')
   const shown = [...notices, ...findAssumptions(arg, scenario)]
   if (shown.length > 0) terminal?.err(formatWarnings(shown))
   return scenario

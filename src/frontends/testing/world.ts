@@ -118,15 +118,6 @@ export class World {
   }
 
   /**
-   * Returns options for the npm client `etcd3`, with `hosts` set to `endpoints`.
-   * @deprecated The client needs no special options: write `new Etcd3({ hosts: world.endpoints })`.
-   */
-  etcd3<O extends object>(options?: O): O & { hosts: string[] } {
-    this.requireV3Api()
-    return { ...(options as O), hosts: [...this.endpoints] }
-  }
-
-  /**
    * Returns a built-in v3 API client for the member on one machine. Call it in an application.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE; TESTING_NO_V3_API for etcd 0.4; TESTING_OUTSIDE_APP
    *   outside an application.

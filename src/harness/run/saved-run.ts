@@ -22,28 +22,25 @@ import { countChecks } from './totals.ts'
 /** The scenario as `serializeTrace` stores it in the trace header. */
 interface SavedScenario {
   readonly name: string
-  /** Absent in traces written before etcdsim 0.2. */
-  readonly file?: string | null
+  readonly file: Scenario['file']
   readonly title: string
   readonly source: string | null
   readonly worldConfig: WorldConfig
   /** The bugs that were injected in addition to the scenario's. */
   readonly extraBugs?: readonly string[]
-  /** Absent in traces written before etcdsim 0.2. */
-  readonly description?: string
-  readonly takeaway?: string
+  readonly description: string
+  readonly takeaway: string
   readonly narration: readonly NarrationStep[]
-  /** Absent in older traces. */
-  readonly replay?: { readonly yaml: string; readonly files: Readonly<Record<string, string>> }
+  readonly replay: { readonly yaml: string; readonly files: Readonly<Record<string, string>> }
 }
 
 /** The structure of a `SavedScenario`, as far as a run that is only viewed depends on it. */
 const savedScenarioSchema = z.object({
   name: z.string(),
   title: z.string(),
-  file: z.string().nullish(),
-  description: z.string().optional(),
-  takeaway: z.string().optional(),
+  file: z.string().nullable(),
+  description: z.string(),
+  takeaway: z.string(),
   extraBugs: z.array(z.string()).optional(),
   worldConfig: z.object({
     etcdVersion: z.enum(ETCD_VERSIONS),
@@ -53,7 +50,7 @@ const savedScenarioSchema = z.object({
     discovery: z.object({ tokens: z.array(z.string()), names: z.array(z.string()) }).nullable(),
   }),
   narration: z.array(z.object({ text: z.string(), when: z.object({ kind: z.string() }) })),
-  replay: z.object({ yaml: z.string(), files: z.record(z.string(), z.string()) }).optional(),
+  replay: z.object({ yaml: z.string(), files: z.record(z.string(), z.string()) }),
 })
 
 const EDITED_WARNING =
@@ -73,8 +70,8 @@ export interface ApplicationLogRow {
 
 /** A run that was read from a trace file. */
 export interface SavedRun extends Run {
-  /** The scenario with its assertions, seed and injected bugs. Null if the trace lacks it. */
-  readonly replay: SerializedScenario | null
+  /** The scenario with its assertions, seed and injected bugs. */
+  readonly replay: SerializedScenario
   readonly applicationLog: readonly ApplicationLogRow[]
 }
 
@@ -91,8 +88,9 @@ export function parseSavedRun(text: string, file: string): SavedRun {
   const savedScenario = readSavedScenario(saved, file)
   const { extraBugs: bugs = [], replay } = savedScenario
   const scenario = restoreScenario(savedScenario, saved)
-  const failures = restoreFailures(saved)
-  const eventsHash = hashEvents(saved.events)
+  const failures = (footer.failures ?? []).flatMap(
+    (value) => failureSchema.safeParse(value).data ?? [],
+  )
   const trace = new TraceStore()
   const checker = new Checker(startChecks())
   for (const recorded of saved.events) {
@@ -134,12 +132,9 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     verdict: toVerdict(failures),
     failures,
     totals: countChecks({ expectations: [], checks }),
-    warnings: (footer.eventsHash ?? eventsHash) === eventsHash ? [] : [EDITED_WARNING],
+    warnings: footer.eventsHash === hashEvents(saved.events) ? [] : [EDITED_WARNING],
     reproCommand: formatReproCommand(scenario, header.seed, bugs),
-    replay:
-      replay === undefined
-        ? null
-        : { yaml: replay.yaml, files: new Map(Object.entries(replay.files)) },
+    replay: { yaml: replay.yaml, files: new Map(Object.entries(replay.files)) },
     applicationLog: (footer.applicationLog ?? []).flatMap(
       (row) => logRowSchema.safeParse(row).data ?? [],
     ),
@@ -178,7 +173,7 @@ function toExpectationResults({
 }
 
 function restoreScenario(saved: SavedScenario, { header, footer }: TraceFile): Scenario {
-  const { name, title, source, worldConfig, description = '', takeaway = '', narration } = saved
+  const { name, file, title, source, worldConfig, description, takeaway, narration } = saved
   const { etcdVersion, startUs, network, discovery, machines, bugs } = worldConfig
   return {
     name,
@@ -190,7 +185,7 @@ function restoreScenario(saved: SavedScenario, { header, footer }: TraceFile): S
     discovery,
     machines,
     bugs,
-    file: saved.file ?? name,
+    file,
     seed: header.seed,
     fixedSeed: false,
     expectedFailure: null,
@@ -205,21 +200,6 @@ function restoreScenario(saved: SavedScenario, { header, footer }: TraceFile): S
 /** Returns true if an expectation says that the invariant is violated. */
 const violationExpected = ({ footer }: TraceFile, invariant: string): boolean =>
   footer.verdicts.some(({ name }) => name.includes(`violated: ${invariant}`))
-
-/** Returns the failures in the footer or, in an older trace, derives them from its verdicts. */
-function restoreFailures(saved: TraceFile): readonly RunFailure[] {
-  const { failures = [], verdicts, end } = saved.footer
-  const stored = failures.flatMap((value) => failureSchema.safeParse(value).data ?? [])
-  if (stored.length > 0) return stored
-  return verdicts.flatMap(({ name, holds }): RunFailure[] => {
-    const isInvariant = INVARIANT_NAMES.includes(name)
-    if (holds || (isInvariant && violationExpected(saved, name))) return []
-    const common = { name, at: end.at, location: null, events: [] }
-    return isInvariant
-      ? [{ kind: 'invariant', message: `Invariant ${name} was violated.`, ...common }]
-      : [{ kind: 'expectation', message: `Expected { ${name} }, which did not hold.`, ...common }]
-  })
-}
 
 const logRowSchema: z.ZodType<ApplicationLogRow> = z.object({
   at: z.int(),

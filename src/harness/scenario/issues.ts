@@ -367,15 +367,6 @@ const ISSUES = {
       `The clause "${d.text}" does not occur in the narration text, or is out of order.`,
     hint: () => 'Copy each clause exactly from the "text" of its narration step, in order.',
   }),
-  SCENARIO_DEPRECATED_NAMES: defineIssue<{ stepsFile: string | null; renames: readonly string[] }>({
-    message: (d) =>
-      `${d.stepsFile === null ? 'This file' : `The steps file "${d.stepsFile}"`} uses deprecated names.`,
-    hint: (d) => `Rename them: ${formatList(d.renames)}.`,
-  }),
-  SCENARIO_OLD_AND_NEW_KEY: defineIssue<{ oldName: string; newName: string }>({
-    message: (d) => `Both "${d.newName}" and its deprecated name "${d.oldName}" are set.`,
-    hint: (d) => `Remove "${d.oldName}".`,
-  }),
   ...EXPECTATION_ISSUES,
 } as const
 

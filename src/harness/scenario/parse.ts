@@ -9,11 +9,6 @@ import { parseYaml, spanAt, toPlainValue, type YamlNode } from '../../base/text/
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario, SourceLocation } from './scenario.ts'
-import {
-  createConflictErrors,
-  createDeprecationWarnings,
-  upgradeScenario,
-} from './upgrade-legacy.ts'
 import { validateScenario } from './validate.ts'
 import { findScenarioWarnings } from './warnings.ts'
 
@@ -35,7 +30,7 @@ export interface ParseOptions {
 
 /**
  * Parses and validates the text of a scenario file. To load a file from disk, use `loadScenario`
- * from `etcdsim/node`. Deprecated key names are accepted.
+ * from `etcdsim/node`.
  *
  * @throws {SimError} with all `TEXT_*`, `YAML_*` or `SCENARIO_*` issues found, in file order.
  */
@@ -56,28 +51,20 @@ export interface ParsedScenario {
  */
 export function parseScenarioWithWarnings(text: string, options: ParseOptions): ParsedScenario {
   const source = createSourceText(options.file, stripByteOrderMark(text))
-  const { document: original, issues } = parseYaml(source)
+  const { document, issues } = parseYaml(source)
   if (issues.length > 0) throw new SimError(issues)
-  const { upgraded, renamed, conflicts } = upgradeScenario(original)
   const locate = (path: DocumentPath): SourceLocation => {
-    const { line, column } = spanAt(upgraded, path)
+    const { line, column } = spanAt(document, path)
     return { file: options.file, line, column, excerpt: formatCodeFrame(source, { line, column }) }
   }
-  const result = validateScenario(toPlainValue(upgraded), {
+  const result = validateScenario(toPlainValue(document), {
     ...options,
     locate,
     known: getRegistryNames(),
   })
-  if (result.kind === 'invalid' || conflicts.length > 0) {
-    const others = result.kind === 'invalid' ? result.errors : []
-    const errors = [...createConflictErrors(conflicts, null), ...others]
-    throw new SimError(locateIssues(source, upgraded, errors))
-  }
+  if (result.kind === 'invalid') throw new SimError(locateIssues(source, document, result.errors))
   const { scenario } = result
-  const warnings = locateIssues(source, upgraded, [
-    ...createDeprecationWarnings(renamed, null),
-    ...result.warnings,
-  ])
+  const warnings = locateIssues(source, document, result.warnings)
   return { scenario, warnings: [...warnings, ...findScenarioWarnings(options.file, scenario)] }
 }
 

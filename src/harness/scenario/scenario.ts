@@ -1,10 +1,10 @@
 // Scenarios: the machines, timed steps, expectations and narration of one simulation.
 //
 // `schema.ts` defines the file format with zod, and `steps/` defines each step type. `parse.ts`
-// reads YAML, upgrades deprecated names (`legacy-names.ts`) and calls `validate.ts`, which checks
-// the schema and then runs `resolve/` to check references and convert durations. `build.ts` does
-// the same for a TypeScript object. The result is the `Scenario` declared here. `serialize.ts`
-// converts it back to YAML, and `issues.ts` holds the error messages.
+// reads YAML and calls `validate.ts`, which checks the schema and then runs `resolve/` to check
+// references and convert durations. `build.ts` does the same for a TypeScript object. The result is
+// the `Scenario` declared here. `serialize.ts` converts it back to YAML, and `issues.ts` holds the
+// error messages.
 
 import type { Narration } from '../../analysis/render/narration.ts'
 import type { SimTime } from '../../base/time.ts'

@@ -23,10 +23,6 @@ const stringWithHints = (hints: {
     .union([z.string(), z.number()])
     .transform(String)
     .meta({ type: 'string', ...hints })
-/** A program name. The former names "etcd-0.4" and "etcd-3.4" both mean "etcd". */
-export const programSchema = stringSchema.transform((name) =>
-  name.replace(/^etcd-(0\.4|3\.4)$/, 'etcd'),
-)
 
 /** A duration with a unit: `50ms`, `4s`, `7d`. */
 export const durationSchema = stringWithHints({ pattern: `^(never|-?${DURATION_PATTERN})$` })

@@ -15,7 +15,6 @@ import {
   firewallRuleFields,
   ipv4Schema,
   machineNameSchema,
-  programSchema,
   stringSchema,
 } from './schema-primitives.ts'
 import { STEP_FIELDS } from './steps/registry.ts'
@@ -264,9 +263,7 @@ const assertionFields = {
     .describe(
       'etcd exited with this code, optionally `on` a machine. With `response`, the exit code of that etcdctl step.',
     ),
-  program: programSchema
-    .optional()
-    .describe('The program that exit-code refers to. Default: etcd.'),
+  program: stringSchema.optional().describe('The program that exit-code refers to. Default: etcd.'),
   response: stringSchema
     .optional()
     .describe(

@@ -98,10 +98,12 @@ function readHeader(state: ReaderState, fields: Fields): TraceHeader | undefined
 function readFooter(state: ReaderState, fields: Fields, line: number): TraceFooter | undefined {
   const { events, fingerprint, eventsHash, verdicts, failures, applicationLog, end } =
     Object.fromEntries(fields)
-  if (typeof fingerprint !== 'string' || !isVerdicts(verdicts) || !isEnd(end)) {
+  const hasHashes = typeof fingerprint === 'string' && typeof eventsHash === 'string'
+  if (!hasHashes || !isVerdicts(verdicts) || !isEnd(end)) {
     report(state, line, {
       code: 'TRACE_BAD_END',
-      message: 'The footer has a missing or invalid "fingerprint", "verdicts" or "end".',
+      message:
+        'The footer has a missing or invalid "fingerprint", "eventsHash", "verdicts" or "end".',
       hint: 'Regenerate the trace and do not edit its last line.',
     })
     return undefined
@@ -113,13 +115,19 @@ function readFooter(state: ReaderState, fields: Fields, line: number): TraceFoot
       hint: 'Lines are missing before the footer. Regenerate the trace.',
     })
   }
-  const hash = typeof eventsHash === 'string' ? { eventsHash } : {}
   const optional = {
-    ...hash,
     ...(Array.isArray(failures) ? { failures } : {}),
     ...(Array.isArray(applicationLog) ? { applicationLog } : {}),
   }
-  return { kind: 'end', events: state.events.length, fingerprint, ...optional, verdicts, end }
+  return {
+    kind: 'end',
+    events: state.events.length,
+    fingerprint,
+    eventsHash,
+    ...optional,
+    verdicts,
+    end,
+  }
 }
 
 function readEvent(state: ReaderState, fields: Fields, line: number): void {

@@ -30,16 +30,16 @@ export interface TraceFooter {
   /** The number of events between header and footer. */
   readonly events: number
   readonly fingerprint: string
-  /** A hash of the event lines; see `TraceHash`. Optional when reading. */
-  readonly eventsHash?: string
+  /** A hash of the event lines; see `TraceHash`. */
+  readonly eventsHash: string
   /** One verdict per invariant and expectation, in order. */
   readonly verdicts: readonly {
     readonly name: string
     readonly holds: boolean
-    /** How many things an invariant checked. Optional when reading. */
+    /** How many things an invariant checked. Absent for an expectation. */
     readonly checked?: number
   }[]
-  /** Why the run failed, as in `Run.failures`. Absent if it passed, and in older traces. */
+  /** Why the run failed, as in `Run.failures`. Absent if it passed. */
   readonly failures?: readonly JsonValue[]
   /** The rows of an application's log, if the run was an application test. */
   readonly applicationLog?: readonly JsonValue[]

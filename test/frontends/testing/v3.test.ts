@@ -107,7 +107,7 @@ test('rejects a v3 client outside runApp or on etcd 0.4', async () => {
   })
 
   const old = simulate(1, { seed: 1, etcdVersion: '0.4' }, (world) => {
-    world.etcd3()
+    world.v3('m1')
   })
 
   await expect(outside).rejects.toThrow(/TESTING_OUTSIDE_APP/)

@@ -50,8 +50,7 @@ test('without --initial-advertise-peer-urls, all machines register under the sam
   const expectations = [
     { at: '20s', 'exit-code': 1, on: 'm2' },
     { at: '20s', journal, on: 'm2' },
-    // Older scenarios include the etcd version in the program name.
-    { at: '20s', 'exit-code': 1, program: 'etcd-3.4', on: 'm3' },
+    { at: '20s', 'exit-code': 1, program: 'etcd', on: 'm3' },
   ]
 
   expect(

@@ -4,7 +4,6 @@ import { throwIssue } from '../../../base/errors.ts'
 import { isSuccessStatus } from '../../../harness/run/assertions/request-outcome.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { legacyAssertionKey } from '../../../harness/scenario/upgrade-legacy.ts'
 import { pathKind } from '../path-kind.ts'
 import type { Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
@@ -79,10 +78,7 @@ function applyActualValues(
     if (kind === 'always' || kind === 'never') return []
     const line = expectation.location?.line
     const differences = flattenFields(observed).map(({ path, value }): Difference => {
-      const [key = ''] = path
-      const node =
-        document.getIn(['expect', index, ...path], true) ??
-        document.getIn(['expect', index, legacyAssertionKey(key)], true)
+      const node = document.getIn(['expect', index, ...path], true)
       return { path, value, node: isNode(node) ? node : undefined }
     })
     const refusal = differences.map(explainWeakening).find((reason) => reason !== undefined)

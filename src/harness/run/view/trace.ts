@@ -55,9 +55,7 @@ export function serializeTrace(run: Run, options: TraceOptions): Generator<strin
       description: scenario.narration.description,
       takeaway: scenario.narration.takeaway,
       narration: scenario.narration.steps as unknown as JsonValue,
-      ...(replay === null
-        ? {}
-        : { replay: { yaml: replay.yaml, files: Object.fromEntries(replay.files) } }),
+      replay: { yaml: replay.yaml, files: Object.fromEntries(replay.files) },
     },
   } as const
   const verdicts = [

@@ -21,12 +21,6 @@ import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
 import { type ClauseShape, type ScenarioShape, type StepShape, stepSchema } from '../schema.ts'
 import { resolveFirewallRule } from '../steps/firewall-rule.ts'
 import { isFault } from '../steps/registry.ts'
-import {
-  createConflictErrors,
-  createDeprecationWarnings,
-  type LegacyUse,
-  upgradeStep,
-} from '../upgrade-legacy.ts'
 import { resolveEventPattern } from './assertions.ts'
 import {
   createRoleScope,
@@ -321,16 +315,9 @@ function readStepsFile(context: ResolveContext, file: string | undefined): reado
   const path: DocumentPath = ['steps-file']
   const bytes = readIncludedFile(context, path, file, context.readBytes) ?? ''
   const steps: StepShape[] = []
-  const renamed: LegacyUse[] = []
   for (const [index, line] of decodeUtf8(bytes).split('\n').entries()) {
     if (line === '') continue
-    const result = upgradeStep(tryParseJson(line))
-    renamed.push(...result.renamed)
-    if (result.conflicts.length > 0) {
-      context.errors.push(...createConflictErrors(result.conflicts, file))
-      return steps
-    }
-    const step = stepSchema.safeParse(result.upgraded)
+    const step = stepSchema.safeParse(tryParseJson(line))
     if (!step.success) {
       const data = { path: file, line: index + 1 }
       context.errors.push(createIssue('SCENARIO_BAD_STEP_LINE', path, data))
@@ -338,7 +325,6 @@ function readStepsFile(context: ResolveContext, file: string | undefined): reado
     }
     steps.push(step.data)
   }
-  context.warnings.push(...createDeprecationWarnings(renamed, file))
   return steps
 }
 

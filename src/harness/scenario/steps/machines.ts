@@ -18,7 +18,6 @@ import {
   etcdVersionSchema,
   machineNameSchema,
   machineNamesSchema,
-  programSchema,
   stringSchema,
 } from '../schema-primitives.ts'
 import { resolveUserData } from '../user-data.ts'
@@ -51,7 +50,7 @@ const machineStep = <K extends SimpleMachineStep>(kind: K, description: string) 
 
 const targetMachine = machineNameSchema.describe('A machine, role or alias.')
 
-const programField = programSchema.optional().describe('The name of the program. Default: etcd.')
+const programField = stringSchema.optional().describe('The name of the program. Default: etcd.')
 
 const directoryStep = <K extends 'move-dir' | 'copy-dir'>(kind: K, verb: string) => ({
   schema: z
