@@ -214,7 +214,6 @@ errors:
   FORMAT_UNIT_TEXT: The contents of a unit are not valid systemd syntax.
   FORMAT_UNKNOWN_KEY: A key is unknown, and is ignored with everything under it.
   GATEWAY_BAD_OPTION: An option of `serve` is invalid, or conflicts with another.
-  HISTORY_BAD_ENTRY: An entry of the history is not a valid register operation.
   SCENARIO_OTHER_RELEASE: The scenario names a patch release, and another release of that minor version is simulated.
   SCENARIO_OTHER_VERSION: A flag or variable belongs to another etcd version. Remove it, or change etcd-version.
   TESTING_BAD_MODULE: A module of the application cannot be compiled or linked.

@@ -5,9 +5,6 @@
 // `analysis/models/v2.ts`. Responses carry an index that fixes their order, so the search only has
 // to place requests with an unknown outcome; observed-values.ts prunes it. v3-checker.ts needs no
 // search at all.
-//
-// register-checker.ts is a general checker for read/write/CAS registers, used for the Jepsen
-// histories that jepsen.ts parses.
 
 import { ms, seconds } from '../../base/time.ts'
 import type { ViolationData } from '../invariants/invariant.ts'

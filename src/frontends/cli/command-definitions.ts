@@ -10,7 +10,6 @@ import {
   parseEtcdVersion,
 } from '../../base/version.ts'
 import { STEP_FAULT_KINDS } from '../../harness/explore/enumerate.ts'
-import { EXPORT_FORMATS } from '../../harness/run/view/formats.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import {
   bugOption,
@@ -57,7 +56,6 @@ export function defineCommands(context: CommandContext): void {
   definePlayground(context)
   defineShrink(context)
   defineMergeReports(context)
-  defineCheckHistory(context)
   defineBugs(context)
 }
 
@@ -294,7 +292,7 @@ function defineTrace({ program, terminal, setExitCode }: CommandContext): void {
     .argument('<FILE>')
     .addOption(
       new Option('--format <FORMAT>', 'output format')
-        .choices(['ndjson', 'mermaid', ...EXPORT_FORMATS])
+        .choices(['ndjson', 'mermaid'])
         .default('ndjson'),
     )
     .option('--from <TIME>', 'start at this virtual time, e.g. 7d', parseTime)
@@ -470,18 +468,6 @@ function defineMergeReports({ program, terminal, setExitCode }: CommandContext):
     .action(async (paths: string[], options) => {
       const { mergeReportsCommand } = await import('./commands/merge-reports.ts')
       setExitCode(mergeReportsCommand(paths, options, terminal))
-    })
-}
-
-function defineCheckHistory({ program, terminal, setExitCode }: CommandContext): void {
-  program
-    .command('check-history')
-    .description('check register histories (EDN, JSON or Jepsen logs) for linearizability')
-    .showHelpAfterError(formatUsageHint(terminal, 'check-history', 'history.edn'))
-    .argument('<HISTORY...>')
-    .action(async (files: string[]) => {
-      const { checkHistoryCommand } = await import('./commands/check-history.ts')
-      setExitCode(checkHistoryCommand(files, terminal))
     })
 }
 

@@ -104,8 +104,6 @@ describe('without a command', () => {
                                      fails the same way
         merge-reports <DIR|FILE...>  merge the files written by --resume into one
                                      report
-        check-history <HISTORY...>   check register histories (EDN, JSON or Jepsen
-                                     logs) for linearizability
         bugs [NAME...]               list the injected bugs, or measure how quickly
                                      fuzzing finds them
         help [command]               display help for command

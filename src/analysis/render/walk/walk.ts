@@ -1,8 +1,8 @@
 // Renders a trace as a walkthrough: a text sequence diagram with one lane per machine and the
 // scenario's narration as headings.
 //
-// `rows.ts` and `replication-rows.ts` turn trace events into `WalkRow`s, which the Mermaid, PlantUML
-// and SVG exporters also use. `lanes.ts` draws them, or `text-rows.ts` if the lanes do not fit.
+// `rows.ts` and `replication-rows.ts` turn trace events into `WalkRow`s, which the Mermaid
+// diagrams also use. `lanes.ts` draws them, or `text-rows.ts` if the lanes do not fit.
 // `title.ts` and `footer.ts` add the rest.
 //
 // The parent folder holds the shared parts (`format-*.ts` for wording, `line.ts` for terminal

@@ -1,8 +1,6 @@
 import { throwIssue } from '../../../base/errors.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
-import { exportRun } from '../../../harness/run/view/export.ts'
-import type { EXPORT_FORMATS } from '../../../harness/run/view/formats.ts'
 import { renderMermaid } from '../../../harness/run/view/mermaid.ts'
 import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
@@ -20,7 +18,7 @@ import type { ExitCode, Terminal } from '../terminal.ts'
  * omitted.
  */
 export interface TraceCommandOptions {
-  readonly format: 'ndjson' | 'mermaid' | (typeof EXPORT_FORMATS)[number]
+  readonly format: 'ndjson' | 'mermaid'
   /** Start of the time range, inclusive. */
   readonly from?: SimTime
   /** End of the time range, inclusive. */
@@ -78,7 +76,6 @@ function formatTrace(
 ): Iterable<string> {
   const { format, from, to, kinds } = filter
   if (format === 'mermaid') return renderMermaid(run, { from, to })
-  if (format !== 'ndjson') return exportRun(run, format, { from, to })
   const isUnfiltered = from === undefined && to === undefined && kinds === undefined
   return isUnfiltered
     ? serializeTrace(run, { version: packageVersion() })
