@@ -1,5 +1,6 @@
-import type { SimTime } from '../../base/time.ts'
-import { type ForkableSink, Stepper } from '../../world/runtime/time-travel.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { NEVER, type SimTime } from '../../base/time.ts'
+import type { WorldSink } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { withSeed } from '../fuzz/generate.ts'
@@ -7,31 +8,30 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { type CompileOptions, compile, createWorldExtensions } from './compile.ts'
 
 /** A replay only inspects state, so it discards all events. */
-const NULL_SINK: ForkableSink = {
+const NULL_SINK: WorldSink = {
   emit: () => undefined,
   emitTransient: () => undefined,
   packet: () => undefined,
-  fork: () => NULL_SINK,
 }
+
+/** The number of executed events between checkpoints. Fast-forwarded events do not count. */
+const CHECKPOINT_SPACING = 8192
 
 /** Replays a scenario and seeks forwards or backwards to inspect its state at any time. */
 export class Replay {
-  private readonly stepper: Stepper<ForkableSink>
+  /** Forks of the world, in order of time. The first one has handled no event. */
+  private readonly checkpoints: World[]
+  private world: World
 
   /** @throws {SimError} BUG_UNKNOWN, PRNG_MISSING_SEED. */
   constructor(scenario: Scenario, options: CompileOptions = {}) {
     const seeded = withSeed(scenario, options.seed)
-    const world = World.create(compile(seeded, options), NULL_SINK, createWorldExtensions(options))
-    this.stepper = new Stepper(world, NULL_SINK)
+    this.world = World.create(compile(seeded, options), NULL_SINK, createWorldExtensions(options))
+    this.checkpoints = [this.world.fork(NULL_SINK)]
   }
 
   get now(): SimTime {
-    return this.stepper.world.now
-  }
-
-  /** Number of events handled so far. */
-  get events(): number {
-    return this.stepper.position
+    return this.world.now
   }
 
   /**
@@ -39,16 +39,28 @@ export class Replay {
    * checkpoint.
    */
   seek(time: SimTime): void {
-    this.stepper.seekTime(time)
+    if (time < this.world.now) this.world = this.checkpointAt(time).fork(NULL_SINK)
+    for (;;) {
+      const maxEvents = CHECKPOINT_SPACING - (this.world.executedEventCount % CHECKPOINT_SPACING)
+      if (this.world.runUntil(time, { maxEvents }).kind !== 'max-events') return
+      const isNew = this.world.now > this.checkpointAt(NEVER).now
+      if (isNew) this.checkpoints.push(this.world.fork(NULL_SINK))
+    }
+  }
+
+  /** Returns the latest checkpoint that is not later than `time`. */
+  private checkpointAt(time: SimTime): World {
+    const checkpoint = this.checkpoints.findLast(({ now }) => now <= time)
+    return assertDefined(checkpoint, 'a replay seeks to a time of at least 0')
   }
 
   /** Returns the machines at the current time, in scenario order. */
   machines(): readonly MachineView[] {
-    return this.stepper.world.machines()
+    return this.world.machines()
   }
 
   /** Returns the running etcd members at the current time, ordered by machine. */
   members(): readonly RunningMember[] {
-    return this.stepper.world.members()
+    return this.world.members()
   }
 }

@@ -5,8 +5,7 @@
 // (action.ts, handled in actions/) and writes `TraceRecord`s to a `WorldSink` (trace-record.ts).
 // All mutable state lives in `Core` (core.ts), so a world can be forked. dispatch.ts routes each
 // queued event to the network or to a process, and process-host.ts is the operating-system
-// interface that programs see. fast-forward/ skips idle periods, and time-travel.ts steps backward
-// by replaying from checkpoints.
+// interface that programs see. fast-forward/ skips idle periods.
 
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
