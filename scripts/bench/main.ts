@@ -9,7 +9,6 @@ import { raftBenchmark } from './raft.ts'
 import { scaleBenchmark } from './scale.ts'
 import { serveBenchmark } from './serve.ts'
 import { startupBenchmark } from './startup.ts'
-import { stepBackBenchmark } from './step-back.ts'
 import { CASE } from './subprocess.ts'
 import { usersBenchmark } from './users/users.ts'
 
@@ -32,7 +31,6 @@ const BENCHMARKS: readonly Benchmark[] = [
   scaleBenchmark,
   raftBenchmark,
   startupBenchmark,
-  stepBackBenchmark,
   pageBenchmark,
 ]
 

@@ -40,7 +40,7 @@ export function scenarioTextOf(spec: RunSpec, library: ScenarioLibrary): string 
   const { scenarioName, edits, trace } = spec
   const edited = edits[SCENARIO_FILE]
   if (edited !== undefined) return edited
-  if (trace !== undefined) return readSavedRun(spec)?.replay?.yaml ?? ''
+  if (trace !== undefined) return readSavedRun(spec)?.replay.yaml ?? ''
   const sandbox = sandboxOf(spec)
   if (sandbox !== undefined) return formatSandboxScenario(sandbox)
   const generated = generateScenario(spec)
@@ -69,7 +69,7 @@ export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario
 function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
   const saved = readSavedRun(spec)
   const read = (path: string): string | undefined => {
-    const bytes = saved?.replay?.files.get(path)
+    const bytes = saved?.replay.files.get(path)
     return spec.edits[path] ?? (bytes === undefined ? library.files[path] : decodeDocument(bytes))
   }
   const readBytes = (path: string): string | undefined => {
