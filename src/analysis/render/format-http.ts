@@ -1,3 +1,4 @@
+import { hostOf } from '../../base/address.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { truncate } from '../../base/text/truncate.ts'
@@ -277,6 +278,3 @@ function formField(body: string, name: 'value' | 'ttl'): string {
     return raw
   }
 }
-
-/** Returns the host of a URL, or the input unchanged if it is not a URL. */
-export const hostOf = (url: string): string => /^[a-z]+:\/\/([^/:]*)/.exec(url)?.[1] ?? url

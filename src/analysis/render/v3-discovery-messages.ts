@@ -1,5 +1,6 @@
+import { hostOf } from '../../base/address.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { createPeersLabel, hostOf } from './format-http.ts'
+import { createPeersLabel } from './format-http.ts'
 import type { Label } from './label.ts'
 
 /** A message between a machine and the service of v3 discovery. */

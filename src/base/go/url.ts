@@ -55,18 +55,6 @@ export function formatUrlFailure(failure: UrlFailure, style: UrlErrorStyle): str
   return `parse ${url}: ${failure.reason}`
 }
 
-/** Returns the host of a URL, without the port. Empty if the URL is invalid. */
-export function urlHost(url: string): string {
-  const parsed = parseUrl(url)
-  return parsed.kind === 'failed' ? '' : parsed.url.host
-}
-
-/** Accepts dotted-decimal notation without leading zeros. */
-export function isIpv4(text: string): boolean {
-  const parts = text.split('.')
-  return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && +part < 256)
-}
-
 /** Splits `host:port`. Returns undefined if the port is missing or invalid. */
 export function splitHostPort(text: string): { host: string; port: number } | undefined {
   const match = /^(?:\[([^\]]*)\]|([^:[\]]*)):(\d{1,5})$/.exec(text)

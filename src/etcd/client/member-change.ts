@@ -1,4 +1,4 @@
-import { urlHost } from '../../base/go/url.ts'
+import { hostOf } from '../../base/address.ts'
 import { isJsonObject, type JsonObject, parseJsonObject, stringField } from '../../base/json.ts'
 import type { Micros } from '../../base/time.ts'
 import { type ClientRequest, curlRequest } from './v2-requests.ts'
@@ -78,7 +78,7 @@ export function parseMemberQueryResponse(
   if (query === 'leader') return { leader: peerUrlsOf(response)[0] ?? '' }
   const hosts = change.kind === 'add' ? [] : change.hosts
   const found = toObjectArray(response?.members).find((member) =>
-    peerUrlsOf(member).some((url) => hosts.includes(urlHost(url))),
+    peerUrlsOf(member).some((url) => hosts.includes(hostOf(url))),
   )
   return found === undefined ? {} : { id: stringField(found, 'id') }
 }

@@ -1,4 +1,4 @@
-import { urlHost } from '../../base/go/url.ts'
+import { hostOf } from '../../base/address.ts'
 import type { Message } from '../api/schema.ts'
 import { profileOf } from '../server/profile.ts'
 import { type Command, formatHexId, type Invocation, isFlagSet, parseGoInt } from './args.ts'
@@ -41,7 +41,7 @@ export function resolveMemberId(
     {
       andThen({ members }) {
         const found =
-          members.find(({ peerUrls }) => peerUrls.some((url) => hosts.includes(urlHost(url)))) ??
+          members.find(({ peerUrls }) => peerUrls.some((url) => hosts.includes(hostOf(url)))) ??
           members.find(({ name }) => name === machine)
         return found === undefined ? withId(`$${machine}`) : andThen(found.id)
       },

@@ -1,7 +1,7 @@
 // The parts of a workload that look at the machines, as an operator would: starting the members
 // that clients have added, and the final audit.
 
-import { urlHost } from '../../base/go/url.ts'
+import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import { listAlarms } from './admin.ts'
@@ -74,7 +74,7 @@ export function listSettledMembers(
   if (leader === undefined || leader.members.length < config.minMembers) return undefined
   const settled: SettledMember[] = []
   for (const { name, peerUrl, clientUrl } of leader.members) {
-    const host = hosts.find(({ ip, member }) => ip === urlHost(peerUrl) || member?.name === name)
+    const host = hosts.find(({ ip, member }) => ip === hostOf(peerUrl) || member?.name === name)
     const isAbsent = config.joiners.some(
       (joiner) => joiner.peerUrl === peerUrl && joiner.args === null,
     )

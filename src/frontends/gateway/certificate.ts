@@ -2,7 +2,7 @@
 // that a self-signed certificate needs (RFC 5280, section 4.1), in DER.
 
 import { generateKeyPairSync, randomBytes, sign, X509Certificate } from 'node:crypto'
-import { isIPv4 } from 'node:net'
+import { isIpv4 } from '../../base/address.ts'
 
 /** A certificate and its private key, in PEM format. */
 export interface KeyPair {
@@ -50,7 +50,7 @@ const daysFromNow = (days: number): Buffer => {
 }
 
 const altName = (host: string): Buffer =>
-  isIPv4(host)
+  isIpv4(host)
     ? encode(TAG.ipAddress, Uint8Array.from(host.split('.'), Number))
     : encode(TAG.dnsName, Buffer.from(host))
 

@@ -1,4 +1,4 @@
-import { isIPv6 } from 'node:net'
+import { isLocalAddress, isLoopbackAddress, joinHostPort } from '../../base/address.ts'
 import { capabilitiesOf } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -25,12 +25,6 @@ export const DISCOVERY_HOST = 'discovery'
 /** The default client ports of etcd 2 and later, and of 0.4. */
 const CLIENT_PORTS = [2379, 4001]
 const ORIGIN = /\bhttps?:\/\/([\w.-]+)(?::(\d+))?/g
-/** In an advertised URL, these mean the member's own machine. */
-const LOCAL_HOSTS = ['localhost', '127.0.0.1', '0.0.0.0']
-
-/** Formats a host and port as the authority of a URL. */
-export const joinHostPort = (host: string, port: number): string =>
-  `${isIPv6(host) ? `[${host}]` : host}:${port}`
 
 /** Decides which real port leads to which simulated one, and which URLs clients are told. */
 export class Router {
@@ -54,7 +48,7 @@ export class Router {
       const tls = this.tlsOf(run, host, listener, isClientPort)
       if (addressing.kind === 'loopback') {
         return addresses
-          .filter((address) => address.startsWith('127.'))
+          .filter(isLoopbackAddress)
           .map((address) => ({ from: { address, port }, to: { host, address, port }, tls }))
       }
       const from = addressing.ports.get(host)
@@ -95,7 +89,7 @@ export class Router {
     if (this.addressing.kind === 'loopback' && !this.isTlsForced) return text
     const open = run.openPorts()
     return text.replace(ORIGIN, (origin, name: string, port: string | undefined) => {
-      const host = LOCAL_HOSTS.includes(name) ? sender : findHost(run, name)
+      const host = isLocalAddress(name) ? sender : findHost(run, name)
       if (host === undefined) return origin
       const isClientUrl =
         port === undefined ||

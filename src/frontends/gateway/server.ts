@@ -1,5 +1,5 @@
-import { isIPv6 } from 'node:net'
 import { inspect } from 'node:util'
+import { isIpAddress, isWildcardHost, joinHostPort } from '../../base/address.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -10,12 +10,11 @@ import { Gateway, type GatewayOptions } from './gateway.ts'
 import { listen } from './listeners.ts'
 import { relocateToLoopback } from './loopback-addresses.ts'
 import { serializeSession } from './recording.ts'
-import { DISCOVERY_HOST, joinHostPort } from './router.ts'
+import { DISCOVERY_HOST } from './router.ts'
 import type { ServedCluster, ServeOptions } from './served-cluster.ts'
 import { MAX_SPEED_FACTOR, type Speed } from './speed.ts'
 
 const LOOPBACK = '127.0.0.1'
-const WILDCARDS = ['0.0.0.0', '::']
 /** Time allowed after the last boot for the cluster to bootstrap. */
 const BOOTSTRAP_US = seconds(15)
 
@@ -70,7 +69,7 @@ export async function startServer(options: ServeOptions): Promise<ServedCluster>
     await gateway.close()
     if (firstError !== undefined) throw firstError
   }
-  const controlName = WILDCARDS.includes(controlHost) ? (advertiseHost ?? LOOPBACK) : controlHost
+  const controlName = isWildcardHost(controlHost) ? (advertiseHost ?? LOOPBACK) : controlHost
   return {
     ...describeEndpoints(gateway),
     control: `http://${joinHostPort(controlName, port)}`,
@@ -145,8 +144,8 @@ function toBinding(options: ServeOptions): GatewayOptions['binding'] {
   }
   validatePort('port', port ?? 0)
   const address = listenHost ?? LOOPBACK
-  const advertised = advertiseHost ?? (WILDCARDS.includes(address) ? LOOPBACK : address)
-  if (!/^[\w.-]+$/.test(advertised) && !isIPv6(advertised)) {
+  const advertised = advertiseHost ?? (isWildcardHost(address) ? LOOPBACK : address)
+  if (!/^[\w.-]+$/.test(advertised) && !isIpAddress(advertised)) {
     throwBadOption(
       `Invalid host "${advertised}".`,
       'Use a name or an address without a scheme or port, such as etcd or 192.0.2.1.',

@@ -79,8 +79,6 @@ export const needsPeers = (member: Member): boolean =>
 export const findVolume = ({ volumes }: Member, path: string): Volume | undefined =>
   volumes?.find(({ inside }) => `${path}/`.startsWith(`${inside.replace(/\/$/, '')}/`))
 
-export const isLoopback = (host: string): boolean => host === 'localhost' || host.startsWith('127.')
-
 /** Returns etcdctl's flags for reaching a member from its own machine. */
 export function listConnectionFlags(member: Member): readonly string[] {
   const [url = 'http://127.0.0.1:2379'] = listUrls(member, 'listen-client-urls')

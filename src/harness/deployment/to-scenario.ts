@@ -1,4 +1,4 @@
-import { hostOf, portOf } from '../../analysis/diagnosis/facts/members.ts'
+import { hostOf, portOf } from '../../base/address.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { MachineInput, ScenarioInput } from '../scenario/schema.ts'
 import type { Deployment } from './deployment.ts'

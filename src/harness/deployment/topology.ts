@@ -1,16 +1,9 @@
-import { hostOf, portOf } from '../../analysis/diagnosis/facts/members.ts'
-import { isIpv4 } from '../../base/go/url.ts'
+import { hostOf, isIpv4, isLocalAddress, portOf } from '../../base/address.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { DEFAULT_ETCD_VERSION, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
 import { isValidHostname, isValidMachineName } from '../scenario/resolve/machines.ts'
 import type { Member, Word } from './deployment.ts'
-import {
-  type ClusterEntry,
-  getSetting,
-  isLoopback,
-  listInitialCluster,
-  listUrls,
-} from './settings.ts'
+import { type ClusterEntry, getSetting, listInitialCluster, listUrls } from './settings.ts'
 
 /** A member on a simulated machine of its own. */
 export interface PlacedMember extends Member {
@@ -218,7 +211,7 @@ const ADVERTISE_FLAGS = ['initial-advertise-peer-urls', 'advertise-client-urls']
 const URL_FLAGS = ['listen-peer-urls', ...ADVERTISE_FLAGS, 'listen-client-urls']
 
 const isRoutable = (host: string): boolean =>
-  host !== '0.0.0.0' && !isLoopback(host) && (isIpv4(host) || isValidHostname(host))
+  !isLocalAddress(host) && (isIpv4(host) || isValidHostname(host))
 
 /** Returns the URLs at which a container is reached through a port of its host. */
 export function listPublishedUrls(

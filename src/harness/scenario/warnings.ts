@@ -1,3 +1,4 @@
+import { isLocalAddress } from '../../base/address.ts'
 import type { Issue } from '../../base/errors.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import {
@@ -159,8 +160,7 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
   const targets = withoutV2.filter(({ name, privateIpv4, publicIpv4 }) =>
     all.some((action) => {
       const url = getV2Url(action)
-      const isLocal =
-        'from' in action && action.from === name && /^http:\/\/(127\.|localhost)/.test(url)
+      const isLocal = 'from' in action && action.from === name && isLocalAddress(url)
       const isOwnAddress = [privateIpv4, publicIpv4].some((ip) => url.startsWith(`http://${ip}:`))
       return isLocal || isOwnAddress
     }),

@@ -1,3 +1,4 @@
+import { hostOf, isIpAddress, portOf, schemeOf } from '../../base/address.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Micros } from '../../base/time.ts'
 import { backoffAfterAttempt, MAX_ATTEMPTS } from './retry.ts'
@@ -58,8 +59,8 @@ function formatFetchError(url: string, status: FetchStatus): string {
  * unreachable too.
  */
 function formatDialError(url: string): string {
-  const [, scheme, host = '', port] = /^(https?):\/\/([^/:]*)(?::(\d+))?/.exec(url) ?? []
-  if (!/^[\d.]+$/.test(host)) return `dial tcp: lookup ${host}: no such host`
-  const defaultPort = scheme === 'https' ? '443' : '80'
-  return `dial tcp ${host}:${port ?? defaultPort}: connect: connection refused`
+  const host = hostOf(url)
+  if (!isIpAddress(host)) return `dial tcp: lookup ${host}: no such host`
+  const port = portOf(url) || (schemeOf(url) === 'https' ? '443' : '80')
+  return `dial tcp ${host}:${port}: connect: connection refused`
 }

@@ -1,3 +1,4 @@
+import { isLoopbackAddress } from '../../base/address.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { lintWarning } from './messages.ts'
 import type { UnitContent, UnitIssue } from './unit-issue.ts'
@@ -62,7 +63,6 @@ const PEER_URLS =
   /(?:--?|ETCD_)((?:initial[-_]advertise|listen)[-_]peer[-_]urls)=["']?([^\s"'\\]+)/gi
 /** Matches a discovery URL or an initial cluster with several members. */
 const MULTI_MEMBER = /(?:--?|ETCD_)(?:discovery=["']?http|initial[-_]cluster=["']?[^\s"',]+,)/i
-const LOOPBACK = /^https?:\/\/(?:127\.|localhost\b|\[::1\])/
 
 /** Reports loopback peer URLs in a multi-member cluster. */
 export function findLoopbackPeerUrls(contents: readonly UnitContent[]): readonly UnitIssue[] {
@@ -70,7 +70,7 @@ export function findLoopbackPeerUrls(contents: readonly UnitContent[]): readonly
   return contents.flatMap(({ text, at: path }) =>
     text.split('\n').flatMap((line, at) =>
       [...line.matchAll(PEER_URLS)].flatMap(([, name = '', value = '']): UnitIssue[] => {
-        const isLoopback = value.split(',').every((url) => LOOPBACK.test(url))
+        const isLoopback = value.split(',').every(isLoopbackAddress)
         if (!isLoopback || /^\s*[#;]/.test(line)) return []
         const flag = `--${name.toLowerCase().replaceAll('_', '-')}`
         return [

@@ -1,3 +1,4 @@
+import { isLocalAddress, isLoopbackAddress } from '../../base/address.ts'
 import { parseRequestUri, splitHostPort } from '../../base/go/url.ts'
 import type { GoYamlNode } from '../../base/go/yaml-node.ts'
 import { followAlias } from '../../base/go/yaml-value.ts'
@@ -67,18 +68,13 @@ function validateDiscoveryUrl(text: string) {
   return lintWarning('TOKEN_SHAPE', { value: token })
 }
 
-/** Hosts that always resolve to the caller's own machine. */
-const LOOPBACK = /^(127\.\d+\.\d+\.\d+|localhost|0\.0\.0\.0|\[?::1?\]?)$/
-
 /** Warns about loopback peer URLs in an etcd 2 section that uses discovery. */
 function lintPeerUrls(lint: LintContext, etcd2: GoYamlNode): void {
   if ((scalarText(lint, mapValue(lint, etcd2, 'discovery')) ?? '') === '') return
   for (const option of ['initial-advertise-peer-urls', 'listen-peer-urls']) {
     const value = mapValue(lint, etcd2, option.replaceAll('-', '_'))
     const text = scalarText(lint, value) ?? ''
-    const isLoopback = text
-      .split(',')
-      .every((url) => /^https?:\/\/(?:127\.|localhost\b|\[::1\])/.test(url.trim()))
+    const isLoopback = text.split(',').every((url) => isLoopbackAddress(url.trim()))
     if (value === undefined || !isLoopback) continue
     reportIssue(
       lint,
@@ -103,7 +99,7 @@ function lintAdvertisedAddresses(lint: LintContext, etcd: GoYamlNode): void {
     const value = mapValue(lint, etcd, option.replace('-', '_'))
     const text = scalarText(lint, value) ?? ''
     if (text === '' || value === undefined) missing.push(option)
-    else if (LOOPBACK.test(splitHostPort(text)?.host ?? '')) {
+    else if (isLocalAddress(splitHostPort(text)?.host ?? '')) {
       reportIssue(
         lint,
         value.at,

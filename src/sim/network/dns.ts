@@ -1,3 +1,4 @@
+import { isIpAddress, isIpv4, isLoopbackAddress, isWildcardHost } from '../../base/address.ts'
 import type { Network } from './state.ts'
 
 /**
@@ -25,8 +26,8 @@ export function resolveHost(network: Network, from: number, name: string): Resol
     return hasRoute(network, from, number, name) ? { kind: 'host', number } : SILENT
   }
   const isOwnAddress = network.hosts[from]?.addresses.includes(name) === true
-  if (isOwnAddress || isLoopback(name)) return { kind: 'host', number: from }
-  return isIpv4Address(name) ? SILENT : UNKNOWN
+  if (isOwnAddress || isLocalHost(name)) return { kind: 'host', number: from }
+  return isIpv4(name) ? SILENT : UNKNOWN
 }
 
 /** A DNS SRV record: the service `name`, such as `_etcd-server._tcp.example.com`, is at `host:port`. */
@@ -38,23 +39,19 @@ export interface SrvRecord {
 
 /** Returns the IP address of a name, or undefined if it has none. An address resolves to itself. */
 export function lookUpAddress(network: Network, name: string): string | undefined {
-  if (isIpv4Address(name) || name.includes(':')) return name
+  if (isIpAddress(name)) return name
   if (name === 'localhost') return '127.0.0.1'
   const host = network.names.get(name)
   return host === undefined ? undefined : destinationAddress(network, host, name)
 }
 
-export const isWildcardAddress = (address: string): boolean =>
-  address === '' || address === '0.0.0.0' || address === '::'
-
 /** Dialing a wildcard address connects to the local system. Source: Go 1.19, net/dial.go, Dial. */
-const isLoopback = (name: string): boolean =>
-  name === 'localhost' || name.startsWith('127.') || name === '::1' || isWildcardAddress(name)
+const isLocalHost = (name: string): boolean => isLoopbackAddress(name) || isWildcardHost(name)
 
 /** Returns the local IP address on `host` at which a connection to `dialled` arrives. */
 export function destinationAddress({ hosts }: Network, host: number, dialled: string): string {
-  if (dialled.startsWith('127.') || dialled === '::1') return dialled
-  if (isLoopback(dialled)) return '127.0.0.1'
+  if (isIpAddress(dialled) && isLoopbackAddress(dialled)) return dialled
+  if (isLocalHost(dialled)) return '127.0.0.1'
   const addresses = hosts[host]?.addresses ?? []
   return addresses.includes(dialled) ? dialled : (addresses[0] ?? dialled)
 }
@@ -114,8 +111,4 @@ function hasRoute(network: Network, from: number, to: number, name: string): boo
   const target = network.hosts[to]
   if (region === null || target === undefined || target.region === null) return true
   return region === target.region || name !== target.privateAddress
-}
-
-function isIpv4Address(name: string): boolean {
-  return /^\d{1,3}(\.\d{1,3}){3}$/.test(name) && name.split('.').every((part) => Number(part) < 256)
 }

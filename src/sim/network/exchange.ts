@@ -1,3 +1,4 @@
+import { isIpAddress } from '../../base/address.ts'
 import { assert } from '../../base/assert.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
 import { reportBlockedDial } from './blocked-dial.ts'
@@ -180,7 +181,7 @@ function classifyTimeout(
     const isTooEarly =
       exchange.armedTimeout === 'total' || exchange.timeouts.dial < NO_ROUTE_TIMEOUT_US
     if (isAbsent(network, connection.serverHost) && !isTooEarly) return 'no-route'
-    const isName = connection.serverHost < 0 && !/^[\d.]+$/.test(exchange.target)
+    const isName = connection.serverHost < 0 && !isIpAddress(exchange.target)
     return isName && !network.names.has(exchange.target) ? 'unknown-host' : 'dial-timeout'
   }
   return exchange.armedTimeout === 'total' ? 'total-timeout' : 'header-timeout'

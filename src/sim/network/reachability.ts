@@ -1,4 +1,5 @@
-import { destinationAddress, isWildcardAddress, resolveHost } from './dns.ts'
+import { isWildcardHost } from '../../base/address.ts'
+import { destinationAddress, resolveHost } from './dns.ts'
 import { evaluateFirewall } from './firewall.ts'
 import type { Endpoint } from './http.ts'
 import { isPortBlocked } from './link.ts'
@@ -55,7 +56,7 @@ export function checkReachability(
   if (server.mode === 'refusing') return { kind: 'refused', reason: 'host-refuses' }
   const address = destinationAddress(network, resolved.number, target.host)
   const open = listenAddresses(resolved.number, port)
-  if (open.some((bound) => isWildcardAddress(bound) || bound === address)) return OPEN
+  if (open.some((bound) => isWildcardHost(bound) || bound === address)) return OPEN
   return {
     kind: 'refused',
     reason: open.length === 0 ? 'not-listening' : 'listen-address-mismatch',

@@ -1,3 +1,4 @@
+import { isWildcardHost } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { type Micros, NEVER } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
@@ -12,12 +13,7 @@ import type {
 } from '../../sim/host/system.ts'
 import { type MachineClock, monotonicAt, toTrueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
-import {
-  destinationAddress,
-  isWildcardAddress,
-  lookUpAddress,
-  resolveHost,
-} from '../../sim/network/dns.ts'
+import { destinationAddress, lookUpAddress, resolveHost } from '../../sim/network/dns.ts'
 import { abortExchange, openExchange } from '../../sim/network/exchange.ts'
 import type {
   Body,
@@ -126,9 +122,7 @@ export class ProcessHost implements InitSystem, ToolSystem {
   listen(port: number, name = '', tls?: ListenerTls): ListenResult {
     if (this.self.status === 'ended') return 'listening'
     const { number, listeners } = this.host
-    const address = isWildcardAddress(name)
-      ? ''
-      : destinationAddress(this.core.network, number, name)
+    const address = isWildcardHost(name) ? '' : destinationAddress(this.core.network, number, name)
     const isTaken = listeners.some((other) => {
       const isSame = other.address === address || other.address === '' || address === ''
       return other.port === port && isSame

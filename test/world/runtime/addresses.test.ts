@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { renderRunJournal } from '../../../src/harness/run/view/journal.ts'
 import { runScenario, scenario } from '../../../src/index.ts'
 
 test.each([
@@ -44,3 +45,23 @@ test.each([
     expect(run.verdict).toEqual({ kind: 'passed' })
   },
 )
+
+test('a dial of an invalid IP address fails at the DNS lookup', () => {
+  const args = [
+    '--name=m1',
+    '--listen-peer-urls=http://10.0.0.1:2380',
+    '--initial-advertise-peer-urls=http://10.0.0.1:2380',
+    '--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.256:2380',
+  ]
+  const run = runScenario(
+    scenario({
+      'etcd-version': '3.4',
+      machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { args } }],
+      duration: '20s',
+    }),
+  )
+
+  const journal = renderRunJournal(run, {}).join('\n')
+  expect(journal).toContain('dial tcp: lookup 10.0.0.256: no such host')
+  expect(journal).not.toContain('i/o timeout')
+})

@@ -1,3 +1,4 @@
+import { hostPortOf } from '../../../base/address.ts'
 import type { DialBlocked } from '../../../sim/network/event.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 
@@ -34,15 +35,13 @@ export function findBlockedPeers(events: readonly TraceRecord[]): readonly Block
 function peerAddressesIn(event: TraceRecord['event']): readonly string[] {
   switch (event.kind) {
     case 'etcd.configured':
-      return event.cluster.split(',').map((pair) => stripScheme(pair.replace(/^[^=]*=/, '')))
+      return event.cluster.split(',').map((pair) => hostPortOf(pair.replace(/^[^=]*=/, '')))
     case 'discovery.registered':
-      return [stripScheme(event.url)]
+      return [hostPortOf(event.url)]
     case 'server.listening':
     case 'member.added':
-      return [stripScheme(event.peerUrl)]
+      return [hostPortOf(event.peerUrl)]
     default:
       return []
   }
 }
-
-const stripScheme = (url: string): string => url.replace(/^https?:\/\//, '')

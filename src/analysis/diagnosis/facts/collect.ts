@@ -1,3 +1,4 @@
+import { isIpAddress } from '../../../base/address.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
@@ -17,7 +18,6 @@ import {
 } from './builder.ts'
 import type { DiagnosisContext, EtcdStart, RunFacts } from './facts.ts'
 import { commandOfService } from './flags.ts'
-import { isHostName } from './members.ts'
 import { clientHandlers } from './observe-clients.ts'
 import { etcdctlHandlers, recordCommand } from './observe-etcdctl.ts'
 import { disambiguateClusterId } from './separate-cluster.ts'
@@ -55,7 +55,7 @@ export const toRunFacts = (
   addresses: new Map(
     [...context.addresses].map(([machine, own]) => {
       const moved = builder.moved.get(machine)
-      return [machine, moved === undefined ? own : [...moved, ...own.filter(isHostName)]]
+      return [machine, moved === undefined ? own : [...moved, ...own.filter(isIpAddress)]]
     }),
   ),
   events,

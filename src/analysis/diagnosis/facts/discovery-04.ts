@@ -1,3 +1,4 @@
+import { hostPortOf } from '../../../base/address.ts'
 import type { DiscoveryFailureReason } from '../../../etcd/shared/discovery-event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
@@ -150,13 +151,13 @@ function trackAttempt(
   const attempt = tracker.attempts.get(machine)
   switch (event.kind) {
     case 'discovery.registered': {
-      tracker.owners.set(toHostPort(event.url), machine)
+      tracker.owners.set(hostPortOf(event.url), machine)
       const started = { token: event.token, evidence: [seq], peers: [] }
       tracker.attempts.set(machine, started)
       return started
     }
     case 'discovery.peers-listed':
-      if (attempt !== undefined) attempt.peers = event.peers.map(toHostPort)
+      if (attempt !== undefined) attempt.peers = event.peers.map(hostPortOf)
       attempt?.evidence.push(seq)
       return attempt
     case 'discovery.state-found':
@@ -207,9 +208,4 @@ function toListedPeer(tracker: AttemptTracker, token: string, address: string): 
     wasMember: owner !== null && tracker.members.get(token)?.has(owner) === true,
     isAlive: owner !== null && tracker.alive.has(owner),
   }
-}
-
-/** Returns the `host:port` of a peer URL. Also accepts a bare `host:port`. */
-function toHostPort(url: string): string {
-  return url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
 }

@@ -1,7 +1,8 @@
+import { schemeOf } from '../../../base/address.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts, StartAction } from './facts.ts'
 import { flagOfVariable, flagValue, parseInitialCluster, withFlags } from './flags.ts'
-import { findMachineByUrl, lastEtcdOn, membersOf, schemeOf } from './members.ts'
+import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
 
 /**
  * Returns the command that last started etcd on a machine. For a systemd unit, returns an

@@ -1,3 +1,4 @@
+import { hostOf } from '../../../base/address.ts'
 import type { DiagnosisContext, EtcdStart, MemberEntry, RunFacts } from './facts.ts'
 
 /** Returns the newest etcd process that is running on a machine. */
@@ -43,26 +44,6 @@ export const hasServed = ({ starts }: RunFacts, machine: string): boolean =>
 /** Whether a cluster's member list has one of the peer URLs that this etcd advertises. */
 export const isListed = (facts: RunFacts, clusterId: string, { config }: EtcdStart): boolean =>
   membersOf(facts, clusterId).some(({ url }) => config.peerUrls.includes(url))
-
-/** Returns the `host:port` of a URL. Also accepts a bare `host:port`. */
-export const hostPortOf = (url: string): string =>
-  url.replace(/^[a-z]+:\/\//, '').replace(/\/.*$/, '')
-
-export const hostOf = (url: string): string => hostPortOf(url).replace(/:\d+$/, '')
-
-export const schemeOf = (url: string): string => (url.startsWith('https:') ? 'https' : 'http')
-
-/** Whether a host has to be looked up, as is any that is not a valid IP address. */
-export const isHostName = (host: string): boolean =>
-  !host.includes(':') &&
-  !(/^\d+(?:\.\d+){3}$/.test(host) && host.split('.').every((part) => Number(part) < 256))
-
-/** Returns the port of a URL or `host:port`, or an empty string if it has none. */
-export const portOf = (url: string): string => /:(\d+)$/.exec(hostPortOf(url))?.[1] ?? ''
-
-/** Whether dialling this address reaches the dialling machine itself. Includes 0.0.0.0. */
-export const isLoopback = (url: string): boolean =>
-  /^(?:127\.0\.0\.1|localhost|\[::1\]|0\.0\.0\.0)(?::|$)/.test(hostPortOf(url))
 
 /** Returns the machine that has a URL's host, or undefined for a loopback or unknown address. */
 export function findMachineByUrl({ addresses }: DiagnosisContext, url: string): string | undefined {

@@ -1,19 +1,14 @@
+import {
+  hostOf,
+  hostPortOf,
+  isLocalAddress,
+  isLoopbackAddress,
+  portOf,
+} from '../../../base/address.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { ClientRequest, EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
-import {
-  findMachineByUrl,
-  hostOf,
-  hostPortOf,
-  isLoopback,
-  membersOf,
-  portOf,
-  runningEtcdOn,
-} from './members.ts'
-
-/** Whether a listen address accepts connections only from the same machine. */
-export const isLoopbackListener = (address: string): boolean =>
-  /^(?:127\.0\.0\.1|localhost)(?::|$)/.test(address)
+import { findMachineByUrl, membersOf, runningEtcdOn } from './members.ts'
 
 /** Whether other machines can reach a member at its peer URL in the member list. */
 function isRemotelyReachable(
@@ -24,7 +19,7 @@ function isRemotelyReachable(
   const listenAddresses = config.peerListen.filter((address) => portOf(address) === portOf(url))
   const isOwn = addresses.get(machine)?.includes(hostOf(url)) === true
   return (
-    !isLoopback(url) && isOwn && listenAddresses.some((address) => !isLoopbackListener(address))
+    !isLocalAddress(url) && isOwn && listenAddresses.some((address) => !isLoopbackAddress(address))
   )
 }
 

@@ -1,15 +1,8 @@
+import { hostPortOf, isLoopbackAddress, portOf } from '../../../base/address.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import type { ClientRequest, Fact, FailedCommand, RunFacts } from './facts.ts'
-import {
-  findMachineByUrl,
-  hostPortOf,
-  mainClusterId,
-  membersOf,
-  portOf,
-  runningEtcdOn,
-} from './members.ts'
+import { findMachineByUrl, mainClusterId, membersOf, runningEtcdOn } from './members.ts'
 import { computeQuorum } from './quorum.ts'
-import { isLoopbackListener } from './reachability.ts'
 
 /** The only error that etcdctl prints when no endpoint responds. */
 export const ETCDCTL_TIMEOUT = /context deadline exceeded/
@@ -46,7 +39,7 @@ export const findUnreachableCommands = (facts: RunFacts): readonly ClientRequest
     const start = runningEtcdOn(facts, machine)
     const isOpen = start?.config.clientListen.some(
       (address) =>
-        portOf(address) === portOf(url) && (via === machine || !isLoopbackListener(address)),
+        portOf(address) === portOf(url) && (via === machine || !isLoopbackAddress(address)),
     )
     const isBlocked = facts.blocked.get(via)?.has(hostPortOf(url)) === true
     if (ETCDCTL_TIMEOUT.test(output) && isBlocked) {

@@ -1,5 +1,5 @@
+import { hostPortOf } from '../../../base/address.ts'
 import type { ClientRequest, FailedCommand, RunFacts } from '../facts/facts.ts'
-import { hostPortOf } from '../facts/members.ts'
 import type { Finding } from '../rule.ts'
 import type { Fix, PlannedStep } from './fix.ts'
 import type { PlainStep } from './step.ts'

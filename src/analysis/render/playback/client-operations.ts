@@ -1,3 +1,4 @@
+import { hostOf, isLocalAddress } from '../../../base/address.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { describeEtcdctlCall, formatEtcdctlExit, formatEtcdctlOutput } from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
@@ -5,7 +6,6 @@ import {
   type ClientCall,
   describeClientCall,
   formatCompletedCall,
-  hostOf,
   isErrorResponse,
 } from '../format-http.ts'
 import type { PlaybackMachine } from './messages.ts'
@@ -48,7 +48,7 @@ export function findClientOperations(
     if (event.kind === 'client.requested' || event.kind === 'etcdctl.started') {
       const [url = '', other] = 'url' in event ? [event.url] : (endpoints.get(event.id) ?? [])
       const host = other === undefined ? hostOf(url) : ''
-      const isLocal = host === '127.0.0.1' || host === 'localhost'
+      const isLocal = isLocalAddress(host)
       const target = machines.find(({ name, ip }) =>
         isLocal ? name === machine : host !== '' && (ip === host || name === host),
       )

@@ -1,3 +1,4 @@
+import { hostOf } from '../../../base/address.ts'
 import type { ClientEvent, ClientResponded } from '../../../etcd/client/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
@@ -9,7 +10,6 @@ import {
   createResponseLabel,
   describeClientCall,
   formatCompletedCall,
-  hostOf,
 } from '../format-http.ts'
 import { describeRpc } from '../format-rpc.ts'
 import type { Label } from '../label.ts'

@@ -4,9 +4,9 @@
 // entries has received them from its cluster's latest leader, and acknowledges them. Both arrows
 // carry the time of the append, although the acknowledgement leaves only after the follower's fsync.
 
+import { hostOf } from '../../../base/address.ts'
 import type { RaftAppended } from '../../../etcd/shared/event.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import { hostOf } from '../format-http.ts'
 import type { Label } from '../label.ts'
 import type { ArrowRow, MarkerRow } from './row.ts'
 

@@ -1,9 +1,10 @@
+import { joinHostPort } from '../../../base/address.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { compareBytes } from '../../v2store/path.ts'
 import { computeClusterId, computeMemberId, type HexId } from '../ids.ts'
 import { formatMember, type Member, sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
-import { joinHostPort, parseUrlAddress } from '../options/urls.ts'
+import { parseUrlAddress } from '../options/urls.ts'
 import type { DataDirectory } from '../raft/storage.ts'
 import type { BootstrapPlan } from './state.ts'
 

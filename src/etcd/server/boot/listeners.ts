@@ -1,3 +1,4 @@
+import { joinHostPort } from '../../../base/address.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { RejectedHandshake } from '../../../sim/network/environment.ts'
 import { NOT_A_HANDSHAKE } from '../../../sim/network/go-errors.ts'
@@ -5,7 +6,7 @@ import type { ListenerTls } from '../../../sim/network/tls.ts'
 import { logEvent, logLine } from '../logger.ts'
 import type { Config, ListenAddress } from '../options/config.ts'
 import { isCipherSuite, isWithoutTls, type TlsSettings } from '../options/tls.ts'
-import { formatBoundAddress, joinHostPort } from '../options/urls.ts'
+import { formatBoundAddress } from '../options/urls.ts'
 import { localPort } from '../transport/failure.ts'
 
 /**

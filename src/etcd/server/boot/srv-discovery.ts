@@ -4,11 +4,12 @@
 // Upstream: etcd v3.5.16, embed/config.go, GetDNSClusterNames; client/pkg/srv, GetCluster.
 // Recordings: fixtures/etcd-3.5/discovery-srv.
 
+import { joinHostPort } from '../../../base/address.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { DiscoveryEvent } from '../../shared/discovery-event.ts'
 import { logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
-import { joinHostPort, parseUrlAddress } from '../options/urls.ts'
+import { parseUrlAddress } from '../options/urls.ts'
 import { profileOf } from '../profile.ts'
 
 /** An initial member. Other members get numbers as names, until they publish their own. */

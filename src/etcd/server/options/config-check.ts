@@ -1,5 +1,5 @@
+import { isIpAddress } from '../../../base/address.ts'
 import { goQuote } from '../../../base/go/quote.ts'
-import { isIpv4 } from '../../../base/go/url.ts'
 import { createLogLine } from '../logger.ts'
 import type { ServerProfile } from '../profile.ts'
 import { flagsOf } from './flag-table.ts'
@@ -140,22 +140,6 @@ function validateFallback(settings: Settings, { hasProxy }: ServerProfile): stri
 export function panicsOnCheckpointWarning(settings: Settings): boolean {
   const warns = isOn(settings, CHECKPOINTS) && !isOn(settings, `${CHECKPOINTS}-persist`)
   return warns && getSetting(settings, 'logger') !== 'zap'
-}
-
-/** Source: Go 1.19, net/ip.go, ParseIP. */
-function isIpAddress(host: string): boolean {
-  return host.includes(':') ? isIpv6(host) : isIpv4(host)
-}
-
-function isIpv6(text: string): boolean {
-  const tail = text.slice(text.lastIndexOf(':') + 1)
-  if (tail.includes('.') && !isIpv4(tail)) return false
-  // A trailing IPv4 address counts as the last two groups.
-  const whole = tail.includes('.') ? `${text.slice(0, -tail.length)}0:0` : text
-  const halves = whole.split('::')
-  const groups = halves.flatMap((half) => (half === '' ? [] : half.split(':')))
-  if (!groups.every((group) => /^[\da-fA-F]{1,4}$/.test(group))) return false
-  return halves.length === 1 ? groups.length === 8 : halves.length === 2 && groups.length < 8
 }
 
 /** The result of setting up logging: the lines printed and the error, if any. */

@@ -1,3 +1,4 @@
+import { isLoopbackAddress } from '../../../base/address.ts'
 import type { Endpoint } from '../../../sim/network/http.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 
@@ -39,7 +40,7 @@ export function routeToPeer(dialer: PeerDialer, peer: Endpoint): Endpoint {
  */
 export function findHttpProxy(dialer: PeerDialer, peer: Endpoint): Endpoint | undefined {
   const proxy = peer.tls === 'off' ? dialer.httpProxy : dialer.httpsProxy
-  if (proxy === '' || /^(localhost|127\..*|::1)$/.test(peer.host)) return undefined
+  if (proxy === '' || isLoopbackAddress(peer.host)) return undefined
   if (dialer.noProxy.some((entry) => matchesNoProxy(entry, peer))) return undefined
   return (parseRequestTarget(proxy) ?? parseRequestTarget(`http://${proxy}`))?.endpoint
 }

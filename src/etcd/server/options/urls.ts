@@ -1,3 +1,4 @@
+import { joinHostPort } from '../../../base/address.ts'
 import { formatUrlFailure, type ParsedUrl, parseUrl } from '../../../base/go/url.ts'
 import { memoize } from '../../../base/memoize.ts'
 import { compareBytes } from '../../v2store/path.ts'
@@ -74,11 +75,6 @@ export function parseUrlAddress(url: string): { host: string; port: number } | u
 function splitAuthority(authority: string): { host: string; port: string } | undefined {
   const match = /^(?:\[([^\][]*)\]|([^:\][]*)):([^:\][]*)$/.exec(authority)
   return match === null ? undefined : { host: match[1] ?? match[2] ?? '', port: match[3] ?? '' }
-}
-
-/** Formats `host:port` like Go's `net.JoinHostPort`, with an IPv6 host in brackets. */
-export function joinHostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
 /** Formats an address as a listener reports it, with `localhost` resolved. */

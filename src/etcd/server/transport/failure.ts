@@ -1,3 +1,4 @@
+import { hostOf } from '../../../base/address.ts'
 import { formatGoDialError } from '../../../sim/network/go-errors.ts'
 import type { ConnectionFailure, ExchangeId } from '../../../sim/network/http.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
@@ -59,7 +60,7 @@ export function formatReadTimeout(
   exchange: ExchangeId,
   view: TransportView,
 ): string {
-  const local = `${hostOf(view.peerUrls[0])}:${localPort(exchange)}`
+  const local = `${hostOf(view.peerUrls[0] ?? '')}:${localPort(exchange)}`
   return `read tcp ${local}->${authorityOf(link.urls[link.picked])}: i/o timeout`
 }
 
@@ -69,7 +70,7 @@ export function formatWriteReset(
   exchange: ExchangeId,
   view: TransportView,
 ): string {
-  const remote = `${hostOf(link.urls[link.picked])}:${localPort(exchange)}`
+  const remote = `${hostOf(link.urls[link.picked] ?? '')}:${localPort(exchange)}`
   const ends = `${authorityOf(view.peerUrls[0])}->${remote}`
   return `write tcp ${ends}: write: connection reset by peer`
 }
@@ -83,10 +84,6 @@ const PORT_COUNT = 28_232
  */
 export function localPort(id: number): number {
   return FIRST_PORT + (id % PORT_COUNT)
-}
-
-function hostOf(url = ''): string {
-  return parseRequestTarget(url)?.endpoint.host ?? ''
 }
 
 function authorityOf(url = ''): string {

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { createServer } from 'node:http'
 import { basename, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { isLoopbackAddress } from '../../../base/address.ts'
 import { builtinScenarios } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { listen } from '../../gateway/listeners.ts'
@@ -22,9 +23,6 @@ export interface PlaygroundOptions {
   /** Write the page to this file instead of serving it. */
   readonly save?: string
 }
-
-/** With any other Host, a web site could read the scenario through DNS rebinding. */
-const LOOPBACK_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/i
 
 /**
  * Implements `etcdsim playground`: serves the playground until interrupted, or saves it to a file.
@@ -57,7 +55,8 @@ export async function playgroundCommand(
     return 0
   }
   const server = createServer(({ url, headers }, response) => {
-    const status = !LOOPBACK_HOST.test(headers.host ?? '') ? 403 : url === '/' ? 200 : 404
+    // With any other Host, a web site could read the scenario through DNS rebinding.
+    const status = !isLoopbackAddress(headers.host ?? '') ? 403 : url === '/' ? 200 : 404
     response.writeHead(status, { 'Content-Type': 'text/html; charset=utf-8' })
     response.end(status === 200 ? html : '')
   })

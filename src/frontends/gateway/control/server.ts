@@ -11,7 +11,7 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http'
-import { isIP } from 'node:net'
+import { hostOf, isIpAddress, isLoopbackAddress, withoutBrackets } from '../../../base/address.ts'
 import type { Issue } from '../../../base/errors.ts'
 import { isBodyTooLarge, MAX_BODY_BYTES, readBody } from './body.ts'
 import {
@@ -150,23 +150,17 @@ function tooLarge(): ControlResponse {
   return errorResponse(413, [issue])
 }
 
-/** Matches a Host header that names the loopback interface. */
-const LOOPBACK_HOST = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i
-const LOOPBACK_ADDRESS = /^(?:::1|(?:::ffff:)?127(?:\.\d{1,3}){3})$/i
-
 /** DNS rebinding needs a name that the attacker controls, so any IP address is safe. */
 function isOwnHost(host: string, remoteNames: ServerOptions['remoteNames']): boolean {
-  if (LOOPBACK_HOST.test(host)) return true
-  const name = host
-    .replace(/:\d+$/, '')
-    .replace(/^\[(.*)\]$/, '$1')
-    .toLowerCase()
+  if (isLoopbackAddress(host)) return true
+  const name = withoutBrackets(hostOf(host)).toLowerCase()
   const isName = (candidate: string): boolean => candidate.toLowerCase() === name
-  return remoteNames !== undefined && (isIP(name) !== 0 || remoteNames.some(isName))
+  return remoteNames !== undefined && (isIpAddress(name) || remoteNames.some(isName))
 }
 
+/** A dual-stack socket reports an IPv4 client with the prefix `::ffff:`. */
 function isLoopback(address: string | undefined): boolean {
-  return address !== undefined && LOOPBACK_ADDRESS.test(address)
+  return address !== undefined && isLoopbackAddress(address.replace(/^::ffff:/i, ''))
 }
 
 /**

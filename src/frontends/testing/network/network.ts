@@ -7,13 +7,9 @@
 // responses, for the faults that are triggered by them.
 
 import seedrandom from 'seedrandom'
+import { isLoopbackAddress, isWildcardHost } from '../../../base/address.ts'
 import type { SimTime } from '../../../base/time.ts'
-import {
-  destinationAddress,
-  isWildcardAddress,
-  resolveHost,
-  sourceAddress,
-} from '../../../sim/network/dns.ts'
+import { destinationAddress, resolveHost, sourceAddress } from '../../../sim/network/dns.ts'
 import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
 import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
@@ -82,8 +78,8 @@ export class AppNetwork {
   listen(wanted: TcpAddress, accept: Acceptor): TcpAddress | 'EADDRINUSE' | 'EADDRNOTAVAIL' {
     const { host, address } = wanted
     const port = wanted.port || this.allocatePort()
-    const isLoopback = address.startsWith('127.') || address === '::1'
-    const isWildcard = isWildcardAddress(address)
+    const isLoopback = isLoopbackAddress(address)
+    const isWildcard = isWildcardHost(address)
     if (!isWildcard && !isLoopback && !this.addressesOf(host).includes(address)) {
       return 'EADDRNOTAVAIL'
     }
@@ -217,4 +213,4 @@ export class AppNetwork {
 }
 
 const covers = (bound: TcpAddress, address: string): boolean =>
-  isWildcardAddress(bound.address) || bound.address === address
+  isWildcardHost(bound.address) || bound.address === address

@@ -1,4 +1,4 @@
-import { hostOf, isHostName } from '../../../analysis/diagnosis/facts/members.ts'
+import { hostOf, isIpAddress } from '../../../base/address.ts'
 import type { SourceText } from '../../../base/text/source.ts'
 import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import {
@@ -308,7 +308,7 @@ function findHostListeners(member: Member): readonly Hold[] {
     const setting = getSetting(member, flag)
     const host = listUrls(member, flag)
       .map(hostOf)
-      .find((own) => !isHostName(own) && published.includes(own))
+      .find((own) => isIpAddress(own) && published.includes(own))
     if (setting === undefined || host === undefined) return []
     return {
       waiter: member.name ?? '',

@@ -1,4 +1,4 @@
-import { hostOf } from '../../../analysis/diagnosis/facts/members.ts'
+import { hostOf } from '../../../base/address.ts'
 import { createSourceText, type SourceText } from '../../../base/text/source.ts'
 import {
   type Deployment,

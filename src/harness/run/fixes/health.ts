@@ -14,17 +14,19 @@ import {
 import {
   addressOf,
   findMachineByUrl,
-  hostOf,
-  isLoopback,
   lastEtcdOn,
-  portOf,
   runningEtcdOn,
-  schemeOf,
 } from '../../../analysis/diagnosis/facts/members.ts'
-import { isLoopbackListener } from '../../../analysis/diagnosis/facts/reachability.ts'
 import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
 import { detectSymptoms } from '../../../analysis/diagnosis/symptom.ts'
 import { formatProblems } from '../../../analysis/diagnosis/text.ts'
+import {
+  hostOf,
+  isLocalAddress,
+  isLoopbackAddress,
+  portOf,
+  schemeOf,
+} from '../../../base/address.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { seconds } from '../../../base/time.ts'
@@ -263,9 +265,9 @@ function servesPeerScheme(start: EtcdStart, leader: MemberView): boolean {
 const servesAdvertisedUrl = ({ config }: EtcdStart): boolean =>
   config.clientUrls.some(
     (url) =>
-      isLoopback(url) ||
+      isLocalAddress(url) ||
       config.clientListen.some(
-        (address) => portOf(address) === portOf(url) && !isLoopbackListener(address),
+        (address) => portOf(address) === portOf(url) && !isLoopbackAddress(address),
       ),
   )
 

@@ -28,16 +28,13 @@ import {
   addressOf,
   findMachineByUrl,
   hasServed,
-  hostOf,
-  isLoopback,
   membersOf,
-  portOf,
   runningEtcdOn,
-  schemeOf,
 } from '../../../analysis/diagnosis/facts/members.ts'
 import { hasForgottenLog } from '../../../analysis/diagnosis/facts/rebootstrap.ts'
 import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
 import { formatKeys } from '../../../analysis/diagnosis/text.ts'
+import { hostOf, isLocalAddress, portOf, schemeOf } from '../../../base/address.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import type { StoredMember } from '../../../sim/host/member-view.ts'
@@ -240,7 +237,7 @@ function prepareHosts(
       flagValue(launch, 'initial-advertise-peer-urls')?.split(',') ?? []
     const listed = listedUrlOf(machine) ?? ''
     const isOwn = (url: string): boolean =>
-      findMachineByUrl(facts, url) === machine || (machines.length === 1 && isLoopback(url))
+      findMachineByUrl(facts, url) === machine || (machines.length === 1 && isLocalAddress(url))
     const peerUrl =
       (choice === 'listed' ? [listed, advertised] : [advertised, listed]).find(isOwn) ??
       advertised.replace(hostOf(advertised), addressOf(facts, machine))
@@ -259,7 +256,7 @@ function listenFlags(facts: RunFacts, launch: StartAction, peerUrl: string): Etc
     portOf(url) === portOf(peerUrl) &&
     (isOneOf(hostOf(url), '0.0.0.0', '[::]') ||
       findMachineByUrl(facts, url) === launch.machine ||
-      (isLoopback(url) && isLoopback(peerUrl)))
+      (isLocalAddress(url) && isLocalAddress(peerUrl)))
   return urls.some(serves)
     ? {}
     : { 'listen-peer-urls': `${schemeOf(peerUrl)}://0.0.0.0:${portOf(peerUrl)}` }

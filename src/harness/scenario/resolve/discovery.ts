@@ -1,4 +1,4 @@
-import { isIpv4 } from '../../../base/go/url.ts'
+import { isIpv4 } from '../../../base/address.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { V3_REGISTRY_ROOT } from '../../../etcd/discovery/v3/registry.ts'
 import type { SrvRecord } from '../../../sim/network/dns.ts'

@@ -1,4 +1,4 @@
-import { isIpv4 } from '../../../base/go/url.ts'
+import { isIpv4 } from '../../../base/address.ts'
 import type { DiscoveryConfig, MachineConfig } from '../../../world/runtime/config.ts'
 import { machineIdOf } from '../../../world/runtime/machine-id.ts'
 import { resolveEtcdService } from '../etcd-service.ts'

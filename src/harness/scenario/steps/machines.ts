@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { isIpv4 } from '../../../base/go/url.ts'
+import { isIpv4 } from '../../../base/address.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Action, MachineChange } from '../../../world/runtime/action.ts'
 import { type EtcdServiceShape, resolveEtcdService, serializeEtcdService } from '../etcd-service.ts'

@@ -1,9 +1,10 @@
+import { isLocalAddress } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { flagValue } from '../../facts/flags.ts'
 import { intendedWith, launchOf } from '../../facts/intended.ts'
-import { isLoopback, parseInitialClusterUrls } from '../../facts/members.ts'
+import { parseInitialClusterUrls } from '../../facts/members.ts'
 import type { PlannedStep } from '../../fixes/fix.ts'
 import { configure, fixOf, RECOVER } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
@@ -21,7 +22,7 @@ export const bootstrapMismatch: DiagnosisRule = {
         bootstrapped &&
         exit === null &&
         config.discovery === '' &&
-        !config.peerUrls.every(isLoopback),
+        !config.peerUrls.every(isLocalAddress),
     )
     const reported = new Set<EtcdStart>()
     return initialMembers.flatMap((first): readonly Finding[] => {

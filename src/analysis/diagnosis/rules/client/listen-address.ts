@@ -1,7 +1,13 @@
+import {
+  hostPortOf,
+  isLocalAddress,
+  isLoopbackAddress,
+  portOf,
+  schemeOf,
+} from '../../../../base/address.ts'
 import type { ClientRequest } from '../../facts/facts.ts'
 import type { EtcdFlags } from '../../facts/flags.ts'
-import { hostPortOf, isLoopback, portOf, runningEtcdOn, schemeOf } from '../../facts/members.ts'
-import { isLoopbackListener } from '../../facts/reachability.ts'
+import { runningEtcdOn } from '../../facts/members.ts'
 import { clientFlags, fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -46,7 +52,7 @@ const detectRefusedConnections =
 export const listensOnLoopback: DiagnosisRule = {
   names: ['listens-on-loopback'],
   detect: detectRefusedConnections(({ machine, request, listenAddresses, flags }) => {
-    if (!listenAddresses.some(isLoopbackListener) || request.via === machine) return undefined
+    if (!listenAddresses.some(isLoopbackAddress) || request.via === machine) return undefined
     const formatted = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
     return {
       name: 'listens-on-loopback',
@@ -64,7 +70,7 @@ export const listensOnLoopback: DiagnosisRule = {
 export const listenAddressMismatch: DiagnosisRule = {
   names: ['listen-address-mismatch'],
   detect: detectRefusedConnections(({ machine, request, listenAddresses, flags }) => {
-    if (!isLoopback(request.url)) return undefined
+    if (!isLocalAddress(request.url)) return undefined
     return {
       name: 'listen-address-mismatch',
       causeText: `etcd on ${machine} listens for clients only on ${listenAddresses.join(', ')}, so local clients that use ${hostPortOf(request.url)}, such as fleet and etcdctl, get "connection refused".`,

@@ -1,4 +1,5 @@
-import { findMachineByUrl, hostPortOf, portOf, runningEtcdOn } from '../../facts/members.ts'
+import { hostPortOf, portOf } from '../../../../base/address.ts'
+import { findMachineByUrl, runningEtcdOn } from '../../facts/members.ts'
 import { findBlockedAddress } from '../../facts/reachability.ts'
 import { fixOf } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'

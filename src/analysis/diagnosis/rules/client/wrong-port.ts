@@ -1,4 +1,5 @@
-import { portOf, runningEtcdOn } from '../../facts/members.ts'
+import { portOf } from '../../../../base/address.ts'
+import { runningEtcdOn } from '../../facts/members.ts'
 import { retryAtEndpoint } from '../../fixes/retry-command.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 

@@ -1,6 +1,7 @@
+import { isLocalAddress } from '../../../../base/address.ts'
 import { minutes } from '../../../../base/time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { etcdMachines, isLoopback, lastEtcdOn } from '../../facts/members.ts'
+import { etcdMachines, lastEtcdOn } from '../../facts/members.ts'
 import { type Fix, fixOf, restart, userDataChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
@@ -23,7 +24,7 @@ export const startedTooEarly: DiagnosisRule = {
         applied === undefined
       )
         return []
-      const isBare = [...start.config.peerListen, ...start.config.peerUrls].some(isLoopback)
+      const isBare = [...start.config.peerListen, ...start.config.peerUrls].some(isLocalAddress)
       if (!isBare || applied.seq <= start.launchSeq || applied.at > start.at + BOOT_US) return []
       const { at, seq } = start
       const later = symptoms.filter((other) => other.at >= at && isConnectivitySymptom(other))

@@ -1,7 +1,8 @@
+import { hostOf, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { TraceEvent } from '../../../../world/runtime/trace-record.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
-import { findMachineByUrl, hostOf, isLoopback } from '../../facts/members.ts'
+import { findMachineByUrl } from '../../facts/members.ts'
 import type { Fix } from '../../fixes/fix.ts'
 import { fixOf, reachDiscovery, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -19,7 +20,7 @@ export const noServiceResponse: DiagnosisRule = {
       const host = hostOf(discovery)
       // Other rules handle malformed URLs and URLs that point at one of the machines.
       const isClusterAddress =
-        findMachineByUrl(facts, discovery) !== undefined || isLoopback(discovery)
+        findMachineByUrl(facts, discovery) !== undefined || isLocalAddress(discovery)
       if (!/^https?:\/\/[^/<]/.test(discovery) || isClusterAddress) return []
       const common = {
         machine,

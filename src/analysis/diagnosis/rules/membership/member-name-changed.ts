@@ -1,5 +1,6 @@
+import { hostOf, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { hostOf, isLoopback, mainClusterId, membersOf, runningEtcdOn } from '../../facts/members.ts'
+import { mainClusterId, membersOf, runningEtcdOn } from '../../facts/members.ts'
 import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
@@ -16,7 +17,8 @@ export const memberNameChanged: DiagnosisRule = {
       const holder = membersOf(facts, mainClusterId(facts)).find(
         ({ url, id }) => config.peerUrls.includes(url) && id !== config.name,
       )
-      if (hasV3Api(facts.etcdVersion) || holder === undefined || isLoopback(holder.url)) return []
+      if (hasV3Api(facts.etcdVersion) || holder === undefined || isLocalAddress(holder.url))
+        return []
       // If the address belongs to another machine, this is not a renamed member.
       if (facts.addresses.get(machine)?.includes(hostOf(holder.url)) !== true) return []
       // If the listed member is still running here, this is a second etcd and not a renamed one.

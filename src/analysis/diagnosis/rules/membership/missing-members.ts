@@ -1,6 +1,7 @@
+import { hostOf } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { hostOf, lastEtcdOn, runningEtcdOn } from '../../facts/members.ts'
+import { lastEtcdOn, runningEtcdOn } from '../../facts/members.ts'
 import type { MissingMember, Quorum } from '../../facts/quorum.ts'
 import type { PlannedStep } from '../../fixes/fix.ts'
 import { formatTime } from '../../text.ts'

@@ -1,6 +1,7 @@
+import { portOf, schemeOf } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { EtcdStart, Fact, HealthProblem, RunFacts } from '../../facts/facts.ts'
-import { lastEtcdOn, portOf, schemeOf } from '../../facts/members.ts'
+import { lastEtcdOn } from '../../facts/members.ts'
 import { fixOf, RECOVER, restart } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'

@@ -1,5 +1,6 @@
+import { hostOf, isIpAddress, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { addressOf, findMachineByUrl, hostOf, isHostName, isLoopback } from '../../facts/members.ts'
+import { addressOf, findMachineByUrl } from '../../facts/members.ts'
 import { configure, fixOf, RECOVER } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
@@ -14,8 +15,8 @@ export const dnsFailure: DiagnosisRule = {
         exit === null &&
         peerUrls.some(
           (url) =>
-            isHostName(hostOf(url)) &&
-            !isLoopback(url) &&
+            !isIpAddress(hostOf(url)) &&
+            !isLocalAddress(url) &&
             findMachineByUrl(facts, url) === undefined,
         ),
     )
@@ -25,13 +26,13 @@ export const dnsFailure: DiagnosisRule = {
     const [url = ''] = first.config.peerUrls
     // Prefer a name that the machine does have, such as that of its Compose service.
     const hostFor = (machine: string) =>
-      facts.addresses.get(machine)?.find(isHostName) ?? addressOf(facts, machine)
+      facts.addresses.get(machine)?.find(isIpAddress) ?? addressOf(facts, machine)
     const steps = lost.map(({ machine, config }) => {
       const correct = (urls: readonly string[]) =>
         urls
           .map((own) =>
-            isHostName(hostOf(own)) &&
-            !isLoopback(own) &&
+            !isIpAddress(hostOf(own)) &&
+            !isLocalAddress(own) &&
             findMachineByUrl(facts, own) === undefined
               ? own.replace(`//${hostOf(own)}`, `//${hostFor(machine)}`)
               : own,

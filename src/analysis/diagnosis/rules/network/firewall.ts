@@ -1,3 +1,4 @@
+import { portOf } from '../../../../base/address.ts'
 import { type BlockedPeer, findBlockedPeers } from '../../facts/blocked-peers.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines, lastEtcdOn } from '../../facts/members.ts'
@@ -41,7 +42,7 @@ function diagnose(
     (own) => lastEtcdOn(facts, own)?.config.bootstrapMode === 'existing',
   )
   const failed = bootSymptoms(symptoms, ...involved)
-  const port = address.slice(address.lastIndexOf(':') + 1)
+  const port = portOf(address)
   return {
     name: 'firewall',
     machine,

@@ -1,7 +1,8 @@
+import { isLocalAddress } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { addressOf, isLoopback, runningEtcdsIn } from '../../facts/members.ts'
+import { addressOf, runningEtcdsIn } from '../../facts/members.ts'
 import { type ConfigChange, fixOf, RECOVER, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
@@ -12,7 +13,7 @@ export const loopbackAdvertised: DiagnosisRule = {
   detect(facts, symptoms) {
     const { starts, etcdVersion } = facts
     const all = starts.filter(
-      ({ config }) => config.peerUrls.some(isLoopback) && config.discovery !== '',
+      ({ config }) => config.peerUrls.some(isLocalAddress) && config.discovery !== '',
     )
     const machines = [...new Set(all.map(({ machine }) => machine))]
     const [first] = all
@@ -55,7 +56,7 @@ function findInMemberLists(facts: RunFacts, symptoms: readonly Symptom[]): reado
   return symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'no-quorum' || !hasV3Api(facts.etcdVersion)) return []
     const all = runningEtcdsIn(facts, symptom.clusterId).filter(({ config }) =>
-      config.peerUrls.every(isLoopback),
+      config.peerUrls.every(isLocalAddress),
     )
     const machines = [...new Set(all.map(({ machine }) => machine))]
     const [first] = all

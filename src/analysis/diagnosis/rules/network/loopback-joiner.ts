@@ -1,5 +1,6 @@
+import { isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { addressOf, etcdMachines, isLoopback } from '../../facts/members.ts'
+import { addressOf, etcdMachines } from '../../facts/members.ts'
 import { withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom } from '../../symptom.ts'
@@ -17,7 +18,8 @@ export const loopbackJoiner: DiagnosisRule = {
       const affected = symptoms.filter(
         (symptom) => symptom.at >= at && isConnectivitySymptom(symptom),
       )
-      if (hasV3Api(facts.etcdVersion) || bootstrapped || !isLoopback(url) || !isListed) return []
+      if (hasV3Api(facts.etcdVersion) || bootstrapped || !isLocalAddress(url) || !isListed)
+        return []
       if (affected.length === 0) return []
       const own = addressOf(facts, machine)
       const flags = { addr: `${own}:4001`, 'peer-addr': `${own}:7001` }

@@ -1,7 +1,7 @@
+import { isLoopbackAddress, portOf, schemeOf } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { membersOf, portOf, schemeOf } from '../../facts/members.ts'
-import { isLoopbackListener } from '../../facts/reachability.ts'
+import { membersOf } from '../../facts/members.ts'
 import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
@@ -17,7 +17,7 @@ export const loopbackListeners: DiagnosisRule = {
         (start) =>
           start.clusterId === clusterId &&
           start.exit === null &&
-          start.config.peerListen.every(isLoopbackListener),
+          start.config.peerListen.every(isLoopbackAddress),
       )
       const [first] = listeners
       if (first === undefined || listeners.length * 2 < membersOf(facts, clusterId).length)

@@ -1,14 +1,14 @@
+import {
+  hostOf,
+  isLocalAddress,
+  isLoopbackAddress,
+  portOf,
+  schemeOf,
+} from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
-import {
-  addressOf,
-  hostOf,
-  isLoopback,
-  portOf,
-  runningEtcdOn,
-  schemeOf,
-} from '../../facts/members.ts'
-import { isLoopbackListener, isPeerReachable } from '../../facts/reachability.ts'
+import { addressOf, runningEtcdOn } from '../../facts/members.ts'
+import { isPeerReachable } from '../../facts/reachability.ts'
 import { fixOf, restart, restartAll } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -26,7 +26,7 @@ export const peerAddressChanged: DiagnosisRule = {
       if (isPeerReachable(facts, listed, start)) return []
       const common = { machine, at, seq, explains: [symptom] }
       const { peerUrls, peerListen } = start.config
-      if (isLoopback(listed.url) || peerListen.every(isLoopbackListener)) {
+      if (isLocalAddress(listed.url) || peerListen.every(isLoopbackAddress)) {
         // An etcd 0.4 member panics if it dials a peer and reaches itself.
         const later = symptoms.filter(
           (other) => other.at >= at && isOneOf(other.kind, 'exited', 'no-quorum'),
@@ -72,7 +72,7 @@ function describeLoopbackPeer(
 ): LoopbackFinding {
   const { machine, startAction } = start
   const name = 'unreachable-peer-address'
-  const causeText = isLoopback(url)
+  const causeText = isLocalAddress(url)
     ? `${machine} advertised ${url} as its peer address, so each member that dials it reaches itself instead of ${machine}.`
     : `${machine} listens for peers on ${start.config.peerListen.join(', ')}, which is reachable only from ${machine} itself.`
   const own = addressOf(facts, machine)
@@ -105,14 +105,14 @@ function describeLoopbackPeer(
   const peerUrls = [`${schemeOf(url)}://${own}:${portOf(url)}`]
 
   const flags = { 'listen-peer-urls': `${schemeOf(url)}://0.0.0.0:${portOf(url)}` }
-  const update = isLoopback(url)
+  const update = isLocalAddress(url)
     ? [{ kind: 'update-member' as const, peerUrl: url, to: peerUrls.join() }]
     : []
   return {
     name,
     causeText,
-    fixParams: [flags, isLoopback(url)],
-    fixText: `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLoopback(url) ? `, and set its peer URL to ${peerUrls[0]} with "member update"` : ''}.`,
+    fixParams: [flags, isLocalAddress(url)],
+    fixText: `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLocalAddress(url) ? `, and set its peer URL to ${peerUrls[0]} with "member update"` : ''}.`,
     fixes: [fixOf(update, restart(machine, flags))],
   }
 }

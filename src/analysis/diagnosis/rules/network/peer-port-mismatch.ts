@@ -1,12 +1,6 @@
+import { hostOf, isLocalAddress, portOf, schemeOf } from '../../../../base/address.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
-import {
-  findMachineByUrl,
-  hostOf,
-  isLoopback,
-  membersOf,
-  portOf,
-  schemeOf,
-} from '../../facts/members.ts'
+import { findMachineByUrl, membersOf } from '../../facts/members.ts'
 import { configure, fixOf, RECOVER, restart } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -17,7 +11,7 @@ function findMismatchedPeerUrl(facts: RunFacts, start: EtcdStart): string | unde
   // After the first start, peers use the member list and not the advertised URL.
   const listed = membersOf(facts, clusterId).find((member) => member.id === id)
   const url = listed?.url ?? config.peerUrls[0] ?? ''
-  const isOwn = findMachineByUrl(facts, url) === machine && !isLoopback(url)
+  const isOwn = findMachineByUrl(facts, url) === machine && !isLocalAddress(url)
   const isListening = config.peerListen.some((address) => portOf(address) === portOf(url))
   return isOwn && !isListening && config.peerUrls.includes(url) ? url : undefined
 }

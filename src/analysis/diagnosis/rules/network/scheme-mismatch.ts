@@ -1,4 +1,5 @@
-import { membersOf, portOf, runningEtcdOn, schemeOf } from '../../facts/members.ts'
+import { portOf, schemeOf } from '../../../../base/address.ts'
+import { membersOf, runningEtcdOn } from '../../facts/members.ts'
 import { type DiagnosisRule, type Finding, oncePerMachine } from '../../rule.ts'
 import { isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 

@@ -1,7 +1,8 @@
+import { hostOf, isLocalAddress } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { flagOfVariable, parseInitialCluster } from '../../facts/flags.ts'
-import { addressOf, findMachineByUrl, hostOf, isLoopback, lastEtcdOn } from '../../facts/members.ts'
+import { addressOf, findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
 import { type ConfigChange, fixOf, restart, userDataChange, withToken } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
@@ -26,7 +27,12 @@ export const sharedAddress: DiagnosisRule = {
       const [first] = given.filter(
         ({ machine }) => owners.length > 1 || nonOwners.includes(machine),
       )
-      if (first === undefined || isLoopback(host) || owners.length === 0 || affected.length === 0)
+      if (
+        first === undefined ||
+        isLocalAddress(host) ||
+        owners.length === 0 ||
+        affected.length === 0
+      )
         return []
       const common = { at: first.at, seq: first.seq, explains: affected, isProven: true }
       const token = withToken(facts, machines)

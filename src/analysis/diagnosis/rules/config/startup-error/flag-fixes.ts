@@ -1,15 +1,9 @@
+import { hostOf, hostPortOf, isIpAddress, portOf } from '../../../../../base/address.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import type { RunFacts, StartAction } from '../../../facts/facts.ts'
 import type { EtcdFlags } from '../../../facts/flags.ts'
 import { flagValue, variableOf } from '../../../facts/flags.ts'
-import {
-  hasServed,
-  hostOf,
-  hostPortOf,
-  isHostName,
-  mainClusterId,
-  portOf,
-} from '../../../facts/members.ts'
+import { hasServed, mainClusterId } from '../../../facts/members.ts'
 import type { Fix } from '../../../fixes/fix.ts'
 import { configure, fixOf, RECOVER, rebuildWith, restart } from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
@@ -139,7 +133,9 @@ export const correctedUrls = (failure: FailedStart): EtcdFlags =>
 
 /** Returns the flags that listen on and advertise a peer URL. */
 export const peerFlags = (url: string): EtcdFlags => ({
-  'listen-peer-urls': isHostName(hostOf(url)) ? url.replace(`//${hostOf(url)}`, '//0.0.0.0') : url,
+  'listen-peer-urls': !isIpAddress(hostOf(url))
+    ? url.replace(`//${hostOf(url)}`, '//0.0.0.0')
+    : url,
   'initial-advertise-peer-urls': url,
 })
 

@@ -1,10 +1,5 @@
-import {
-  addressOf,
-  findMachineByUrl,
-  hostOf,
-  mainClusterId,
-  portOf,
-} from '../../../facts/members.ts'
+import { hostOf, portOf } from '../../../../../base/address.ts'
+import { addressOf, findMachineByUrl, mainClusterId } from '../../../facts/members.ts'
 import {
   configuredValue,
   type ErrorPattern,

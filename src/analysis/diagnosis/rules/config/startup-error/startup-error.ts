@@ -4,12 +4,13 @@
 // flag-value-errors.ts and initial-cluster-errors.ts contribute more patterns, and flag-fixes.ts
 // builds the fixes that correct a flag.
 
+import { hostOf, hostPortOf, portOf } from '../../../../../base/address.ts'
 import { formatNameList } from '../../../../../base/text/name-list.ts'
 import { findClosestName } from '../../../../../base/text/suggest.ts'
 import { capabilitiesOf } from '../../../../../base/version.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import { argumentValue, flagOfVariable } from '../../../facts/flags.ts'
-import { addressOf, hostOf, hostPortOf, portOf } from '../../../facts/members.ts'
+import { addressOf } from '../../../facts/members.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import { symptomsOn } from '../../../symptom.ts'
 import { METADATA_DEPENDENCY } from '../user-data.ts'
