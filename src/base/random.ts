@@ -54,7 +54,10 @@ export class Random {
     return this.between(from, Math.min(high, 2 * from))
   }
 
-  /** Like `scaled`, in whole milliseconds and at least one. */
+  /**
+   * Returns a duration from `minUs` to `maxUs` on a logarithmic scale, in microseconds. The result
+   * is a whole number of milliseconds, and at least 1 ms.
+   */
   duration(minUs: Micros, maxUs: Micros): Micros {
     const low = Math.max(1, Math.floor(minUs / 1000))
     return 1000 * this.scaled(low, Math.max(low, Math.floor(maxUs / 1000)))

@@ -17,7 +17,7 @@ export const DEFAULT_ETCD_VERSION: EtcdVersion = '3.6'
 export interface EtcdCapabilities {
   /** The patch release that is simulated, such as `3.5.30`. */
   readonly release: string
-  /** The default ports. */
+  /** The default ports for clients and for peers. */
   readonly clientPort: number
   readonly peerPort: number
   /** Whether this is the 3.x server: gRPC, etcdctl, the members API and etcd-io/raft. */
@@ -36,7 +36,10 @@ export interface EtcdCapabilities {
   readonly hasEtcdutl: boolean
   /** Whether SRV discovery uses the `_etcd-server` records, besides `_etcd-server-ssl`. */
   readonly usesPlainSrvRecords: boolean
-  /** The voters that must be connected to add a member: all, or a quorum of the larger cluster. */
+  /**
+   * The voters that must be connected for `member add` to succeed: all of them, or as many as the
+   * quorum of the cluster with the new member.
+   */
   readonly memberAddNeeds: 'all' | 'quorum'
 }
 
@@ -108,8 +111,8 @@ export function parseEtcdVersion(text: string): EtcdVersion | undefined {
 export const OTHER_RELEASE_HINT = 'Bugs and behaviour of other patch releases are not simulated.'
 
 /**
- * Says which release stands in for a patch release such as `3.5.16`. Returns undefined if the text
- * names no patch release, or the simulated one, or a minor version that is not simulated.
+ * Returns a note such as "etcd 3.5.16 is simulated as 3.5.30." Returns undefined if `text` has no
+ * patch number, is exactly the simulated release, or has a minor version that is not simulated.
  */
 export function describeSubstitution(text: string): string | undefined {
   const version = parseEtcdVersion(text)
@@ -120,7 +123,8 @@ export function describeSubstitution(text: string): string | undefined {
 }
 
 /**
- * Like `parseEtcdVersion`, for an option of the command line or the library.
+ * Parses a version given as a command-line or library option. Unlike `parseEtcdVersion`, throws if
+ * the version is not simulated.
  *
  * @throws {SimError} UNSUPPORTED_ETCD_VERSION.
  */

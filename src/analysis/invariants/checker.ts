@@ -24,7 +24,7 @@ const NO_SUBSCRIBERS: readonly RunningCheck[] = []
 
 /** The result of one invariant. */
 export interface CheckResult extends InvariantInfo {
-  /** See `Invariant.countChecked`. */
+  /** The number of items that the invariant checked. 0 means that it did not apply to the run. */
   readonly checked: number
   readonly violations: readonly Violation[]
 }
@@ -37,7 +37,7 @@ export interface CheckResult extends InvariantInfo {
  */
 export class Checker implements WorldSink {
   private readonly checks: readonly RunningCheck[]
-  /** By subscribed event kind. */
+  /** The checks that subscribe to each event kind. */
   private readonly subscribers: ReadonlyMap<string, readonly RunningCheck[]>
   private readonly retained: Violation[] = []
   /** The current batch of unchecked events. It is flushed before any result is read. */

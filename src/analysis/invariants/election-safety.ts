@@ -78,7 +78,8 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
         recorded,
       )
     case 'machine.wiped':
-      // The cluster that such a member joins next is not the one in which it won.
+      // Forget a wiped member's pending election win, because the member may next join a different
+      // cluster.
       for (const member of state.pending.keys()) {
         if (machineOfKey(member) === recorded.machine) state.pending.delete(member)
       }

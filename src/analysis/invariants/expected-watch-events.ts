@@ -3,7 +3,10 @@ import type { V2WatchStartedEvent } from '../../etcd/shared/event.ts'
 const isDescendant = (key: string, directory: string): boolean =>
   key !== directory && key.startsWith(directory === '/' ? directory : `${directory}/`)
 
-/** A watch on a directory does not see names below it that begin with an underscore. */
+/**
+ * Returns true if a watch on `directory` does not see `key`, because a name below the directory
+ * begins with an underscore.
+ */
 const isHiddenBelow = (key: string, directory: string): boolean =>
   key.includes('/_', directory === '/' ? 0 : directory.length)
 
@@ -20,7 +23,10 @@ export interface TrackedWatch
   extends Pick<V2WatchStartedEvent, 'key' | 'isRecursive' | 'isStream' | 'from'> {
   /** Whether the key exists now. Undefined after a snapshot, which may have created or removed it. */
   keyExists: boolean | undefined
-  /** The index of a change that is delivered only if the key existed, which is not known. */
+  /**
+   * The index of a change that may or may not be delivered, because it is not known whether the key
+   * existed at the time.
+   */
   optionalIndex?: number
   /** Changes that must be delivered immediately. */
   readonly pending: StoreChange[]

@@ -86,8 +86,8 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
   /** What `countChecked` counts, as a plural noun such as "elections". Default: "events". */
   readonly unit?: string
   /**
-   * Returns how many things the invariant has checked so far. 0 means that it did not apply to the
-   * run. Default: the number of events that it received.
+   * Returns the number of items (see `unit`) that the invariant has checked so far. 0 means that
+   * the invariant did not apply to the run. Default: the number of events that it received.
    */
   countChecked?(state: S): number
   /** Returns the initial state. */
@@ -101,7 +101,10 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
   onEvent(state: S, record: H, isTransient: boolean): Violation | undefined
 }
 
-/** The name of an invariant, its property as a full sentence, and what it counts. */
+/**
+ * The name of an invariant, the property that it checks (as a full sentence), and the unit in which
+ * its checks are counted.
+ */
 export interface InvariantInfo {
   readonly name: string
   readonly description: string
@@ -115,14 +118,15 @@ export interface InvariantGroup<S>
   countChecked(state: S, name: string): number
 }
 
-/** Makes a group of one invariant. */
+/** Wraps a single invariant in an `InvariantGroup`. */
 export function toGroup<S>(
   invariant: Invariant<S, TraceRecord<DomainEvent>>,
 ): InvariantGroup<{ readonly inner: S; events: number }> {
   const { name, description, unit = 'events', kinds } = invariant
   return {
     invariants: [{ name, description, unit }],
-    // A custom invariant can also subscribe to the events of a custom program.
+    // The cast is needed because a custom invariant can also subscribe to the events of a custom
+    // program.
     kinds: kinds as readonly CheckerEventKind[],
     create: () => ({ inner: invariant.create(), events: 0 }),
     clone: ({ inner, events }) => ({ inner: invariant.clone(inner), events }),

@@ -134,8 +134,9 @@ function onTraceEvent(
       log.clusterId = clusterOfLog(state.epochs, member, event.clusterId)
       return compareAll(state, log, log.window.last, recorded)
     }
-    // A restarted member has only the entries that reached its disk, and reports none of them. An
-    // unsynced truncation is undone, so the copy here could be a log that the member never had.
+    // Forget the logs of a restarted member. It keeps only the entries that reached its disk, and
+    // emits no events for them. A truncation that was not fsynced is undone, so the checker's copy
+    // could be a log that the member never had.
     case 'process.started':
       if (!isEtcd(event.program)) return undefined
       forgetLogs(state, recorded.machine)

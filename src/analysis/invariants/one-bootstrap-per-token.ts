@@ -12,7 +12,10 @@ interface InitialMember {
   readonly machine: string
   /** The member name. Null if the machine has only created `_state` so far. */
   readonly name: string | null
-  /** The cluster that several members bootstrap together. Null if one machine does it alone. */
+  /**
+   * The ID of the cluster that several members bootstrap together. Null if one machine bootstraps
+   * alone, as in etcd 0.4.
+   */
   readonly clusterId: string | null
   readonly seq: number
 }

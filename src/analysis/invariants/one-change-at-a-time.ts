@@ -5,7 +5,7 @@ import { memberKey } from './running-members.ts'
 interface MemberLog {
   /** The term in which the member is the leader, or 0. */
   readonly ledTerm: number
-  /** The membership change that it has appended but not applied yet. */
+  /** The membership change that the member has appended but not applied yet. */
   readonly pending?: { readonly index: number; readonly seq: number }
 }
 
@@ -24,8 +24,8 @@ const CHANGES: ReadonlySet<string> = new Set([
 
 /**
  * The majorities of two configurations overlap only if they differ by one member. A leader that
- * accepts a second change before it has applied the first gives up that guarantee, even if the run
- * then happens to lose nothing.
+ * accepts a second change before it has applied the first gives up that guarantee, so this is a
+ * violation even if no data is lost in the run.
  *
  * Source: Raft thesis, section 4.1; etcd v3.4.23, raft/raft.go, stepLeader, pendingConfIndex.
  */
@@ -60,7 +60,8 @@ function onEvent(state: State, { event, machine, seq, t }: TraceRecord): Violati
   else if (event.kind === 'raft.applied' && pending !== undefined && event.index >= pending.index)
     state.logs.set(member, { ledTerm })
   if (event.kind !== 'raft.appended') return undefined
-  // An entry at or below the pending change means that the log was cut short.
+  // Appending an entry at or below the index of the pending change means that the log was
+  // truncated, which discarded that change.
   const earlier = pending !== undefined && pending.index < event.index ? pending : undefined
   if (!CHANGES.has(event.command)) {
     if (earlier !== pending) state.logs.set(member, { ledTerm })

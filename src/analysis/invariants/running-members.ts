@@ -94,7 +94,7 @@ export function trackProcesses(
       if (isEtcd(event.program)) addProcess(members, machine, event.process)
       return undefined
     case 'etcd.configured':
-      return trackNamesake(members, machine, event.name)
+      return trackDuplicateProcess(members, machine, event.name)
     case 'process.exited':
       return isEtcd(event.program) ? removeProcess(members, machine, event.process) : undefined
     case 'machine.powered-off':
@@ -124,11 +124,11 @@ export function cloneRunningMembers({ byMachine, unnamed }: RunningMembers): Run
 }
 
 /**
- * A second process with the name of a running one replays the same log before it exits on the busy
- * port. Their events cannot be told apart, so the member counts as stopped when either starts or
- * exits.
+ * Handles a second process that starts with the name of a running member. It replays the same log
+ * before it exits because the port is in use. The events of the two processes cannot be told apart,
+ * so the member counts as stopped whenever either process starts or exits.
  */
-function trackNamesake(
+function trackDuplicateProcess(
   members: RunningMembers,
   machine: string,
   name: string,

@@ -46,15 +46,13 @@ export type LinearizabilityResult =
 
 /** Limits for one linearizability check. */
 export interface LinearizabilityLimits {
-  /**
-   * Maximum number of requests to apply across all search branches. Default: 1,000,000.
-   */
+  /** The maximum number of requests to apply across all search branches. Default: 1,000,000. */
   readonly maxSteps?: number
 }
 
 const MAX_STEPS = 1_000_000
 
-/** A leader expires keys every 500 ms. */
+/** How long a key may outlive its TTL. The leader expires keys every 500 ms. */
 const EXPIRY_DEADLINE_US = ms(1500)
 
 /**
@@ -157,9 +155,10 @@ function prepareSearch(history: ClientHistory): SearchInput {
 }
 
 /**
- * A quorum read of etcd 0.4 reports the modified index of its node, not that of the store. A key
- * keeps its value from that index until the read, so the read can be placed at that index or at the
- * highest one known before it was sent. This does not work for directories, which are dropped.
+ * Assigns a store index to each quorum read of etcd 0.4, whose response has only the modified index
+ * of its node. The key kept its value from that index until the read, so the read is placed at that
+ * index or at the highest index known before it was sent, whichever is later. This does not work
+ * for directories, so reads of directories are dropped.
  */
 function placeQuorumReads(requests: readonly CompletedRequest[]): CompletedRequest[] {
   const byEnd = requests.toSorted((a, b) => b.operation.endedAt - a.operation.endedAt)
@@ -200,7 +199,7 @@ function findRealTimeViolation({
   return undefined
 }
 
-/** Finds a watch that saw a change differently than the client that made it. */
+/** Finds a watch event that differs from the response to the write that caused it. */
 function findWrongWatchEvent(
   operations: readonly ClientOperation[],
   { completed }: SearchInput,
@@ -292,7 +291,10 @@ class Search {
     return this.fail(branch, completed, message, { index })
   }
 
-  /** The remaining TTL is rounded up, at some time during the request. */
+  /**
+   * Returns true if the remaining TTL in a response is possible. etcd computes it at some time
+   * during the request, and rounds it up.
+   */
   private matchesTtl(branch: Branch, completed: CompletedRequest): boolean {
     const { operation, response, ttlSeconds } = completed
     if (this.plan.disturbances === undefined || 'errorCode' in response) return true
@@ -306,14 +308,19 @@ class Search {
     return this.fail(branch, completed, message, { keys: [key] })
   }
 
-  /** Returns the key of a request if an undisturbed leader should have expired it before. */
+  /**
+   * Returns the key of a request if that key should already have expired, and no election or fault
+   * explains the delay.
+   */
   private findOverdueKey(store: V2Model, completed: CompletedRequest): string | undefined {
     const { operation, parsed } = completed
     const since = operation.calledAt - EXPIRY_DEADLINE_US
     const dueAt = store.nodes.get(parsed.request.key)?.ttl?.latestAt ?? Infinity
     if (parsed.isLocal || dueAt >= since) return undefined
-    const isCalm = this.plan.disturbances?.every((at) => at < since || at > operation.endedAt)
-    return isCalm ? parsed.request.key : undefined
+    const isUndisturbed = this.plan.disturbances?.every(
+      (at) => at < since || at > operation.endedAt,
+    )
+    return isUndisturbed ? parsed.request.key : undefined
   }
 
   /**

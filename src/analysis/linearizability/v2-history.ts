@@ -46,9 +46,9 @@ export interface ClientHistory {
   /** True for etcd 0.4, whose API differs in a few details. Default: false. */
   readonly isV04?: boolean
   /**
-   * The times of leader elections and faults, in microseconds. If given, a key must not expire
-   * before its TTL, and must be gone 1.5 s after it unless one of these intervened. Absent if the
-   * members' clocks cannot be trusted.
+   * The times of leader elections and faults, in microseconds. If set, TTLs are checked: a key must
+   * not expire early, and must be gone 1.5 s after its TTL unless an election or fault intervened.
+   * Absent if the members' clocks cannot be trusted.
    */
   readonly disturbances?: readonly SimTime[]
 }

@@ -23,7 +23,7 @@ const KEYS_URL = /^(?:\w+:\/\/[^/]*)?\/v2\/keys(\/[^?]*)?(?:\?(.*))?$/s
 const unescapeBytes = (text: string): string =>
   text.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number(`0x${hex}`)))
 
-/** Returns the first value of each parameter. */
+/** Parses a URL-encoded form, keeping the first value of each parameter. */
 function parseForm(text: string): ReadonlyMap<string, string> {
   const pairs = text.split('&').map((pair): [string, string] => {
     const [name = '', ...value] = pair.replaceAll('+', ' ').split('=')
@@ -34,7 +34,8 @@ function parseForm(text: string): ReadonlyMap<string, string> {
 
 /**
  * Parses a client request. Returns undefined if it does not read or write keys.
- * @param isV04 etcd 0.4 has fewer parameters, and keeps its own data among the clients' keys.
+ * @param isV04 True for etcd 0.4, which has fewer parameters, and keeps its own data among the
+ *   clients' keys.
  */
 export function parseV2Operation(
   { method: given, url, body, calledAt, endedAt }: ClientOperation,
@@ -79,14 +80,18 @@ export function parseV2Response(body: string): V2Response {
   return { action, node: node && parseNode(node), prevNode: prevNode && parseNode(prevNode) }
 }
 
-/** Returns the events that a watch received, by index. For other requests there are none. */
+/**
+ * Returns the events that a watch request received, each with its index. Returns none for other
+ * requests.
+ */
 export function parseWatchEvents({
   url,
   outcome,
 }: ClientOperation): readonly (readonly [index: number, event: V2Response])[] {
   const [, , query = ''] = KEYS_URL.exec(url) ?? []
   if (outcome.kind === 'unknown' || parseForm(query).get('wait') !== 'true') return []
-  // etcd 0.4 puts nothing between the events of a stream.
+  // etcd 0.4 writes no separator between the events of a stream, so split at the start of each JSON
+  // object.
   return outcome.body
     .split(/(?=\{"(?:action|errorCode)":)/)
     .filter((json) => json.startsWith('{"action"'))

@@ -2,7 +2,10 @@ import type { Checker } from '../invariants/checker.ts'
 import { v3Api } from '../invariants/v3/v3-api.ts'
 import type { LinearizabilityResult } from './v2-checker.ts'
 
-/** The v3 history needs no search: the invariants of the v3 API have already verified it. */
+/**
+ * Returns the linearizability result of the v3 history. No search is needed, because the invariants
+ * of the v3 API have already checked the history.
+ */
 export function checkV3Linearizability(checker: Checker): LinearizabilityResult {
   const { anomaly, checked } = checker.stateOf(v3Api)
   if (anomaly === undefined)

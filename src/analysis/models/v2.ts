@@ -7,7 +7,10 @@ interface Node {
   readonly ttl: Ttl | undefined
 }
 
-/** A TTL runs from some time during the request that set it. Times are in microseconds. */
+/**
+ * The earliest and latest time at which a node can expire, in microseconds. The range exists
+ * because the TTL starts at an unknown time during the request that set it.
+ */
 export interface Ttl {
   readonly earliestAt: number
   readonly latestAt: number
@@ -15,10 +18,13 @@ export interface Ttl {
 
 /** The key tree of the v2 API. */
 export interface V2Model {
-  /** etcd 0.4 does not pad the names of in-order keys. */
+  /**
+   * The number of digits to which the names of in-order keys are padded. etcd 0.4 does not pad
+   * them.
+   */
   readonly inOrderDigits: number
   index: number
-  /** By absolute path. */
+  /** The nodes, by absolute path. */
   readonly nodes: Map<string, Node>
 }
 
@@ -33,7 +39,7 @@ export const cloneV2Model = (model: V2Model): V2Model => ({ ...model, nodes: new
 /** A request to `/v2/keys`. A condition of `''` or 0 is not checked. */
 export interface V2Request {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
-  /** An absolute, clean path. */
+  /** An absolute, normalized path. */
   readonly key: string
   readonly value: string
   readonly ttl: Ttl | undefined
@@ -124,7 +130,10 @@ export function executeV2(model: V2Model, request: V2Request): V2Response {
   return remove(model, key, node, isConditional ? 'compareAndDelete' : 'delete')
 }
 
-/** A listing omits hidden nodes, whose names begin with an underscore. */
+/**
+ * Returns a node with its children. Hidden nodes, whose names begin with an underscore, are
+ * omitted.
+ */
 function list(model: V2Model, key: string, node: Node, isRecursive: boolean): V2Node {
   if (node.value !== undefined) return show(key, node)
   const { length } = asPrefix(key)
@@ -171,7 +180,10 @@ function remove(model: V2Model, key: string, node: Node, action: string): V2Resp
   return { action, node: removed, prevNode }
 }
 
-/** Removes a node that has a TTL, and returns that. Otherwise changes nothing. */
+/**
+ * Removes a node that has a TTL, and returns the TTL. Does nothing if the node is missing or has no
+ * TTL.
+ */
 export function expireKey(model: V2Model, key: string): Ttl | undefined {
   const node = model.nodes.get(key)
   if (node?.ttl !== undefined) remove(model, key, node, 'expire')

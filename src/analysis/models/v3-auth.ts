@@ -176,7 +176,8 @@ export function mayAccess(auth: AuthModel, name: string, { isWrite, range }: Acc
   const granted = (auth.users.get(name)?.roles ?? [])
     .flatMap((role) => auth.roles.get(role) ?? [])
     .filter(({ permType }) => permType !== (isWrite ? READ : WRITE))
-  // The first key that is not granted is the start of the range, or the end of a permission.
+  // If any key is not granted, the first such key is the start of the range or the end of a
+  // permission, so only those keys need checking.
   const ends = granted.map(({ key, rangeEnd }) => (rangeEnd === '' ? `${key}\0` : rangeEnd))
   return [range.key, ...ends.filter((end) => containsKey(range, end))].every((key) =>
     granted.some((permission) => containsKey(permission, key)),

@@ -48,7 +48,7 @@ export function containsKey({ key: start, rangeEnd }: KeyRange, key: string): bo
   return start <= key && (rangeEnd === '\0' || key < rangeEnd)
 }
 
-/** Returns the position of the first item that is not `isBefore`. */
+/** Returns the index of the first item for which `isBefore` is false, by binary search. */
 function bisect<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
   let [low, high] = [0, items.length]
   while (low < high) {
@@ -60,7 +60,10 @@ function bisect<T>(items: readonly T[], isBefore: (item: T) => boolean): number 
   return low
 }
 
-/** @param revision Default: the current one. */
+/**
+ * Returns a key as of `revision` (default: the current revision), or undefined if it did not exist
+ * then.
+ */
 export function getKey(kv: KvModel, key: string, revision = kv.revision): KeyValue | undefined {
   let event = kv.latest.get(key)
   while (event !== undefined && event.revision > revision) event = event.previous
@@ -156,7 +159,8 @@ function readRange(kv: KvModel, request: Message<'RangeRequest'>): MessageInit<'
       isWithin(modRevision, minModRevision, maxModRevision) &&
       isWithin(createRevision, minCreateRevision, maxCreateRevision),
   )
-  // Undocumented: with a sort target but no order or filter, etcd sorts only the first keys.
+  // Undocumented: with a sort target but no order or filter, etcd sorts only the first `limit + 1`
+  // keys.
   const isFiltered = minModRevision || maxModRevision || minCreateRevision || maxCreateRevision
   if (limit > 0 && request.sortOrder === 0 && !isFiltered) found = found.slice(0, limit + 1)
   const field = SORT_FIELDS[request.sortTarget]
@@ -208,10 +212,10 @@ function putAt(
 /** Deletes keys in one revision. Deleting nothing does not create a revision. */
 export function deleteKeys(
   kv: KvModel,
-  doomed: readonly KeyValue[],
+  targets: readonly KeyValue[],
   revision = kv.revision + 1,
 ): void {
-  for (const { key } of doomed) record(kv, revision, key, undefined)
+  for (const { key } of targets) record(kv, revision, key, undefined)
 }
 
 export function deleteRange(
@@ -219,10 +223,10 @@ export function deleteRange(
   request: Message<'DeleteRangeRequest'>,
   revision = kv.revision + 1,
 ): MessageInit<'DeleteRangeResponse'> {
-  const doomed = getRange(kv, request)
-  deleteKeys(kv, doomed, revision)
-  const prevKvs = request.prevKv ? doomed : []
-  return { header: { revision: kv.revision }, deleted: doomed.length, prevKvs }
+  const targets = getRange(kv, request)
+  deleteKeys(kv, targets, revision)
+  const prevKvs = request.prevKv ? targets : []
+  return { header: { revision: kv.revision }, deleted: targets.length, prevKvs }
 }
 
 export function compact(kv: KvModel, revision: number): MessageInit<'HeaderResponse'> | Rejection {
@@ -238,7 +242,10 @@ const COMPARE_FIELDS = ['version', 'createRevision', 'modRevision', 'value', 'le
 const ORDERINGS: readonly (readonly number[])[] = [[0], [1], [-1], [-1, 1]]
 const MISSING_KEY = { version: 0, createRevision: 0, modRevision: 0, value: '', lease: '0' }
 
-/** A comparison must hold for every key in its range. A missing key has no value to compare. */
+/**
+ * Returns true if a txn comparison holds for every key in its range. A value comparison fails if no
+ * key exists.
+ */
 function holds(kv: KvModel, comparison: Message<'Compare'>): boolean {
   const field = COMPARE_FIELDS[comparison.target]
   const found = getRange(kv, comparison)
@@ -257,7 +264,10 @@ interface Branch {
   readonly steps: readonly (Message<'RequestOp'> | Branch)[]
 }
 
-/** All comparisons, including nested ones, see the state before the transaction. */
+/**
+ * Evaluates the comparisons of a transaction and its nested transactions. All of them see the state
+ * before the transaction.
+ */
 function chooseBranch(kv: KvModel, request: Message<'TxnRequest'>): Branch {
   const succeeded = request.compare.every((comparison) => holds(kv, comparison))
   const steps = (succeeded ? request.success : request.failure).map((op) =>
@@ -269,7 +279,10 @@ function chooseBranch(kv: KvModel, request: Message<'TxnRequest'>): Branch {
 const operationsOf = ({ steps }: Branch): readonly Message<'RequestOp'>[] =>
   steps.flatMap((step) => ('steps' in step ? operationsOf(step) : step))
 
-/** A transaction is atomic: it is rejected as a whole, or makes all its changes in one revision. */
+/**
+ * Executes a transaction atomically: it is rejected as a whole, or makes all its changes in one
+ * revision.
+ */
 export function txn(
   kv: KvModel,
   request: Message<'TxnRequest'>,

@@ -45,7 +45,7 @@ export interface V3Model {
   readonly leases: Map<string, Lease>
   auth: AuthModel
   alarms: readonly Message<'AlarmMember'>[]
-  /** By decimal ID. Null for a member that was removed, whose ID cannot be used again. */
+  /** The members, by decimal ID. Null for a removed member, whose ID cannot be used again. */
   readonly members: Map<string, ClusterMember | null>
 }
 
@@ -74,7 +74,7 @@ export type V3Request =
   | { readonly kind: 'role-get'; readonly request: Message<'AuthRoleRequest'> }
   | { readonly kind: 'authenticate' | 'auth-status' | 'user-list' | 'role-list' }
 
-/** Where versions of etcd differ. Default: as in 3.4. */
+/** The behaviours in which etcd versions differ (see `ServerProfile`). Default: as in 3.4. */
 interface ModelRules {
   readonly hasAlarmHeader?: boolean
   readonly hasStrictAuth?: boolean
@@ -228,7 +228,7 @@ export interface MemberRequest extends ClusterMember {
   readonly id: string
 }
 
-/** Returns false, and changes nothing, if the request is invalid. */
+/** Applies a membership change. Returns false, and changes nothing, if the request is invalid. */
 export function changeMembers({ members }: V3Model, request: MemberRequest): boolean {
   const { kind, id, peerUrls, isLearner } = request
   const member = members.get(id)

@@ -23,13 +23,16 @@ export interface Claim {
   /** `GUIDE/TOPIC`, such as `coreos/ttl`. */
   readonly id: string
   readonly guide: GuideName
-  /** Claims on the same topic say the same in both guides. */
+  /**
+   * The subject of the claim. If both guides have a claim on a topic, the two claims are
+   * equivalent.
+   */
   readonly topic: ClaimTopic
   readonly section: string
   readonly statement: string
   /** Whether the claim holds for the guide's own version of etcd. */
   readonly verdict: ClaimVerdict
-  /** What that version does. */
+  /** What the guide's version of etcd actually does. */
   readonly actual: string
 }
 

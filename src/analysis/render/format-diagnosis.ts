@@ -6,7 +6,7 @@ export interface DiagnosisText {
   /** Sentence fragments; empty if no machine is affected. */
   readonly effects: readonly string[]
   readonly fix: string
-  /** Lines of shell that carry out the fix. */
+  /** The shell command lines that apply the fix. */
   readonly commands: readonly string[]
   /** The result of verifying the fix, or null if it was not verified. */
   readonly verification: string | null
@@ -59,8 +59,9 @@ export function renderDiagnosis(
 }
 
 /**
- * Wraps a line of shell so that it can still be pasted. A comment continues as a comment, and a
- * command with a backslash. A word is split only if it cannot fit, and a quoted one never is.
+ * Wraps a shell line so that it can still be pasted. A comment continues with `#`, and a command
+ * with a backslash. An unquoted word is split only if it does not fit on a line by itself, and a
+ * quoted word is never split.
  */
 function wrapCommand(line: string, width: number, indent: number): readonly string[] {
   const isComment = line.startsWith('#')

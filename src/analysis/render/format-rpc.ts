@@ -12,7 +12,10 @@ export const truncateValue = (text: string): string => truncate(text, MAX_VALUE_
 export const quoteName = (name: string): string =>
   name === '' || name.startsWith('/') ? name : `"${name}"`
 
-/** The fields of v3 requests and responses that descriptions use. Defaults are absent. */
+/**
+ * The fields of v3 requests and responses that are used to describe a call. A field that has its
+ * default value is absent.
+ */
 interface RpcFields {
   readonly key?: string
   readonly value?: string

@@ -15,7 +15,7 @@ export interface LaneMarker {
   readonly lane?: 'start' | 'end'
   /** Delimits one attempt by etcd to bootstrap or join a cluster. */
   readonly attempt?: 'start' | 'end'
-  /** True if a signal ended the attempt, which is then no failure of etcd. */
+  /** True if a signal ended the attempt, which then does not count as a failure of etcd. */
   readonly isKilled?: boolean
   /** The machine's role from this row on. */
   readonly role?: 'leader' | 'follower' | 'standby' | 'proxy'

@@ -14,15 +14,15 @@ export interface DiscoveryMessage {
 /** A machine whose etcd is in v3 discovery. */
 interface Discoverer {
   readonly peerUrl: string
-  /** The host that it last sent a request to. */
+  /** The host to which the machine last sent a request. */
   service: string
-  /** True after the request for the size, which is followed by one for the members. */
+  /** True once the machine has read the cluster size. Its next read is for the members. */
   hasRequestedSize: boolean
 }
 
 /**
- * Labels the calls of v3 discovery like those of v2 discovery. They are ordinary reads and writes,
- * so only the state of the sender tells what they are for.
+ * Labels the calls of v3 discovery like those of v2 discovery. The calls are ordinary KV reads and
+ * writes, so their purpose is inferred from the sender's progress in the protocol.
  */
 export class V3DiscoveryMessages {
   private readonly machines = new Map<string, Discoverer>()

@@ -46,7 +46,9 @@ const WEIGHTS: Readonly<Partial<Record<TraceRecord['event']['kind'], number>>> =
   'fault.healed': 25,
 }
 
-/** The kinds that a timeline selects from, apart from the causes of the failure. */
+/**
+ * The event kinds that a timeline may include, in addition to the events that caused the failure.
+ */
 export const TIMELINE_KINDS: ReadonlySet<string> = new Set(Object.keys(WEIGHTS))
 
 /**

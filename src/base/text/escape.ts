@@ -5,8 +5,9 @@
 export const UNSAFE_CHARACTERS = /[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/gu
 
 /**
- * The first character of a workflow command: `::error::` at the start of a line for GitHub Actions,
- * `##[error]`, `##vso[` and `##teamcity[` anywhere for its older syntax and for other CI systems.
+ * Matches the first character of a CI workflow command. GitHub Actions recognizes `::error::` at
+ * the start of a line. Its older syntax `##[error]`, and `##vso[` and `##teamcity[` of other CI
+ * systems, are recognized anywhere in a line.
  */
 const WORKFLOW_COMMAND = /:(?=:)(?<=^[^\S\n]*:)|#(?=#[a-z]*\[)/gim
 

@@ -1,5 +1,6 @@
-// A message has two forms. It travels, and is recorded, in the compact form, which like protobuf
-// has only the fields that differ from their defaults. Its receiver works with the complete form.
+// Converts between the two forms of a v3 API message. The compact form is sent over the simulated
+// network and recorded in the trace; like protobuf, it omits fields that have their default value.
+// The complete form has every field, and is the one that the receiver works with.
 
 import { isJsonObject } from '../../base/json.ts'
 import type { GrpcMessage } from '../../sim/network/http.ts'

@@ -1,6 +1,7 @@
-// The JSON dialect of grpc-gateway v2, which etcd 3.6 uses. It accepts more spellings of bytes and
-// integers than the older one in `read-json.ts`, ignores unknown enum names, and is stricter about
-// duplicates and nulls. A request is checked here and rewritten in the form that both share.
+// Parses the JSON dialect of grpc-gateway v2, which etcd 3.6 uses. Compared with the older dialect
+// in `read-json.ts`, it accepts more spellings of bytes and integers, ignores unknown enum names,
+// and is stricter about duplicates and nulls. This file validates a request and rewrites it as JSON
+// that `read-json.ts` accepts.
 //
 // Departure: an error starts with `proto:` like upstream's, but the rest is not upstream's text.
 // Source: google.golang.org/protobuf, encoding/protojson/decode.go.
@@ -21,7 +22,7 @@ const ONE_OFS: Partial<Record<MessageName, readonly string[]>> = {
 }
 
 interface Rewriter {
-  /** The first error. */
+  /** The first error found while rewriting, if any. */
   error: string | undefined
   depth: number
 }
@@ -30,7 +31,8 @@ interface Rewriter {
  * Rewrites a sequence of JSON messages, up to the first error. Text that is not JSON is passed on
  * unchanged, for `read-json.ts` to report.
  *
- * @param body - A byte string, as is the result.
+ * @param body - The request body, with one character per byte. The returned body has the same
+ *   encoding.
  */
 export function rewriteProtoJson(
   name: MessageName,
@@ -76,7 +78,8 @@ function reject(rewriter: Rewriter, error: string): undefined {
 function rewriteMessage(rewriter: Rewriter, name: MessageName, value: unknown): unknown {
   if (!isJsonObject(value) || Array.isArray(value))
     return reject(rewriter, `syntax error: ${name} must be an object`)
-  // The decoder rejects a message that is this deep, whatever it contains.
+  // `read-json.ts` rejects a message at this depth regardless of its content, so the content is not
+  // rewritten.
   if (rewriter.depth >= MAX_MESSAGE_DEPTH) return {}
   rewriter.depth += 1
   const message: Record<string, unknown> = {}

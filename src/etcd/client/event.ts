@@ -18,8 +18,8 @@ export type ClientEvent =
       readonly headers: Headers
     }
   /**
-   * A chunk of a response: a byte string in `body`, or messages in `grpc`. Unlike bytes, messages
-   * are not repeated in `client.responded`.
+   * A chunk of a response: a byte string in `body`, or gRPC messages in `grpc`. The
+   * `client.responded` event repeats the bytes, but not the gRPC messages.
    */
   | {
       readonly kind: 'client.chunk'

@@ -1,6 +1,9 @@
 import type { Endpoint } from '../../sim/network/http.ts'
 
-/** What the TLS flags of a gRPC client give it: nothing, TLS alone, or also a client certificate. */
+/**
+ * The TLS mode that a gRPC client's flags select: no TLS, TLS without a client certificate, or TLS
+ * with one.
+ */
 export type TlsFlags = 'none' | 'anonymous' | 'certificate'
 
 /** @param get - Returns the value of a flag, named as in etcdctl, or '' if it is not set. */
@@ -17,7 +20,7 @@ export function readTlsFlags(get: (flag: string) => string): TlsFlags {
  */
 export function parseGrpcEndpoint(text: string, flags: TlsFlags): Endpoint {
   const [, scheme, host = '', digits] = /^(?:(https?):\/\/)?([^:/]+)(?::(\d+))?/.exec(text) ?? []
-  // An invalid port becomes one on which nothing listens.
+  // An out-of-range port is clamped to 1 or 65535, where nothing listens.
   const port = Math.min(Math.max(Number(digits ?? 2379), 1), 65_535)
   if (scheme === undefined ? flags === 'none' : scheme === 'http') return { host, port, tls: 'off' }
   return { host, port, tls: flags === 'certificate' ? flags : 'anonymous' }

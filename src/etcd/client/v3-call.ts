@@ -42,7 +42,7 @@ export function v3Call<M extends MethodName>(call: V3Call<M>) {
   return { kind: 'raw-request', id, from, to, ...request, ...(isOpen ? { isOpen } : {}) } as const
 }
 
-/** Returns the body, or the chunk of a stream, that carries some request messages. */
+/** Encodes request messages as the body of a gRPC call, or as one chunk of a stream. */
 export function toRequestBody<M extends MethodName>(
   method: M,
   messages: readonly MessageInit<RequestOf<M>>[],

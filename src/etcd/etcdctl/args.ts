@@ -8,7 +8,7 @@ export interface Invocation {
   readonly args: readonly string[]
   readonly flags: ReadonlyMap<string, string>
   readonly input: string
-  /** The version of etcdctl, which is that of its host's etcd. */
+  /** The version of etcdctl, which is the etcd version of the host that runs it. */
   readonly etcdVersion: EtcdVersion
   /** The members to contact, as `host:port`. */
   readonly endpoints: readonly string[]

@@ -74,7 +74,10 @@ interface HoldTask {
   readonly kind: 'hold'
 }
 
-/** Reads or writes files. It is the last step of a command: `run` returns the exit. */
+/**
+ * A task that reads or writes files. It is always the last task of a command, so `run` returns the
+ * task that exits.
+ */
 interface FileTask {
   readonly kind: 'files'
   readonly run: (system: ToolSystem) => Task

@@ -22,10 +22,11 @@ export const renameIdVariables = (text: string, rename: (name: string) => string
   text.replace(ID_VARIABLE, (_, name: string) => `$${rename(name)}`)
 
 /**
- * Replaces each `$name` with a reference to the member on that machine, or else with the lease ID
- * of that step.
+ * Expands each `$name` in a string. A machine name becomes a `MemberReference` in text form. Any
+ * other name is a step's name, and becomes the lease ID derived from it.
  *
- * @param hostsOf Returns a machine's addresses and DNS names, or undefined if there is no such machine.
+ * @param hostsOf Returns a machine's addresses and DNS names, or undefined if there is no such
+ *   machine.
  */
 export const expandIdVariables = (
   text: string,
@@ -36,7 +37,7 @@ export const expandIdVariables = (
     return hosts === undefined ? deriveLeaseId(name) : `$${[name, ...hosts].join(',')}`
   })
 
-/** A machine that stands for a member ID. The command resolves it through the member list. */
+/** A machine name given in place of a member ID. The command looks the ID up in the member list. */
 interface MemberReference {
   readonly machine: string
   readonly hosts: readonly string[]

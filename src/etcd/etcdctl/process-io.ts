@@ -26,7 +26,7 @@ export interface EtcdctlOptions {
   readonly id: string
   /** The command before `$name` variables were expanded. Used only in trace events. */
   readonly unexpanded: { readonly args: readonly string[]; readonly input: string }
-  /** Default: etcdctl. */
+  /** The tool to run. Default: etcdctl. */
   readonly tool?: 'etcdutl' | undefined
   /** The arguments after `etcdctl`. */
   readonly args: readonly string[]
@@ -174,10 +174,11 @@ export function exitIfEnded(state: EtcdctlState, task: Task, system: System): vo
 }
 
 /**
- * Returns the endpoint for the next RPC: `chosen`, or else the current one of the command's.
+ * Returns the endpoint for the next RPC: `chosen` if it is given, and otherwise the command's
+ * endpoint at `endpointIndex`.
  *
- * A command with neither `--endpoints` nor TLS flags gets its endpoints from the scenario, and
- * connects in whichever way the member requires.
+ * A command with neither `--endpoints` nor TLS flags gets its endpoints from the scenario, and uses
+ * the TLS mode that the member requires.
  */
 export function currentEndpoint(
   { options, endpointIndex }: EtcdctlState,

@@ -20,7 +20,10 @@ import { PLAIN_SNAPSHOT_HEADER } from '../server/apply/v3/snapshot-db.ts'
 export interface PendingRpc {
   readonly exchange: ExchangeId
   readonly method: MethodName
-  /** The part of the response that has been received but not yet read. Undefined before any. */
+  /**
+   * The part of the response that has been received but not yet read. Undefined until the first
+   * chunk arrives.
+   */
   readonly body: GrpcBody | undefined
   readonly begunUs: Micros
 }
@@ -48,7 +51,6 @@ interface RpcRequest {
   readonly message: object
 }
 
-/** Starts an RPC. */
 export function startRpc(
   rpc: RpcRequest,
   endpoint: Endpoint,
@@ -80,7 +82,7 @@ export function startRpc(
   }
 }
 
-/** Adds a chunk to the response. One that is not gRPC is ignored. */
+/** Adds a chunk to the response of a pending RPC. Ignores a chunk that is not gRPC. */
 export const withChunk = (pending: PendingRpc, chunk: Body): PendingRpc =>
   isGrpcBody(chunk) ? { ...pending, body: joinGrpcBodies(pending.body, chunk) } : pending
 

@@ -152,8 +152,11 @@ export const ETCDUTL_COMMANDS = {
   'snapshot status': offline({}, status),
 } as const satisfies Readonly<Record<string, Command>>
 
-/** Returns an etcdutl command as the etcdctl of each version has it. */
-function inEtcdctl(name: keyof typeof ETCDUTL_COMMANDS): Command {
+/**
+ * Wraps an etcdutl command for use in etcdctl, where it is supported, deprecated or removed,
+ * depending on the version.
+ */
+function toEtcdctlCommand(name: keyof typeof ETCDUTL_COMMANDS): Command {
   const { flags, run } = ETCDUTL_COMMANDS[name]
   const runVersion = (invocation: Invocation): Task => {
     const given = Object.keys(flags).filter((flag) => invocation.flags.has(flag))
@@ -181,6 +184,6 @@ function inEtcdctl(name: keyof typeof ETCDUTL_COMMANDS): Command {
 
 export const SNAPSHOT_COMMANDS = {
   'snapshot save': { flags: {}, run: save },
-  'snapshot restore': inEtcdctl('snapshot restore'),
-  'snapshot status': inEtcdctl('snapshot status'),
+  'snapshot restore': toEtcdctlCommand('snapshot restore'),
+  'snapshot status': toEtcdctlCommand('snapshot status'),
 } as const satisfies Readonly<Record<string, Command>>

@@ -39,7 +39,10 @@ export interface Lessor {
   isPrimary: boolean
   /** 32-bit hash of all grants and revocations; initially 0. */
   digest: number
-  /** Set when the next expiry or checkpoint may have moved. The server clears it as it sets its timer. */
+  /**
+   * True if the time of the next expiry or checkpoint may have changed. The server clears the flag
+   * when it reschedules its lease scan timer.
+   */
   isTimerStale: boolean
 }
 

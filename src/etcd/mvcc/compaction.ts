@@ -4,9 +4,15 @@ import type { Mvcc } from './mvcc.ts'
 import type { Rejected } from './response.ts'
 
 interface CompactionOptions {
-  /** If false (an injected bug), each key's latest change is dropped too, and with it the key. */
+  /**
+   * Whether the latest change of each key is kept. Only an injected bug sets this to false, which
+   * makes compaction delete live keys.
+   */
   readonly keepsLatest?: boolean
-  /** Whether a deletion at exactly `revision` stays, so that a watch from there sees it. */
+  /**
+   * Whether a tombstone at exactly `revision` is kept, so that a watch that starts at that revision
+   * reports the deletion.
+   */
   readonly keepsTombstone?: boolean
 }
 

@@ -37,7 +37,12 @@ export function validateTxnRequest(request: TxnRequest, maxOps: number): KvError
 const sizeOf = ({ compare, success, failure }: TxnRequest): number =>
   Math.max(compare.length, success.length, failure.length)
 
-/** @param maxOps `--max-txn-ops`, less the sizes of the enclosing transactions. It bounds the depth. */
+/**
+ * Returns the first error in an operation, including its nested transactions.
+ *
+ * @param maxOps `--max-txn-ops` minus the sizes of the enclosing transactions, which also limits
+ *   the nesting depth.
+ */
 function findError(op: RequestOp, maxOps: number): KvError | undefined {
   if (op.requestPut !== undefined) return validatePutRequest(op.requestPut)
   const keyed = op.requestRange ?? op.requestDeleteRange
@@ -59,16 +64,17 @@ interface Interval {
   readonly to: string
 }
 
-/** What a list of operations may write, at any depth and in either branch. */
+/** The keys that a list of txn operations may put or delete, in either branch and at any depth. */
 interface Writes {
   readonly puts: ReadonlySet<string>
-  /** Sorted and disjoint. */
+  /** The deleted ranges, sorted and disjoint. */
   readonly deletes: readonly Interval[]
 }
 
 /**
- * Returns undefined if one execution of the operations could put a key twice, or both put and
- * delete it. Like etcd, it misses a put in one nested transaction and a delete in a later one.
+ * Collects the puts and deletes of a list of operations. Returns undefined if one execution could
+ * put a key twice, or both put and delete it. Like etcd, this check misses the conflict between a
+ * put in one nested transaction and a delete in a later one.
  *
  * Source: etcd v3.4.23, v3rpc/key.go, checkIntervals.
  */

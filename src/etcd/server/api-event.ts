@@ -1,6 +1,7 @@
-// Transient events with which a member lets the invariants check it: the messages that it
-// exchanges with clients and peers, and the order in which it applies requests. They say what happened, never
-// what should happen. Checkers read them later, so they must not refer to mutable state.
+// Transient events that a member emits for the invariant checkers: the messages that it exchanges
+// with clients and peers, and the order in which it applies requests. The events report only what
+// happened, never what should happen. Checkers read them later, so an event must not refer to
+// mutable state.
 
 import type { Micros } from '../../base/time.ts'
 import type { System } from '../../sim/host/system.ts'
@@ -22,7 +23,10 @@ type ApiEventDetails =
   /** The member started, or replaced its state with a snapshot from the leader. */
   | {
       readonly kind: 'api.state-loaded'
-      /** `start` is without a log of its own, or with `--force-new-cluster`. */
+      /**
+       * `start` means that the member started without an existing log, or with
+       * `--force-new-cluster`.
+       */
       readonly reason: 'start' | 'restart' | 'snapshot'
       readonly dataDir: string
       readonly raft: Pick<Raft, 'id' | 'term' | 'vote'> & { readonly lastIndex: number }
@@ -35,7 +39,7 @@ type ApiEventDetails =
       readonly electionTicks: number
       readonly tickUs: Micros
       readonly checkpoints: V3Config['checkpoints']
-      /** Set if lower than etcd's. */
+      /** The internal limits that the run overrides. An absent limit has the value of real etcd. */
       readonly limits: InternalLimits
     }
   /** The member took a snapshot, for its disk or for a peer. */
@@ -52,9 +56,14 @@ type ApiEventDetails =
       readonly index: number
       readonly term: number
       readonly command: EntryCommand
-      /** The call that this member will answer with the entry's result, or 0. */
+      /**
+       * The client call that this member will answer with the entry's result, or 0 if there is
+       * none.
+       */
       readonly exchange: ExchangeId
-      /** Why the member did not execute the request, if it did not. */
+      /**
+       * The error with which the member rejected the request. Undefined if it executed the request.
+       */
       readonly refusal: RpcErrorName | MemberChangeError | undefined
     }
   /** A request arrived. A stream can carry several. */
@@ -73,9 +82,12 @@ type ApiEventDetails =
     }
   /** A stream ended, or the client of a call disconnected. */
   | { readonly kind: 'api.closed'; readonly exchange: ExchangeId }
-  /** Raft has returned work other than plain messages. */
+  /** Raft returned a `Ready` that contains more than just messages to send. */
   | { readonly kind: 'raft.ready'; readonly ready: Ready }
-  /** Not emitted for plain heartbeats. `last` is the last entry of the member's log. */
+  /**
+   * The member sent Raft messages. Not emitted for plain heartbeats. `last` is the last entry of
+   * the member's log.
+   */
   | {
       readonly kind: 'raft.messages-sent'
       readonly messages: readonly Message[]
@@ -83,7 +95,7 @@ type ApiEventDetails =
       /** Whether the member has waited for an fsync since Raft returned these messages. */
       readonly isAfterSync: boolean
     }
-  /** The member asks Raft for a read index, and not for the second time. */
+  /** The member requested a read index from Raft. Not emitted for a retry of the same request. */
   | { readonly kind: 'raft.read-requested'; readonly token: string }
   | { readonly kind: 'lease.renewed'; readonly lease: string }
   /** The member proposes a periodic checkpoint. */
@@ -95,7 +107,7 @@ interface Source {
   readonly member: HexId
   /** The member's term if it is the leader, otherwise 0. */
   readonly leaderTerm: number
-  /** Whether it is handing over its leadership, and so drops all proposals. */
+  /** Whether the member is transferring leadership, during which it drops all proposals. */
   readonly isTransferring: boolean
   /** The machine's monotonic clock. */
   readonly clockUs: Micros

@@ -19,7 +19,10 @@ import { KEYS_NAMESPACE } from './apply/v2.ts'
 import { TICK_TIMER } from './raft/raft-node.ts'
 import type { EtcdServer, Server } from './state.ts'
 
-/** Returns a view of the Raft node of an etcd 3, or undefined if it is not a running member. */
+/**
+ * Returns a view of the Raft node of an etcd 3.x process, or undefined if the process is not a
+ * running member.
+ */
 export function inspectRaft({ phase }: EtcdServer): RaftView | undefined {
   if (phase.kind !== 'member') return undefined
   const { server } = phase
@@ -27,7 +30,8 @@ export function inspectRaft({ phase }: EtcdServer): RaftView | undefined {
   const has = (index: number): boolean => index >= firstIndex(log) && index <= lastIndex(log)
   return {
     id: server.id,
-    // The ticker sleeps until the tick at which Raft acts, which for a follower is the timeout.
+    // The tick timer is set for the next tick at which Raft has work to do. On a follower, that is
+    // the election timeout.
     electionTimer: TICK_TIMER,
     lastIndex: lastIndex(log),
     status: (machineOf) => statusOf(server, machineOf),
@@ -130,7 +134,8 @@ export function describeRaftMessage(message: Message, machineOf: MachineResolver
   const { kind, isRejected } = message
   const [type, ...used] = MESSAGES[kind] ?? (['other', 'term'] as const)
   const isResponse = categoryOf(kind) === 'response'
-  // The entries of a read request only carry its ID.
+  // Only appends and proposals carry log entries. The entries of a ReadIndex message hold just the
+  // request ID.
   const entries = kind === 'app' || kind === 'prop' ? message.entries : []
   return {
     type,

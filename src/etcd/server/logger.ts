@@ -18,7 +18,10 @@ export function logEvent(system: System, event: LogEvent): void {
   if (error !== undefined) emitEvent(system, { kind: 'etcd.failed', error })
 }
 
-/** Returns the error that ends the process, if this is one, in the same wording for every version. */
+/**
+ * Returns the error text of a fatal log event, in the same wording for every version. Returns
+ * undefined if the event is not fatal.
+ */
 function fatalErrorOf({ level, msg, capnslog = [] }: LogEvent): string | undefined {
   const line = capnslog.find(
     ([each, source]) => each === 'C' || (each === 'E' && source === 'etcdmain'),
@@ -36,7 +39,8 @@ const ZAP_LEVELS: Readonly<Record<LogLevel, ZapLevel>> = {
 }
 
 /**
- * Creates the event for a line that is known only in the wording of 3.4.
+ * Creates the log event for a line of which only the text of etcd 3.4 is known, not the JSON form
+ * of later versions.
  *
  * Departure: later versions omit such a line if it is informational, and otherwise print its text
  * as `msg`.
@@ -48,7 +52,7 @@ export function createLogLine(level: LogLevel, source: string, text: string): Lo
   return isInformational ? { level: zapLevel, capnslog } : { level: zapLevel, msg: text, capnslog }
 }
 
-/** Logs a line that is known only in the wording of 3.4. See `createLogLine`. */
+/** Logs a line of which only the text of etcd 3.4 is known. See `createLogLine`. */
 export function logLine(system: System, level: LogLevel, source: string, text: string): void {
   logEvent(system, createLogLine(level, source, text))
 }
@@ -65,7 +69,7 @@ export function logRaftLine(system: System, level: LogLevel, text: string): void
 }
 
 /**
- * `2026-11-23 17:21:53.556012 I | etcdserver: text`
+ * Writes a line in the format `2026-11-23 17:21:53.556012 I | etcdserver: text`.
  *
  * Source: coreos/pkg capnslog, formatters.go, PrettyFormatter.
  */
@@ -83,7 +87,8 @@ function renderCapnslog(system: System, [level, source, text]: CapnslogLine): vo
 const formatTimestamp = (us: Micros): string => `${formatStampMicros(us)} `
 
 /**
- * `{"level":"info","ts":"2026-11-23T17:21:53.556012Z","msg":"text","field":1}`
+ * Writes a line in the format
+ * `{"level":"info","ts":"2026-11-23T17:21:53.556012Z","msg":"text","field":1}`.
  *
  * Departure: there is no `caller` and no `stacktrace`.
  * Source: etcd v3.5.30, client/pkg/logutil/zap.go, DefaultZapLoggerConfig.
@@ -98,7 +103,10 @@ const jsonPrefix =
   (us) =>
     `{"level":"${level}","ts":"${formatStampMicros(us).replace(' ', 'T')}Z",`
 
-/** Constant functions, because fast-forwarding recognizes a repeated line by its formatter. */
+/**
+ * The formatter of the line prefix for each level. Each is created only once, because
+ * fast-forwarding recognizes a repeated line by the identity of its formatter.
+ */
 const JSON_PREFIXES: Readonly<Record<ZapLevel, TimestampFormatter>> = {
   debug: jsonPrefix('debug'),
   info: jsonPrefix('info'),

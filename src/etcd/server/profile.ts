@@ -1,6 +1,6 @@
-// The differences between the releases of the 3.x server, as data. A process keeps the profile
-// that it started with, so the members of one cluster, and successive processes on one data
-// directory, can have different ones. Flags are in `options/flag-table.ts`.
+// The differences between the releases of the 3.x server, as data. A process keeps the profile that
+// it started with, so the members of one cluster, and successive processes on one data directory,
+// can have different profiles. Flags are in `options/flag-table.ts`.
 //
 // Source: the recordings in test/fixtures/etcd-3.5 and etcd-3.6, and etcd's source at those tags.
 
@@ -19,8 +19,8 @@ interface Startup {
   /** Whether the error about a positional argument puts it in double quotes. */
   readonly doubleQuotesArguments: boolean
   /**
-   * Whether start-up has the structure and log lines of `etcdserver/bootstrap.go`. It also takes
-   * the cluster version from the backend, before the log is replayed.
+   * Whether start-up has the structure and log lines of upstream's `etcdserver/bootstrap.go`. Such
+   * a release also reads the cluster version from the backend before it replays the log.
    */
   readonly hasBootstrapPhase: boolean
   /** Whether `ETCD_VERSION` is dropped with a warning, instead of setting `--version`. */
@@ -29,17 +29,29 @@ interface Startup {
   readonly dropsRepeatedUrls: boolean
   /** Whether an error in the configuration file names the Go struct that embeds the key. */
   readonly namesEmbeddedStructs: boolean
-  /** The oldest storage version that it can open, or null if storage has no version. */
+  /**
+   * The oldest storage version that the release can open, or null if the release has no storage
+   * version.
+   */
   readonly minStorageVersion: string | null
 }
 
 interface Replication {
   readonly raft: RaftVersion
-  /** Applied entries between compactions of the in-memory log, besides those at snapshots. */
+  /**
+   * The number of applied entries after which the in-memory Raft log is compacted even without a
+   * snapshot.
+   */
   readonly logCompactionEntries: number
-  /** Whether it can apply a `ClusterRequest`. Otherwise it panics. */
+  /**
+   * Whether the release can apply a `ClusterRequest`. A release that cannot panics on such an
+   * entry.
+   */
   readonly appliesClusterRequests: boolean
-  /** Whether it publishes attributes and versions as a `ClusterRequest` instead of a v2 request. */
+  /**
+   * Whether member attributes and the cluster version are proposed as a `ClusterRequest` instead of
+   * a v2 request.
+   */
   readonly proposesClusterRequests: boolean
   /** Whether the leader lowers the cluster version once a downgrade is enabled. */
   readonly canDowngrade: boolean
@@ -48,13 +60,19 @@ interface Replication {
 }
 
 interface ClientApi {
-  /** The state of `snapshot restore` and `snapshot status` in etcdctl; etcdutl has taken them over. */
+  /**
+   * The status of `snapshot restore` and `snapshot status` in etcdctl. Both commands have moved to
+   * etcdutl.
+   */
   readonly offlineCommands: 'supported' | 'deprecated' | 'removed'
   /** The release of grpc-gateway, which decides how JSON is parsed and errors are formatted. */
   readonly gateway: '1.9' | '1.16' | '2'
   /** The gRPC methods and gateway paths that only later versions have. */
   readonly missingCalls: readonly string[]
-  /** Whether `/health` gives a reason and takes no log entry, and `/livez` and `/readyz` exist. */
+  /**
+   * Whether `/health` reports a reason and avoids writing a log entry, and whether `/livez` and
+   * `/readyz` exist.
+   */
   readonly hasHealthProbes: boolean
   readonly hasLinearizableMemberList: boolean
   /** Whether alarm responses have a header, and activating the alarm NONE does nothing. */
@@ -65,8 +83,8 @@ interface ClientApi {
   readonly deadlineCode: number
   readonly learnerCode: number
   /**
-   * Whether every call needs a user once authentication is enabled, Compact needs root, nested
-   * transactions are checked and a permission with an empty range is refused.
+   * Whether the stricter auth checks apply: every call needs a user once auth is enabled, Compact
+   * needs root, nested transactions are checked, and a permission with an empty range is rejected.
    */
   readonly hasStrictAuth: boolean
   readonly statusNeedsRoot: boolean
@@ -77,13 +95,18 @@ interface ClientApi {
   readonly validatesSortOptions: boolean
   /** Whether compaction keeps a deletion made at exactly the compacted revision. */
   readonly keepsTombstoneAtCompaction: boolean
-  /** Whether HashKV answers for the revisions of recent compactions. */
+  /**
+   * Whether the hashes of recent compactions are cached, so that HashKV can answer for those
+   * compacted revisions.
+   */
   readonly cachesCompactionHashes: boolean
   readonly reportsHashRevision: boolean
   /** Whether a progress request is answered only if the stream has watchers and all are synced. */
   readonly ignoresProgressUnlessSynced: boolean
   readonly rejectsNegativeWatchRevision: boolean
-  /** Whether a waiter whose own key was deleted gets an error instead of the lock. */
+  /**
+   * Whether a lock waiter whose key was deleted while it waited gets an error instead of the lock.
+   */
   readonly checksLockKey: boolean
 }
 

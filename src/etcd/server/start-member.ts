@@ -116,8 +116,9 @@ function startNewMember(
 ): Server {
   const { config } = boot
   createWal(config, { id, clusterId }, system)
-  // Departure: after a duplicate name in v3 discovery, etcd also runs Raft under this other ID.
-  // Either way, the member cannot take part in an election.
+  // Departure: if two members register the same name in v3 discovery, real etcd runs Raft under the
+  // ID that the member list has for that name. Here that ID is only logged. In both cases the
+  // member cannot take part in an election.
   const named = kind === 'bootstrap' ? members.find(({ name }) => name === config.name) : undefined
   logEvent(system, {
     level: 'info',

@@ -12,7 +12,9 @@ export function emitTransientEvent(system: System, event: EtcdEvent | EtcdTransi
   system.emitTransient(event)
 }
 
-/** Prints an error that ends the process without going through its logger, such as a Go panic. */
+/**
+ * Prints a fatal error that bypasses etcd's logger, such as a Go panic, and emits `etcd.failed`.
+ */
 export function printFatalError(system: System, error: string): void {
   system.log(error)
   emitEvent(system, { kind: 'etcd.failed', error })

@@ -13,11 +13,19 @@
 export type EtcdEvent =
   | EtcdConfigured
   | EtcdVersionRefused
-  /** The error that ends the process; the first one if there are several. It does not depend on the log format. */
+  /**
+   * The process is about to exit with `error`. If there are several such events, the first one is
+   * the cause. The text is the same in both log formats.
+   */
   | { readonly kind: 'etcd.failed'; readonly error: string }
-  /** A variable or a key of the configuration file sets a flag that only other versions have. */
+  /**
+   * An environment variable or a configuration key sets a flag that only other etcd versions have.
+   */
   | { readonly kind: 'etcd.setting-ignored'; readonly flag: string; readonly etcdVersion: string }
-  /** The leader's heartbeat to the member with the ID `to` was over two intervals after the last. */
+  /**
+   * The leader sent a heartbeat to the member with the ID `to` more than two heartbeat intervals
+   * after the previous one.
+   */
   | { readonly kind: 'raft.heartbeat-late'; readonly name: string; readonly to: string }
   /** An upgrade or downgrade changed the cluster version, such as from `3.5.0` to `3.6.0`. */
   | {
@@ -209,9 +217,9 @@ export interface EtcdConfigured {
   readonly electionUs: number
   /**
    * Settings that affect clients and peers: `v2-off` (v2 API disabled), `force-new-cluster`
-   * (`--force-new-cluster`), `tls` (it has certificates, which are assumed valid) and `http-proxy`
-   * (it dials a peer in `cluster` through a proxy). `v3-discovery` tells the protocol of
-   * `discovery`.
+   * (`--force-new-cluster`), `tls` (certificates are configured, and assumed valid) and
+   * `http-proxy` (a peer in `cluster` is dialled through a proxy). `v3-discovery` means that
+   * `discovery` uses the v3 protocol.
    */
   readonly traits: readonly (
     | 'v2-off'
@@ -309,7 +317,10 @@ export interface RaftApplied {
   readonly store: number
 }
 
-/** The process is about to exit because its version does not fit its data or its cluster. */
+/**
+ * The process is about to exit because its etcd version is incompatible with its data directory or
+ * its cluster.
+ */
 export interface EtcdVersionRefused {
   readonly kind: 'etcd.version-refused'
   /**

@@ -3,9 +3,15 @@
  * short run never reaches them. Each value is a positive integer. etcd 0.4 has only `catchUpEntries`.
  */
 export interface InternalLimits {
-  /** Entries that stay in the log after a snapshot. Default: 5000 or the flag; 200 in etcd 0.4. */
+  /**
+   * Entries that stay in the log after a snapshot. Default: 5000, or `--snapshot-catchup-entries`
+   * if it is set; 200 in etcd 0.4.
+   */
   readonly catchUpEntries?: number
-  /** Size of the entries in one MsgApp, and of those applied in one batch. Default: 1 MiB. */
+  /**
+   * The maximum bytes of entries in one MsgApp, and in one batch of applied entries. Default: 1
+   * MiB.
+   */
   readonly messageBytes?: number
   /** Unacknowledged MsgApps per follower. Default: 512. */
   readonly inflightMessages?: number
@@ -15,7 +21,10 @@ export interface InternalLimits {
   readonly watchersPerSync?: number
   /** Expired leases that the leader revokes in one scan. Default: 500. */
   readonly revokesPerScan?: number
-  /** Size from which a response is split, if the watcher allows it. Default: 2 MiB. */
+  /**
+   * The size in bytes at which a watch response is split, if the watcher set `fragment`. Default: 2
+   * MiB.
+   */
   readonly watchFragmentBytes?: number
   /** Seconds between two checkpoints of a lease, if they are enabled. Default: 300. */
   readonly leaseCheckpointSeconds?: number

@@ -28,7 +28,10 @@ import { isEtcdCommand } from './apply/command.ts'
 import { ELECTION_TIMER } from './raft/raft-driver.ts'
 import type { Etcd04 } from './state.ts'
 
-/** Returns a view of the Raft node of an etcd 0.4, or undefined if it is not a running member. */
+/**
+ * Returns a view of the Raft node of an etcd 0.4 process, or undefined if the process is not a
+ * running member.
+ */
 export function inspectGoRaft({ server }: Etcd04): RaftView | undefined {
   if (server === null || (server.phase.kind !== 'opening' && server.phase.kind !== 'serving')) {
     return undefined
@@ -60,7 +63,7 @@ function statusOf(raft: GoRaft, machineOf: MachineResolver): RaftStatus {
     lastIndex: raft.log.lastIndex,
     voters: [raft.settings.name, ...raft.peers.keys()].map((name) => machineOf(name)),
     learners: [],
-    // goraft keeps one index per peer, which serves as both.
+    // goraft keeps only one index per peer, so both `match` and `next` are derived from it.
     progress: peers.map(([name, { prevLogIndex }]) => {
       return { machine: machineOf(name), match: prevLogIndex, next: prevLogIndex + 1 }
     }),
@@ -136,7 +139,8 @@ export function describeGoRaftMessage(
   }
   const response = reply(message.success)
   if ('index' in message) {
-    // The response to a heartbeat looks like that to an append.
+    // A response does not say whether it answers a heartbeat or an append, so a successful one is
+    // shown as a heartbeat response.
     const type = message.success ? 'heartbeat' : 'append'
     return { ...response, type, name: 'AppendEntriesResponse', acknowledged: message.index }
   }

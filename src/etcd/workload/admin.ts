@@ -10,7 +10,7 @@ import {
   oneOf,
   rpc,
 } from './call.ts'
-import { drawRevision, drawSpan, KV_CALLS, put, SHARED_KEYS } from './kv.ts'
+import { drawKeyRange, drawRevision, KV_CALLS, put, SHARED_KEYS } from './kv.ts'
 
 const listMembers = (): Call => rpc('etcdserverpb.Cluster/MemberList', {})
 
@@ -38,8 +38,8 @@ const disarm = (): Call => alarm(ALARM_ACTION.DEACTIVATE)
 export const listAlarms = (options: CallOptions): Call => alarm(ALARM_ACTION.GET, options)
 
 /**
- * Returns the calls with which an operator answers a NOSPACE alarm. Each round uses the revision and
- * the alarms that the one before has learned.
+ * Returns the calls that clear a NOSPACE alarm: compact, defragment, and disarm. They use the
+ * revision and the alarms learned from earlier responses, so it can take several rounds.
  */
 export function reclaimSpace({ known }: CallContext, { endpoint }: Call): readonly Call[] {
   const options = { endpoint, isImmediate: true }
@@ -58,7 +58,10 @@ export const ALARM_CALLS = oneOf(
   [3, disarm],
 )
 
-/** Status names the leader, which `transferLeadership` then calls. */
+/**
+ * Starts a leadership transfer with a Status call. The response identifies the leader, to which
+ * `transferLeadership` then sends its request.
+ */
 export const TRANSFER_CALLS: CallGenerator = ({ known }) =>
   known.members.length === 0 ? listMembers() : rpc('etcdserverpb.Maintenance/Status', {})
 
@@ -74,7 +77,10 @@ export function transferLeadership(
   ]
 }
 
-/** Each joiner is added once at most: a second ID for it would not match its data directory. */
+/**
+ * Adds the next joiner. Each joiner is added at most once, because a second member ID would not
+ * match its data directory.
+ */
 function addMember({ config, known }: CallContext): Call {
   const joiner = config.joiners[known.added]
   if (joiner === undefined) return listMembers()
@@ -83,7 +89,7 @@ function addMember({ config, known }: CallContext): Call {
   return rpc('etcdserverpb.Cluster/MemberAdd', { peerUrls: [peerUrl], isLearner })
 }
 
-/** Returns a learner that has started. Promoting any other member must fail. */
+/** Returns a learner that has started, if there is one. Only such a member can be promoted. */
 const findLearner = ({ known }: CallContext) =>
   known.members.find(({ isLearner, name }) => isLearner && name !== '')
 
@@ -92,7 +98,10 @@ function promoteMember(context: CallContext): Call {
   return rpc('etcdserverpb.Cluster/MemberPromote', { id })
 }
 
-/** Spares `minMembers` initial members, whatever becomes of the removals that are in flight. */
+/**
+ * Removes a random member. At least `minMembers` initial members remain, even if all removals that
+ * are in flight succeed.
+ */
 function removeMember({ config, known, random }: CallContext): Call {
   const isInitial = ({ peerUrls }: Message<'Member'>) =>
     !config.joiners.some(({ peerUrl }) => peerUrls.includes(peerUrl))
@@ -108,7 +117,7 @@ function removeMember({ config, known, random }: CallContext): Call {
   return rpc('etcdserverpb.Cluster/MemberRemove', { id })
 }
 
-/** Sets the URLs that the member already has, which keeps it reachable. */
+/** Updates a member with the peer URLs that it already has, so that it stays reachable. */
 function updateMember({ known, random }: CallContext): Call {
   const { id, peerUrls } = random.pick(known.members)
   return rpc('etcdserverpb.Cluster/MemberUpdate', { id, peerUrls })
@@ -121,7 +130,10 @@ const changeMembers = oneOf(
   [1, updateMember],
 )
 
-/** Often sends two changes at once, of which Raft may accept only one at a time. */
+/**
+ * Generates membership calls. It often sends two changes concurrently, to test that Raft accepts
+ * only one at a time.
+ */
 export const MEMBERSHIP_CALLS: CallGenerator = (context) => {
   const { known, random } = context
   if (known.members.length === 0 || random.chance(20)) return listMembers()
@@ -143,7 +155,10 @@ const ROLE = 'writer'
 const PASSWORD = 'secret'
 const READ_WRITE = 2
 
-/** Clients with an even number are root. The others depend on what `ROLE` permits. */
+/**
+ * Returns the user that a client logs in as. Even-numbered clients are root, and the others are
+ * `USER`, with the permissions of `ROLE`.
+ */
 const userOf = (client: number): string => (client % 2 === 0 ? ROOT : USER)
 
 export const authenticate = (client: number): Call =>
@@ -177,10 +192,13 @@ export const AUTH_SETUP: readonly Call[] = [
   enableAuth,
 ]
 
-/** Takes something away, and usually gives it back after a few other requests. */
-const temporarily =
-  (take: Call, ...restore: readonly Call[]): CallGenerator =>
-  (context) => ({ ...take, next: [KV_CALLS(context), KV_CALLS(context), ...restore] })
+/**
+ * Returns a generator that sends `revoke` (such as revoking a permission), then two KV calls, and
+ * then the `restore` calls that undo `revoke`.
+ */
+const revokeAndRestore =
+  (revoke: Call, ...restore: readonly Call[]): CallGenerator =>
+  (context) => ({ ...revoke, next: [KV_CALLS(context), KV_CALLS(context), ...restore] })
 
 const changeAuth = oneOf(
   [
@@ -188,32 +206,32 @@ const changeAuth = oneOf(
     (context) =>
       rpc('etcdserverpb.Auth/RoleGrantPermission', {
         name: ROLE,
-        perm: { ...drawSpan(context), permType: context.random.between(0, READ_WRITE) },
+        perm: { ...drawKeyRange(context), permType: context.random.between(0, READ_WRITE) },
       }),
   ],
   [
     4,
     (context) =>
-      rpc('etcdserverpb.Auth/RoleRevokePermission', { role: ROLE, ...drawSpan(context) }),
+      rpc('etcdserverpb.Auth/RoleRevokePermission', { role: ROLE, ...drawKeyRange(context) }),
   ],
   [
     2,
-    temporarily(
+    revokeAndRestore(
       rpc('etcdserverpb.Auth/UserRevokeRole', { name: USER, role: ROLE }),
       grantRole(USER, ROLE),
     ),
   ],
   [
     1,
-    temporarily(
+    revokeAndRestore(
       rpc('etcdserverpb.Auth/RoleDelete', { role: ROLE }),
       addRole(ROLE),
       grantSharedKeys,
     ),
   ],
-  [1, temporarily(rpc('etcdserverpb.Auth/UserDelete', { name: USER }), addUser(USER))],
-  [1, temporarily(rpc('etcdserverpb.Auth/AuthDisable', {}), enableAuth)],
-  [2, temporarily(changePassword('other'), changePassword(PASSWORD))],
+  [1, revokeAndRestore(rpc('etcdserverpb.Auth/UserDelete', { name: USER }), addUser(USER))],
+  [1, revokeAndRestore(rpc('etcdserverpb.Auth/AuthDisable', {}), enableAuth)],
+  [2, revokeAndRestore(changePassword('other'), changePassword(PASSWORD))],
   [1, () => rpc('etcdserverpb.Auth/Authenticate', { name: ROOT, password: 'wrong' })],
   [
     1,

@@ -10,9 +10,9 @@ export interface CallOptions {
   readonly endpoint?: string | undefined
   /** Default: the workload's timeout. */
   readonly timeoutUs?: Micros
-  /** The client goes on without waiting for the response. */
+  /** If true, the client sends its next call without waiting for this call's response. */
   readonly isBackground?: boolean
-  /** The client does not pause before this call. */
+  /** If true, the client does not pause before this call. */
   readonly isImmediate?: boolean
   /** The client's next calls, if this one succeeds or runs in the background. */
   readonly next?: readonly Call[]
@@ -21,7 +21,7 @@ export interface CallOptions {
 export interface Rpc<M extends MethodName = MethodName> extends CallOptions {
   readonly api: 'v3'
   readonly method: M
-  /** Several messages only for a stream. */
+  /** The request messages. Only a streaming call has more than one. */
   readonly messages: readonly MessageInit<RequestOf<M>>[]
 }
 
@@ -49,15 +49,15 @@ export function rpc<M extends MethodName>(
  * client's knowledge would be. Fields are replaced and never modified, so a copy can be shallow.
  */
 export interface Knowledge {
-  /** The highest revision in a response. */
+  /** The highest revision seen in any response. */
   revision: number
   /** The highest revision that a client has compacted. */
   compacted: number
   /** The last version of each key that a response contained. */
   keys: Readonly<Record<string, Message<'KeyValue'>>>
-  /** A few leases that are believed to exist. */
+  /** The IDs of a few leases that the clients believe to exist. */
   leases: readonly string[]
-  /** The last leader key that a campaign returned. It may have been resigned since. */
+  /** The last leader key that a campaign returned. Its holder may have resigned since. */
   leaderKey: Message<'LeaderKey'> | undefined
   /** A watch that has ended, with the revision at which to resume it. */
   endedWatch: MessageInit<'WatchCreateRequest'> | undefined
@@ -68,9 +68,9 @@ export interface Knowledge {
   added: number
   /** IDs of the members that a client has tried to remove. */
   removed: readonly string[]
-  /** The number of steps towards enabling auth that have succeeded. */
+  /** The number of calls in `AUTH_SETUP` that have succeeded. */
   authSteps: number
-  /** The highest index in a v2 response. */
+  /** The highest `modifiedIndex` seen in any v2 response. */
   v2Index: number
   /** The last value and index of each v2 key that a response contained. */
   v2Keys: Readonly<Record<string, { readonly value: string; readonly index: number }>>
@@ -102,7 +102,10 @@ export interface CallContext {
   readonly random: Random
   /** The client's number, from 0. */
   readonly client: number
-  /** A number that no other context of this workload has, for unique values and lease IDs. */
+  /**
+   * A number that is unique to this context within the workload. Unique values and lease IDs are
+   * derived from it.
+   */
   readonly serial: number
 }
 

@@ -52,8 +52,8 @@ export interface WorkloadJoiner {
   readonly peerUrl: string
   readonly isLearner: boolean
   /**
-   * The arguments of its etcd, except `--initial-cluster` and `--initial-cluster-state`. Null if it
-   * is added but never started.
+   * The etcd arguments of the joining member, except `--initial-cluster` and
+   * `--initial-cluster-state`. Null for a member that is added but never started.
    */
   readonly args: readonly string[] | null
 }
@@ -62,6 +62,6 @@ export interface WorkloadJoiner {
 export interface WorkloadFinished {
   readonly kind: 'workload.finished'
   readonly id: string
-  /** The number of requests that it sent. */
+  /** The number of requests that the workload sent. */
   readonly requests: number
 }

@@ -5,17 +5,17 @@ import type { MessageInit } from '../api/schema.ts'
 import { COMPARE_RESULT, COMPARE_TARGET } from '../mvcc/request.ts'
 import { type Call, type CallContext, type CallGenerator, drawKey, oneOf, rpc } from './call.ts'
 
-interface Span {
+interface KeyRange {
   readonly key: string
   readonly rangeEnd: string
 }
 
-/** Includes the keys of locks and elections. */
-export const ALL_KEYS: Span = { key: '\0', rangeEnd: '\0' }
-export const SHARED_KEYS: Span = { key: 'k/', rangeEnd: 'k0' }
+/** The whole key space, including the keys of locks and elections. */
+export const ALL_KEYS: KeyRange = { key: '\0', rangeEnd: '\0' }
+export const SHARED_KEYS: KeyRange = { key: 'k/', rangeEnd: 'k0' }
 
 /** Returns a single key, or a range within the shared keys. */
-export function drawSpan(context: CallContext): Span {
+export function drawKeyRange(context: CallContext): KeyRange {
   const [first = '', second = ''] = [drawKey(context), drawKey(context)].sort()
   return context.random.weighted([
     [5, { key: drawKey(context), rangeEnd: '' }],
@@ -24,9 +24,9 @@ export function drawSpan(context: CallContext): Span {
   ])
 }
 
-const drawReadSpan = (context: CallContext): Span =>
+const drawReadSpan = (context: CallContext): KeyRange =>
   context.random.weighted([
-    [16, drawSpan(context)],
+    [16, drawKeyRange(context)],
     [3, ALL_KEYS],
     [1, { key: drawKey(context), rangeEnd: ALL_KEYS.rangeEnd }],
   ])
@@ -77,11 +77,14 @@ function drawPut(context: CallContext, key = drawKey(context)): MessageInit<'Put
 }
 
 const drawDelete = (context: CallContext): MessageInit<'DeleteRangeRequest'> => ({
-  ...drawSpan(context),
+  ...drawKeyRange(context),
   prevKv: context.random.chance(40),
 })
 
-/** Compares a key with what was last read from it, so that both outcomes are common. */
+/**
+ * Returns a txn compare against the last known state of a key, so that it often succeeds and often
+ * fails.
+ */
 function drawCompare(context: CallContext): MessageInit<'Compare'> {
   const { random, known } = context
   const key = drawKey(context)
@@ -97,7 +100,12 @@ function drawCompare(context: CallContext): MessageInit<'Compare'> {
   return { ...span, ...operand, result: random.pick(Object.values(COMPARE_RESULT)) }
 }
 
-/** @param unwritten The keys that the enclosing branch has not put yet. etcd rejects a second put. */
+/**
+ * Returns a random txn, which may contain nested txns.
+ *
+ * @param unwritten The keys that the enclosing branch has not put yet. etcd rejects a txn that puts
+ *   a key twice.
+ */
 function drawTxn(
   context: CallContext,
   unwritten: readonly string[],
@@ -119,7 +127,7 @@ function drawTxn(
         const revision = random.chance(10) ? drawRevision(context) : 0
         return { requestRange: { ...drawRange(context), revision } }
       }
-      // Now and then a write overlaps another one, which must be rejected.
+      // Occasionally write to a key that the txn already writes, which etcd must reject.
       if (kind === 'put')
         return { requestPut: drawPut(context, random.chance(3) ? undefined : key) }
       return {
@@ -137,26 +145,29 @@ function drawTxn(
   }
 }
 
-/** Sometimes reads the keys from any member as soon as a write is acknowledged. */
-const readBack = ({ random }: CallContext) =>
+/**
+ * Returns the options of a write. A quarter of the time, they make the client read the shared keys
+ * from a random member as soon as the write is acknowledged.
+ */
+const readBackOptions = ({ random }: CallContext) =>
   random.chance(25)
     ? { next: [rpc('etcdserverpb.KV/Range', SHARED_KEYS, { isImmediate: true })] }
     : {}
 
 export const put: CallGenerator = (context) =>
-  rpc('etcdserverpb.KV/Put', drawPut(context), readBack(context))
+  rpc('etcdserverpb.KV/Put', drawPut(context), readBackOptions(context))
 
 const range: CallGenerator = (context) =>
   rpc('etcdserverpb.KV/Range', { ...drawRange(context), serializable: context.random.chance(15) })
 
 const deleteRange: CallGenerator = (context) =>
-  rpc('etcdserverpb.KV/DeleteRange', drawDelete(context), readBack(context))
+  rpc('etcdserverpb.KV/DeleteRange', drawDelete(context), readBackOptions(context))
 
 export const KV_CALLS = oneOf([5, put], [5, range], [1, deleteRange])
 
 const randomTxn: CallGenerator = (context) => {
   const keys = new Set(Array.from({ length: 6 }, () => drawKey(context)))
-  return rpc('etcdserverpb.KV/Txn', drawTxn(context, [...keys], 2), readBack(context))
+  return rpc('etcdserverpb.KV/Txn', drawTxn(context, [...keys], 2), readBackOptions(context))
 }
 
 /** The optimistic update that Kubernetes uses. */
@@ -170,7 +181,10 @@ const compareAndSwap: CallGenerator = (context) => {
   })
 }
 
-/** A txn without writes bypasses the log. It is linearizable unless all its reads opt out. */
+/**
+ * Generates a txn without writes, which bypasses the Raft log. It is linearizable unless all of its
+ * reads are serializable.
+ */
 const readOnlyTxn: CallGenerator = (context) => {
   const read = () => ({
     requestRange: { ...drawRange(context), serializable: context.random.chance(40) },
@@ -191,7 +205,10 @@ const readPast: CallGenerator = (context) =>
     serializable: context.random.chance(25),
   })
 
-/** Often goes on to use the compacted revision itself, which must remain available. */
+/**
+ * Generates a compaction, often followed by a read or a watch at exactly the compacted revision,
+ * which must remain available.
+ */
 const compact: CallGenerator = (context) => {
   const { random } = context
   const revision = drawRevision(context)
@@ -205,14 +222,17 @@ const compact: CallGenerator = (context) => {
 
 export const HISTORY_CALLS = oneOf([3, readPast], [1, compact])
 
-/** The options of a stream. It stays open for long enough to see a fault come and go. */
-export const inBackground = ({ random }: CallContext) => ({
+/**
+ * Returns the call options for a stream, which stays open long enough for a fault to start and be
+ * healed.
+ */
+export const streamOptions = ({ random }: CallContext) => ({
   isBackground: true,
   timeoutUs: random.duration(ms(300), seconds(5)),
 })
 
 const openWatch = (context: CallContext, createRequest: MessageInit<'WatchCreateRequest'>) =>
-  rpc('etcdserverpb.Watch/Watch', { createRequest }, inBackground(context))
+  rpc('etcdserverpb.Watch/Watch', { createRequest }, streamOptions(context))
 
 function drawWatch(context: CallContext): MessageInit<'WatchCreateRequest'> {
   const { random } = context
@@ -233,7 +253,10 @@ const resumeWatch: CallGenerator = (context) => {
   return openWatch(context, request)
 }
 
-/** Several watchers share a stream, which may cancel one of them or request progress. */
+/**
+ * Opens a stream with two watchers. Its third message creates another watcher, requests progress or
+ * cancels a watcher.
+ */
 const multiplexWatches: CallGenerator = (context) => {
   const { random } = context
   const create = (): MessageInit<'WatchRequest'> => ({ createRequest: drawWatch(context) })
@@ -243,7 +266,7 @@ const multiplexWatches: CallGenerator = (context) => {
     { cancelRequest: { watchId: `${random.between(0, 1)}` } },
   ])
   const messages = [create(), create(), third]
-  return { api: 'v3', method: 'etcdserverpb.Watch/Watch', messages, ...inBackground(context) }
+  return { api: 'v3', method: 'etcdserverpb.Watch/Watch', messages, ...streamOptions(context) }
 }
 
 export const WATCH_CALLS = oneOf(

@@ -3,15 +3,21 @@
 import { seconds } from '../../base/time.ts'
 import type { Message } from '../api/schema.ts'
 import { type Call, type CallContext, type CallGenerator, drawKey, oneOf, rpc } from './call.ts'
-import { inBackground, put } from './kv.ts'
+import { put, streamOptions } from './kv.ts'
 
-/** With few leases, each one is renewed, shared and outlived often enough to matter. */
+/**
+ * The clients share only a few leases, so that each lease is often renewed, attached to several
+ * keys and used after it has expired.
+ */
 export const MAX_KNOWN_LEASES = 4
 
 const LOCK = 'lock'
 const ELECTION = 'election'
 
-/** Grants a lease, usually one that expires during the run, and then uses it. */
+/**
+ * Grants a lease and then makes the call that `use` returns for it. Most TTLs are short enough to
+ * expire during the run.
+ */
 function withNewLease({ random, serial }: CallContext, use: (lease: string) => Call): Call {
   const id = `${serial}`
   const ttl = random.pick([1, 1, 1, 2, 2, 3, 60])
@@ -44,27 +50,36 @@ export const LEASE_CALLS = oneOf(
   [3, withKnownLease(timeToLive)],
   [1, withKnownLease(revoke)],
   [1, withKnownLease((id) => rpc('etcdserverpb.Lease/LeaseGrant', { id, ttl: 2 }))],
-  // The member chooses the ID.
+  // Without an ID in the request, the server chooses the lease ID.
   [1, () => rpc('etcdserverpb.Lease/LeaseGrant', { ttl: 2 })],
   [2, () => rpc('etcdserverpb.Lease/LeaseLeases', {})],
 )
 
-/** Longer than most leases, so that a waiter's own lease can end while it waits. */
-const WAIT = { timeoutUs: seconds(4) }
+/**
+ * The timeout of Lock and Campaign calls. It is longer than most TTLs, so that a client's lease can
+ * expire while the client waits.
+ */
+const BLOCKING_CALL_OPTIONS = { timeoutUs: seconds(4) }
 
-/** Every third client stays out of the queues, so that some traffic always continues. */
-const queueing =
+/**
+ * Wraps the generator of a Lock or Campaign call, which blocks, and grants a lease for it. Every
+ * third client makes a lease call instead, so that the clients are never all blocked.
+ */
+const blockingCall =
   (generate: (lease: string, context: CallContext) => Call): CallGenerator =>
   (context) =>
     context.client % 3 === 0
       ? withKnownLease(context.random.chance(30) ? revoke : timeToLive)(context)
       : withNewLease(context, (lease) => generate(lease, context))
 
-export const LOCK_CALLS = queueing((lease) =>
-  rpc('v3lockpb.Lock/Lock', { name: LOCK, lease }, WAIT),
+export const LOCK_CALLS = blockingCall((lease) =>
+  rpc('v3lockpb.Lock/Lock', { name: LOCK, lease }, BLOCKING_CALL_OPTIONS),
 )
 
-/** The holder writes, and then unlocks, ends its session or vanishes. */
+/**
+ * Returns the calls of a client that has acquired a lock: it writes a key, and then unlocks,
+ * revokes its lease or lets the lease expire.
+ */
 export function holdLock(context: CallContext, key: string, lease: string): readonly Call[] {
   return [put(context), ...release(context, rpc('v3lockpb.Lock/Unlock', { key }), lease)]
 }
@@ -92,14 +107,17 @@ export function holdOffice(context: CallContext, leader: Message<'LeaderKey'>): 
   ]
 }
 
-/** Acts as a leader that may have been replaced long ago. */
+/** Proclaims or resigns with the last known leader key, which may no longer hold the leadership. */
 const actAsFormerLeader: CallGenerator = (context) => {
   const { leaderKey } = context.known
   if (leaderKey === undefined) return findLeader()
   return context.random.chance(70) ? proclaim(context, leaderKey) : resign(leaderKey)
 }
 
-/** A campaign with the lease of an existing candidate keeps its place, and updates its value. */
+/**
+ * Campaigns again with the lease of the last known leader. An existing candidate keeps its position
+ * in the queue, and only its value is updated.
+ */
 const campaignAgain: CallGenerator = ({ known: { leaderKey }, serial }) =>
   leaderKey === undefined
     ? findLeader()
@@ -112,12 +130,19 @@ const campaignAgain: CallGenerator = ({ known: { leaderKey }, serial }) =>
 export const ELECTION_CALLS = oneOf(
   [
     5,
-    queueing((lease, { serial }) =>
-      rpc('v3electionpb.Election/Campaign', { name: ELECTION, lease, value: `v${serial}` }, WAIT),
+    blockingCall((lease, { serial }) =>
+      rpc(
+        'v3electionpb.Election/Campaign',
+        { name: ELECTION, lease, value: `v${serial}` },
+        BLOCKING_CALL_OPTIONS,
+      ),
     ),
   ],
   [1, campaignAgain],
   [2, findLeader],
   [2, actAsFormerLeader],
-  [1, (context) => rpc('v3electionpb.Election/Observe', { name: ELECTION }, inBackground(context))],
+  [
+    1,
+    (context) => rpc('v3electionpb.Election/Observe', { name: ELECTION }, streamOptions(context)),
+  ],
 )

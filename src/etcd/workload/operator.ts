@@ -1,5 +1,5 @@
-// The parts of a workload that look at the machines, as an operator would: starting the members
-// that clients have added, and the final audit.
+// The parts of a workload that inspect the machines directly, as an operator would: starting the
+// members that clients have added, and the final audit.
 
 import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
@@ -27,17 +27,17 @@ export interface MemberStart {
 }
 
 /** Returns the member that has applied the most entries, and so has the newest member list. */
-function findNewest(hosts: readonly Host[]): MemberView | undefined {
+function findMostAdvancedMember(hosts: readonly Host[]): MemberView | undefined {
   const members = hosts.flatMap(({ member }) => member ?? [])
   return members.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]
 }
 
 /** Returns the commands for the joiners that are in the member list but not running. */
-export function startJoiners(
+export function listJoinerStarts(
   { joiners }: WorkloadConfig,
   hosts: readonly Host[],
 ): readonly MemberStart[] {
-  const listed = findNewest(hosts)?.members ?? []
+  const listed = findMostAdvancedMember(hosts)?.members ?? []
   const nameOf = ({ name, peerUrl }: ListedMember) =>
     joiners.find((joiner) => joiner.peerUrl === peerUrl)?.machine ?? name
   const cluster = listed.map((member) => `${nameOf(member)}=${member.peerUrl}`).join(',')
@@ -63,14 +63,14 @@ export interface SettledMember {
 }
 
 /**
- * Returns the members if all of them agree on a leader, and otherwise undefined. Members whose
- * machine is off and joiners that are never started do not count.
+ * Returns the members if all of them agree on a leader, and otherwise undefined. Ignores members
+ * whose machine is off and joiners that are never started.
  */
 export function listSettledMembers(
   config: WorkloadConfig,
   hosts: readonly Host[],
 ): readonly SettledMember[] | undefined {
-  const leader = findNewest(hosts.filter(({ member }) => member?.role === 'leader'))
+  const leader = findMostAdvancedMember(hosts.filter(({ member }) => member?.role === 'leader'))
   if (leader === undefined || leader.members.length < config.minMembers) return undefined
   const settled: SettledMember[] = []
   for (const { name, peerUrl, clientUrl } of leader.members) {

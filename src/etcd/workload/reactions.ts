@@ -1,4 +1,5 @@
-// What a client learns from a v3 response, and which calls it makes because of it.
+// Updates the clients' `Knowledge` from v3 responses, and chooses the calls that follow from a
+// response or an error.
 
 import { type RpcErrorName, type RpcStatus, toRpcStatus } from '../api/errors.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'
@@ -61,7 +62,7 @@ const REACTIONS: { readonly [M in MethodName]?: Reaction<M> } = {
       known.leases = [...known.leases, id].slice(-MAX_KNOWN_LEASES)
     }
   },
-  // A revoked lease is sometimes used again, which must fail.
+  // Sometimes keep a revoked lease in the known list, so that a later call uses it and must fail.
   'etcdserverpb.Lease/LeaseRevoke': (context, _, { id }) =>
     context.random.chance(70) ? forgetLease(context, id) : undefined,
   'etcdserverpb.Lease/LeaseKeepAlive': forgetIfExpired,
@@ -103,7 +104,10 @@ export function reactToResponse(
 export const isError = (failure: RpcStatus, ...names: readonly RpcErrorName[]): boolean =>
   names.some((name) => toRpcStatus(name).text === failure.text)
 
-/** Returns the calls that remove the cause of an error. */
+/**
+ * Returns the calls with which a client recovers from an error: authenticating again, reclaiming
+ * space or continuing the auth setup.
+ */
 export function reactToError(context: CallContext, call: Rpc, failure: RpcStatus): readonly Call[] {
   if (isError(failure, 'invalid-token', 'user-name-empty')) return [authenticate(context.client)]
   if (isError(failure, 'no-space'))

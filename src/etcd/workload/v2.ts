@@ -9,7 +9,7 @@ import {
   type KeysCall,
   oneOf,
 } from './call.ts'
-import { inBackground } from './kv.ts'
+import { streamOptions } from './kv.ts'
 
 export const keysCall = (
   method: KeysCall['method'],
@@ -26,7 +26,10 @@ export const keysCall = (
 
 const newValue = ({ serial }: CallContext): string => `value=v${serial}`
 
-/** Returns a key with a condition that holds if the key is still as it was last seen. */
+/**
+ * Returns the path and query of a conditional write. The condition holds if the key has not changed
+ * since a client last saw it.
+ */
 function drawCondition(context: CallContext): string {
   const key = `/${drawKey(context)}`
   const { value = 'none', index = 1 } = context.known.v2Keys[key] ?? {}
@@ -121,10 +124,10 @@ export const V2_WATCH_CALLS: CallGenerator = (context) => {
     Math.max(1, known.v2Index - random.between(0, 8)),
   ])
   const query = `${index === 0 ? '' : `&waitIndex=${index}`}${random.chance(30) ? '&stream=true' : ''}`
-  return keysCall('GET', `${target}${query}`, '', inBackground(context))
+  return keysCall('GET', `${target}${query}`, '', streamOptions(context))
 }
 
-/** Remembers the node in a response. */
+/** Updates the clients' `Knowledge` with the node in a v2 response. */
 export function learnFromKeysResponse({ known }: CallContext, call: KeysCall, body: string): void {
   const node = parseJsonObject(body)?.node
   if (!isJsonObject(node)) return

@@ -1,13 +1,14 @@
 // Clients that react to responses, in the manner of the traffic of etcd's robustness tests.
 //
-// A workload is plain data (`Workload`) and does no I/O. The world tells it when one of its
-// requests is sent or ends, and it returns the next requests, which the world schedules as ordinary
-// actions. A run can therefore be forked, and a trace turned into a scenario of fixed requests.
+// A workload is plain data (`Workload`) and does no I/O. The world notifies the workload when one
+// of its requests is sent or ends, and the workload returns the next requests, which the world
+// schedules as ordinary actions. A run can therefore be forked, and a trace turned into a scenario
+// of fixed requests.
 //
 // Each client draws calls from the groups in `WorkloadConfig.mix` (kv.ts, leases.ts, admin.ts,
 // v2.ts). All clients use one small set of keys and share what they have learned (reactions.ts), so
-// that features meet. When the clients stop, a final audit (operator.ts) waits for the members to
-// agree on a leader, and writes and reads through each of them.
+// that different features interact. When the clients stop, a final audit (operator.ts) waits for
+// the members to agree on a leader, and writes and reads through each of them.
 
 import { Random } from '../../base/random.ts'
 import { type Micros, ms, type SimTime, seconds } from '../../base/time.ts'
@@ -34,9 +35,9 @@ import { ELECTION_CALLS, LEASE_CALLS, LOCK_CALLS } from './leases.ts'
 import {
   auditCalls,
   type Host,
+  listJoinerStarts,
   listSettledMembers,
   type MemberStart,
-  startJoiners,
 } from './operator.ts'
 import { isError, reactToError, reactToResponse } from './reactions.ts'
 import { learnFromKeysResponse, V2_CALLS, V2_TTL_CALLS, V2_WATCH_CALLS } from './v2.ts'
@@ -60,7 +61,7 @@ const GENERATORS: Readonly<Record<WorkloadFeature, CallGenerator>> = {
 }
 
 interface Client {
-  /** Calls to make before drawing a new one. */
+  /** The client's queued calls, which it makes before it draws a new random call. */
   readonly plan: readonly Call[]
   /** The auth token, or an empty string. */
   readonly token: string
@@ -69,7 +70,7 @@ interface Client {
 interface PendingCall {
   readonly client: number
   readonly call: Call
-  /** The latest part of the response. */
+  /** The most recent chunk of the response. */
   readonly lastChunk: ResponseBody
 }
 
@@ -83,9 +84,12 @@ export interface Workload {
   readonly config: WorkloadConfig
   readonly endsAt: SimTime
   readonly known: Knowledge
-  /** By client number. The auditor comes last, and has an even number so that it is root. */
+  /**
+   * The clients, indexed by client number. The last one performs the final audit, and has an even
+   * number so that it logs in as root.
+   */
   readonly clients: Client[]
-  /** By request ID. */
+  /** The calls in flight, by request ID. */
   readonly pending: Map<string, PendingCall>
   requests: number
   serial: number
@@ -117,9 +121,12 @@ export interface WorkloadEnv {
   start(member: MemberStart): void
 }
 
-/** Open streams multiply the cost of each write. */
+/**
+ * The maximum number of background calls in flight. Each open stream makes every write more
+ * expensive to simulate.
+ */
 const MAX_BACKGROUND_CALLS = 8
-/** How often the operator looks at the machines. */
+/** How often `runOperator` inspects the machines. */
 export const OPERATOR_INTERVAL_US = ms(200)
 
 const auditorOf = ({ clients }: WorkloadConfig): number => clients + (clients % 2)
@@ -151,7 +158,10 @@ export const cloneWorkload = (workload: Workload): Workload => ({
   pending: new Map(workload.pending),
 })
 
-/** Each decision has a PRNG of its own, so that the workload's state needs none. */
+/**
+ * Creates the context for one decision of a client. Each context has a newly seeded PRNG, so the
+ * workload's state does not have to include one.
+ */
 function createContext(workload: Workload, client: number, env: WorkloadEnv): CallContext {
   workload.serial += 1
   const { config, known, serial } = workload
@@ -165,7 +175,7 @@ function updateClient({ clients }: Workload, client: number, change: Partial<Cli
 const planOf = ({ clients }: Workload, client: number): readonly Call[] =>
   clients[client]?.plan ?? []
 
-/** Sends a client's next call, unless its time is up. */
+/** Sends a client's next call, unless it would be sent after the end of the workload. */
 function continueClient(workload: Workload, context: CallContext, env: WorkloadEnv): void {
   const { config, random, client } = context
   const [call = drawCall(workload, context), ...plan] = planOf(workload, client)
@@ -186,7 +196,8 @@ function drawCall({ pending }: Workload, context: CallContext): Call {
   const call = GENERATORS[feature](context)
   if (isBusy)
     return call.isBackground ? { ...call, isBackground: false, timeoutUs: config.timeoutUs } : call
-  // Otherwise every client would soon be waiting for an unreachable member, just when it matters.
+  // Half of the simple KV calls run in the background. Otherwise, during a fault, every client
+  // would soon be blocked on an unreachable member and the traffic would stop.
   const isImpatient = feature === 'kv' && call.next === undefined && random.chance(50)
   return isImpatient ? { ...call, isBackground: true } : call
 }
@@ -202,7 +213,8 @@ function send(
   const listed = known.members.flatMap(({ clientUrls }) => clientUrls)
   const endpoint =
     call.endpoint ?? random.pick(listed.length > 0 && random.chance(80) ? listed : config.endpoints)
-  // A stream may see the cluster recover, but must not hold up the audit for long.
+  // A stream may stay open while the cluster recovers, but ends at most 1 s after the clients stop,
+  // so that it does not delay the audit.
   const timeoutUs = Math.min(
     call.timeoutUs ?? config.timeoutUs,
     Math.max(0, workload.endsAt - at) + seconds(1),
@@ -213,7 +225,7 @@ function send(
   env.send({ at, id, call, endpoint, timeoutUs, token: workload.clients[client]?.token ?? '' })
 }
 
-/** Lets a client go on if the request that it has just sent runs in the background. */
+/** If the request that was just sent is a background call, sends the client's next call. */
 export function handleRequestSent(workload: Workload, id: string, env: WorkloadEnv): void {
   const pending = workload.pending.get(id)
   if (pending?.call.isBackground !== true) return
@@ -284,7 +296,8 @@ function react(
     if (isError(failure, 'auth-not-enabled', 'invalid-token'))
       updateClient(workload, client, { token: '' })
     const isAudit = client === auditorOf(config)
-    // The audit cannot know of a compaction whose client gave up.
+    // The audit accepts a `compacted` error, because a compaction whose client timed out may have
+    // succeeded without the workload knowing.
     if (isAudit && isError(failure, 'compacted')) return { isOk: true, next: [] }
     const isFull = isAudit && isError(failure, 'no-space')
     return {
@@ -300,7 +313,7 @@ function react(
 /** Runs every `OPERATOR_INTERVAL_US`: starts added members and, at the end, drives the audit. */
 export function runOperator(workload: Workload, env: WorkloadEnv): void {
   const { config, known } = workload
-  if (known.added > 0) for (const member of startJoiners(config, env.hosts())) env.start(member)
+  if (known.added > 0) for (const member of listJoinerStarts(config, env.hosts())) env.start(member)
   if (env.now >= workload.endsAt) continueAudit(workload, env)
 }
 

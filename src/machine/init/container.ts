@@ -12,7 +12,7 @@ export interface CommandContext {
 /** An etcd container, as the equivalent plain command. */
 interface EtcdContainer {
   readonly command: Command
-  /** Such as `3.5.16`. Empty if the image has no version tag. */
+  /** The version in the image tag, such as `3.5.16`. Empty if the image has no version tag. */
   readonly imageTag: string
 }
 

@@ -17,15 +17,21 @@ function commandLines(text: string): readonly { readonly line: string; readonly 
   })
 }
 
-/** The flags of the etcd version that a file is for. */
+/** The flags of the etcd version that the linted file targets. */
 export interface KnownFlags {
-  /** Without dashes. */
+  /** The flag names, without leading dashes. */
   readonly names: readonly string[]
-  /** Says which other versions have a flag that this one lacks, if any do. */
+  /**
+   * Describes which other etcd versions have a flag that the target version lacks. Returns
+   * undefined if there are none.
+   */
   describeVersions(name: string): string | undefined
 }
 
-/** Reports variables of another etcd version, which etcd ignores with a mere warning. */
+/**
+ * Reports `ETCD_*` variables that only other etcd versions know. The target version ignores them
+ * and only logs a warning.
+ */
 export const findIgnoredVariables = (
   { text, at: path }: UnitContent,
   flags: KnownFlags,

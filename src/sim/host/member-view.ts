@@ -84,7 +84,7 @@ export interface MemberView {
    */
   readonly changes?: () => readonly KeyRevision[]
   /**
-   * Returns what the member's data directory holds. Absent if the member has no v3 API.
+   * Returns the contents of the member's data directory. Absent if the member has no v3 API.
    *
    * @internal
    */

@@ -1,6 +1,6 @@
-// What the playground's Raft view shows of a member and of a message, in the same terms for the two
-// Raft implementations. Nothing here is computed unless a run is observed
-// (`world/runtime/raft-observer.ts`).
+// The descriptions of members and messages that the playground's Raft view shows. Both Raft
+// implementations (goraft and etcd-io/raft) produce these types. They are computed only while a
+// `RaftObserver` (`world/runtime/raft-observer.ts`) is attached to the world.
 
 import type { TimerName } from './process.ts'
 
@@ -37,7 +37,7 @@ export interface RaftStatus {
   readonly votes: number
   readonly commitIndex: number
   readonly lastIndex: number
-  /** This member's copy of the configuration. */
+  /** The voters in this member's copy of the Raft configuration. */
   readonly voters: readonly string[]
   readonly learners: readonly string[]
   /** A leader's match and next index for each other member. Empty in other roles. */
@@ -50,15 +50,15 @@ export interface RaftStatus {
 
 /** A read-only view of a member's Raft node. It is valid until the member's next input. */
 export interface RaftView {
-  /** Identifies the member to a `MachineResolver`. */
+  /** The member's ID, in the form that a `MachineResolver` accepts. */
   readonly id: string
   /** The timer (with key 0) whose expiry starts an election, unless the member is the leader. */
   readonly electionTimer: TimerName
   readonly lastIndex: number
   readonly status: (machineOf: MachineResolver) => RaftStatus
-  /** Returns -1 if the index is not in the log. */
+  /** Returns the term of the entry at `index`, or -1 if the index is not in the log. */
   readonly termAt: (index: number) => number
-  /** Returns undefined if the index is not in the log. */
+  /** Returns the entry at `index`, or undefined if the index is not in the log. */
   readonly entryAt: (index: number, machineOf: MachineResolver) => RaftEntryView | undefined
 }
 
@@ -67,11 +67,11 @@ export interface RaftMessageView {
   readonly type: 'heartbeat' | 'append' | 'vote' | 'pre-vote' | 'snapshot' | 'proposal' | 'other'
   /** The name in the Raft library, such as `MsgApp`. */
   readonly name: string
-  /** Null for a request. */
+  /** The outcome that a response reports. Null if the message is a request. */
   readonly response: 'accepted' | 'rejected' | null
   /** The last index that a response to an append reports; null in other messages. */
   readonly acknowledged: number | null
-  /** The fields that matter for this type, under the library's names. */
+  /** The message fields that this type of message uses, named as in the Raft library. */
   readonly fields: Readonly<Record<string, number | boolean>>
   readonly entries: readonly RaftEntryView[]
 }

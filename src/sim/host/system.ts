@@ -33,7 +33,10 @@ export interface System {
    * not depend on it.
    */
   readonly machine: string
-  /** The etcd version of this process: its machine's, unless it was started with another. */
+  /**
+   * The etcd version of this process. It is the version installed on the machine, unless the
+   * process was started with a different one.
+   */
   readonly etcdVersion: EtcdVersion
   /** Returns the machine's monotonic clock in microseconds. It is subject to clock drift. */
   monotonic(): Micros
@@ -65,7 +68,7 @@ export interface System {
    *
    * @param address One of the machine's addresses, or a wildcard (empty, `0.0.0.0` or `::`).
    *   Default: all addresses.
-   * @param tls What the listener accepts. Default: any client.
+   * @param tls The TLS mode of the listener. Default: accept clients with and without TLS.
    */
   listen(port: number, address?: string, tls?: ListenerTls): ListenResult
   /** Returns the IP address of a host name or address, or undefined if it does not resolve. */
@@ -116,7 +119,10 @@ export interface System {
   exitBySignal(signal: Signal): void
 }
 
-/** The additional privileges of an operator's tool: access to files that are not its own. */
+/**
+ * The `System` of an operator's tool such as etcdctl, which can also access the files of other
+ * programs and the backup storage.
+ */
 export interface ToolSystem extends System {
   /** Returns the files of another program on this machine. */
   diskOf(program: string): Disk
@@ -130,7 +136,7 @@ export interface InitSystem extends System {
    * Starts a program by name, after a random startup delay. `source` identifies its lines in the
    * journal.
    *
-   * @param etcdVersion Default: the machine's.
+   * @param etcdVersion Default: the version installed on the machine.
    */
   spawn(
     program: string,

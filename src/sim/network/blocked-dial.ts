@@ -28,7 +28,10 @@ export function reportBlockedDial(
   env.emit(from, { kind: 'dial.blocked', to, address, reason })
 }
 
-/** Emits `dial.tls-failed`, once per host, address and way of failing. */
+/**
+ * Emits `dial.tls-failed`, once for each combination of client host, server address, client TLS
+ * mode and failure.
+ */
 export function reportFailedHandshake(
   network: Network,
   env: NetworkEnv,

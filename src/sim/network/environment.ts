@@ -37,7 +37,7 @@ export type NetworkInput =
     }
   | { readonly kind: 'failed'; readonly exchange: ExchangeId; readonly failure: ConnectionFailure }
 
-/** An input to a TLS listener: it rejected a connection from the IP address `client`. */
+/** An input that notifies a TLS listener of a failed handshake with the IP address `client`. */
 export interface RejectedHandshake {
   readonly kind: 'handshake-rejected'
   readonly connection: number

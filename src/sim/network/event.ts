@@ -10,7 +10,10 @@ export type NetworkEvent =
   | LinkDropping
   | LinkDelivering
   | DialBlocked
-  /** The first TLS failure of a host that dialled `address` (`ip:port`, on `to`) with `scheme`. */
+  /**
+   * A host dialled `address` (`ip:port`, on the host `to`) with `scheme`, and the TLS handshake
+   * failed. Repetitions of the same failure are not recorded.
+   */
   | {
       readonly kind: 'dial.tls-failed'
       readonly to: string

@@ -1,6 +1,6 @@
 import type { ConnectionFailure, Endpoint } from './http.ts'
 
-/** The error at the TLS end of a connection whose other end uses plain text. */
+/** The error that the TLS side of a connection reports when the other side sends plain text. */
 export const NOT_A_HANDSHAKE = 'tls: first record does not look like a TLS handshake'
 
 /**

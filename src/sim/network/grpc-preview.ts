@@ -1,9 +1,12 @@
 import { isJsonObject } from '../../base/json.ts'
 import { type Body, type GrpcBody, isGrpcBody } from './http.ts'
 
-/** The part of an event that says what a gRPC request or response was about. */
+/** The field that summarizes a gRPC request or response in a trace event. */
 export interface GrpcPreview {
-  /** The first message or the error, with long strings and lists cut short. Absent unless gRPC. */
+  /**
+   * The first message or the error, with long strings and lists truncated. Absent if the body is
+   * not gRPC.
+   */
   readonly grpcPreview?: GrpcBody
 }
 
@@ -22,7 +25,7 @@ function abridge(value: unknown): unknown {
   if (!isJsonObject(value)) return value
   if (Array.isArray(value)) return value.slice(0, MAX_LIST_LENGTH).map(abridge)
   const fields: Record<string, unknown> = {}
-  // The header is the same in nearly every response.
+  // Omit the header, which is the same in nearly every response.
   for (const name in value) if (name !== 'header') fields[name] = abridge(value[name])
   return fields
 }

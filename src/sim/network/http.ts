@@ -103,7 +103,7 @@ export interface ResponseHead {
 export interface Endpoint {
   readonly host: string
   readonly port: number
-  /** How to connect. Default: in whichever way the listener requires. */
+  /** The client's TLS mode. Default: the mode that the listener requires. */
   readonly tls?: ClientTls
 }
 

@@ -14,8 +14,8 @@ export interface RequestTarget {
 
 /**
  * Parses an absolute HTTP or HTTPS URL. Returns undefined for another scheme, a missing host or a
- * port outside 1 to 65535. The default ports are 80 and 443. An HTTPS client is taken to have a
- * certificate.
+ * port outside 1 to 65535. The default ports are 80 and 443. An HTTPS client is assumed to have a
+ * client certificate.
  */
 export function parseRequestTarget(url: string): RequestTarget | undefined {
   const parsed = parseUrl(url)

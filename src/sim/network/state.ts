@@ -125,7 +125,10 @@ export interface ResponseFault {
   readonly effect: { readonly kind: 'lost' } | { readonly kind: 'delayed'; readonly byUs: number }
   /** Counts matching requests down. The fault triggers on the one that makes it 0. */
   remaining: number
-  /** A healed fault matches nothing, and is kept to tell whether it had triggered. */
+  /**
+   * True once the fault has been healed. It then matches no request, and is kept only so that the
+   * run can report whether it ever triggered.
+   */
   readonly isHealed?: true
 }
 

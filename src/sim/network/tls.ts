@@ -1,5 +1,6 @@
-// TLS as configuration. Nothing is encrypted and every certificate counts as valid, so a handshake
-// depends only on the schemes of the two ends and on whether the client has a certificate.
+// A model of TLS that covers only its configuration. Nothing is encrypted and every certificate
+// counts as valid, so a handshake depends only on the schemes of the two ends and on whether the
+// client has a certificate.
 
 /**
  * What a listener accepts: `off` is plain text, `on` is TLS, `mutual` is TLS with a client
@@ -13,7 +14,10 @@ export type ClientTls = 'off' | 'anonymous' | 'certificate'
 /** Why a handshake failed: only one end uses TLS, or the client has no certificate. */
 export type HandshakeFailure = 'scheme-mismatch' | 'certificate-required'
 
-/** Returns the failure of a handshake, if any. An end without a TLS mode adapts to the other. */
+/**
+ * Returns the reason that a handshake fails, or undefined if it succeeds. It always succeeds if the
+ * client or the listener has no TLS mode.
+ */
 export function checkHandshake(
   client: ClientTls | undefined,
   listener: ListenerTls | undefined,

@@ -152,13 +152,13 @@ export interface Trigger {
   /** Microseconds from the event to the action. 0 means the start of the next microsecond. */
   readonly afterUs: Micros
   /**
-   * Microseconds for which the trigger stays armed. Default: until it fires, and a run in which it
-   * never does fails.
+   * How long the trigger stays armed, in microseconds. Default: until it fires. Without `withinUs`,
+   * the run fails if the trigger never fires.
    */
   readonly withinUs?: Micros
   /**
-   * Any action but another trigger. The machine name `event-machine` stands for the machine on
-   * which the last event occurred.
+   * The action to apply, which must not be another trigger. In it, the machine name `event-machine`
+   * stands for the machine on which the last matching event occurred.
    */
   readonly action: Action
 }
@@ -229,8 +229,8 @@ export type InstantAction =
    */
   | { readonly kind: 'respawn'; readonly machine: string }
   /**
-   * Installs another version of etcd on a machine, newer or older, whatever image tag its units
-   * name. A running etcd is stopped with SIGTERM and started again with the same settings.
+   * Installs a newer or older version of etcd on a machine, overriding any image tag in its units.
+   * A running etcd is stopped with SIGTERM and started again with the same settings.
    */
   | { readonly kind: 'upgrade'; readonly machine: string; readonly etcdVersion: EtcdVersion }
   /** Sends a signal to every process of a program, whether or not a unit started it. */
@@ -241,8 +241,8 @@ export type InstantAction =
       readonly signal: Signal
     }
   /**
-   * Drops the nth Raft message (1-based) to arrive from now on from one machine at another. Unlike
-   * a lost packet, it is not retransmitted by TCP, so Raft itself has to recover.
+   * Drops the `nth` Raft message (1-based, counted from now) that arrives at `to` from `from`.
+   * Unlike a lost packet, the message is not retransmitted by TCP, so Raft itself has to recover.
    */
   | {
       readonly kind: 'drop-message'

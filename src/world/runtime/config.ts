@@ -28,7 +28,7 @@ export interface WorldConfig {
   readonly steps: readonly ScheduledStep[]
   /** Names of the injected bugs that are enabled from the start. */
   readonly bugs: readonly string[]
-  /** Default: the constants of real etcd. */
+  /** Overrides for etcd's internal limits. Default: the values of real etcd. */
   readonly limits?: InternalLimits
 }
 
@@ -111,7 +111,9 @@ export const isV3Registry = (discovery: DiscoveryConfig | null): boolean =>
 /** Configuration of one machine. */
 export interface MachineConfig {
   readonly name: string
-  /** The version of etcd that is installed at the start. Default: the world's. */
+  /**
+   * The version of etcd that is installed at the start. Default: the `etcdVersion` of the world.
+   */
   readonly etcdVersion?: EtcdVersion
   /** Content of `/etc/machine-id` (32 lowercase hex digits), also used as the etcd member name. */
   readonly machineId: string

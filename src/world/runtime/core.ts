@@ -56,9 +56,14 @@ export interface ProcessContext {
   readonly system: InitSystem
 }
 
-/** Watches a world without changing it. */
+/**
+ * Receives the packets and events of a world as they are processed. It must not change the world.
+ */
 export interface CoreObserver {
-  /** Called when a packet arrives. `dropped` is the effect of a `drop-message` action. */
+  /**
+   * Called when a packet arrives. `fate` is `dropped` if a `drop-message` action removed its Raft
+   * message.
+   */
   onPacket(packet: Packet, fate: PacketFate | 'dropped'): void
   /** Called after each event, with its queue rank and its packet, if it has one. */
   afterEvent(rank: number, packet: Packet | null): void
@@ -262,7 +267,10 @@ export class Core implements NetworkEnv {
     this.contexts.delete(process.id)
   }
 
-  /** Returns an arriving packet, without its Raft message if a `drop-message` action selects it. */
+  /**
+   * Counts an arriving packet for each `drop-message` action, and returns the packet to deliver. If
+   * an action selects the packet, its Raft message is removed.
+   */
   applyMessageDrops(packet: Packet): Packet {
     if (this.messageDrops.length === 0) return packet
     const counting = this.messageDrops.filter((drop) => isCountedBy(drop, packet))

@@ -41,8 +41,9 @@ export function startDiscovery(core: Core): void {
 }
 
 /**
- * Puts the size of each token into a backend's data directory before it starts. A request would
- * race with the first member, for which a missing size is fatal.
+ * Writes the cluster size of each v3 discovery token into a backend's data directory before the
+ * backend starts. Setting the size with a request would race with the first member, which exits if
+ * the size is missing.
  */
 function storeV3Tokens(core: Core, { number, env }: DiscoveryBackend): void {
   const { tokens = [], size } = core.worldConfig.discovery ?? {}

@@ -31,8 +31,8 @@ export function buildMachines(worldConfig: WorldConfig): Machine[] {
 }
 
 /**
- * A v3 registry runs the world's version. The public service of 2014 is backed by etcd 0.4, and the
- * other services by etcd 3.4.
+ * Returns the etcd version of the discovery service's backend: the world's version for v3
+ * discovery, 0.4 for the public service of 2014, and 3.4 for the other services.
  */
 function backendVersionOf({ discovery, etcdVersion }: WorldConfig): EtcdVersion {
   if (isV3Registry(discovery)) return etcdVersion

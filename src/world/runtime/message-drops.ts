@@ -5,10 +5,10 @@ import type { Packet } from '../../sim/network/packet.ts'
 
 /** A `drop-message` action that has been applied. */
 export interface MessageDrop {
-  /** Host numbers. */
+  /** `from` and `to` are the host numbers of the sender and the receiver. */
   readonly from: number
   readonly to: number
-  /** The messages still to arrive, including the one to drop. 0 once it has been dropped. */
+  /** The number of messages still to arrive, including the one to drop. 0 after the drop. */
   readonly remaining: number
 }
 
@@ -18,7 +18,7 @@ export function raftMessageIn({ request, body }: Packet) {
   return call !== undefined && (isRaftMessage(call) || isGoRaftMessage(call)) ? call : undefined
 }
 
-/** Returns true if the drop counts this packet. */
+/** Returns true if `packet` carries a Raft message on the link of a drop that is still pending. */
 export const isCountedBy = ({ from, to, remaining }: MessageDrop, packet: Packet): boolean =>
   remaining > 0 && from === packet.from && to === packet.to && raftMessageIn(packet) !== undefined
 

@@ -16,7 +16,7 @@ export interface SpawnOptions {
   readonly source: string
   readonly options: unknown
   readonly parent: ProcessId
-  /** Default: the machine's. */
+  /** Default: the version installed on the machine. */
   readonly etcdVersion?: EtcdVersion | undefined
   /** Microseconds until the program starts. Default: random, within `startTime`. */
   readonly delayUs?: number

@@ -16,7 +16,10 @@ export interface Process {
   readonly pid: number
   /** The options passed to the program's `start`. */
   readonly options: unknown
-  /** Whether it has no parent to restart it, and is to be started again when it exits. */
+  /**
+   * True if the process is started again as soon as it exits. An `upgrade` action sets this on a
+   * process that has no parent (systemd) to restart it.
+   */
   restartsOnExit: boolean
   status: 'starting' | 'running' | 'ended'
   /** Undefined before the program starts and after it exits. */

@@ -2,13 +2,16 @@ import type { SimTime } from '../../base/time.ts'
 import type { RaftEntryView, RaftMessageView, RaftStatus } from '../../sim/host/raft-view.ts'
 import type { PacketFate } from '../../sim/network/packet.ts'
 
-/** What `RaftObserver` records, as plain data. */
+/** The member states and Raft messages that a `RaftObserver` has recorded, as plain data. */
 export interface RaftHistory {
   /** The successive states of each machine that has run a member, oldest first. */
   readonly members: Readonly<Record<string, readonly ObservedMember[]>>
-  /** Ordered by `sentAt`. */
+  /** The Raft messages, ordered by `sentAt`. */
   readonly messages: readonly ObservedMessage[]
-  /** Nothing later was recorded. Only a very long run reaches this time. */
+  /**
+   * The time at which recording stopped because the observer's record limit was reached, which
+   * happens only in very long runs. Otherwise `Number.MAX_SAFE_INTEGER`.
+   */
   readonly until: SimTime
 }
 
@@ -26,7 +29,7 @@ export interface ObservedMember extends RaftStatus {
   readonly isRunning: boolean
   /** When the election timer was last reset and when it expires; null if it is not running. */
   readonly timer: { readonly from: SimTime; readonly to: SimTime } | null
-  /** The end of the log. */
+  /** The most recent entries of the member's log. */
   readonly log: readonly LogItem[]
   /** Uncommitted entries that a leader has made this process discard. */
   readonly overwritten: readonly RaftEntryView[]
@@ -38,9 +41,14 @@ export interface ObservedMessage extends RaftMessageView {
   readonly to: string
   readonly sentAt: SimTime
   readonly arrivesAt: SimTime
-  /** Its position, from 1, among the messages that arrive on its link in the same microsecond. */
+  /**
+   * The 1-based position of the message among those that arrive on the same link in the same
+   * microsecond.
+   */
   readonly nth: number
   readonly isRetransmitted: boolean
-  /** `dropped` is the effect of a `drop-message` action. */
+  /**
+   * What happened to the packet. `dropped` means that a `drop-message` action removed the message.
+   */
   readonly fate: PacketFate | 'dropped'
 }

@@ -1,8 +1,8 @@
 // Records the Raft state of every member and every Raft message, for the playground's Raft view.
 //
-// Neither is in the trace, where heartbeats would outnumber everything else. The observer only
-// reads, and a world has none unless it is asked for, so it changes no fingerprint and other runs
-// do not pay for it.
+// The trace contains neither, because heartbeats would outnumber all other events. The observer
+// never modifies the world, so it does not change the fingerprint. It is attached only by
+// `World.observeRaft`, so it does not slow down other runs.
 
 import type { SimTime } from '../../base/time.ts'
 import { describeRaftMessage } from '../../etcd/server/inspect-raft.ts'
@@ -25,7 +25,10 @@ import type { LogItem, ObservedMember, ObservedMessage, RaftHistory } from './ra
 
 /** How many items are kept from the end of a log. */
 const LOG_WINDOW = 24
-/** How many entries are read at once. Fast-forwarding can append thousands of periodic ones. */
+/**
+ * The maximum number of log entries read in one observation. Fast-forwarding can append thousands
+ * of periodic entries at once.
+ */
 const MAX_READ = 256
 /** Observation stops after this many changes and messages, which bounds its memory. */
 const MAX_RECORDS = 100_000
@@ -34,7 +37,10 @@ export class RaftObserver implements CoreObserver {
   private readonly core: Core
   private readonly changes = new Map<string, ObservedMember[]>()
   private readonly messages: ObservedMessage[] = []
-  /** By member ID: the machine on which it was last seen, or else the one in its peer URL. */
+  /**
+   * Maps a member ID to the machine on which the member was last seen, or else to the machine in
+   * its peer URL.
+   */
   private readonly machines = new Map<string, string>()
   /** By machine: the process last seen there, and its status as JSON. */
   private readonly seen = new Map<string, { readonly process: number; readonly status: string }>()
@@ -70,7 +76,8 @@ export class RaftObserver implements CoreObserver {
         : describeGoRaftMessage(message, this.machineOf)),
       from: from.name,
       to: to.name,
-      // A packet does not tell when it was sent again, so it is shown just before it arrives.
+      // A packet does not record the time of its retransmission, so a retransmitted message is
+      // shown as sent just before it arrives.
       sentAt: isRetransmitted ? now - 1 : packet.sentAt,
       arrivesAt: now,
       nth,
@@ -121,7 +128,8 @@ export class RaftObserver implements CoreObserver {
     const seen = this.seen.get(name)
     const previous = seen?.process === process.id ? before : undefined
     const log = this.readLog(view, previous?.log ?? [])
-    // The log comes first, because it tells the peer URL of a member that has not started yet.
+    // The log must be read before the status: only the log has the peer URL of a member that has
+    // not started yet, and `machineOf` needs that URL.
     const status = view.status(this.machineOf)
     const isIdle = status.role === 'leader' || machine.paused
     const timer = isIdle ? null : this.readTimer(process, view, previous?.timer ?? null)
@@ -156,7 +164,10 @@ export class RaftObserver implements CoreObserver {
     return to === before?.to ? before : { from: core.now, to }
   }
 
-  /** Returns the end of the log, or `known` itself if the log is unchanged. */
+  /**
+   * Returns the last `LOG_WINDOW` items of the log, or the same array `known` if the log is
+   * unchanged.
+   */
   private readLog(view: RaftView, known: readonly LogItem[]): readonly LogItem[] {
     const { lastIndex } = view
     const kept = known.findLastIndex(({ last, term }) => view.termAt(last) === term) + 1

@@ -26,7 +26,7 @@ type AliasLookup = (name: string) => readonly HostRef[] | undefined
 
 /** Aliases that `select` actions bind to the leader or to followers at run time. */
 export class RoleAliases {
-  /** An alias maps to an empty list if no machine had the role. */
+  /** The machines of each alias. The list is empty if no machine had the role. */
   private readonly machines: Map<string, readonly HostRef[]>
   /** Aliases declared by `select` actions, including those that have not run yet. */
   private readonly declared: Set<string>
@@ -55,8 +55,8 @@ export class RoleAliases {
   }
 
   /**
-   * Replaces aliases with the selected machines. Returns one action for each machine of an alias,
-   * and so none if the alias matched no machine.
+   * Replaces the aliases in an action with the selected machines, as `expandAliases` does. Returns
+   * no action if an alias matched no machine.
    */
   resolve(core: Core, action: Action): readonly Action[] {
     if (action.kind === 'select') return [this.select(core, action)]
@@ -115,9 +115,10 @@ function expandHostLists(action: Action, lookup: AliasLookup): Action {
 }
 
 /**
- * A machine that an alias selects belongs to that group only, so `[[leader], [m1, m2, m3]]`
- * separates the leader from the other two. Likewise, an alias of one machine takes it out of an
- * alias of several, as in `[[leader, follower], [followers]]`.
+ * Expands the aliases in the groups of a partition so that no machine is in two groups. A machine
+ * that an alias selects is removed from groups that name it directly: `[[leader], [m1, m2, m3]]`
+ * separates the leader from the other two. A single-machine alias also takes precedence over a
+ * multi-machine alias, as in `[[leader, follower], [followers]]`.
  */
 function expandGroups(
   groups: readonly (readonly string[])[],

@@ -11,19 +11,22 @@ export const EVENT_MACHINE = 'event-machine'
 /** A trigger that is waiting for events, or for the delay after them. */
 export interface ArmedTrigger {
   readonly trigger: Trigger
-  /** When it was armed, in microseconds. */
+  /** The time at which the trigger was armed. */
   readonly since: SimTime
   /** The number of events that have matched so far. */
   readonly matched: number
-  /** When its action runs. Set once all events have occurred. */
+  /** The time at which the trigger's action runs. Set once all of its events have occurred. */
   readonly dueAt?: SimTime
 }
 
 /** The triggers of a world. */
 export class Triggers {
-  /** In the order in which they were armed. Replaced on each change, so forks can share it. */
+  /**
+   * The triggers that are waiting for events, in the order in which they were armed. The array is
+   * replaced on each change, so forks can share it.
+   */
   private armed: readonly ArmedTrigger[]
-  /** Those that have fired, and may not have run their action yet. */
+  /** The triggers that have fired. Their actions may still be waiting for `afterUs` to pass. */
   private fired: readonly ArmedTrigger[]
 
   constructor(from?: Triggers) {
@@ -56,7 +59,8 @@ export class Triggers {
       const { when, nth, afterUs, action } = armed.trigger
       const matched = armed.matched + 1
       if (matched < nth * when.length) return [{ ...armed, matched }]
-      // A step runs before the other events of its microsecond, so the next one is the earliest.
+      // Steps run before all other events of the same microsecond, so the action cannot run earlier
+      // than the next microsecond.
       const at = core.now + Math.max(1, afterUs)
       this.fired = [...this.fired, { ...armed, matched, dueAt: at }]
       steps.push({ at, action: bindEventMachine(core, action, record.machine ?? 'operator') })

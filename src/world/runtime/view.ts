@@ -61,7 +61,7 @@ export interface RunningMember {
   readonly view: MemberView
 }
 
-/** A file that a program has written. Each program has its own name space. */
+/** A file that a program has written. Each program has a separate namespace of paths. */
 export interface StoredFileName {
   readonly machine: string
   readonly program: string

@@ -25,10 +25,13 @@ import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
 import { membersOn } from './view.ts'
 
-/** Schedules an action, or a call of `Workloads.wake` if it is null. */
+/** Schedules an action. A null action schedules a call of `Workloads.wake`. */
 type Schedule = (at: SimTime, action: Action | null) => void
 
-/** Connects running workloads to a world: client events go in, and actions come out. */
+/**
+ * Connects the running workloads to a world: passes client events to them, and schedules their
+ * requests as actions.
+ */
 export class Workloads {
   private running: readonly Workload[]
   /** The number of workloads that have finished. */

@@ -58,7 +58,10 @@ export interface WorldExtensions {
   readonly programs?: readonly AnyProgram[]
 }
 
-/** See `World.missingCounts`. */
+/**
+ * For each `tamper-response` and `drop-message` action, the number of matching requests or messages
+ * that have yet to arrive for it to take effect.
+ */
 export type MissingCounts = Readonly<Record<'tamper-response' | 'drop-message', readonly number[]>>
 
 /** Limits for `runUntil`. The returned `StopReason` says which one was reached. */
@@ -78,11 +81,11 @@ export interface WorldLimits {
 }
 
 /**
- * Queue ranks of steps. At equal times, those that react to an event run last, so that their order
- * does not depend on whether the others were scheduled in advance.
+ * The queue ranks of steps. At equal times, steps that react to an event run after planned steps,
+ * so that the order does not depend on how far in advance the planned steps were scheduled.
  */
-const PLANNED = eventRank(STEP_EVENT, 0)
-const REACTION = eventRank(STEP_EVENT, 1)
+const PLANNED_STEP_RANK = eventRank(STEP_EVENT, 0)
+const REACTION_STEP_RANK = eventRank(STEP_EVENT, 1)
 
 const MAX_EVENTS = 1_000_000_000
 const makeHost: HostFactory = (core, process, row) => new ProcessHost(core, process, row)
@@ -109,13 +112,13 @@ export class World {
     this.triggers = new Triggers(from?.triggers)
     this.workloads = new Workloads(
       core,
-      (at, action) => this.enqueue(at, action, REACTION),
+      (at, action) => this.enqueue(at, action, REACTION_STEP_RANK),
       from?.workloads,
     )
     core.observe = (record) => {
       this.workloads.observe(record.event)
       for (const { at, action } of this.triggers.observe(core, record))
-        this.enqueue(at, action, REACTION)
+        this.enqueue(at, action, REACTION_STEP_RANK)
     }
   }
 
@@ -289,7 +292,7 @@ export class World {
   schedule(at: SimTime, action: Action): number {
     assert(at >= this.now, 'a step must not be scheduled in the past')
     this.validate(action)
-    return this.enqueue(at, action, PLANNED)
+    return this.enqueue(at, action, PLANNED_STEP_RANK)
   }
 
   private validate(action: Action): void {
@@ -350,7 +353,10 @@ export class World {
     return listMachines(this.core)
   }
 
-  /** Returns how many more requests or messages each such action so far needed, oldest first. */
+  /**
+   * Returns, for each `tamper-response` and `drop-message` action applied so far (oldest first),
+   * how many more matching requests or messages must arrive for it to take effect.
+   */
   missingCounts(): MissingCounts {
     const { network, messageDrops } = this.core
     return {

@@ -36,7 +36,7 @@ export interface TraceFooter {
   readonly verdicts: readonly {
     readonly name: string
     readonly holds: boolean
-    /** How many things an invariant checked. Absent for an expectation. */
+    /** The number of items that an invariant checked. Absent for an expectation. */
     readonly checked?: number
   }[]
   /** Why the run failed, as in `Run.failures`. Absent if it passed. */

@@ -273,18 +273,18 @@ const isRepetition = (events: Part['events']): events is EventBatch<TraceRecord<
 /** Returns the body length of an event. Only request and response bodies can be large. */
 function bodyLength(event: TraceEvent): number {
   if (event.kind === 'action.applied')
-    return 'body' in event.action ? lengthOf(event.action.body) : 0
-  if ('grpc' in event) return lengthOf(event.grpc)
+    return 'body' in event.action ? totalStringLength(event.action.body) : 0
+  if ('grpc' in event) return totalStringLength(event.grpc)
   return 'body' in event ? event.body.length : 0
 }
 
 /** Returns the total length of the strings in a value. */
-function lengthOf(value: unknown): number {
+function totalStringLength(value: unknown): number {
   if (typeof value === 'string') return value.length
   if (!isJsonObject(value)) return 0
   let length = 0
-  if (Array.isArray(value)) for (const item of value) length += lengthOf(item)
-  else for (const name in value) length += lengthOf(value[name])
+  if (Array.isArray(value)) for (const item of value) length += totalStringLength(item)
+  else for (const name in value) length += totalStringLength(value[name])
   return length
 }
 

@@ -7,14 +7,17 @@ import { allOperations, readOf } from './kv.ts'
 import {
   type Call,
   type Context,
-  MAX_REMEMBERED,
+  MAX_RETAINED,
   nameOf,
   type Outcome,
   requestOf,
   responseOf,
 } from './state.ts'
 
-/** `either` where releases differ, or the documentation is silent. */
+/**
+ * The expected result of a permission check. It is `either` if releases differ or the documentation
+ * does not say.
+ */
 type Decision = 'allow' | 'deny' | 'either'
 
 const read = (range: KeyRange): Access => ({ isWrite: false, range })
@@ -32,21 +35,30 @@ function putAccesses(context: Context, put: Message<'PutRequest'>): readonly Acc
 const deleteAccesses = (range: Message<'DeleteRangeRequest'>): readonly Access[] =>
   range.prevKv ? [write(range), read(range)] : [write(range)]
 
-/** @param ofPut Returns the accesses of a put. */
+/**
+ * Returns the accesses that a txn's compares and the given operations need.
+ *
+ * @param ofPut Returns the accesses that a put needs.
+ */
 function txnAccesses(
   { compare }: Message<'TxnRequest'>,
   operations: readonly Message<'RequestOp'>[],
-  ofPut: (put: Message<'PutRequest'>) => readonly Access[],
+  accessesOfPut: (put: Message<'PutRequest'>) => readonly Access[],
 ): readonly Access[] {
   const nested = operations.flatMap(({ requestRange, requestPut, requestDeleteRange }) => [
     ...(requestRange ? [read(requestRange)] : []),
-    ...(requestPut ? ofPut(requestPut) : []),
+    ...(requestPut ? accessesOfPut(requestPut) : []),
     ...(requestDeleteRange ? deleteAccesses(requestDeleteRange) : []),
   ])
   return [...compare.map(read), ...nested]
 }
 
-/** @param required Accesses that every release checks. `all` includes those that only some do. */
+/**
+ * Decides whether a user may make a set of accesses.
+ *
+ * @param required The accesses that every release checks.
+ * @param all The required accesses, plus those that only some releases check.
+ */
 function decideAccesses(
   { history }: Context,
   user: string,
@@ -95,7 +107,7 @@ function decide(context: Context, user: string, operation: V3Request): Decision 
       return operation.request.name === user ? 'either' : 'deny'
     case 'role-get':
       return auth.users.get(user)?.roles.includes(operation.request.role) ? 'allow' : 'deny'
-    // Early releases of 3.5 and 3.6 require the root role for it.
+    // Early releases of 3.5 and 3.6 require the root role for AuthStatus.
     case 'auth-status':
       return 'either'
     default:
@@ -123,7 +135,8 @@ export function checkPermission(
   if (!isDenied && (refusal !== undefined || !isEnabled)) return
   context.state.checked['auth-enforced'] += 1
   const decision = decide(context, user, operation)
-  // A request that was proposed before authentication was enabled names no user.
+  // A request that was proposed before authentication was enabled has no user, so `decide` may
+  // return `either`, which is never a violation.
   if (decision !== (isDenied ? 'allow' : 'deny')) return
   const verb = isDenied ? 'denied a permitted' : 'allowed a forbidden'
   context.report('auth-enforced', `user "${user}" was ${verb} ${operation.kind}`)
@@ -136,7 +149,10 @@ const ADMIN_CALL =
 const STRICT_CALL =
   /^etcdserverpb\.(Lease\/.*|KV\/Compact|Cluster\/MemberList|Maintenance\/(Status|Alarm))$/
 
-/** Whether a member must refuse a request on arrival. KV requests are judged when they execute. */
+/**
+ * Returns true if the member must reject a request as soon as it arrives. KV requests are checked
+ * later, when they execute.
+ */
 export function isForbidden(context: Context, call: Call): boolean {
   const { model } = context.history
   const { method, user } = call
@@ -172,7 +188,10 @@ export function identifyCaller(
   return { user: issued.user, isTokenRevoked: isRevoked && model.auth.isEnabled }
 }
 
-/** Call after an entry has changed users or roles. */
+/**
+ * Records the tokens that an auth change revokes. Call it after an entry has changed users or
+ * roles.
+ */
 export function trackAuthChange(context: Context, operation: V3Request, index: number): void {
   const { tokensRevokedAt } = context.history
   if (operation.kind === 'auth-disable') tokensRevokedAt.set('', index)
@@ -182,7 +201,10 @@ export function trackAuthChange(context: Context, operation: V3Request, index: n
   trackLogins(context)
 }
 
-/** Shows the current users to the Authenticate calls in progress. */
+/**
+ * Adds the current auth state to each Authenticate call in progress, which may check its password
+ * against any state since its arrival.
+ */
 export function trackLogins({ shadow, history }: Context): void {
   for (const call of shadow.calls.values()) {
     if (call.auths.length > 0) call.auths = [...call.auths, history.model.auth]
@@ -213,7 +235,7 @@ export function checkAuthOutcome(context: Context, call: Call, outcome: Outcome)
     context.report('auth-enforced', `the correct password of user "${login.name}" was refused`)
   } else if (!verdicts.includes(true)) {
     context.report('auth-enforced', `a wrong password of user "${login.name}" was accepted`)
-  } else if (call.entry !== undefined && tokens.size < MAX_REMEMBERED) {
+  } else if (call.entry !== undefined && tokens.size < MAX_RETAINED) {
     const { token = '' } = responseOf('etcdserverpb.Auth/Authenticate', outcome)
     tokens.set(token, { user: login.name, index: call.entry.index })
   }

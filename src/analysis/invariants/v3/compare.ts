@@ -59,7 +59,10 @@ function compareValues(
   return one === other ? undefined : ` ${one} instead of ${other}`
 }
 
-/** Errors that state a fact about the replicated data, unlike timeouts or invalid requests. */
+/**
+ * The errors that depend only on the replicated state, so that the model can predict them. Timeouts
+ * and invalid requests are not among them.
+ */
 const DEFINITE_ERRORS: ReadonlySet<RpcErrorName> = new Set<RpcErrorName>([
   'compacted',
   'future-revision',
@@ -76,7 +79,10 @@ const DEFINITE_ERRORS: ReadonlySet<RpcErrorName> = new Set<RpcErrorName>([
 export const isDefiniteError = ({ error }: Extract<Outcome, { error: unknown }>): boolean =>
   typeof error === 'string' && DEFINITE_ERRORS.has(error)
 
-/** Describes how an outcome contradicts the model, as a clause whose subject is the call. */
+/**
+ * Describes how an outcome contradicts the model, such as "failed with compacted, but succeeds in
+ * the model". Returns undefined if it does not.
+ */
 export function findContradiction(outcome: Outcome, expected: RpcResult): string | undefined {
   if ('error' in outcome) {
     const { error } = outcome

@@ -7,7 +7,7 @@ import { findContradiction, findDifference, isDefiniteError } from './compare.ts
 import {
   type Call,
   type Context,
-  MAX_REMEMBERED,
+  MAX_RETAINED,
   nameOf,
   type Outcome,
   requestOf,
@@ -70,8 +70,8 @@ export function isLinearizable(call: Call): boolean {
 }
 
 /**
- * Checks the outcome of a read against the member's current state, and that of a write against the
- * entry that executed it.
+ * Checks a read's outcome against the current state of the member's model, and a write's outcome
+ * against the model's result for the entry that executed the write.
  */
 export function checkAgainstModel(context: Context, call: Call, outcome: Outcome): void {
   const read = readOf(call)
@@ -124,8 +124,8 @@ function hasOverlap(txn: Message<'TxnRequest'>): boolean {
 }
 
 /**
- * Whether a transaction has an overlap that etcd must notice. It overlooks some that involve an open
- * range, or two transactions that are nested side by side.
+ * Returns true if a transaction has overlapping writes that etcd must reject. etcd overlooks some
+ * overlaps that involve an open range or two sibling nested transactions.
  *
  * @param outer The operations of the enclosing branches.
  */
@@ -144,23 +144,28 @@ function hasRefusedOverlap(
   })
 }
 
-/** Members that hash the same range of revisions must agree. */
+/** Checks that members which hash the same range of revisions return the same hash. */
 export function checkHash(context: Context, call: Call, response: TypedMessage): void {
   const { state, shadow } = context
   const { machine, settings } = shadow
   const request = requestOf(call, 'etcdserverpb.Maintenance/HashKV')
-  if (request === undefined || request.revision < 0 || state.reborn.has(settings.clusterId)) return
+  if (
+    request === undefined ||
+    request.revision < 0 ||
+    state.recreatedClusters.has(settings.clusterId)
+  )
+    return
   const { hash = 0, compactRevision } = responseOf('etcdserverpb.Maintenance/HashKV', response)
   const revision = request.revision || revisionOf(response)
   const key = `${settings.clusterId} ${revision} ${compactRevision}`
   const first = state.hashes.get(key) ?? { hash, machine }
-  if (state.hashes.size < MAX_REMEMBERED) state.hashes.set(key, first)
+  if (state.hashes.size < MAX_RETAINED) state.hashes.set(key, first)
   if (first.hash === hash) return
   const problem = `a HashKV of revision ${revision} returned ${hash}, but ${first.machine} returned ${first.hash}`
   context.report('kv-matches-model', problem, { revision })
 }
 
-/** No response may claim a revision that the member has not reached. */
+/** Checks that a response's header has no revision that the member has not reached. */
 export function checkHeader(context: Context, call: Call, response: TypedMessage): void {
   const revision = revisionOf(response)
   const { revision: current } = context.history.model.kv
@@ -174,15 +179,15 @@ const signatureOf = ({ key, value }: Message<'PutRequest'>): string => `${key}\0
 
 export function recordPut({ state: { puts } }: Context, call: Call): void {
   const put = requestOf(call, 'etcdserverpb.KV/Put')
-  if (put === undefined || (puts.size >= MAX_REMEMBERED && !puts.has(signatureOf(put)))) return
+  if (put === undefined || (puts.size >= MAX_RETAINED && !puts.has(signatureOf(put)))) return
   puts.set(signatureOf(put), (puts.get(signatureOf(put)) ?? 0) + 1)
 }
 
-/** A request takes effect at most once, even if its client never learns the outcome. */
+/** Checks that a put takes effect at most once, even if its client never learns the outcome. */
 export function checkPutOnce(context: Context, put: Message<'PutRequest'>, index: number): void {
-  const { puts, lastPutIndexes, reborn } = context.state
+  const { puts, lastPutIndexes, recreatedClusters } = context.state
   const { clusterId } = context.shadow.settings
-  if (index <= (lastPutIndexes.get(clusterId) ?? 0) || reborn.has(clusterId)) return
+  if (index <= (lastPutIndexes.get(clusterId) ?? 0) || recreatedClusters.has(clusterId)) return
   lastPutIndexes.set(clusterId, index)
   const uncommitted = puts.get(signatureOf(put))
   if (uncommitted === undefined) return
@@ -193,12 +198,13 @@ export function checkPutOnce(context: Context, put: Message<'PutRequest'>, index
   }
 }
 
-/** Indexed by `AlarmType`. */
+/** The error that each alarm causes, indexed by `AlarmType`. */
 const ALARM_ERRORS = [undefined, 'no-space', 'corrupt'] as const
 
 /**
- * A put is refused while an alarm is active, and no request is refused for an alarm that is not.
- * Once alarms of both types were raised, etcd may enforce neither.
+ * Checks that puts are rejected while an alarm is active, and that no request is rejected because
+ * of an inactive alarm. The first check is skipped once both types of alarm have been raised,
+ * because etcd may then enforce neither.
  */
 export function checkAlarms(
   context: Context,

@@ -7,16 +7,22 @@ import {
   type Call,
   type Context,
   type LeaseTimer,
-  MAX_REMEMBERED,
+  MAX_RETAINED,
   type OwedEntry,
   requestOf,
   responseOf,
 } from './state.ts'
 
-/** The leader looks for expired leases every 500 ms, and proposes a revocation again after 3 s. */
+/**
+ * The leader scans for expired leases every 500 ms, so an action that is `SCAN_DEADLINE_US` late is
+ * overdue. It retries a revocation after `RETRY_US`.
+ */
 const SCAN_DEADLINE_US = seconds(1)
 const RETRY_US = seconds(3)
-/** With more leases, etcd spreads out expirations and no deadline is checked. */
+/**
+ * Deadlines are checked only up to this number of leases. With more, etcd spreads out their
+ * expirations.
+ */
 const MAX_TIMED_LEASES = 500
 const CHECKPOINT_INTERVAL_SECONDS = 300
 
@@ -25,7 +31,7 @@ const timerAt = (deadlineUs: Micros): LeaseTimer => ({
   latestUs: deadlineUs,
 })
 
-/** Forgets the timers of a member that is no longer the leader of their term. */
+/** Clears a member's lease timers once it no longer leads the term in which it started them. */
 export function trackLeadership({ shadow, source }: Context): void {
   if (shadow.timerTerm === 0 || shadow.timerTerm === source.leaderTerm) return
   shadow.timerTerm = 0
@@ -33,8 +39,8 @@ export function trackLeadership({ shadow, source }: Context): void {
 }
 
 /**
- * With the first entry of its term, a leader restarts every lease from its TTL or its checkpoint,
- * extended by one election timeout.
+ * Starts the timers of all leases when a leader applies the first entry of its term. Each runs for
+ * the lease's TTL or checkpointed TTL, plus one election timeout.
  */
 export function startTimers(context: Context, entryTerm: number): void {
   const { state, shadow, history, source } = context
@@ -49,7 +55,7 @@ export function startTimers(context: Context, entryTerm: number): void {
   }
 }
 
-/** Call after a lease was granted, renewed or revoked. */
+/** Restarts a lease's timer after a grant or renewal, or removes the timer after a revocation. */
 export function resetTimer({ shadow, history, source }: Context, id: string): void {
   const lease = history.model.leases.get(id)
   if (lease === undefined || shadow.timerTerm === 0) shadow.timers.delete(id)
@@ -57,8 +63,9 @@ export function resetTimer({ shadow, history, source }: Context, id: string): vo
 }
 
 /**
- * Call when the leader starts to count a lease down or applies its checkpoint. The next checkpoint
- * is due after one interval, provided that part of the TTL has elapsed by then and part is left.
+ * Sets the time at which a lease's next checkpoint is due. Call it when the leader starts the
+ * lease's timer or applies its checkpoint. A checkpoint is due after one interval, provided that
+ * the lease has then used part of its TTL and has part left.
  */
 export function planCheckpoint({ shadow, history, source }: Context, id: string): void {
   const { checkpoints, limits } = shadow.settings
@@ -74,7 +81,10 @@ export function planCheckpoint({ shadow, history, source }: Context, id: string)
   shadow.timers.set(id, { ...timer, checkpointUs: isNeeded ? dueUs : undefined })
 }
 
-/** The next leader resumes from a checkpoint, so it must be the remaining TTL, rounded up. */
+/**
+ * Checks that a checkpoint records the lease's remaining TTL, rounded up, because the next leader
+ * resumes from that value.
+ */
 export function checkCheckpoint(context: Context, event: ApiEventOf<'lease.checkpointed'>): void {
   const { shadow, source } = context
   const timer = shadow.timers.get(event.lease)
@@ -97,9 +107,11 @@ export function checkRenewal(context: Context, id: string): void {
     context.report('lease-expires', `lease ${id} was renewed after it had expired`)
   }
   resetTimer(context, id)
-  // Otherwise the next leader would resume from the time before this renewal.
-  if (checkpointSeconds > 0 && !state.hasVolatileCheckpoints) owe(context, id, 'lease-checkpoint')
-  if (state.renewals.size < MAX_REMEMBERED) state.renewals.set(id, { at: now, ttlSeconds })
+  // A renewal must clear the checkpoint. Otherwise the next leader would resume from the remaining
+  // TTL before this renewal.
+  if (checkpointSeconds > 0 && !state.hasVolatileCheckpoints)
+    expectEntry(context, id, 'lease-checkpoint')
+  if (state.renewals.size < MAX_RETAINED) state.renewals.set(id, { at: now, ttlSeconds })
 }
 
 export function checkExpirations(context: Context, ids: readonly string[]): void {
@@ -118,18 +130,22 @@ function checkExpiration(context: Context, id: string): void {
     return
   }
   shadow.timers.set(id, { ...timer, expiredUs: source.clockUs })
-  owe(context, id, 'lease-revoke')
+  expectEntry(context, id, 'lease-revoke')
   const earlyUs = timer.earliestUs - source.clockUs
   if (earlyUs > 0) context.report('lease-never-early', `lease ${id} expired ${earlyUs} us early`)
   state.checked['lease-expires'] += 1
 }
 
-/** A leader takes checkpoints and proposes to revoke an expired lease promptly, and keeps doing so. */
-export function sweepLeases(context: Context): void {
+/**
+ * Checks that the leader is not late in checkpointing a lease, in proposing to revoke an expired
+ * lease, or in retrying that proposal.
+ */
+export function checkLeaseDeadlines(context: Context): void {
   const { shadow, source, now } = context
   if (shadow.timers.size > MAX_TIMED_LEASES || now - shadow.resumedAt < SCAN_DEADLINE_US) return
   for (const [id, { earliestUs, latestUs, expiredUs, checkpointUs = NEVER }] of shadow.timers) {
-    // A lease that ran out while the leader was paused has nothing left to record.
+    // No checkpoint is required for a lease that has already expired, as it may have while the
+    // leader was paused.
     if (source.clockUs - checkpointUs > SCAN_DEADLINE_US && source.clockUs < earliestUs) {
       context.report('lease-expires', `the checkpoint of lease ${id} is overdue`)
     }
@@ -140,14 +156,21 @@ export function sweepLeases(context: Context): void {
   }
 }
 
-function owe({ shadow, history, source, now }: Context, id: string, kind: OwedEntry['kind']): void {
+function expectEntry(
+  { shadow, history, source, now }: Context,
+  id: string,
+  kind: OwedEntry['kind'],
+): void {
   const timer = shadow.timers.get(id)
   if (timer === undefined || source.isTransferring) return
   const owed = { kind, since: now, isAnonymous: !history.model.auth.isEnabled }
   shadow.timers.set(id, { ...timer, owed })
 }
 
-/** Call when an entry was applied or refused. A revocation that succeeds removes the timer instead. */
+/**
+ * Clears the `owed` entry of a lease when that entry has been applied or rejected. A successful
+ * revocation needs no handling here, because it removes the lease's timer.
+ */
 export function settleOwedEntries(
   { shadow: { timers } }: Context,
   operation: V3Request,
@@ -170,8 +193,9 @@ export function settleOwedEntries(
 }
 
 /**
- * Call when the leader has applied the entry of its own client. What it proposed before that call
- * arrived precedes the entry in the log, whatever the state of the network.
+ * Checks that no revocation or checkpoint is still owed from before `call` arrived. Call it when
+ * the leader has applied the entry of `call`: everything that the leader proposed earlier precedes
+ * that entry in the log, so it must have been applied too, regardless of network faults.
  */
 export function checkOwedEntries(context: Context, call: Call): void {
   for (const [id, { owed }] of context.shadow.timers) {
@@ -212,7 +236,7 @@ function checkKeepAlive(context: Context, call: Call, response: TypedMessage): s
     return isAlive && isLocal(context, call) ? `LeaseKeepAlive did not find lease ${id}` : undefined
   }
   const renewal = state.renewals.get(id)
-  if (state.renewals.size >= MAX_REMEMBERED || state.hasUnknownMembers) return undefined
+  if (state.renewals.size >= MAX_RETAINED || state.hasUnknownMembers) return undefined
   if (renewal === undefined || renewal.at < call.at) {
     return `LeaseKeepAlive succeeded, but no leader renewed lease ${id}`
   }
@@ -235,7 +259,7 @@ function checkTimeToLive(context: Context, call: Call, message: TypedMessage): s
   const difference = findDifference('LeaseTimeToLiveResponse', response, {
     header,
     id,
-    // The allowed value that is closest to the actual one.
+    // The model allows a range of TTLs. Expect the one that is closest to the actual TTL.
     ttl: timer
       ? Math.min(Math.max(ttl, remaining(timer.earliestUs)), remaining(timer.latestUs))
       : -1,

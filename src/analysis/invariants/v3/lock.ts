@@ -1,4 +1,5 @@
-// Locks and elections. Each candidate has a key under `name/`, and the oldest key is the holder.
+// Checks the Lock and Election services. Each candidate has a key under `name/`, and the candidate
+// with the oldest key holds the lock or leadership.
 
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { V3Request } from '../../models/v3.ts'
@@ -20,7 +21,10 @@ const OBSERVE = 'v3electionpb.Election/Observe'
 const PROCLAIM = 'v3electionpb.Election/Proclaim'
 const RESIGN = 'v3electionpb.Election/Resign'
 
-/** Returns the key that a lock or election call works on, given its latest entry. */
+/**
+ * Returns the key that a lock or election call operates on. `operation` is the latest log entry of
+ * the call.
+ */
 export function keyOfCall(call: Call, operation: V3Request | undefined): string | undefined {
   if (!call.method.startsWith('v3')) return undefined
   const candidate = requestOf(call, LOCK, CAMPAIGN)
@@ -28,7 +32,8 @@ export function keyOfCall(call: Call, operation: V3Request | undefined): string 
     const leader = requestOf(call, PROCLAIM, RESIGN)?.leader
     return (leader ?? requestOf(call, 'v3lockpb.Lock/Unlock'))?.key
   }
-  // Without a lease, the member grants one and puts the key with it.
+  // If the request has no lease, the member grants one, whose ID is known only from the put in the
+  // log entry.
   const granted = operation?.kind === 'txn' ? operation.request.success[0]?.requestPut : undefined
   const lease = candidate.lease === '0' ? granted?.lease : candidate.lease
   return lease && `${candidate.name}/${BigInt(lease).toString(16)}`
@@ -118,7 +123,8 @@ function checkLeader(
   const { kv = {} } = responseOf(OBSERVE, response)
   const revision = revisionOf(response)
   const holder = findHolder(context, name, revision)
-  // Keys that one transaction created are equally old.
+  // Keys that were created in one transaction have the same create revision, so any of them may be
+  // the leader.
   const actual = getKey(context.history.model.kv, kv.key ?? '', revision)
   const expected = actual?.createRevision === holder?.createRevision ? actual : holder
   const difference = findDifference('KeyValue', kv, expected)
@@ -143,8 +149,8 @@ function findAnswer(call: Call, holderOf: (name: string) => KeyValue | undefined
   return !isUpdating && oldest >= own.createRevision ? own : undefined
 }
 
-/** Notes the calls whose turn has come. */
-export function sweepWaiters(context: Context): void {
+/** Sets `due` on each Lock, Campaign and Observe call that should now be answered. */
+export function markDueCalls(context: Context): void {
   const holders = new Map<string, KeyValue | undefined>()
   const holderOf = (name: string) => {
     if (!holders.has(name)) holders.set(name, findHolder(context, name))
@@ -160,8 +166,9 @@ export function sweepWaiters(context: Context): void {
 }
 
 /**
- * Call when a linearizable read has succeeded. A waiter whose turn came before that read arrived
- * needs only such a read itself, so it must have been answered, whatever the state of the network.
+ * Checks that no Lock, Campaign or Observe call that was due before `read` arrived is still
+ * waiting. Call it when the linearizable read `read` has succeeded. A due call needs nothing more
+ * than a linearizable read of its own, so network faults cannot explain the delay.
  */
 export function checkHandOver(context: Context, read: Call): void {
   const { shadow } = context

@@ -14,7 +14,10 @@ import {
 
 const NAME = 'membership-matches-model'
 
-/** Applies a membership change to the model, which must accept it exactly if the member did. */
+/**
+ * Applies a membership change to the model, and checks that the model accepts it if and only if the
+ * member did.
+ */
 export function applyMemberChange(
   context: Context,
   { kind, member }: MemberChange,
@@ -23,7 +26,8 @@ export function applyMemberChange(
   const { model } = context.history
   context.state.checked[NAME] += 1
   const { peerUrls } = member
-  // The limit is configurable, but at least 1.
+  // The maximum number of learners is configurable but at least 1, so this rejection is valid
+  // whenever a learner exists.
   const hasLearner = [...model.members.values()].some((listed) => listed?.isLearner)
   if (refusal === 'too-many-learners' && member.isLearner && hasLearner) return undefined
   const id = BigInt(`0x${member.id || 0}`).toString()
@@ -35,7 +39,7 @@ export function applyMemberChange(
   return isValid ? typedMessage('MembersResponse', {}) : undefined
 }
 
-/** A learner accepts only serializable reads and status requests. */
+/** Checks that a learner accepts only serializable reads and Status requests. */
 export function checkLearnerCall(context: Context, call: Call): void {
   const isAllowed =
     call.method === 'etcdserverpb.Maintenance/Status' ||
@@ -60,7 +64,8 @@ function findProblem({ history }: Context, call: Call, outcome: Outcome): string
       typeof outcome.error !== 'string' && REFUSAL_CODES.includes(outcome.error.code)
     return isRefused && isApplied ? 'was refused, but took effect' : undefined
   }
-  // A follower relays the leader's answer to a promotion, possibly before applying it.
+  // A follower relays the leader's response to MemberPromote, possibly before it has applied the
+  // promotion itself.
   if (call.method === 'etcdserverpb.Cluster/MemberPromote' && call.entry === undefined) {
     return undefined
   }

@@ -1,7 +1,8 @@
-// The rules from which Raft's safety follows, checked on the messages that members send.
+// Checks the rules from which Raft's safety follows, on the messages that members send.
 //
-// Breaking one of them loses data only if several faults follow in the right order. These checks
-// report it the first time that it is broken. Voters are taken from the model, not from Raft.
+// Violating one of these rules loses data only if several faults follow in the right order, but
+// these checks report the first violation. The voters are taken from the model, not from the Raft
+// node.
 
 import type { Message } from '../../../etcd/raft/message.ts'
 import {
@@ -15,14 +16,14 @@ import {
   type V3State,
 } from './state.ts'
 
-/** Number of recent terms, and of read confirmations per member, that are remembered. */
+/** The number of recent terms, and of ReadIndex confirmations per member, that are retained. */
 const MAX_TERMS = 256
 const MAX_CONFIRMATIONS = 64
 
 const NO_SUPPORT: Support = { votedFor: 0, acknowledged: 0, confirmed: [] }
 export const NO_PROMISES: RaftTrack['promised'] = { term: 0, vote: 0, index: 0 }
 
-/** Call when a member's process starts. */
+/** Creates the `RaftTrack` of a member whose process has just started. */
 export function startRaftTrack(
   state: V3State,
   { source, raft, clusterId }: ApiEventOf<'api.state-loaded'>,
@@ -44,7 +45,7 @@ export function startRaftTrack(
     termStart: 0,
     commit: 0,
     lastIndex: 0,
-    unbrokenFrom: 0,
+    firstObservedIndex: 0,
     hasNewEntries: false,
   }
 }
@@ -53,7 +54,7 @@ function startTerm({ lastTerms }: V3State, clusterId: string, term: number): voi
   if (term > (lastTerms.get(clusterId) ?? 0)) lastTerms.set(clusterId, term)
 }
 
-/** Call whenever the model's members may have changed. */
+/** Records the model's current voters. Call it whenever the model's members may have changed. */
 export function trackVoters({
   shadow: { raft },
   history,
@@ -64,7 +65,9 @@ export function trackVoters({
   raft.voterSets = [...raft.voterSets, voters]
 }
 
-/** Returns what each member has sent to the leader or the candidates of a term. */
+/**
+ * Returns the votes and acknowledgements that each member has sent in a term, by decimal member ID.
+ */
 function supportIn(state: V3State, clusterId: string, term: number): Map<string, Support> {
   const { support } = state
   const key = `${clusterId} ${term}`
@@ -74,7 +77,10 @@ function supportIn(state: V3State, clusterId: string, term: number): Map<string,
   return known
 }
 
-/** Spares the terms that have a leader, which an isolated candidate can outrun by any number. */
+/**
+ * Drops the `Support` of the oldest term that no member currently leads. A leader's term is kept
+ * however old it is, because an isolated candidate can advance by any number of terms.
+ */
 function forgetOldestTerm({ support, shadows }: V3State): void {
   const led = [...shadows.values()].map(
     ({ settings, raft }) => `${settings.clusterId} ${raft.leaderTerm}`,
@@ -82,7 +88,10 @@ function forgetOldestTerm({ support, shadows }: V3State): void {
   support.delete([...support.keys()].find((key) => !led.includes(key)) ?? '')
 }
 
-/** A restarted member must remember everything that it has told its peers. */
+/**
+ * Checks that a restarted member still has the term, vote and log entries that it reported to its
+ * peers.
+ */
 export function checkRestart(context: Context, loaded: ApiEventOf<'api.state-loaded'>): void {
   const { promised } = context.shadow.raft
   if (promised === NO_PROMISES) return
@@ -157,9 +166,10 @@ function checkVote(context: Context, term: number, vote: number): void {
 type EntryId = ApiEventOf<'raft.messages-sent'>['last']
 
 function checkUpToDate(context: Context, own: EntryId, candidate: EntryId, term: number): void {
-  // New entries may have arrived after the vote was decided.
+  // Skip the check if the member has just appended entries, which may have arrived after it decided
+  // on its vote.
   const { raft, settings } = context.shadow
-  if (raft.hasNewEntries || context.state.reborn.has(settings.clusterId)) return
+  if (raft.hasNewEntries || context.state.recreatedClusters.has(settings.clusterId)) return
   if ((candidate.term - own.term || candidate.index - own.index) >= 0) return
   const problem = `etcd voted in term ${term} for a candidate whose log is behind its own`
   context.report('raft-promises-kept', problem, { term })
@@ -173,8 +183,9 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   raft.hasNewEntries = first !== undefined
   if (first !== undefined) {
     if (first <= raft.promised.index) raft.promised = { ...raft.promised, index: first - 1 }
-    // A fast-forward skips entries together with their acknowledgements.
-    if (first > raft.lastIndex + 1) raft.unbrokenFrom = first
+    // Fast-forwarding skips entries together with their acknowledgements, so commits before this
+    // index cannot be checked.
+    if (first > raft.lastIndex + 1) raft.firstObservedIndex = first
     raft.lastIndex = entries.at(-1)?.index ?? first - 1
     checkLogLength(context, hardState?.term ?? raft.term)
   }
@@ -191,7 +202,10 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   if (raft.voterSets.length > 1) raft.voterSets = raft.voterSets.slice(-1)
 }
 
-/** Only a real candidate starts a term. A pre-vote does not. */
+/**
+ * Checks that a member enters only terms in which some member has campaigned. A pre-vote does not
+ * start a term.
+ */
 function checkTerm(context: Context, { ready: { hardState } }: ApiEventOf<'raft.ready'>): void {
   const { state, shadow } = context
   const { clusterId, raft: own } = shadow.settings
@@ -205,7 +219,10 @@ function checkTerm(context: Context, { ready: { hardState } }: ApiEventOf<'raft.
   }
 }
 
-/** Notes the responses that promise something which this `Ready` has yet to write. */
+/**
+ * Records the votes and append responses in a `Ready` that must not be sent before that `Ready` has
+ * been fsynced.
+ */
 function trackUnsynced(
   { shadow: { raft }, source }: Context,
   { ready }: ApiEventOf<'raft.ready'>,
@@ -222,18 +239,24 @@ export function trackRead({ shadow: { raft } }: Context, token: string): void {
   raft.lastRead = { number: raft.lastRead.number + 1, token }
 }
 
-/** A read index that was requested before a linearizable read arrived may be too old for it. */
+/**
+ * Checks that a linearizable read used a read index that was requested after the read arrived. An
+ * earlier read index may be stale.
+ */
 export function checkReadIndex(context: Context, call: Call): void {
   if (context.shadow.raft.confirmedRead > call.readsBefore) return
   const problem = `a ${nameOf(call)} was served without a read index that was requested after it arrived`
   context.report('raft-quorum', problem)
 }
 
-/** Only the leader of a later term can make a follower drop an entry that it has acknowledged. */
+/**
+ * Checks that a follower has not truncated an entry that it acknowledged in the same term. Only the
+ * leader of a later term may overwrite such an entry.
+ */
 function checkLogLength(context: Context, term: number): void {
   const { state, shadow } = context
   const { raft, settings } = shadow
-  if (raft.promised.index === 0 || state.reborn.has(settings.clusterId)) return
+  if (raft.promised.index === 0 || state.recreatedClusters.has(settings.clusterId)) return
   const { acknowledged } = supportIn(state, settings.clusterId, term).get(raft.id) ?? NO_SUPPORT
   if (raft.lastIndex >= acknowledged) return
   const problem = `etcd cut its log back to index ${raft.lastIndex}, after acknowledging index ${acknowledged} in the same term`
@@ -256,7 +279,7 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
     return
   }
   const commit = hardState?.commit ?? raft.commit
-  if (commit > raft.commit && commit >= raft.unbrokenFrom && commit <= raft.lastIndex) {
+  if (commit > raft.commit && commit >= raft.firstObservedIndex && commit <= raft.lastIndex) {
     state.checked['raft-quorum'] += 1
     if (commit < raft.termStart) report(`committed index ${commit}, which is of an earlier term`)
     else if (!hasQuorum(context, ({ acknowledged }) => acknowledged >= commit)) {
@@ -264,7 +287,8 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
     }
   }
   checkReads(context, event, report)
-  // A heartbeat has no consistency check, so what it commits must be known to match.
+  // A heartbeat has no log consistency check, so it may carry a commit index only to a follower
+  // that has acknowledged entries in this term.
   for (const { kind, to, commit: index } of event.ready.messages) {
     if (kind !== 'heartbeat' || index === 0) continue
     if (supportOf(context).get(state.memberIds.get(to) ?? '')?.acknowledged) continue
@@ -289,7 +313,7 @@ function checkReads(
   if (reads.some(({ index }) => index < raft.termStart)) {
     report('served a read before it had committed an entry of its own')
   }
-  // The confirmations of one read also release those before it, so only the newest needs a quorum.
+  // Confirming a read also releases all earlier reads, so only the newest read needs a quorum.
   const newest = [...readStates.slice(-1), ...forwarded.slice(-1)]
   if (
     !newest.some(({ token }) => hasQuorum(context, ({ confirmed }) => confirmed.includes(token)))
@@ -301,7 +325,10 @@ function checkReads(
 const supportOf = ({ state, shadow, source }: Context) =>
   supportIn(state, shadow.settings.clusterId, source.leaderTerm)
 
-/** Whether the leader and its supporters are a majority of any of its latest sets of voters. */
+/**
+ * Returns true if the leader and the members for which `supports` holds form a majority in any of
+ * the leader's `voterSets`.
+ */
 function hasQuorum(context: Context, supports: (given: Support) => boolean): boolean {
   const { id: self, voterSets } = context.shadow.raft
   const support = supportOf(context)

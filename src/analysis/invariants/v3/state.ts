@@ -26,7 +26,7 @@ export type V3InvariantName =
 
 export type ApiEventOf<K extends ApiEvent['kind']> = Extract<ApiEvent, { kind: K }>
 
-/** A revision that a client has been told. */
+/** A revision that a client has received in a response. */
 export interface SeenRevision {
   readonly revision: number
   readonly machine: string
@@ -35,12 +35,12 @@ export interface SeenRevision {
 
 /** The log entry with which a member executed a call. */
 export interface CallEntry {
-  /** Undefined for a membership change. */
+  /** The request in the entry. Undefined for a membership change. */
   readonly operation: V3Request | undefined
   /** The model's result. */
   readonly expected: RpcResult | undefined
   readonly index: number
-  /** The key of a lock or election call, before and after the entry. */
+  /** For a lock or election call: the state of its key before and after the entry was applied. */
   readonly before: KeyValue | undefined
   readonly after: KeyValue | undefined
 }
@@ -52,86 +52,115 @@ export interface Call {
   request: object
   readonly at: SimTime
   readonly seq: number
-  /** The caller; empty if anonymous, undefined if the token is not known. */
+  /**
+   * The calling user. Empty if the call has no token, and undefined if the checker does not know
+   * the token.
+   */
   readonly user: string | undefined
   readonly isTokenRevoked: boolean
   /** Whether the caller lacked a permission that the latest request needed on arrival. */
   isForbidden: boolean
-  /** The highest revision that clients knew when it arrived: from its cluster, and from any. */
+  /**
+   * The highest revision that any client had received when the call arrived: from this cluster
+   * (`floor`), and from any cluster (`globalFloor`).
+   */
   readonly floor: SeenRevision | undefined
   readonly globalFloor: SeenRevision | undefined
-  /** The number of ReadIndex requests that the member had made when it arrived. */
+  /** The number of ReadIndex requests that the member had made when the call arrived. */
   readonly readsBefore: number
   entry: CallEntry | undefined
-  /** For Authenticate: the states of the users since it arrived. */
+  /** For Authenticate: every state of the users and roles since the call arrived. */
   auths: readonly AuthModel[]
   /** For Observe: the mod revision of the leader key that was sent last. */
   observed: number
-  /** Set once a lock, campaign or observer should be answered with the key of that mod revision. */
+  /**
+   * Set once a Lock, Campaign or Observe call should be answered: since when, and the mod revision
+   * of the key that the response must contain.
+   */
   due: { readonly since: SimTime; readonly modRevision: number } | undefined
 }
 
 export interface Watcher {
   readonly request: Message<'WatchCreateRequest'>
-  /** The revision after the last delivered event; at first the start revision. */
+  /**
+   * The revision after that of the last delivered event. Initially the watcher's start revision.
+   */
   next: number
-  /** No event before this revision is outstanding. At least `next`. */
+  /**
+   * The first revision that may have an event which the watcher must still receive. Never less than
+   * `next`.
+   */
   cursor: number
-  /** True if the events that it needs are compacted, so that it must be cancelled. */
+  /** True if events that the watcher needs have been compacted, so the member must cancel it. */
   isCompacted: boolean
   /** The events of a fragmented response that is not complete yet. */
   fragments: readonly MessageInit<'Event'>[]
-  /** When it was first seen to lack something; undefined while it is up to date. */
+  /**
+   * When the checker first saw that the watcher was missing an event or a cancellation. Undefined
+   * while the watcher is up to date.
+   */
   behindSince: SimTime | undefined
 }
 
 export interface OwedEntry {
   readonly kind: 'lease-revoke' | 'lease-checkpoint'
   readonly since: SimTime
-  /** Whether it was proposed before authentication was enabled, and so names no user. */
+  /** True if the entry was proposed before authentication was enabled, and so has no user. */
   readonly isAnonymous: boolean
 }
 
-/** When the leader must expire a lease, on its monotonic clock. */
+/** The earliest and latest time at which the leader may expire a lease, on its monotonic clock. */
 export interface LeaseTimer {
   readonly earliestUs: Micros
   readonly latestUs: Micros
-  /** The latest proposal to revoke it. */
+  /** When the leader last proposed to revoke the lease. */
   readonly expiredUs?: Micros
-  /** When the leader must record the remaining TTL, if it must. */
+  /** When the lease's next checkpoint is due. Undefined if no checkpoint is required. */
   readonly checkpointUs?: Micros | undefined
-  /** What the leader must have appended to its log for this lease, but has not applied yet. */
+  /**
+   * The revocation or checkpoint that the leader must have proposed for this lease, but has not
+   * applied yet.
+   */
   readonly owed?: OwedEntry | undefined
 }
 
 /** A model together with the facts about its past that the checks need. */
 export interface History {
   readonly model: V3Model
-  /** Revisions at which the store was compacted, as far as the model has their events. */
+  /**
+   * The revisions at which the store was compacted, except those whose events the model has
+   * discarded.
+   */
   compactions: readonly number[]
-  /** By user: the log index that last invalidated their tokens. The empty name stands for all. */
+  /**
+   * For each user, the log index that last revoked the user's tokens. The empty name stands for all
+   * users.
+   */
   readonly tokensRevokedAt: Map<string, number>
   /** The types of all alarms that were ever raised. */
   readonly alarmTypes: Set<number>
 }
 
-/** What a member has sent to the leader or the candidates of one term. */
+/** The votes and acknowledgements that a member has sent in one term. */
 export interface Support {
-  /** The Raft ID of the candidate that it voted for, or 0. */
+  /** The Raft ID of the candidate that the member voted for, or 0. */
   readonly votedFor: number
-  /** The highest index that it has acknowledged. */
+  /** The highest log index that the member has acknowledged. */
   readonly acknowledged: number
-  /** The latest reads that it has confirmed. */
+  /** The contexts of the latest ReadIndex heartbeats that the member has answered. */
   readonly confirmed: readonly string[]
-  /** The last entry of its log, if it stood for election. */
+  /** The last entry of the member's log when it campaigned, if it did. */
   readonly candidacy?: { readonly index: number; readonly term: number }
 }
 
-/** A member's part in Raft, as of its last `Ready`. */
+/** The checker's record of a member's Raft state, as of the member's last `Ready`. */
 export interface RaftTrack {
   /** The decimal member ID. */
   readonly id: string
-  /** What its peers rely on: its term, its vote in that term and the length of its log. */
+  /**
+   * The term, the vote in that term and the last log index that the member has reported to its
+   * peers. They must survive a restart.
+   */
   promised: { readonly term: number; readonly vote: number; readonly index: number }
   /** The IDs of the voters, for each configuration since the last `Ready`. */
   voterSets: readonly (readonly string[])[]
@@ -141,19 +170,25 @@ export interface RaftTrack {
   unsynced: readonly RaftMessage[]
   /** The number of ReadIndex requests so far, and the token of the last one. */
   lastRead: { readonly number: number; readonly token: string }
-  /** The number of the last request that the leader has confirmed. */
+  /** The number (see `lastRead`) of the last ReadIndex request that the leader has confirmed. */
   confirmedRead: number
-  /** The term that it leads, or 0, and the index of that term's first entry. */
+  /** The term that the member leads (or 0), and the index of that term's first entry. */
   leaderTerm: number
   termStart: number
   commit: number
   lastIndex: number
-  /** Every entry from this index on was observed. */
-  unbrokenFrom: number
+  /**
+   * The checker has seen every entry from this index on. Fast-forwarding may have skipped earlier
+   * ones.
+   */
+  firstObservedIndex: number
   hasNewEntries: boolean
 }
 
-/** Follows one member's process. Only `raft.promised` is meant to outlive a crash. */
+/**
+ * The checker's record of one member process, with a model that executes the same requests. Only
+ * `raft.promised` carries over to the member's next process.
+ */
 export interface Shadow {
   readonly machine: string
   readonly settings: ApiEventOf<'api.state-loaded'>
@@ -161,50 +196,70 @@ export interface Shadow {
   history: History | undefined
   readonly raft: RaftTrack
   readonly calls: Map<number, Call>
-  /** By exchange, then by watch ID. */
+  /** The watchers, by the exchange ID of their stream and then by watch ID. */
   readonly streams: Map<number, Map<string, Watcher>>
-  /** The term in which the member counts down leases, or 0. */
+  /**
+   * The term in which the member, as the leader, runs the lease `timers`. 0 if it does not run
+   * them.
+   */
   timerTerm: number
   readonly timers: Map<string, LeaseTimer>
-  /** The last scan for expired leases that reached its limit, and so may have postponed some. */
+  /**
+   * The time of the last scan for expired leases that reached its limit, and so may have postponed
+   * some revocations.
+   */
   fullScanUs: Micros
-  /** False if no call in `calls` is `due`. */
+  /** False if no call in `calls` is `due`, which lets `checkHandOver` return early. */
   isWaiterDue: boolean
   /** The times of the last event, the last check of deadlines and the end of the last pause. */
   activeAt: SimTime
-  sweptAt: SimTime
+  deadlinesCheckedAt: SimTime
   resumedAt: SimTime
 }
 
 export interface V3State {
-  /** By machine and member ID. */
+  /** The record of each member, by machine and member ID. */
   readonly shadows: Map<string, Shadow>
-  /** By machine and member ID: the latest snapshots that the member saved or loaded. Immutable. */
+  /**
+   * The latest snapshots that each member saved or loaded, by machine and member ID. The arrays are
+   * never modified.
+   */
   readonly snapshots: Map<string, readonly { readonly id: string; readonly history: History }[]>
-  /** By cluster ID and term, then by decimal member ID. */
+  /** The votes and acknowledgements sent, by cluster ID and term, and then by decimal member ID. */
   readonly support: Map<string, Map<string, Support>>
   /** Decimal member IDs, by Raft ID. */
   readonly memberIds: Map<number, string>
   /** By cluster ID: the highest term in which a member has started or campaigned. */
   readonly lastTerms: Map<string, number>
-  /** True once a member has run without a model. */
+  /**
+   * True once a member has loaded a state for which the checker has no model, such as a restored
+   * backup.
+   */
   hasUnknownMembers: boolean
-  /** True once a member has run that forgets lease checkpoints when it restarts. */
+  /** True once any member has run that does not persist lease checkpoints across a restart. */
   hasVolatileCheckpoints: boolean
-  /** True once a member has run whose compaction drops deletions. Its store outlives an upgrade. */
+  /**
+   * True once any member has run a version that drops tombstones at the compacted revision. It
+   * stays true after an upgrade, because the tombstones are still missing.
+   */
   mayLoseTombstones: boolean
   /** By cluster ID, revision and compacted revision: the first HashKV response. */
   readonly hashes: Map<string, { readonly hash: number; readonly machine: string }>
   /** By cluster ID. */
   readonly floors: Map<string, SeenRevision>
   globalFloor: SeenRevision | undefined
-  /** IDs of clusters that were bootstrapped again, which starts another history. */
-  readonly reborn: Set<string>
+  /**
+   * The IDs of clusters that were bootstrapped again or restored from a backup. Such a cluster has
+   * a second history, so checks that compare with the first are skipped.
+   */
+  readonly recreatedClusters: Set<string>
   /** Members that have bootstrapped, by cluster and member ID. */
   readonly initialMembers: Set<string>
   /** By cluster ID: the highest index of a put that any member has applied. */
   readonly lastPutIndexes: Map<string, number>
-  /** By key and value: puts that clients sent, less those that were committed. */
+  /**
+   * By key and value: the number of puts that clients sent, minus the number that were committed.
+   */
   readonly puts: Map<string, number>
   /** By lease ID: the last renewal by a leader. */
   readonly renewals: Map<string, { readonly at: SimTime; readonly ttlSeconds: number }>
@@ -212,12 +267,12 @@ export interface V3State {
   readonly checked: Record<V3InvariantName, number>
   /** Violations already reported, as `invariant machine`. */
   readonly reported: Set<string>
-  /** The first evidence that no single store could have given all responses. */
+  /** The first violation which shows that the history is not linearizable. */
   anomaly: Violation | undefined
 }
 
 /** Size at which `puts`, `hashes`, `renewals` and `tokens` stop growing. Later entries are not checked. */
-export const MAX_REMEMBERED = 8192
+export const MAX_RETAINED = 8192
 
 export const cloneHistory = (history: History): History => ({
   model: cloneV3Model(history.model),
@@ -247,7 +302,7 @@ export const cloneV3State = (state: V3State): V3State => ({
   lastTerms: new Map(state.lastTerms),
   hashes: new Map(state.hashes),
   floors: new Map(state.floors),
-  reborn: new Set(state.reborn),
+  recreatedClusters: new Set(state.recreatedClusters),
   initialMembers: new Set(state.initialMembers),
   lastPutIndexes: new Map(state.lastPutIndexes),
   puts: new Map(state.puts),
@@ -257,16 +312,19 @@ export const cloneV3State = (state: V3State): V3State => ({
   reported: new Set(state.reported),
 })
 
-/** What the checks of one event work with. */
+/** The inputs that all checks of one event share. */
 export interface Context {
-  /** The member's profile, or that of the version which first applied a replayed entry. */
+  /**
+   * The member's version profile. For a replayed entry, the profile of the version that first
+   * applied the entry.
+   */
   readonly profile: Shadow['settings']['profile']
   readonly state: V3State
   readonly shadow: Shadow
   readonly history: History
   readonly source: ApiEvent['source']
   readonly now: SimTime
-  /** @param problem A clause that follows "On <machine>,". */
+  /** Reports a violation. `problem` is a clause that completes the sentence "On <machine>, ...". */
   readonly report: (invariant: V3InvariantName, problem: string, data?: ViolationData) => void
 }
 
@@ -293,7 +351,7 @@ export function responseOf<M extends MethodName>(
 export const revisionOf = (response: TypedMessage): number =>
   responseOf('etcdserverpb.KV/Compact', response).header?.revision ?? 0
 
-/** Returns a method without its service: "Range". */
+/** Returns the name of a call's method without its service, such as "Range". */
 export const nameOf = ({ method }: Call): string => method.slice(method.indexOf('/') + 1)
 
 export const isLearner = ({ shadow, history }: Context): boolean =>

@@ -1,7 +1,7 @@
 // Checks every response of the v3 API against the model in `analysis/models`.
 //
-// A general linearizability checker has to search for the order in which requests took effect.
-// Here the members state that order (`etcd/server/api-event.ts`), and the checks verify it:
+// A general linearizability checker has to search for the order in which requests took effect. Here
+// the members report that order (`etcd/server/api-event.ts`), and the checks verify it:
 //
 // - A `Shadow` (state.ts) executes, on its own model, each request that a member applies.
 // - A write must be answered with the model's result for an entry that holds the client's request
@@ -9,9 +9,9 @@
 // - A linearizable call must not return an older revision than any client knew when it arrived.
 // - The Raft invariants show that all members apply the same entries.
 //
-// Together these imply linearizability, in linear time and however many outcomes clients never
-// learn. watch.ts, lease.ts, lock.ts, auth.ts and membership.ts check the other services,
-// and raft.ts the rules of Raft that need the model's member list.
+// Together these imply linearizability, and take linear time to check, even if clients never learn
+// the outcome of many requests. watch.ts, lease.ts, lock.ts, auth.ts and membership.ts check the
+// other services, and raft.ts checks the rules of Raft that need the model's member list.
 
 import { ms, seconds } from '../../../base/time.ts'
 import { METHODS } from '../../../etcd/api/methods.ts'
@@ -48,6 +48,7 @@ import {
 import {
   checkCheckpoint,
   checkExpirations,
+  checkLeaseDeadlines,
   checkLeaseResponse,
   checkOwedEntries,
   checkRenewal,
@@ -55,10 +56,9 @@ import {
   resetTimer,
   settleOwedEntries,
   startTimers,
-  sweepLeases,
   trackLeadership,
 } from './lease.ts'
-import { checkHandOver, checkLockOutcome, keyOfCall, sweepWaiters } from './lock.ts'
+import { checkHandOver, checkLockOutcome, keyOfCall, markDueCalls } from './lock.ts'
 import { applyMemberChange, checkLearnerCall, checkMembersOutcome } from './membership.ts'
 import {
   checkMessages,
@@ -87,9 +87,9 @@ import {
   type V3InvariantName,
   type V3State,
 } from './state.ts'
-import { checkWatchResponse, prepareWatchersForSnapshot, sweepWatchers } from './watch.ts'
+import { checkWatchDeadlines, checkWatchResponse, prepareWatchersForSnapshot } from './watch.ts'
 
-/** The description and the counted unit of each invariant. */
+/** The `description` and `unit` of each invariant. */
 const INVARIANTS: Readonly<Record<V3InvariantName, readonly [string, string]>> = {
   'raft-quorum': [
     'A leader is elected, commits and reads only with a majority of the voters.',
@@ -138,8 +138,11 @@ const DISK_EDITS: ReadonlySet<string> = new Set([
 ])
 
 /** Deadlines are checked at most this often. */
-const SWEEP_INTERVAL_US = ms(50)
-/** Number of snapshots retained per member and purpose. A power failure can bring back an older one. */
+const DEADLINE_CHECK_INTERVAL_US = ms(50)
+/**
+ * The number of snapshots retained per member, counted separately for its disk and for its peers.
+ * Several are needed because a power failure can bring back an older snapshot.
+ */
 const MAX_SNAPSHOTS = 6
 
 export const v3Api: InvariantGroup<V3State> = {
@@ -178,7 +181,7 @@ export const v3Api: InvariantGroup<V3State> = {
     hashes: new Map(),
     floors: new Map(),
     globalFloor: undefined,
-    reborn: new Set(),
+    recreatedClusters: new Set(),
     initialMembers: new Set(),
     lastPutIndexes: new Map(),
     puts: new Map(),
@@ -213,14 +216,15 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
 }
 
 function trackBootstrap(
-  { initialMembers, reborn, floors, shadows }: V3State,
+  { initialMembers, recreatedClusters, floors, shadows }: V3State,
   machine: string,
   { clusterId, id, members }: { clusterId: string; id: string; members: readonly string[] },
 ): void {
   const isRepeated =
     members.length === 1 ? floors.has(clusterId) : initialMembers.has(`${clusterId} ${id}`)
-  if (isRepeated) reborn.add(clusterId)
-  // A restored backup looks like a restart, but begins with no term and no vote.
+  if (isRepeated) recreatedClusters.add(clusterId)
+  // A start from a restored backup looks like a restart, but has no term and no vote, so the
+  // member's earlier promises no longer apply.
   const before = shadows.get(memberKey(machine, id))
   if (before !== undefined) before.raft.promised = NO_PROMISES
   initialMembers.add(`${clusterId} ${id}`)
@@ -266,7 +270,7 @@ function onApiEvent(
   else if (event.kind === 'raft.read-requested') trackRead(context, event.token)
   else if (event.kind === 'api.state-loaded') {
     restore(context, loadHistory(state, key, event))
-    if (isStart && !state.reborn.has(event.clusterId)) checkRestart(context, event)
+    if (isStart && !state.recreatedClusters.has(event.clusterId)) checkRestart(context, event)
   } else if (event.kind === 'api.state-saved') {
     saveHistory(state, event.isForPeer ? `${key} sent` : key, event, shadow.history)
   }
@@ -290,12 +294,13 @@ const endsCall = ({ method }: Call, { kind }: ApiEvent): boolean =>
 function check(context: Context, call: Call | undefined, event: ApiEvent): void {
   const { shadow, now } = context
   trackLeadership(context)
-  // At the first event of an instant, the member has finished all that it began earlier.
-  if (now > shadow.activeAt && now >= shadow.sweptAt + SWEEP_INTERVAL_US) {
-    shadow.sweptAt = now
-    sweepWatchers(context)
-    sweepWaiters(context)
-    if (event.kind !== 'lease.expired') sweepLeases(context)
+  // Check deadlines only at the first event of a new microsecond, when the member has finished the
+  // work of earlier ones.
+  if (now > shadow.activeAt && now >= shadow.deadlinesCheckedAt + DEADLINE_CHECK_INTERVAL_US) {
+    shadow.deadlinesCheckedAt = now
+    checkWatchDeadlines(context)
+    markDueCalls(context)
+    if (event.kind !== 'lease.expired') checkLeaseDeadlines(context)
   }
   shadow.activeAt = now
   if (event.kind === 'api.applied') apply(context, call, event)
@@ -321,7 +326,7 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
   const isResumed = settings.reason === 'restart' && before?.settings.dataDir === settings.dataDir
   const raft = startRaftTrack(state, settings, isResumed ? before.raft.promised : NO_PROMISES)
   const open = { calls: new Map(), streams: new Map(), timers: new Map(), isWaiterDue: false }
-  const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, sweptAt: 0, resumedAt: 0 }
+  const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
   return { machine, settings, history: undefined, raft, ...open, ...times }
 }
 
@@ -338,7 +343,10 @@ function saveHistory(
   snapshots.set(member, [...(snapshots.get(member) ?? []).slice(1 - MAX_SNAPSHOTS), saved])
 }
 
-/** Returns the model as it was when some member saved the snapshot that this one has loaded. */
+/**
+ * Returns the model as it was when the loaded snapshot was saved, by this member or another.
+ * Returns undefined if no member saved that snapshot.
+ */
 function loadHistory(
   state: V3State,
   member: string,
@@ -351,7 +359,7 @@ function loadHistory(
   )
   if (saved === undefined) {
     state.hasUnknownMembers = true
-    state.reborn.add(loaded.clusterId)
+    state.recreatedClusters.add(loaded.clusterId)
     return undefined
   }
   if (!own.includes(saved)) saveHistory(state, member, loaded, saved.history)
@@ -361,7 +369,7 @@ function loadHistory(
 function restore(context: Context, history: History | undefined): void {
   const { shadow } = context
   if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv.compacted)
-  // Calls that began without a model cannot be judged by one.
+  // Calls that arrived while the member had no model cannot be checked against the new model.
   if (shadow.history === undefined) shadow.calls.clear()
   // Tokens are in memory, and a snapshot does not revoke them.
   const { tokensRevokedAt } = shadow.history ?? history ?? NO_HISTORY
@@ -440,7 +448,7 @@ function applyRequest(context: Context, operation: V3Request, index: number) {
   const { model } = history
   const { auth } = model
   const { electionTicks, tickUs } = shadow.settings
-  // One and a half election timeouts, rounded up.
+  // etcd's minimum lease TTL is one and a half election timeouts, rounded up to whole seconds.
   const minTtlSeconds = Math.ceil((Math.floor(1.5 * electionTicks) * tickUs) / seconds(1))
   const result = execute(model, operation, minTtlSeconds, context.profile)
   if (result !== undefined && 'error' in result) return result
@@ -476,7 +484,10 @@ function checkResponse(context: Context, call: Call, event: ApiEventOf<'api.sent
   }
 }
 
-/** The hosts of the discovery service, whose store is not the clients' cluster. */
+/**
+ * Matches the hosts of the discovery service, whose revisions are unrelated to those of the
+ * clients' cluster.
+ */
 const DISCOVERY_HOST = /^discovery(-\d+)?$/
 
 /**
@@ -500,12 +511,16 @@ function checkOrder(
   if (isShared && isNewer(state.globalFloor)) state.globalFloor = seen
   if (!isLinearizable(call)) return
   state.checked['revisions-increase'] += 1
-  // A put creates a revision, which no client can have known.
+  // A put creates a new revision, so clients can have seen at most the revision before it.
   const oldest = revision - Number(call.method === 'etcdserverpb.KV/Put')
   const describe = (known: SeenRevision) =>
     `a ${nameOf(call)} returned revision ${revision}, although ${known.machine} had returned revision ${known.revision} before it arrived`
   const { floor, globalFloor } = call
-  if (floor !== undefined && floor.revision > oldest && !state.reborn.has(settings.clusterId)) {
+  if (
+    floor !== undefined &&
+    floor.revision > oldest &&
+    !state.recreatedClusters.has(settings.clusterId)
+  ) {
     const machines = [...new Set([machine, floor.machine])]
     context.report('revisions-increase', describe(floor), { machines, revision })
   } else if (isShared && globalFloor !== undefined && globalFloor.revision > oldest) {

@@ -14,7 +14,10 @@ type Response = MessageInit<'WatchResponse'>
 const [NOPUT, NODELETE] = [0, 1]
 const ALL_WATCHERS = '-1'
 
-/** A watcher that is behind is served every 100 ms, 512 at a time, with at least one revision. */
+/**
+ * etcd serves unsynced watchers every 100 ms, up to 512 per round. Each advances by at least one
+ * revision.
+ */
 const SYNC_INTERVAL_US = ms(100)
 const WATCHERS_PER_SYNC = 512
 const DELIVERY_SLACK_US = ms(300)
@@ -70,7 +73,8 @@ function checkCreated(
   const isEmpty = rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key
   const permission = decideRead(context, call, request)
   if (canceled) {
-    // A chosen ID may be in use by a watcher that was cancelled for compaction.
+    // A watch ID that the client chose may still be in use by a watcher that was cancelled because
+    // of compaction.
     const isDoubtful = isEmpty || startRevision < 0 || request.watchId !== '0'
     return isDoubtful || permission !== 'allow' || call.user !== '' ? undefined : 'was refused'
   }
@@ -94,8 +98,9 @@ const passesFilters = ({ request }: Watcher, { kv }: KeyEvent): boolean =>
   !request.filters.includes(kv === undefined ? NODELETE : NOPUT)
 
 /**
- * Compaction at a revision keeps only the last event of each key in that revision, and in etcd 3.4
- * not even a deletion (etcd issue 18089). A watcher that was behind then misses the others.
+ * Returns true if compaction may have removed an event before an unsynced watcher received it.
+ * Compaction at a revision keeps only the last event of each key in that revision, and etcd 3.4
+ * also drops that event if it is a deletion (etcd issue 18089).
  */
 function mayBeLost({ history, state }: Context, event: KeyEvent): boolean {
   const { key, revision, kv } = event
@@ -105,21 +110,28 @@ function mayBeLost({ history, state }: Context, event: KeyEvent): boolean {
 }
 
 /** Returns the events up to a revision that the watcher has yet to receive. */
-function outstanding({ history }: Context, watcher: Watcher, upTo: number): readonly KeyEvent[] {
+function listUndelivered(
+  { history }: Context,
+  watcher: Watcher,
+  upTo: number,
+): readonly KeyEvent[] {
   return getEvents(history.model.kv, watcher.request, watcher.cursor, upTo).filter((event) =>
     passesFilters(watcher, event),
   )
 }
 
 const findMissed = (context: Context, watcher: Watcher, upTo: number): KeyEvent | undefined =>
-  outstanding(context, watcher, upTo).find((event) => !mayBeLost(context, event))
+  listUndelivered(context, watcher, upTo).find((event) => !mayBeLost(context, event))
 
 const formatMissed = ({ key, kv, revision }: KeyEvent): string =>
   `missed the ${kv === undefined ? 'deletion' : 'put'} of ${key} at revision ${revision}`
 
 const COMPACTED = 'needs compacted revisions, but was not cancelled'
 
-/** Bookmarkable: a progress notification promises that all events up to it were delivered. */
+/**
+ * Checks etcd's "bookmarkable" guarantee: all events up to the revision of a progress notification
+ * have been delivered.
+ */
 function checkProgress(context: Context, watcher: Watcher, response: Response): string | undefined {
   if (watcher.isCompacted) return COMPACTED
   const revision = response.header?.revision ?? 0
@@ -152,8 +164,9 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   if (response.fragment) return undefined
   const last = events.at(-1)?.kv?.modRevision ?? 0
   let position = 0
-  // The cursor has passed the events that may be lost, but the member may still have them.
-  for (const expected of outstanding(context, { ...watcher, cursor: watcher.next }, last)) {
+  // Start at `next` instead of `cursor`. The cursor has skipped events that may be lost, but the
+  // member may still deliver them.
+  for (const expected of listUndelivered(context, { ...watcher, cursor: watcher.next }, last)) {
     const { kv, type = 0 } = events[position] ?? {}
     const isSame = kv?.key === expected.key && kv.modRevision === expected.revision
     if (isSame && type === Number(expected.kv === undefined)) {
@@ -189,39 +202,44 @@ function compareEvent(
   })
 }
 
-/** Moves the cursor to the first event that the watcher must still receive, and returns that. */
-function advance(context: Context, watcher: Watcher): KeyEvent | undefined {
+/**
+ * Moves the cursor to the first event that the watcher must still receive, and returns that event.
+ */
+function advanceCursor(context: Context, watcher: Watcher): KeyEvent | undefined {
   const { revision } = context.history.model.kv
   const missed = findMissed(context, watcher, revision)
   watcher.cursor = missed?.revision ?? Math.max(watcher.cursor, revision + 1)
   return missed
 }
 
-/** Call before the model is replaced by one that is compacted to the given revision. */
+/**
+ * Marks the watchers that need revisions which a snapshot has compacted. Call it before the model
+ * is replaced with the snapshot's model.
+ */
 export function prepareWatchersForSnapshot(context: Context, compacted: number): void {
   for (const watcher of watchersOf(context.shadow)) {
-    advance(context, watcher)
+    advanceCursor(context, watcher)
     watcher.isCompacted ||= watcher.cursor < compacted
   }
 }
 
 /** Checks the delivery deadlines, and frees the history that no watcher needs any more. */
-export function sweepWatchers(context: Context): void {
+export function checkWatchDeadlines(context: Context): void {
   const { history, shadow, now } = context
   const { kv } = history.model
   const watchers = watchersOf(shadow)
-  // Beyond this limit, watchers that never catch up can starve the others.
+  // With more watchers than one sync round serves, some may starve, so deadlines are not checked.
   const isTimed = watchers.length <= (shadow.settings.limits.watchersPerSync ?? WATCHERS_PER_SYNC)
   let needed = kv.compacted
   for (const watcher of watchers) {
-    const missed = watcher.isCompacted ? undefined : advance(context, watcher)
+    const missed = watcher.isCompacted ? undefined : advanceCursor(context, watcher)
     if (!watcher.isCompacted) needed = Math.min(needed, watcher.cursor)
     if (!isTimed || (missed === undefined && !watcher.isCompacted)) {
       watcher.behindSince = undefined
       continue
     }
     watcher.behindSince = Math.max(watcher.behindSince ?? now, shadow.resumedAt)
-    // Each round may be spent on a single revision that the filters reject.
+    // A watcher with filters may need one sync round for each revision that its filters reject.
     const hasFilter = watcher.request.filters.length > 0 && missed !== undefined
     const rounds = 1 + (hasFilter ? missed.revision - watcher.next : 0)
     if (now - watcher.behindSince <= DELIVERY_SLACK_US + rounds * SYNC_INTERVAL_US) continue

@@ -55,7 +55,7 @@ export function createCaptions(
   ]
 }
 
-/** A longer note does not fit on one line under the caption. */
+/** The longest note that fits on one line under the caption. */
 const MAX_NOTE_LENGTH = 90
 
 const findCorrection = ({ claims }: BoundStep): string =>

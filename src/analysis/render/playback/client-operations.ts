@@ -12,11 +12,11 @@ import type { PlaybackMachine } from './messages.ts'
 
 /** A request or an etcdctl command, as its client sees it. */
 export interface ClientOperation {
-  /** Such as `writes /colour: red`. */
+  /** A description of the request, such as `writes /colour: red`. */
   readonly request: string
   /** The machine that the client contacts; empty if it may contact several. */
   readonly via: string
-  /** Its successive states, starting with `pending`. */
+  /** The successive states of the operation, starting with `pending`. */
   readonly states: readonly OperationState[]
 }
 
@@ -28,8 +28,11 @@ export interface OperationState {
 }
 
 type Event = TraceRecord['event']
-/** Returns the state that an event gives to one operation, if any. */
-type Follower = (event: Event) => Omit<OperationState, 'seq'> | undefined
+/**
+ * Returns the new state of one operation after an event, or undefined if the event does not affect
+ * the operation.
+ */
+type OperationTracker = (event: Event) => Omit<OperationState, 'seq'> | undefined
 
 /** Finds the client operations of a run, in the order in which they start. */
 export function findClientOperations(
@@ -37,10 +40,13 @@ export function findClientOperations(
   machines: readonly PlaybackMachine[],
 ): readonly ClientOperation[] {
   const operations: ClientOperation[] = []
-  const open = new Map<string, { readonly states: OperationState[]; readonly follow: Follower }>()
+  const open = new Map<
+    string,
+    { readonly states: OperationState[]; readonly track: OperationTracker }
+  >()
   const endpoints = new Map<string, readonly string[]>()
   for (const { seq, machine, event } of events) {
-    // The discovery service is a client of its own etcd.
+    // Skip the requests that the discovery service sends to its own etcd backend.
     if (machine === 'discovery') continue
     if (event.kind === 'action.applied' && event.action.kind === 'etcdctl') {
       endpoints.set(event.action.id, event.action.endpoints)
@@ -52,46 +58,49 @@ export function findClientOperations(
       const target = machines.find(({ name, ip }) =>
         isLocal ? name === machine : host !== '' && (ip === host || name === host),
       )
-      const [{ description, value }, follow] = startFollowing(event)
+      const [{ description, value }, track] = startTracking(event)
       const states: OperationState[] = [{ seq, kind: 'pending', text: 'waiting' }]
       const request = value === '' ? description : `${description}: ${value}`
       operations.push({ request, via: target?.name ?? '', states })
-      open.set(event.id, { states, follow })
+      open.set(event.id, { states, track })
     } else if ('id' in event && typeof event.id === 'string') {
       const operation = open.get(event.id)
-      const state = operation?.follow(event)
+      const state = operation?.track(event)
       if (state !== undefined) operation?.states.push({ seq, ...state })
     }
   }
   return operations
 }
 
-function startFollowing(
+function startTracking(
   start: Extract<Event, { readonly kind: 'client.requested' | 'etcdctl.started' }>,
-): readonly [ClientCall, Follower] {
+): readonly [ClientCall, OperationTracker] {
   if (start.kind === 'client.requested') {
     const call = describeClientCall(start)
-    const follow: Follower = (event) => {
+    const track: OperationTracker = (event) => {
       if (event.kind === 'client.failed') {
         return { kind: 'failed', text: formatConnectionFailure(event.failure) }
       }
       if (event.kind !== 'client.responded') return undefined
       return toResult(call, formatCompletedCall(call, event), isErrorResponse(call, event))
     }
-    return [call, follow]
+    return [call, track]
   }
   const call = describeEtcdctlCall(start)
-  const follow: Follower = (event) => {
+  const track: OperationTracker = (event) => {
     if (event.kind === 'etcdctl.output') {
       return { kind: 'pending', text: formatEtcdctlOutput(call, event.text) }
     }
     if (event.kind !== 'etcdctl.exited') return undefined
     return toResult(call, formatEtcdctlExit(call, event), event.code !== 0)
   }
-  return [call, follow]
+  return [call, track]
 }
 
-/** Removes the request from a description of a finished call, which leaves its result. */
+/**
+ * Extracts the result from the text of a finished call, by removing the part that describes the
+ * request.
+ */
 function toResult({ description, value }: ClientCall, text: string, isFailure: boolean) {
   const rest = text.replace(description, '').replace(/^: /, '')
   const result = rest === value ? '' : rest.replace(value && `${value}, `, '')

@@ -8,8 +8,10 @@ export interface Frame extends Scene {
   /** Sequence number of the last event in this frame. */
   readonly seq: number
   /**
-   * Why the frame exists: for a trace event or, in an observed run, for other Raft activity, for an
-   * idle cluster's messages or for an election timer. Several frames can therefore share a `seq`.
+   * The reason for the frame: a trace event (`trace`), Raft activity that the trace does not record
+   * (`raft`), the messages of an idle cluster (`heartbeat`) or an election timer (`timer`). The
+   * last three occur only if a `RaftObserver` was attached. They have no trace event of their own,
+   * so several frames can share a `seq`.
    */
   readonly source: 'trace' | 'raft' | 'heartbeat' | 'timer'
   /** The machine whose journal is shown. */

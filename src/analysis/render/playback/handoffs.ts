@@ -3,7 +3,7 @@ import type { ObservedMember, RaftHistory } from '../../../world/runtime/raft-hi
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { type Moment, quorumOf } from './raft-state.ts'
 
-/** The course of one membership change. */
+/** The stages of one membership change. */
 export interface Handoff {
   /** The configuration entry's command, such as `add member m4`. */
   readonly command: string

@@ -263,7 +263,10 @@ function describeAction(action: AppliedAction): string {
   }
 }
 
-/** Names keep their case: "etcd", and any machine or path that the action refers to. */
+/**
+ * Returns true if a phrase starts with a name that must not be capitalized: "etcd", or a machine or
+ * path that the action refers to.
+ */
 function startsWithName(phrase: string, { kind: _, ...fields }: AppliedAction): boolean {
   const [word] = phrase.split(' ')
   return word === 'etcd' || Object.values(fields).flat().includes(word)

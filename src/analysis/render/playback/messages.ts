@@ -33,7 +33,10 @@ export interface PlaybackMessage {
   /** For a response, the label of its request; null for a request. */
   readonly request: Label | null
   readonly isLost: boolean
-  /** True for a Raft message that is inferred from its effect, because the trace records none. */
+  /**
+   * True for a Raft message that is inferred from its effect, because the trace does not record
+   * Raft messages.
+   */
   readonly isInferred: boolean
 }
 

@@ -6,8 +6,9 @@
 // steps. `captions.ts` takes captions from the scenario's narration, or from `key-events.ts` once
 // the user has changed the run.
 //
-// If the run's Raft was observed, `raft-frames.ts` adds frames for it, and `handoffs.ts` and
-// `client-operations.ts` prepare the rest of the Raft view. `raft-state.ts` looks up a frame's state.
+// If a `RaftObserver` recorded the run, `raft-frames.ts` adds frames for the Raft activity, and
+// `handoffs.ts` and `client-operations.ts` prepare the rest of the Raft view. `raft-state.ts` looks
+// up a frame's state.
 
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
@@ -43,11 +44,13 @@ export interface Playback {
   /** The unit that runs etcd, as passed to `journalctl -u`. */
   readonly unit: string
   readonly violations: readonly PlaybackViolation[]
-  /** Null if the run's Raft was not observed, or no member ever ran. */
+  /**
+   * The data for the Raft view. Null if no `RaftObserver` recorded the run, or no member ever ran.
+   */
   readonly raft: RaftPlayback | null
 }
 
-/** What the Raft view shows. */
+/** The data for the playground's Raft view. */
 export interface RaftPlayback extends RaftHistory {
   readonly handoffs: readonly Handoff[]
   readonly operations: readonly ClientOperation[]
@@ -75,7 +78,7 @@ export interface PlaybackSource {
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that start a new frame even if nothing visible changes. */
   readonly frameStarts: readonly number[]
-  /** Default: none, and the playback has no Raft view. */
+  /** The history that a `RaftObserver` recorded. Without it, the playback has no Raft view. */
   readonly raft?: RaftHistory | undefined
 }
 

@@ -1,6 +1,6 @@
 // Adds frames for what the trace does not record: Raft messages in flight, changes of a member's
-// Raft state, and election timers running out. Most of that is an idle cluster's heartbeats, of
-// which only a round or two after each other event is kept.
+// Raft state, and election timers running out. Most of this activity is the heartbeats of an idle
+// cluster, so only the first one or two rounds of heartbeats after any other event get frames.
 
 import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMember, RaftHistory } from '../../../world/runtime/raft-history.ts'
@@ -8,7 +8,7 @@ import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Frame } from './frames.ts'
 import { isInFlight, isPeriodic, memberAt } from './raft-state.ts'
 
-/** A time that deserves a frame. */
+/** A time at which a frame is added, and the reason for the frame. */
 type Instant = Pick<Frame, 't' | 'source'>
 
 /** Limits on the frames that are added between two trace frames, and to a whole run. */
@@ -42,7 +42,10 @@ export function addRaftFrames(
   })
 }
 
-/** The trace has no event for a pre-vote, so only the history tells who is a pre-candidate. */
+/**
+ * Marks the pre-candidates in a frame. The trace has no event for a pre-vote, so they are taken
+ * from the Raft history.
+ */
 function markPreCandidates(frame: Frame, history: RaftHistory): Frame {
   let { actors } = frame
   for (const [name, { state, term }] of Object.entries(frame.actors)) {
@@ -72,7 +75,8 @@ function findInstants({ members, messages }: RaftHistory): readonly Instant[] {
       if (next !== summary) sources.set(state.t, 'raft')
       summary = next
       const before = states[position - 1]
-      // The later timeouts of a member that keeps campaigning need no countdown.
+      // Only a follower's timeout gets a countdown, not the repeated timeouts of a member that
+      // keeps campaigning.
       if (before?.role !== 'follower' || before.timer?.to !== state.t) continue
       const { from, to } = before.timer
       for (const part of COUNTDOWN) sources.set(from + Math.floor((to - from) * part) - 1, 'timer')
@@ -81,7 +85,10 @@ function findInstants({ members, messages }: RaftHistory): readonly Instant[] {
   return [...sources].map(([t, source]) => ({ t, source })).sort((a, b) => a.t - b.t)
 }
 
-/** Returns a text that changes with the state, except for what changes in an idle cluster. */
+/**
+ * Returns a string for detecting changes in a member's state. It ignores the changes that periodic
+ * entries cause in an idle cluster.
+ */
 function summarize(state: ObservedMember): string {
   const { isRunning, role, term, votedFor, votes, voters, learners, commitIndex, progress } = state
   const last = state.log.findLast(({ kind }) => kind !== 'periodic')

@@ -16,7 +16,10 @@ export interface Moment {
 export const hasReached = (frame: Frame, { t, seq }: Moment): boolean =>
   t < frame.t || (t === frame.t && (seq <= frame.seq || frame.source !== 'trace'))
 
-/** Returns the state of a machine's member in a frame, or undefined if it has not run one yet. */
+/**
+ * Returns the state of a machine's member in a frame, or undefined if the machine has not run a
+ * member yet.
+ */
 export function memberAt(
   { members, until }: RaftHistory,
   machine: string,
@@ -33,7 +36,10 @@ export function memberAt(
   return states[low - 1]
 }
 
-/** A dropped message also counts at the moment of the drop, so that its frame shows it. */
+/**
+ * Returns true if a message is in flight at time `t`. A dropped message also counts at the time of
+ * the drop, so that the frame of the drop shows it.
+ */
 export const isInFlight = ({ sentAt, arrivesAt, fate }: ObservedMessage, t: SimTime): boolean =>
   sentAt <= t && (t < arrivesAt || (t === arrivesAt && fate === 'dropped'))
 

@@ -24,7 +24,10 @@ export class RegistryTracker {
   /** The body of the latest PUT for each key, by path starting at the token. */
   private readonly written = new Map<string, string>()
 
-  /** Whether a member uses v3 discovery, whose writes are known only from its own events. */
+  /**
+   * True if any member uses v3 discovery. Its registry writes are then derived from the members'
+   * own discovery events.
+   */
   private isV3 = false
 
   /** Returns the registry after an event, or the same object if it is unchanged. */

@@ -5,16 +5,19 @@ import { classifyExchange } from '../format-http.ts'
 import type { Caption } from './captions.ts'
 import { type Frame, frameIndexOf } from './frames.ts'
 
-/** `cluster` is the machines with the discovery registry, and `raft` the members with their logs. */
+/**
+ * The `cluster` view shows the machines and the discovery registry. The `raft` view shows the
+ * members and their logs.
+ */
 export type StageView = 'cluster' | 'raft'
 
 /** A playback step: a caption and its range of frames. */
 export interface PlaybackStep extends Omit<Caption, 'seq'> {
   readonly step: number
   readonly first: number
-  /** The frame on which the step rests. Inclusive; never less than `first`. */
+  /** The index of the step's last frame, at which playback pauses. Never less than `first`. */
   readonly last: number
-  /** The view that shows what the step is about. */
+  /** The view in which the step is shown. */
   readonly view: StageView
 }
 
@@ -22,7 +25,10 @@ export interface StepSource {
   readonly captions: readonly Caption[]
   readonly frames: readonly Frame[]
   readonly events: readonly TraceRecord[]
-  /** The first event after the run has departed from its narration. */
+  /**
+   * The sequence number of the first event after the user changed the run, from which the
+   * scenario's narration no longer applies.
+   */
   readonly changedSeq: number
   readonly hasRaftView: boolean
 }
@@ -30,7 +36,10 @@ export interface StepSource {
 /** Raft frames that follow each other more closely than this belong to one exchange. */
 const EXCHANGE_GAP_US = 20_000
 
-/** Returns the steps, and the frames with any that are added for a step to rest on. */
+/**
+ * Returns the steps and the frames. The frames include those that `repeatLastClause` adds at the
+ * end of a step.
+ */
 export function createSteps(source: StepSource) {
   const { captions, frames: all } = source
   const starts = captions.map(({ seq }) => frameIndexOf(all, seq))
@@ -57,8 +66,9 @@ export function createSteps(source: StepSource) {
 }
 
 /**
- * Counts the frames up to a step's last trace event, and the exchange of messages that this starts.
- * The heartbeats and timeouts after that lead up to the next step.
+ * Returns how many frames of `range` belong to its step: those up to the last trace event, plus the
+ * exchange of Raft messages that this event starts. The heartbeats and timeouts after that belong
+ * to the next step.
  */
 function countOwnFrames(range: readonly Frame[]): number {
   const lastTraced = range.findLastIndex(({ source }) => source === 'trace')
@@ -71,8 +81,9 @@ function countOwnFrames(range: readonly Frame[]): number {
 }
 
 /**
- * The cluster view has one arrow, and a caption highlights its last clause until the step ends. If
- * later messages have replaced that clause's arrow, returns a frame that shows it again.
+ * Returns an extra frame that shows the message of a caption's last clause again, if later messages
+ * have replaced it. The cluster view draws only one arrow at a time, and that arrow must match the
+ * clause that stays highlighted at the end of the step.
  */
 function repeatLastClause(
   { clauses }: Pick<Caption, 'clauses'>,
@@ -88,9 +99,10 @@ function repeatLastClause(
 }
 
 /**
- * A step is about the events that its caption is tied to. If those are inconclusive, as a crash is,
- * it is about a join that it contains, or else about the same as the scenario. The user's own
- * faults are about Raft, unless they change the registry.
+ * Chooses the view of each step from the events that its caption refers to. If those suggest no
+ * view (a crash, for example), a step that contains a join request uses the Raft view, and any
+ * other step uses the scenario's predominant view. Steps after the user changed the run use the
+ * Raft view, unless they change the discovery registry.
  */
 function chooseViews(
   { captions, events, changedSeq }: StepSource,

@@ -89,7 +89,10 @@ function renderUnboundStep(
   return wrapText(layout, { first: ' narration', indent: INDENT, text, style: 'fault' })
 }
 
-/** Lists violated invariants by name and counts the rest. One with nothing to check is no pass. */
+/**
+ * Lists the violated invariants by name, and counts the others. An invariant that had nothing to
+ * check is not counted as passed.
+ */
 function renderChecks(
   layout: LineLayout,
   { checks, expectations }: WalkSummary,

@@ -50,7 +50,7 @@ export interface WalkSummary {
   readonly failures: readonly string[]
   /** In chronological order. */
   readonly diagnoses: readonly DiagnosisText[]
-  /** The result of the health check, in sentences. Null if none was made. */
+  /** The result of the health check, in sentences. Null if no health check was made. */
   readonly health: string | null
   /** Suggested commands, one per line. */
   readonly next: readonly string[]
@@ -59,7 +59,7 @@ export interface WalkSummary {
 export interface WalkCheck {
   readonly name: string
   readonly holds: boolean
-  /** How many things the invariant had to check. */
+  /** The number of items that the invariant checked. */
   readonly checked: number
 }
 

@@ -29,9 +29,12 @@ export class ReplicationRows {
   private readonly latestLeaders = new Map<string, string>()
   /** The machines that consider themselves leader. */
   private readonly leaders = new Set<string>()
-  /** Each machine's member list: machine names by member. */
+  /** The member list of each machine, as a map from each member to that member's machine. */
   private readonly memberLists = new Map<string, Map<string, string>>()
-  /** Machines that received a snapshot, whose members the trace does not list. */
+  /**
+   * The machines that received a snapshot. Their member lists are unknown, because the trace does
+   * not list the members in a snapshot.
+   */
   private readonly restored = new Set<string>()
   /** The trace does not say which members vote, so the quorum is omitted if there are learners. */
   private hasLearners = false
@@ -140,7 +143,8 @@ export class ReplicationRows {
     this.memberLists.set(machine, members)
     if (host === null) members.delete(member)
     else members.set(member, host)
-    // The change may be reported before the entry that contains it.
+    // The trace may report a membership change before the entry that contains it is reported as
+    // applied, so put the rows of applied entries first.
     const applied = this.applyRows(recorded, machine)
     if (this.restored.has(machine)) return applied
     const names = [...members.values()].sort().join(', ')

@@ -128,8 +128,9 @@ export function buildWalkRows(
 }
 
 /**
- * Finds where a follower of etcd 0.4 enters the term of a leader. It stays a follower, so no role
- * change shows that. Terms without a leader, and those entered with a new role, are left out.
+ * Returns the sequence numbers of the events in which an etcd 0.4 follower enters a leader's term.
+ * These need their own rows, because the member's role does not change. Terms without a leader, and
+ * terms entered together with a role change, are omitted.
  */
 function findFollowedTerms(events: readonly TraceRecord[]): ReadonlySet<number> {
   const ledTerms = new Set<number>()
@@ -222,7 +223,8 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
 
 function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefined {
   const { t, machine, event } = recorded
-  // Apart from etcdctl, outside clients often poll, so only their results are shown.
+  // External clients other than etcdctl often poll, so only their results are shown, not their
+  // requests.
   if (machine === null || (machine === OPERATOR && state.commands.size === 0)) return undefined
   switch (event.kind) {
     case 'http.requested': {
@@ -263,7 +265,10 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
   }
 }
 
-/** Queries to peers are routine, except that a joining 3.x member gets its member list from one. */
+/**
+ * Returns true for a query to a peer, which is too common to show. The exception, while replication
+ * is shown, is the `/members` request with which a joining 3.x member gets its member list.
+ */
 const isHiddenQuery = ({ isReplicationShown }: RowState, request: HttpRequested): boolean =>
   classifyExchange(request) === 'peer-query' && !(isReplicationShown && request.path === '/members')
 

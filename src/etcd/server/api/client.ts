@@ -120,7 +120,8 @@ function localResponse(
     case '/metrics':
       return metricsResponse(server)
     case '/config/local/log':
-      // It sets the level of capnslog, and was removed with it.
+      // This endpoint sets the capnslog log level. Versions with JSON logs have neither capnslog
+      // nor the endpoint.
       if (profileOf(system).hasJsonLogs) return NOT_FOUND
       return logLevelResponse(method, typeof body === 'string' ? body : '')
     default:

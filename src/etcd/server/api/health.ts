@@ -20,7 +20,10 @@ import type { ApiMember, CompletionHandlers, RoutedRequest } from './state.ts'
 const PACKAGE = 'etcdserver/api/etcdhttp'
 const QUORUM_GET_TIMEOUT_US = seconds(1)
 
-/** With the v2 API enabled, etcd 3.5 keeps the check of 3.4, which goes through the log. */
+/**
+ * Returns true if `/health` is checked with a v2 quorum GET, which goes through the Raft log. etcd
+ * 3.4 always does this, and 3.5 does if the v2 API is enabled.
+ */
 const usesQuorumGet = ({ config }: ApiMember): boolean =>
   config.isV2Enabled || !profileOf(config).hasHealthProbes
 
@@ -77,7 +80,10 @@ const PROBES: ReadonlyMap<string, readonly string[]> = new Map([
   ['readyz', ['data_corruption', 'linearizable_read', 'non_learner', 'serializable_read']],
 ])
 
-/** Returns the checks that a path such as `/readyz/non_learner` runs, or undefined if it is no probe. */
+/**
+ * Returns the checks that a path such as `/readyz/non_learner` runs, or undefined if the path is
+ * not a probe.
+ */
 export function findProbeChecks(server: ApiMember, path: string): readonly string[] | undefined {
   if (usesQuorumGet(server)) return undefined
   const [, probe = '', name] = /^\/(\w+)(?:\/(\w+))?$/.exec(path) ?? []

@@ -99,7 +99,7 @@ export function validatePromotion(
   if (raft.role !== 'leader') return NOT_LEADER
   const progress = findMember(raft.members, toRaftId(id))
   const leaderMatch = findMember(raft.members, raft.id)?.match ?? 0
-  // Without this check, an unknown member ID is rejected when the entry is applied.
+  // Versions without this check reject an unknown member ID only when the entry is applied.
   if (profileOf(system).checksPromotedMember && !server.membership.members.has(id))
     return MEMBER_CHANGE_ERRORS['id-not-found']
   if (progress !== undefined && progress.match < leaderMatch * READY_FRACTION) return NOT_READY

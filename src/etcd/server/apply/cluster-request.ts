@@ -7,7 +7,7 @@ import type { ApplyResult, Replica } from './state-machine.ts'
 
 /**
  * A change to the cluster's metadata, in the form that etcd 3.5 added to the log. Older versions
- * write the first two as v2 requests.
+ * write member attributes and the cluster version as v2 requests.
  *
  * Source: etcd v3.5.30, api/membershippb/membership.proto.
  */
@@ -50,7 +50,7 @@ export function applyClusterRequest(
 }
 
 /**
- * Crashes on a request that a newer member has proposed.
+ * Panics on a request that a member of a newer version proposed and that this version cannot apply.
  *
  * Source: etcd v3.4.23, etcdserver/apply.go, Apply.
  */

@@ -1,6 +1,7 @@
-// The cluster version: the lowest minor version among the members, agreed on through Raft. It gates
-// which binaries may open a data directory or join, and the storage version follows it.
-// `raft/version-monitor.ts` decides it, and this file applies it.
+// The cluster version is the lowest minor version among the members, agreed on through Raft. It
+// determines which binaries may open a data directory or join the cluster, and the storage version
+// is migrated to match it. `raft/version-monitor.ts` decides the cluster version, and this file
+// applies it.
 //
 // Upstream: etcdserver/api/membership/cluster.go, SetVersion; etcdserver/version.
 
@@ -19,7 +20,10 @@ export const shortVersion = (version: string): string => version.split('.').slic
 /** Returns the cluster version that a release supports: "3.4.0" for "3.4.23". */
 export const toClusterVersion = (release: string): string => `${shortVersion(release)}.0`
 
-/** Returns true if `a` is an earlier minor version than `b`. All simulated ones have one digit. */
+/**
+ * Returns true if `a` is an earlier minor version than `b`. Comparing strings is enough, because
+ * every simulated minor version has one digit.
+ */
 export const isOlder = (a: string, b: string): boolean => shortVersion(a) < shortVersion(b)
 
 /** The cluster version while some member's version is still unknown. */
@@ -33,7 +37,7 @@ export function readVersionRecord(config: Config, system: System): VersionRecord
 }
 
 /**
- * Records that this process now uses the data directory.
+ * Returns the data directory's version record, updated with the etcd version of this process.
  *
  * @param lastIndex - Index of the last v3 request that the backend has applied.
  */
@@ -81,7 +85,8 @@ export function setClusterVersion(replica: Replica, version: string, system: Sys
   if (exitIfDowngraded(replica, system) || applied.index <= replica.versions.index) return
   recordClusterVersion(replica, system)
   if (before === null || before === MIN_CLUSTER_VERSION || before === version) return
-  // The older binary must not have to replay the entries that the newer one wrote.
+  // After a downgrade, take a snapshot so that the older binary does not have to replay entries
+  // that the newer binary wrote.
   if (isOlder(version, before)) replica.needsSnapshot = true
   emitEvent(system, {
     kind: 'cluster.version-changed',
@@ -173,7 +178,9 @@ export function exitIfDowngraded(replica: Replica, system: System): boolean {
   return true
 }
 
-/** Records why this process cannot run with its data or cluster. */
+/**
+ * Emits `etcd.version-refused`: this etcd version cannot run with its data directory or cluster.
+ */
 export function emitVersionRefused(
   reason: EtcdVersionRefused['reason'],
   clusterVersion: string | null,

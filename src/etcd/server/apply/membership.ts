@@ -18,7 +18,7 @@ export interface Membership {
   readonly idsByRaftId: Map<number, HexId>
   /** The cluster version, such as "3.4.0"; null until it is decided. */
   version: string | null
-  /** The cluster version that a downgrade in progress leads to. */
+  /** The target cluster version of the downgrade in progress, or null if there is no downgrade. */
   downgradeTarget: string | null
 }
 

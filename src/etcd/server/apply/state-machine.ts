@@ -34,7 +34,7 @@ export interface Replica {
   versions: VersionRecord
   /** The storage is not migrated before this time, on the monotonic clock. */
   migrationDueUs: Micros
-  /** Set when a snapshot is due whatever `--snapshot-count` says. */
+  /** True if a snapshot must be taken next, regardless of `--snapshot-count`. */
   needsSnapshot: boolean
   /** Set once the process is shutting down. */
   leaving: ShutdownState | null
@@ -72,16 +72,22 @@ export type ApplyResult =
   /** A membership change was rejected at apply time. */
   | { readonly kind: 'rejected'; readonly reason: MemberChangeError }
 
-/** What a data directory records about versions. */
+/** The cluster, storage and etcd versions that are recorded in a data directory. */
 export interface VersionRecord {
-  /** The last cluster version that was applied. Unlike the membership's, replay does not rewind it. */
+  /**
+   * The last cluster version that was applied. Unlike `Membership.version`, it does not go back to
+   * an earlier value during WAL replay.
+   */
   readonly cluster: string | null
   /** The applied index at which `cluster` was set. */
   readonly index: number
   /** The storage version, or null if it has never been migrated. */
   readonly storage: string | null
-  /** The version of the last process. */
+  /** The etcd version of the last process that used the data directory. */
   readonly etcdVersion: EtcdVersion
-  /** The versions that ran before it, oldest first, each with the last v3 request it applied. */
+  /**
+   * The etcd versions that used the data directory before `etcdVersion`, oldest first, each with
+   * the index of the last v3 request that it applied.
+   */
   readonly earlier: readonly { readonly etcdVersion: EtcdVersion; readonly lastIndex: number }[]
 }

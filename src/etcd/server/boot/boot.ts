@@ -289,7 +289,7 @@ function logSettings(config: Config, isRestart: boolean, system: System): void {
   logEvent(system, { level: 'info', msg: 'starting an etcd server', fields, capnslog })
 }
 
-/** Warns that a member with a WAL does not use discovery. */
+/** Logs a warning that the discovery settings are ignored because the member already has a WAL. */
 export function warnIfDiscoveryIgnored(config: Config, system: System): void {
   if (!usesToken(config)) return
   const walDir = `${config.dataDir}/member/wal`
@@ -562,7 +562,10 @@ function prepareRaftStart(boot: Boot, plan: RaftPlan, system: System): undefined
   return undefined
 }
 
-/** Exits because of the data directory, before anything else has been set up. */
+/**
+ * Logs a fatal error about the data directory and exits. Nothing has been set up yet that needs
+ * closing.
+ */
 function rejectDataDir(event: Omit<LogEvent, 'level'>, system: System): undefined {
   logEvent(system, { level: 'fatal', ...event })
   system.exit(1)

@@ -149,7 +149,10 @@ function validateAdvertisedUrls(
 const formatGoList = (urls: readonly string[]): string =>
   `[${urls.map((url) => JSON.stringify(url)).join(' ')}]`
 
-/** Compares two sets of URLs with their host names resolved. */
+/**
+ * Compares two sets of URLs after resolving their host names. Returns etcd's description of the
+ * difference, or undefined if they are equal.
+ */
 function urlDifference(
   a: readonly string[],
   b: readonly string[],

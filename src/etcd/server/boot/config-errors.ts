@@ -31,8 +31,8 @@ export function validateCompactionRetention({
 }
 
 /**
- * Departure: valid JWT options are accepted, but the tokens are simple ones. etcd finds this
- * error only after it has created the WAL.
+ * Departure: valid JWT options are accepted, but simple tokens are issued instead of JWTs. Real
+ * etcd reports invalid options only after it has created the WAL.
  *
  * Source: etcd v3.5.16, auth/store.go, NewTokenProvider.
  */
@@ -70,8 +70,9 @@ export function validatePeerTls(
 }
 
 /**
- * Guesses whether a file exists. It may be mounted from another directory, or be written by a
- * command, which then mentions its directory outside etcd's TLS settings.
+ * Returns true if a file may exist at run time although the machine's files do not include it. That
+ * is assumed if a file of the same name is in another directory (which may be mounted), or if its
+ * directory is mentioned outside etcd's TLS settings (by a command that may create the file).
  */
 function mayBeProvided(path: string, files: ReadonlyMap<string, string>): boolean {
   const slash = path.lastIndexOf('/')

@@ -21,7 +21,7 @@ export function logServerClosed(config: Config, system: System): void {
 type Stage = 'listeners' | 'server'
 
 /**
- * Logs what precedes the final message of a failed start.
+ * Logs the lines that etcd prints before the final, fatal message of a failed start.
  *
  * Source: etcd v3.5.30 and v3.6.14, etcdmain/etcd.go, startEtcdOrProxyV2.
  */
@@ -41,7 +41,10 @@ export function failStart(config: Config, stage: Stage, error: string, system: S
   return exitWithError(error, system)
 }
 
-/** Exits with a start-up error. The structured log calls every one a failure of discovery. */
+/**
+ * Exits with a start-up error. As upstream, the JSON log reports any such error as "discovery
+ * failed".
+ */
 export function exitWithError(error: string, system: System): undefined {
   logEvent(system, {
     level: 'fatal',

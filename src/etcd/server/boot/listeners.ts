@@ -87,7 +87,11 @@ function listenerTlsOf(addresses: readonly ListenAddress[], settings: TlsSetting
   return settings.requiresClientCertificate ? 'mutual' : 'on'
 }
 
-/** Source: etcd v3.5.30, embed/config_logging.go, logTLSHandshakeFailure. */
+/**
+ * Logs a failed TLS handshake on a client or peer listener.
+ *
+ * Source: etcd v3.5.30, embed/config_logging.go, logTLSHandshakeFailure.
+ */
 export function logRejectedHandshake(
   { peerListen }: Config,
   { connection, port, client, failure }: RejectedHandshake,

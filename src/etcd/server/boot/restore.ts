@@ -22,9 +22,12 @@ export interface RestoreOptions {
   readonly initialCluster: string
   readonly initialClusterToken: string
   readonly advertisePeerUrls: string
-  /** If positive, it is added to the revision, and the store is marked as compacted there. */
+  /**
+   * The value of `--bump-revision`. If it is positive, it is added to the revision, and the store
+   * is marked as compacted at the new revision.
+   */
   readonly revisionBump: number
-  /** The version of the tool. */
+  /** The version of the etcdctl or etcdutl that performs the restore. */
   readonly etcdVersion: EtcdVersion
 }
 

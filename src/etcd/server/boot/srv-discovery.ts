@@ -12,7 +12,10 @@ import type { Config } from '../options/config.ts'
 import { parseUrlAddress } from '../options/urls.ts'
 import { profileOf } from '../profile.ts'
 
-/** An initial member. Other members get numbers as names, until they publish their own. */
+/**
+ * An initial member found in the SRV records. All but the local member are named with a number
+ * until they publish their names.
+ */
 interface SrvMember {
   readonly name: string
   readonly url: string
@@ -67,8 +70,9 @@ function lookUpServices(config: Config, system: System): Lookup {
 }
 
 /**
- * A record is the member's own if it resolves to the address and port of an advertised peer URL.
- * Records whose target does not resolve are skipped, and so is an own record of the other scheme.
+ * Looks up the SRV records for one scheme. A record stands for the local member if it resolves to
+ * the address and port of an advertised peer URL. A record is skipped if its target does not
+ * resolve, or if it matches an advertised URL that has the other scheme.
  *
  * Departures: the records are not shuffled, and errors do not name the DNS server.
  */

@@ -31,7 +31,7 @@ export function exitIfDataIsUnsupported(config: Config, system: System): boolean
     return true
   }
   if (minStorageVersion === null || cluster === MIN_CLUSTER_VERSION) return false
-  // Data written before storage had a version counts as the first storage version.
+  // Data from a release that had no storage version counts as `FIRST_STORAGE_VERSION`.
   const storage = isOlder(cluster, FIRST_STORAGE_VERSION) ? FIRST_STORAGE_VERSION : cluster
   if (isOlder(release, storage)) {
     emitVersionRefused('cluster-newer', cluster, system)

@@ -100,7 +100,7 @@ export const SERVER_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
   ...fieldsOf('int64', ['quota-backend-bytes']),
   ...fieldsOf('uint32', ['max-concurrent-streams']),
   ...fieldsOf('uint64', ['snapshot-count']),
-  // The simulated settings that later versions added.
+  // Simulated settings that were added after etcd 3.4.
   ...fieldsOf('string', ['feature-gates', 'log-format', 'v2-deprecation']),
   ...fieldsOf('string', ['listen-client-http-urls', 'tls-min-version', 'tls-max-version']),
   ...fieldsOf('string', ['discovery-token', 'discovery-endpoints']),
@@ -143,7 +143,10 @@ export interface GoStruct {
   readonly fields: ReadonlyMap<string, GoType>
   /** Whether any scalar is accepted for a string field. */
   readonly isLenient: boolean
-  /** Whether errors name the embedded struct that has the field, as from Go 1.24 on. */
+  /**
+   * Whether a decoding error names the embedded struct that contains the field, as it does since Go
+   * 1.24.
+   */
   readonly namesEmbeddedStructs: boolean
 }
 

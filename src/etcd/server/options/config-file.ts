@@ -67,7 +67,7 @@ export function parseConfigFile(
   }
   const server = {
     name: 'configYAML',
-    fields: fieldsFor(SERVER_CONFIG_FIELDS, flags),
+    fields: omitUnsupportedFields(SERVER_CONFIG_FIELDS, flags),
     isLenient: false,
     namesEmbeddedStructs,
   }
@@ -80,8 +80,11 @@ export function parseConfigFile(
   return { kind: 'settings', settings, keys: [...entries.keys()], proxyError }
 }
 
-/** Drops the keys whose flag this version does not have. Like any unknown key, they are ignored. */
-function fieldsFor(fields: GoStruct['fields'], flags: FlagTable): GoStruct['fields'] {
+/**
+ * Removes the configuration keys that only other etcd versions have, so that they are ignored like
+ * any unknown key.
+ */
+function omitUnsupportedFields(fields: GoStruct['fields'], flags: FlagTable): GoStruct['fields'] {
   return new Map([...fields].filter(([name]) => flags.has(name) || !ALL_FLAGS.has(name)))
 }
 
@@ -143,7 +146,7 @@ function decodeProxySettings(
 ): ConfigFileError | undefined {
   const proxy = {
     name: 'configProxy',
-    fields: fieldsFor(PROXY_CONFIG_FIELDS, flags),
+    fields: omitUnsupportedFields(PROXY_CONFIG_FIELDS, flags),
     isLenient: true,
     namesEmbeddedStructs: false,
   }

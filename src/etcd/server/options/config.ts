@@ -120,7 +120,10 @@ export type ConfigResult =
       readonly kind: 'config'
       readonly config: Config
       readonly lines: readonly OutputLine[]
-      /** Flags of other versions that variables or the file set, and that this one ignores. */
+      /**
+       * Flags that only other etcd versions have, but that environment variables or the
+       * configuration file set. This version ignores them.
+       */
       readonly ignoredFlags: readonly string[]
     }
   | { readonly kind: 'exits'; readonly code: number; readonly lines: readonly OutputLine[] }
@@ -204,7 +207,10 @@ export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
   return withLines(flags.lines, withProxyVariables(result, sources.env))
 }
 
-/** Go's HTTP client reads these variables even if there is a configuration file. */
+/**
+ * Adds `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` to the configuration. Go's HTTP client reads them
+ * even if there is a configuration file, which makes etcd ignore the `ETCD_*` variables.
+ */
 function withProxyVariables(result: ConfigResult, env: ConfigSources['env']): ConfigResult {
   if (result.kind === 'exits') return result
   const { config } = result

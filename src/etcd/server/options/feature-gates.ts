@@ -1,5 +1,6 @@
-// etcd 3.6 gave the `--experimental-*` flags new spellings: a feature gate for a boolean, and the
-// name without the prefix for any other. The rest of the server reads only the original names.
+// etcd 3.6 gave the `--experimental-*` flags new spellings: a boolean flag became a feature gate,
+// and other flags lost the prefix. This file maps the new spellings to the original names, which
+// are the only ones that the rest of the server reads.
 
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'

@@ -91,7 +91,10 @@ function setFlag(
   return undefined
 }
 
-/** Adds the defaults that differ from the ones that `getSetting` falls back to. */
+/**
+ * Adds this version's default for each flag whose default differs from the one in `ALL_FLAGS`,
+ * which `getSetting` falls back to.
+ */
 export function withDefaults(given: Settings, flags: FlagTable): Map<string, string> {
   const changed = [...flags.values()].filter(
     ({ name, defaultValue }) => defaultValue !== ALL_FLAGS.get(name)?.defaultValue,
@@ -296,7 +299,7 @@ function conflictLine(variable: string): OutputLine {
     'is shadowed by corresponding command-line flag (either unset environment variable or disable flag)'
   return {
     level: 'fatal',
-    // The second parenthesis is upstream's.
+    // The unmatched closing parenthesis is in upstream's message too.
     msg: `conflicting environment variable ${detail})`,
     fields: { 'environment-variable': variable },
     capnslog: [

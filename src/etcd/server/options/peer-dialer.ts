@@ -45,7 +45,10 @@ export function findHttpProxy(dialer: PeerDialer, peer: Endpoint): Endpoint | un
   return (parseRequestTarget(proxy) ?? parseRequestTarget(`http://${proxy}`))?.endpoint
 }
 
-/** An entry is `*`, a CIDR block, or an address or domain with an optional port. */
+/**
+ * Returns true if a `NO_PROXY` entry matches an endpoint. An entry is `*`, a CIDR block, or an
+ * address or domain with an optional port.
+ */
 function matchesNoProxy(entry: string, { host, port }: Endpoint): boolean {
   const [, network, bits] = /^([\d.]+)\/(\d+)$/.exec(entry) ?? []
   if (network !== undefined) {
@@ -58,6 +61,6 @@ function matchesNoProxy(entry: string, { host, port }: Endpoint): boolean {
   return entry === '*' || (isMatch && entryPort === String(port))
 }
 
-/** Returns NaN for a host name. */
+/** Converts an IPv4 address to a 32-bit number. Returns NaN for a host name. */
 const ipv4ToNumber = (ip: string): number =>
   ip.split('.').reduce((sum, octet) => sum * 256 + Number(octet), 0)

@@ -37,7 +37,7 @@ export function parseV3Discovery(settings: Settings): V3DiscoverySettings | null
     token: get('token'),
     endpoints: [...new Set(get('endpoints').split(','))].sort(),
     tls: readTlsFlags(get),
-    // A dial timeout of 0 disables it.
+    // `--discovery-dial-timeout=0` disables the dial timeout, so only the request timeout applies.
     dialTimeoutUs: duration('dial-timeout') || duration('request-timeout'),
     requestTimeoutUs: duration('request-timeout'),
   }

@@ -79,8 +79,11 @@ export function emitReady(server: RaftMember, ready: Ready, system: System): voi
   emitApiEvent(server, { kind: 'raft.ready', ready }, system)
 }
 
-/** Whether a message commits its sender to something: a vote, an entry or a read. */
-const isPromise = ({ kind, context }: Message): boolean =>
+/**
+ * Returns true if a message makes a guarantee that the invariants check: a vote or vote request, an
+ * append response, or a heartbeat response that confirms a ReadIndex.
+ */
+const makesGuarantee = ({ kind, context }: Message): boolean =>
   kind === 'heartbeat-resp' ? context !== '' : kind === 'app-resp' || kind.startsWith('vote')
 
 export function emitMessagesSent(
@@ -89,7 +92,7 @@ export function emitMessagesSent(
   system: System,
   isAfterSync: boolean,
 ): void {
-  if (!messages.some(isPromise)) return
+  if (!messages.some(makesGuarantee)) return
   const { storage } = server.driver
   const last = { index: storage.lastIndex, term: storage.term(storage.lastIndex) ?? 0 }
   emitApiEvent(server, { kind: 'raft.messages-sent', messages, last, isAfterSync }, system)

@@ -197,7 +197,8 @@ function formatTransferEvent(
 
 /** Formats the voters and learners as decimal IDs in ascending order. */
 function formatConfState({ voters, learners }: ConfState, toMemberId: MemberIdLookup): string {
-  // A snapshot taken amid the bootstrap entries has voters whose member IDs are not known yet.
+  // A snapshot taken while the bootstrap entries are being applied has voters whose member IDs are
+  // not known yet. Their Raft IDs are printed instead.
   const list = (ids: readonly number[]) =>
     ids.map((id) => formatDecimalId(toMemberId(id) || id.toString(16))).join(' ')
   const tail = learners.length === 0 ? '' : ` learners=(${list(learners)})`

@@ -16,7 +16,7 @@ interface RequestContexts {
   readonly 'member-remove': { readonly member: Member }
   readonly promotion: { readonly id: HexId }
   readonly health: unknown
-  /** `/livez` or `/readyz`. */
+  /** A request to `/livez` or `/readyz`. */
   readonly probe: { readonly checks: readonly string[]; readonly isVerbose: boolean }
   readonly publish: unknown
   readonly 'cluster-version': unknown

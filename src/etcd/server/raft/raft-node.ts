@@ -244,7 +244,8 @@ function runReadyLoop(server: RaftMember, system: System): void {
       if (rd.messages.some(({ kind }) => kind === 'read-index-resp')) emitReady(server, rd, system)
       sendRaftMessages(server, rd.messages, system)
       advance(server.raft)
-      // A library that steps its own vote only now may have won a pre-vote.
+      // Newer Raft releases count the member's own vote only at this point. The member may
+      // therefore just have won a pre-vote, so check for another `Ready`.
       if (profileOf(system).raft.countsSelfImmediately) break
       continue
     }
@@ -385,8 +386,9 @@ function sendRaftMessages(
 }
 
 /**
- * Replaces the stored snapshot in a MsgSnap with one of the current state. A member that was added
- * after the stored one would reject it, because it is not in its configuration.
+ * Replaces the stored snapshot in a MsgSnap with a snapshot of the current state. A member that was
+ * added after the stored snapshot was taken would reject that snapshot, whose configuration does
+ * not include the member.
  *
  * Source: etcd v3.4.23, etcdserver/snapshot_merge.go, createMergedSnapshotMessage.
  */

@@ -73,7 +73,10 @@ export function logSlowApply(
 }
 
 interface SlowRequest {
-  /** Empty, or the kind of read with a trailing space. */
+  /**
+   * The text that precedes the request in the warning: empty, or the kind of read followed by a
+   * space.
+   */
   readonly prefix: string
   readonly request: string
   readonly response: string

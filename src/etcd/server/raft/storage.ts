@@ -121,7 +121,10 @@ interface DatabaseFile {
   readonly consistentIndex: number
   /** True from `snapshot restore` until the member's first start. */
   readonly isRestored: boolean
-  /** Set when a member exits, and dropped at the next change. */
+  /**
+   * The database content, for `snapshot restore` to read. It is stored when the member exits, and
+   * removed when the member next applies a v3 request.
+   */
   readonly content?: DatabaseSnapshot
 }
 
@@ -141,7 +144,10 @@ export function commitDatabase({ config, backend, applied }: RaftMember, system:
   system.disk.commit(databaseFile(config), file)
 }
 
-/** Stores the content of the backend in its database, unless WAL replay has yet to catch up. */
+/**
+ * Stores the backend's content in the database file when the member exits. Does nothing if WAL
+ * replay has not yet reached the stored consistent index.
+ */
 export function closeDatabase(server: RaftMember, disk: Disk): void {
   const stored = readDatabase(server.config, disk)
   if (server.applied.index < stored.consistentIndex) return
@@ -174,7 +180,10 @@ export function hasV2Keys(config: Config, system: System): boolean {
   return nodes.some(({ path }) => path.startsWith(`${KEYS_NAMESPACE}/`))
 }
 
-/** Returns true at the first start on a restored data directory, and false from then on. */
+/**
+ * Returns true if the data directory is freshly restored, and clears that mark so that later starts
+ * get false.
+ */
 export function takeRestoredMark(config: Config, system: System): boolean {
   const stored = readDatabase(config, system.disk)
   if (stored.isRestored) system.disk.commit(databaseFile(config), { ...stored, isRestored: false })
@@ -355,8 +364,8 @@ function encodeState({ store, backend, rules }: RaftMember): string {
 }
 
 /**
- * Compacts the in-memory log between snapshots. The snapshot that replaces the entries needs no data,
- * because a follower is always sent the current state.
+ * Compacts the in-memory log between snapshots. The Raft snapshot created for this purpose has no
+ * data, because a lagging follower is always sent a snapshot of the current state instead.
  *
  * Source: etcd v3.6.14, etcdserver/server.go, snapshotIfNeededAndCompactRaftLog.
  */

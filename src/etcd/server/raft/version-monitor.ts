@@ -54,8 +54,8 @@ const INTERVAL_US = seconds(4)
 const TIMEOUTS = { dial: seconds(2), header: NEVER, total: NEVER, client: 1 } as const
 
 /**
- * A member that joins a running cluster keeps its initial storage version for one interval.
- * Recorded with etcd 3.6.14.
+ * Delays the storage migration by one monitor interval. A member that joins a running cluster keeps
+ * its initial storage version for that long (recorded with etcd 3.6.14).
  */
 export function deferStorageMigration(server: VersionMonitorMember, system: System): void {
   if (profileOf(system).minStorageVersion === null) return
@@ -176,8 +176,9 @@ function warnIfNewer(id: HexId, remote: string, system: System): void {
 }
 
 /**
- * Raises the cluster version to the lowest member version, provided that all are known. During a
- * downgrade, lowers it instead, and ends the downgrade once all members run the target.
+ * Raises the cluster version to the lowest member version, provided that the versions of all
+ * members are known. During a downgrade, lowers the cluster version instead, and ends the downgrade
+ * once all members run the target version.
  *
  * Departure: upstream checks for the end of a downgrade in a separate loop.
  * Source: etcd v3.4.23, etcdserver/server.go, monitorVersions; cluster_util.go,

@@ -37,8 +37,8 @@ export type MembersFetchResult =
   | { readonly kind: 'failed'; readonly reason: string }
 
 /**
- * Departure: upstream asks every member for `/version` before it joins. Here a member of a cluster
- * that some binary is too old for says so in this header of its `/members` response.
+ * Departure: upstream asks every member for `/version` before it joins. Here the `/members`
+ * response carries the cluster version in this header, so that an older binary can refuse to join.
  */
 export const CLUSTER_VERSION_HEADER = 'X-Etcd-Cluster-Version'
 

@@ -123,6 +123,7 @@ export function handleProbeInput(
 const MAX_CLOCK_DIFFERENCE_US = seconds(1)
 
 /**
+ * Returns how far the peer's clock is behind the local clock, or 0 if it is within the tolerance.
  * The difference is signed, so only the member whose clock is ahead notices it (measured with
  * 3.4.23 and 3.5.16).
  *

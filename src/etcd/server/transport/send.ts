@@ -67,7 +67,7 @@ export function sendToPeers(
 function sendMessage(transport: Transport, message: Message, system: System): boolean {
   const link = transport.peers.get(message.to)
   if (link === undefined) {
-    // Only a peer has a snapshot sender.
+    // Snapshots are sent only to peers. As upstream, a remote has no snapshot sender.
     const remote = message.kind === 'snap' ? undefined : transport.remotes.get(message.to)
     return remote === undefined || sendViaPipeline(transport, remote, message, system)
   }

@@ -65,7 +65,10 @@ function serveRead(
   sendRpcResult(server, call, result, system)
 }
 
-/** Wraps a continuation so that a timeout or leader change fails its call instead. */
+/**
+ * Wraps a continuation handler. If the request timed out or the leader changed, the wrapper fails
+ * the call instead of running the handler.
+ */
 const unlessFailed =
   <T extends { readonly call: V3Call }>(
     handler: (server: ApiMember, task: T, system: System) => void,
@@ -76,7 +79,10 @@ const unlessFailed =
     else failCall(server, task.call, failure, system)
   }
 
-/** Like `unlessFailed`, for a lock or election. */
+/**
+ * Wraps the continuation handler of a lock or election call. If the ReadIndex failed, the wrapper
+ * calls `failLockOrElection` instead of the handler.
+ */
 const afterReadIndex =
   <K extends ContinuationKind>(
     handler: ContinuationHandler<K>,

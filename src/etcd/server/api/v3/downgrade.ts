@@ -1,5 +1,5 @@
-// The Downgrade call. It only records the target: the leader's version monitor then lowers the
-// cluster version, and ends the downgrade once every member runs the target.
+// The Downgrade RPC. It only records the target version. The leader's version monitor then lowers
+// the cluster version, and ends the downgrade once every member runs the target version.
 //
 // Source: etcd v3.6.14, etcdserver/version/manager.go; v3.5.30, etcdserver/v3_server.go.
 

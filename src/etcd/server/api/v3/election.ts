@@ -133,8 +133,9 @@ export function notifyLocksAndElections(
 }
 
 /**
- * After a snapshot has replaced the store, lets waiters and observers look again for the changes
- * that it skipped. Upstream's watches catch up on them.
+ * Re-evaluates lock waiters, election candidates and observers after a snapshot has replaced the
+ * store, because they were not notified of the changes in the snapshot. Upstream, their watches
+ * catch up on those changes.
  */
 export function recheckLocksAndElections(server: ApiMember, system: System): void {
   const { calls, backend } = server

@@ -1,4 +1,4 @@
-// What differs between the releases of grpc-gateway, which serves the v3 API as JSON.
+// The differences between the releases of grpc-gateway, which serves the v3 API as JSON.
 //
 // Source: grpc-gateway v1.9.5, v1.16.0 and v2, runtime/errors.go and runtime/handler.go.
 
@@ -14,7 +14,7 @@ interface Gateway {
   httpStatus(code: number): number
   errorBody(failure: RpcStatus): string
   streamErrorBody(failure: RpcStatus, httpStatus: number): string
-  /** Whether an error from the server announces a trailer. */
+  /** Whether the response to an error from the gRPC server has a `Trailer` header. */
   readonly hasTrailer: boolean
   readonly notFound: ApiResponse
   readonly wrongMethod: ApiResponse

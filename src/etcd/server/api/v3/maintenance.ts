@@ -131,7 +131,10 @@ function buildStatus(server: ApiMember) {
   }
 }
 
-/** Returns the status fields that came with storage versions. */
+/**
+ * Returns the fields that etcd 3.6 added to the Status response. Returns no fields for a release
+ * that has no storage version.
+ */
 function storageStatus(server: ApiMember): MessageInit<'StatusResponse'> {
   const storageVersion = storageVersionOf(server)
   if (storageVersion === undefined) return {}

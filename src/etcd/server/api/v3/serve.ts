@@ -255,7 +255,10 @@ function closeSend(server: ApiMember, exchange: number, system: System): void {
   if (stream.renewals.length === 0) renewNextLease(server, exchange, system)
 }
 
-/** Handles more messages on an open stream, flow control, or the client's half-close. */
+/**
+ * Handles an input on an open stream: further request messages, flow control or the client's
+ * half-close.
+ */
 export function handleStreamInput(
   server: ApiMember,
   input: Extract<ProgramInput, { kind: 'request-chunk' | 'half-closed' }>,
@@ -277,7 +280,8 @@ export function handleStreamInput(
 }
 
 /**
- * Runs after each input: notifies watchers of applied changes, and lets the lessor follow leadership.
+ * Runs after each input: notifies watchers of applied changes, and calls
+ * `syncLessorWithLeadership`.
  */
 export function runPostApply(server: ApiMember, system: System): void {
   const { backend } = server

@@ -15,7 +15,9 @@ export interface OpenStream {
   readonly needsLeader: boolean
   /** The client has finished sending. */
   readonly isHalfClosed: boolean
-  /** The client is not reading, so its watchers are sent nothing. */
+  /**
+   * True while the client is not reading the stream. No events are sent to the stream's watchers.
+   */
   readonly isPaused: boolean
   /** Key of the stream's progress timer. */
   readonly number: number
@@ -37,7 +39,10 @@ export interface Watcher extends WatchFilter {
   readonly id: string
   /** The first revision that has not been sent to the watcher. */
   readonly next: number
-  /** As requested: 0 means from now on. */
+  /**
+   * The start revision in the create request. 0 means that the watch starts after the current
+   * revision.
+   */
   readonly startRevision: number
   readonly withPrevKv: boolean
   readonly isFragmented: boolean

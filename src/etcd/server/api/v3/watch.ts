@@ -56,8 +56,9 @@ export const WATCH_HANDLERS: RpcHandlers<'etcdserverpb.Watch/'> = {
 }
 
 /**
- * A progress response promises that the stream has had every event up to its revision, which is how
- * Kubernetes serves consistent reads from its cache. etcd 3.4 sends it even when that is not true.
+ * Returns true if a progress response may be sent on a stream. Such a response guarantees that the
+ * stream has received every event up to its revision, which Kubernetes relies on to serve
+ * consistent reads from its cache. etcd 3.4 sends it even if a watcher is unsynced.
  *
  * Source: etcd v3.5.30, mvcc/watchable_store.go, progressIfSync.
  */

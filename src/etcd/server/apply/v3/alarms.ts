@@ -51,7 +51,9 @@ export const applyAlarm: Applier<'alarm'> = (replica, request, system) => {
   return typedMessage('AlarmResponse', { header, alarms })
 }
 
-/** Returns the alarms that the response lists. */
+/**
+ * Applies an alarm request (get, activate or deactivate), and returns the alarms for the response.
+ */
 function changeAlarms(
   replica: Replica,
   request: Message<'AlarmRequest'>,

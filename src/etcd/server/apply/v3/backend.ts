@@ -68,7 +68,7 @@ export interface Backend {
   /** Size of the database file and of the part in use, in bytes. */
   size: { readonly file: number; readonly used: number }
   readonly tokens: Map<string, AuthToken>
-  /** The hashes that this process took at its most recent compactions, oldest first. */
+  /** The KV hashes that this process computed at its most recent compactions, oldest first. */
   compactionHashes: readonly (KeyHash & { readonly revision: number })[]
   /** Changes that have not yet been sent to local watchers. */
   pendingChanges: Change[]

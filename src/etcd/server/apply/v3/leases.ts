@@ -24,8 +24,9 @@ function minTtlSeconds({ electionTicks, tickUs }: Config): number {
 }
 
 /**
- * Starts the countdown of all leases. A leader does so as it applies the first entry of its term,
- * so a lease that the same batch grants gets no extra time.
+ * Promotes the lessor, which starts the countdown of all leases. A new leader does this when it
+ * applies the first entry of its term, so a lease granted later in the same batch does not get the
+ * extra election timeout.
  * Source: etcd v3.4.23, etcdserver/server.go, applyEntryNormal.
  */
 export function promoteLeases(replica: Replica, system: System): void {

@@ -99,8 +99,8 @@ export function checkLeasePermission(
 }
 
 /**
- * Checks the compares and both branches of a txn. Without strict authentication, nested txns and
- * the lease and previous value of a put are not checked. Source: checkTxnAuth.
+ * Checks the compares and both branches of a txn. Unless the profile has `hasStrictAuth`, nested
+ * txns and the lease and previous value of a put are not checked. Source: checkTxnAuth.
  */
 export function checkTxnPermission(
   backend: AuthState,
