@@ -14,8 +14,8 @@ const TARGETS: readonly (readonly [RegExp, readonly EtcdVersion[]])[] = [
   [/^(raft|mvcc|lease)\//, V3],
   [/^server\/api\/v3\/(watch|watchable-store|lease-expiry|leases|mutex|election)\.ts/, V3],
   [/^server\/apply\/(conf-change|membership|v3\/kv|v3\/leases)\.ts/, V3],
-  [/^discovery\/v[23]-/, V3],
-  [/^(goraft\/|discovery\/v04-|v04\/apply\/apply-membership)/, ['0.4']],
+  [/^discovery\/(v[23]\/|registration\.ts)/, V3],
+  [/^(goraft\/|discovery\/v04\/|v04\/apply\/apply-membership)/, ['0.4']],
   [/^v2store\//, ['0.4', '3.4']],
 ]
 

@@ -1,4 +1,4 @@
-import { isClusterFull, type Registration } from './v2/decision.ts'
+import { isClusterFull, type Registration } from './registration.ts'
 
 /** The evidence on which a machine decides whether to bootstrap a new cluster. */
 export interface BootstrapEvidence {
@@ -18,8 +18,8 @@ export interface DiscoveryRules {
    */
   readonly mayBootstrap: (evidence: BootstrapEvidence) => boolean
   /**
-   * Selects the initial members in v2 discovery from `registrations`, which are sorted oldest
-   * first. Returns null if the cluster is full without this machine.
+   * Selects the initial members in v2 and v3 discovery from `registrations`, which are sorted
+   * oldest first. Returns null if the cluster is full without this machine.
    */
   readonly selectMembers: (
     registrations: readonly Registration[],
@@ -33,8 +33,8 @@ export interface DiscoveryRules {
 }
 
 /**
- * Allows only the machine that created `_state` to bootstrap. Unreachable peers may still be alive:
- * a partitioned machine sees the same thing, and bootstrapping again would cause a split brain.
+ * Allows only the machine that created `_state` to bootstrap. A machine cannot tell dead peers from
+ * peers behind a partition, so bootstrapping again could cause a split brain.
  *
  * Source: etcd v0.4.9, discovery/discovery.go, Do; server/peer_server.go, FindCluster.
  */

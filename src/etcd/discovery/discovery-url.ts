@@ -1,3 +1,5 @@
+// Discovery URLs: the token of any such URL, and the request URLs of 0.4 discovery.
+
 import { cleanPath } from '../../base/go/path.ts'
 import { formatUrlFailure, parseUrl } from '../../base/go/url.ts'
 import { escapePath } from '../../sim/network/request-url.ts'
@@ -24,7 +26,7 @@ export type DiscoveryUrlResult =
   | { readonly kind: 'invalid'; readonly error: string }
 
 /**
- * Parses a discovery URL, ignoring its query and fragment.
+ * Parses a 0.4 discovery URL, ignoring its query and fragment.
  *
  * A URL under `/v2/keys` addresses an etcd directly. Any other path is used unchanged, with an
  * extra leading slash.

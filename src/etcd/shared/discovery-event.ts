@@ -26,8 +26,8 @@ export type DiscoveryEvent =
     }
   | { readonly kind: 'discovery.heartbeat-sent'; readonly token: string }
   /**
-   * The SRV records of `domain` were looked up. `peers` has the usable ones as peer URLs, and `own`
-   * is the one that this member advertises, or null if there is none.
+   * The SRV records of `domain` were looked up. `peers` has the peer URL of each usable record.
+   * `own` is the URL among them that this member advertises, or null if there is none.
    */
   | {
       readonly kind: 'discovery.srv-resolved'
@@ -52,7 +52,7 @@ export type DiscoveryFailureReason =
   | 'service-error'
   /**
    * Stale token in v2 and v3 discovery: other machines, which may be gone, hold the first `size`
-   * registrations. See `v2/decision.ts`. In 0.4 it means that the cluster has reached its active
+   * registrations. See `registration.ts`. In 0.4 it means that the cluster has reached its active
    * size, and the machine becomes a standby. See `etcd/v04/boot/join-decision.ts`.
    */
   | 'cluster-full'
@@ -64,9 +64,9 @@ export type DiscoveryFailureReason =
   | 'address-taken'
   /** This member ID is already registered under the token. See `v2/client.ts`. */
   | 'previously-registered'
-  /** Two registrations use the same member name. See `v2/decision.ts`. */
+  /** Two registrations use the same member name. See `v2/client.ts`. */
   | 'duplicate-name'
-  /** `_config/size` is not an unsigned integer. See `v2/progress.ts`. */
+  /** `_config/size` is not an unsigned integer. See `v2/client.ts`. */
   | 'bad-size'
   /** The token has no `_config/size` in v3 discovery. See `v3/client.ts`. */
   | 'no-size'

@@ -1,11 +1,11 @@
-// What the 3.x server and its discovery clients log. `etcd/server/logger.ts` renders it.
+// The log events of the 3.x server and its discovery clients. `etcd/server/logger.ts` formats them.
 
 /** capnslog levels: debug, info, notice, warning, error, critical. */
 export type LogLevel = 'D' | 'I' | 'N' | 'W' | 'E' | 'C'
 
 export type ZapLevel = 'debug' | 'info' | 'warn' | 'error' | 'panic' | 'fatal'
 
-/** A line as etcd 3.4 words it. */
+/** A line in the plain text format of capnslog, the default logger of etcd 3.4. */
 export type CapnslogLine = readonly [level: LogLevel, source: string, text: string]
 
 /** The fields of a structured record, in output order. Undefined values are left out. */
@@ -13,7 +13,7 @@ export type LogFields = Readonly<
   Record<string, string | number | boolean | readonly string[] | undefined>
 >
 
-/** Something that the server logs. Plain data. */
+/** One log entry, in both the structured format (zap) and the format of etcd 3.4 (capnslog). */
 export interface LogEvent {
   readonly level: ZapLevel
   /** The name of a sub-logger, such as `raft`. */

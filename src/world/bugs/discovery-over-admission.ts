@@ -1,4 +1,4 @@
-import type { Registration } from '../../etcd/discovery/v2/decision.ts'
+import type { Registration } from '../../etcd/discovery/registration.ts'
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
 
 /** Source: rook issue 273; etcd pull request 3094. */

@@ -30,7 +30,7 @@ const GET_QUERY = 'quorum=false&recursive=false&sorted=false'
 const GET_SIZE = `GET /t/abc/_config/size?${GET_QUERY}`
 const GET_LIST = `GET /t/abc?${GET_QUERY}`
 
-const failed = (reason: string, error = 'other') => ({ kind: 'failed', error, reason })
+const failed = (error: string, reason = 'service-error') => ({ kind: 'failed', reason, error })
 
 describe('joining', () => {
   test('reads size and members, registers, confirms, rereads, then watches for each missing peer', () => {
@@ -204,8 +204,8 @@ describe('before registering', () => {
     ['a 400 with an empty body', { status: 400, body: '' }, 'discovery: bad discovery endpoint'],
     ['a 400 with a null body', { status: 400, body: 'null' }, '0:  () [0]'],
     ['an error', errorResponse(404, 100, 'Key not found'), '100: Key not found (/t/abc) [7]'],
-  ])('fails when the size response is %s', (_, response, reason) => {
-    expect(discover([response]).outcome).toEqual(failed(reason))
+  ])('fails when the size response is %s', (_, response, error) => {
+    expect(discover([response]).outcome).toEqual(failed(error))
   })
 
   test('reports invalid JSON in the listing with a different error than in the size response', () => {
@@ -222,7 +222,7 @@ describe('before registering', () => {
   })
 
   test('fails discovery when a request times out after 5 s, at any stage', () => {
-    const late = failed('context deadline exceeded', 'timeout')
+    const late = failed('context deadline exceeded', 'service-unreachable')
 
     expect(discover(['hang']).outcome).toEqual(late)
     expect(discover([size('2'), 'hang']).outcome).toEqual(late)
@@ -239,7 +239,7 @@ describe('before registering', () => {
     }
 
     expect(runAgainst('silent').state.outcomes).toEqual([
-      failed('context deadline exceeded', 'timeout'),
+      failed('context deadline exceeded', 'service-unreachable'),
     ])
     const { lab } = runAgainst('refusing')
     expect(lab.wire.map(({ t }) => Math.floor(t / seconds(1)))).toEqual([0, 2, 6, 14, 30, 62])
@@ -306,7 +306,7 @@ describe('redirects', () => {
       path: '/there',
       body: wire[2]?.request.body,
     })
-    expect(outcome).toEqual(failed('discovery: found duplicate id', 'duplicate-id'))
+    expect(outcome).toEqual(failed('discovery: found duplicate id', 'previously-registered'))
   })
 })
 
@@ -316,7 +316,7 @@ describe('registration is not retried', () => {
       'an existing key',
       errorResponse(412, 105, 'Key already exists'),
       'discovery: found duplicate id',
-      'duplicate-id',
+      'previously-registered',
     ],
     [
       'an etcd error',
@@ -326,14 +326,14 @@ describe('registration is not retried', () => {
     ['status 500', { status: 500, body: '' }, NO_LEADER],
     ['status 502', { status: 502, body: '' }, BAD_GATEWAY],
     ['a connection reset', 'drop', 'EOF'],
-    ['a timeout', 'hang', 'context deadline exceeded', 'timeout'],
+    ['a timeout', 'hang', 'context deadline exceeded', 'service-unreachable'],
     [
       'a relative redirect',
       { status: 307, body: '', headers: [['Location', '/x']] },
       'unsupported protocol scheme ""',
     ],
-  ])('fails discovery on %s', (_, response, reason, error) => {
-    expect(discover([size('2'), list([]), response]).outcome).toEqual(failed(reason, error))
+  ])('fails discovery on %s', (_, response, error, reason) => {
+    expect(discover([size('2'), list([]), response]).outcome).toEqual(failed(error, reason))
   })
 
   test('fails discovery when the confirming watch fails', () => {

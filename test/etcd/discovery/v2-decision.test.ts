@@ -1,14 +1,17 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { formatGoDuration } from '../../../src/base/go/duration.ts'
+import { seconds } from '../../../src/base/time.ts'
 import {
-  backoffSeconds,
-  formatBackoff,
+  backoffDelayUs,
   isClusterFull,
+  type Registration,
+} from '../../../src/etcd/discovery/registration.ts'
+import {
   listRegistrations,
   parseClusterSize,
-  type Registration,
-  registrationsToCluster,
-} from '../../../src/etcd/discovery/v2/decision.ts'
+  toInitialCluster,
+} from '../../../src/etcd/discovery/v2/client.ts'
 import { countNames } from './v2-machine.ts'
 
 const ids = fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'))
@@ -64,10 +67,10 @@ test('sorts registrations oldest first, regardless of listing order', () => {
 })
 
 test('the backoff doubles up to a cap of 256 seconds', () => {
-  const delays = Array.from({ length: 11 }, (_, index) => backoffSeconds(index + 1))
+  const delays = Array.from({ length: 11 }, (_, index) => backoffDelayUs(index + 1))
 
-  expect(delays).toEqual([2, 4, 8, 16, 32, 64, 128, 256, 256, 256, 256])
-  expect(delays.slice(4, 8).map(formatBackoff)).toEqual(['32s', '1m4s', '2m8s', '4m16s'])
+  expect(delays).toEqual([2, 4, 8, 16, 32, 64, 128, 256, 256, 256, 256].map(seconds))
+  expect(delays.slice(4, 8).map(formatGoDuration)).toEqual(['32s', '1m4s', '2m8s', '4m16s'])
 })
 
 test('accepts exactly the sizes that strconv.ParseUint accepts', () => {
@@ -81,10 +84,12 @@ test('accepts exactly the sizes that strconv.ParseUint accepts', () => {
 test('requires exactly `size` distinct names and valid URLs', () => {
   const [a, b] = toRegistrations(['a', 'b'])
   if (a === undefined || b === undefined) throw new Error('expected two registrations')
-  const toCluster = (...found: Registration[]) => registrationsToCluster(found, 2, countNames)
+  const toCluster = (...found: Registration[]) => toInitialCluster(found, 2, countNames)
 
   expect(toCluster(a, b)).toEqual({ kind: 'cluster', text: 'a=http://a,b=http://b' })
-  expect(toCluster(a, { ...b, value: 'a=http://b' })).toEqual({ kind: 'duplicate-name' })
-  expect(toCluster(a, { ...b, value: '' })).toEqual({ kind: 'duplicate-name' })
-  expect(toCluster(a, { ...b, value: 'http://b:7001' })).toEqual({ kind: 'invalid-url' })
+  expect(toCluster(a, { ...b, value: 'a=http://b' })).toMatchObject({ reason: 'duplicate-name' })
+  expect(toCluster(a, { ...b, value: '' })).toMatchObject({ reason: 'duplicate-name' })
+  expect(toCluster(a, { ...b, value: 'http://b:7001' })).toMatchObject({
+    error: 'discovery: invalid URL',
+  })
 })

@@ -1,4 +1,10 @@
 import { type Micros, seconds } from '../../../src/base/time.ts'
+import type {
+  V2DiscoveryClient,
+  V2DiscoveryContext,
+  V2DiscoveryOptions,
+  V2DiscoveryOutcome,
+} from '../../../src/etcd/discovery/v2/client.ts'
 import {
   advanceV2Discovery,
   cloneV2Discovery,
@@ -6,14 +12,6 @@ import {
   startV2Discovery,
   V2_DISCOVERY_TIMERS,
 } from '../../../src/etcd/discovery/v2/client.ts'
-import type {
-  V2DiscoveryContext,
-  V2DiscoveryOutcome,
-} from '../../../src/etcd/discovery/v2/outcome.ts'
-import type {
-  V2DiscoveryClient,
-  V2DiscoveryOptions,
-} from '../../../src/etcd/discovery/v2/request.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'

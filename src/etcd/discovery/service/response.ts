@@ -1,3 +1,5 @@
+// The ports, tokens and responses that the services of 2014 and 2019 have in common.
+
 import { formatHttpDate } from '../../../base/date.ts'
 import type { StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
@@ -13,7 +15,11 @@ export interface ServiceResponse {
 
 /** The public HTTP and HTTPS ports, and the application's own port. */
 const PORTS = [80, 443, 8087]
-/** Source: discovery.etcd.io of 2019, README, "Configuration". */
+/**
+ * The environment variable that overrides the base of the issued discovery URLs.
+ *
+ * Source: discovery.etcd.io of 2019, README, "Configuration".
+ */
 export const PUBLIC_URL_VARIABLE = 'DISC_HOST'
 const PUBLIC_URL = 'https://discovery.etcd.io'
 
@@ -23,8 +29,8 @@ export function startDiscoveryService(system: System, { env }: StartOptions): st
   return env.get(PUBLIC_URL_VARIABLE) ?? PUBLIC_URL
 }
 
-const DOCUMENTATION = 'https://coreos.com/docs/cluster-management/setup/etcd-cluster-discovery/'
-const TEXT: Headers = [['Content-Type', 'text/plain; charset=utf-8']]
+const DOCUMENTATION_URL = 'https://coreos.com/docs/cluster-management/setup/etcd-cluster-discovery/'
+const TEXT_HEADERS: Headers = [['Content-Type', 'text/plain; charset=utf-8']]
 
 /** Sends a response, prepending the Date and Content-Length headers. */
 export function sendServiceResponse(
@@ -42,17 +48,17 @@ export function sendServiceResponse(
 }
 
 export function plainTextResponse(status: number, body: string): ServiceResponse {
-  return { status, headers: TEXT, body }
+  return { status, headers: TEXT_HEADERS, body }
 }
 
 export function documentationRedirect(): ServiceResponse {
   return {
     status: 301,
     headers: [
-      ['Location', DOCUMENTATION],
+      ['Location', DOCUMENTATION_URL],
       ['Content-Type', 'text/html; charset=utf-8'],
     ],
-    body: `<a href="${DOCUMENTATION}">Moved Permanently</a>.\n\n`,
+    body: `<a href="${DOCUMENTATION_URL}">Moved Permanently</a>.\n\n`,
   }
 }
 

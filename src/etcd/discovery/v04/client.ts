@@ -1,15 +1,11 @@
-// Cluster discovery. This file is the etcd 0.4 client (upstream: discovery/discovery.go). It
-// registers the peer address with a TTL, tries to create `_state`, and then bootstraps or lists the
-// peers to join. `v2/client.ts` is the v2 discovery client of etcd 3.4 (v2discovery), and
-// `service-2014.ts` and `service-2019.ts` are discovery.etcd.io. The `*-decision.ts` files are pure
-// logic, and `event.ts` lists every failure reason.
+// The discovery client of etcd 0.4. Upstream: etcd v0.4.9, discovery/discovery.go.
 //
-// A stale token is one whose cluster is gone. Reusing it fails in one of these places:
-// - 0.4, old registrations have not expired: `handleJoinFailure` in `../v04/boot/boot.ts`.
-// - 0.4, they have expired but `_state` remains: `decidePeerList` in `v04/decision.ts`.
-// - v2, other machines hold the first `size` registrations: `isClusterFull` in `v2/decision.ts`.
-// - v2, this member ID is already registered: `handleResponse` in `v2/client.ts`.
-// `mayBootstrap` in `bug-hooks.ts` explains why 0.4 does not just bootstrap again.
+// A machine registers its peer address with a TTL and tries to create `_state`. The machine that
+// succeeds bootstraps the cluster, and every other machine lists the peers to join. `http.ts` sends
+// the requests, and `decision.ts` interprets the responses. The keys are:
+//
+//   TOKEN/_state    started
+//   TOKEN/NAME      PEER_URL
 
 import { assertDefined } from '../../../base/assert.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
@@ -17,7 +13,8 @@ import { unreachable } from '../../../base/unreachable.ts'
 import type { ProgramInput, TimerName } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { encodeForm } from '../../../sim/network/request-url.ts'
-import type { DiscoveryEvent, DiscoveryFailureReason } from '../../shared/discovery-event.ts'
+import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
+import { emitEvent } from '../../shared/emit.ts'
 import type { DiscoveryUrl } from '../discovery-url.ts'
 import {
   createStateUrl,
@@ -104,7 +101,8 @@ export type DiscoveryStep =
   | { readonly kind: 'listing'; readonly call: GoEtcdCall }
   | { readonly kind: 'done' }
 
-const SEQUENCE_KEY = 0
+/** Timer keys. A heartbeat can be in flight at the same time as a start-up request. */
+const STARTUP_KEY = 0
 const HEARTBEAT_KEY = 1
 
 /**
@@ -122,13 +120,13 @@ export function startDiscovery(
 ): DiscoveryClient {
   const result = parseDiscoveryUrl(options.url)
   if (result.kind === 'invalid') {
-    system.setTimer(DISCOVERY_RETRY_TIMER, SEQUENCE_KEY, 0)
+    system.setTimer(DISCOVERY_RETRY_TIMER, STARTUP_KEY, 0)
     const step: DiscoveryStep = { kind: 'invalid-url', error: result.error }
     return { options, parsedUrl: null, step, isRegistered: false, heartbeat: null }
   }
   const parsedUrl = result.url
   log('INFO', `Discovery via ${parsedUrl.base} using prefix ${parsedUrl.prefix}.`)
-  const call = startRegistration(options, parsedUrl, SEQUENCE_KEY, system)
+  const call = startRegistration(options, parsedUrl, STARTUP_KEY, system)
   const step: DiscoveryStep = { kind: 'registering', call }
   return { options, parsedUrl, step, isRegistered: false, heartbeat: null }
 }
@@ -222,7 +220,7 @@ function handleRegistrationResponse(
   system.setTimer(HEARTBEAT_TIMER, HEARTBEAT_KEY, DISCOVERY_HEARTBEAT_INTERVAL_US)
   const body = encodeForm([['value', 'started']])
   const url = createStateUrl(parsedUrlOf(client))
-  const call = startGoEtcdCall({ method: 'PUT', url, body }, SEQUENCE_KEY, system)
+  const call = startGoEtcdCall({ method: 'PUT', url, body }, STARTUP_KEY, system)
   client.step = { kind: 'creating-state', call }
   return undefined
 }
@@ -239,15 +237,15 @@ function handleCreateStateResponse(
     case 'error':
       return fail(client, 'service-error', decision.error, log)
     case 'created':
-      emit(system, { kind: 'discovery.state-created', token })
+      emitEvent(system, { kind: 'discovery.state-created', token })
       client.step = { kind: 'done' }
       log('INFO', 'Discovery _state was empty, so this machine is the initial leader.')
       log('INFO', 'Discovery fetched back peer list: []')
       return { kind: 'initial-leader' }
     case 'exists': {
-      emit(system, { kind: 'discovery.state-found', token })
+      emitEvent(system, { kind: 'discovery.state-found', token })
       const url = listPeersUrl(parsedUrlOf(client))
-      const call = startGoEtcdCall({ method: 'GET', url, body: '' }, SEQUENCE_KEY, system)
+      const call = startGoEtcdCall({ method: 'GET', url, body: '' }, STARTUP_KEY, system)
       client.step = { kind: 'listing', call }
       return undefined
     }
@@ -268,11 +266,11 @@ function handleListResponse(
     case 'error':
       return fail(client, 'service-error', decision.error, log)
     case 'no-peers':
-      emit(system, { kind: 'discovery.peers-listed', token, peers: [] })
+      emitEvent(system, { kind: 'discovery.peers-listed', token, peers: [] })
       return fail(client, 'no-peer-listed', decision.error, log)
     case 'peers': {
       const peers = decision.urls.map(withoutScheme)
-      emit(system, { kind: 'discovery.peers-listed', token, peers })
+      emitEvent(system, { kind: 'discovery.peers-listed', token, peers })
       client.step = { kind: 'done' }
       log('INFO', `Discovery found peers [${decision.urls.join(' ')}]`)
       log('INFO', `Discovery fetched back peer list: [${peers.join(' ')}]`)
@@ -305,7 +303,7 @@ function sendHeartbeat(client: DiscoveryClient, system: System): void {
   if (client.heartbeat !== null) return
   const parsedUrl = parsedUrlOf(client)
   client.heartbeat = startRegistration(client.options, parsedUrl, HEARTBEAT_KEY, system)
-  emit(system, { kind: 'discovery.heartbeat-sent', token: parsedUrl.token })
+  emitEvent(system, { kind: 'discovery.heartbeat-sent', token: parsedUrl.token })
 }
 
 function finishHeartbeat(
@@ -315,12 +313,12 @@ function finishHeartbeat(
   log: DiscoveryLogger,
 ): void {
   client.heartbeat = null
-  const error = heartbeatError(result)
+  const error = findHeartbeatError(result)
   if (error === null) emitRegistered(client, system)
   else log('WARNING', `Discovery heartbeat failed: ${error}`)
 }
 
-function heartbeatError(result: GoEtcdResult): string | null {
+function findHeartbeatError(result: GoEtcdResult): string | null {
   if (result.kind === 'unreachable') return SERVICE_UNREACHABLE_ERROR
   const decision = decideRegistration(result.response)
   return decision.kind === 'error' ? decision.error : null
@@ -342,16 +340,12 @@ function startRegistration(
 
 function emitRegistered(client: DiscoveryClient, system: System): void {
   const { name, peerUrl } = client.options
-  emit(system, {
+  emitEvent(system, {
     kind: 'discovery.registered',
     token: parsedUrlOf(client).token,
     name,
     url: peerUrl,
   })
-}
-
-function emit(system: System, event: DiscoveryEvent): void {
-  system.emit(event)
 }
 
 function callOf(step: DiscoveryStep): GoEtcdCall | null {
@@ -361,5 +355,3 @@ function callOf(step: DiscoveryStep): GoEtcdCall | null {
 function parsedUrlOf(client: DiscoveryClient): DiscoveryUrl {
   return assertDefined(client.parsedUrl, 'discovery sends requests only for a valid URL')
 }
-
-export { discoveryToken } from '../discovery-url.ts'

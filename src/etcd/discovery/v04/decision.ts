@@ -1,3 +1,13 @@
+// Interprets the responses to the three requests of 0.4 discovery. These functions do no I/O.
+
+import {
+  isJsonObject,
+  type JsonObject,
+  numberField,
+  parseJsonObject,
+  stringField,
+} from '../../../base/json.ts'
+
 /** A complete response from the discovery service, after redirects and retries. */
 export interface DiscoveryResponse {
   readonly status: number
@@ -97,48 +107,27 @@ interface Entry {
 }
 
 type ParsedResponse =
-  | { readonly kind: 'event'; readonly node: Fields | null }
+  | { readonly kind: 'event'; readonly node: JsonObject | null }
   | { readonly kind: 'error'; readonly errorCode: number; readonly error: string }
-
-type Fields = Readonly<Record<string, unknown>>
 
 /** Parses a response as go-etcd does: 200 and 201 carry an event, any other status an error. */
 function parseResponse({ status, body }: DiscoveryResponse): ParsedResponse {
-  const json = parseObject(body)
-  if (json === undefined) return { kind: 'error', errorCode: 0, error: formatJsonError(body) }
-  if (status === 200 || status === 201) return { kind: 'event', node: fieldsOf(json.node) }
-  const errorCode = typeof json.errorCode === 'number' ? json.errorCode : 0
-  const index = typeof json.index === 'number' ? json.index : 0
-  const error = `${errorCode}: ${textOf(json.message)} (${textOf(json.cause)}) [${index}]`
+  const json = toObject(parseJsonObject(body))
+  if (json === null) return { kind: 'error', errorCode: 0, error: formatJsonError(body) }
+  if (status === 200 || status === 201) return { kind: 'event', node: toObject(json.node) }
+  const errorCode = numberField(json, 'errorCode')
+  const [message, cause] = [stringField(json, 'message'), stringField(json, 'cause')]
+  const error = `${errorCode}: ${message} (${cause}) [${numberField(json, 'index')}]`
   return { kind: 'error', errorCode, error }
 }
 
 function toEntries(nodes: unknown): Entry[] {
   if (!Array.isArray(nodes)) return []
-  return nodes.map((node) => {
-    const fields = fieldsOf(node)
-    return { key: textOf(fields?.key), value: textOf(fields?.value) }
-  })
+  return nodes.map((node) => ({ key: stringField(node, 'key'), value: stringField(node, 'value') }))
 }
 
-function parseObject(body: string): Fields | undefined {
-  try {
-    return fieldsOf(JSON.parse(body)) ?? undefined
-  } catch {
-    return undefined
-  }
-}
-
-function fieldsOf(value: unknown): Fields | null {
-  return isFields(value) ? value : null
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : ''
+function toObject(value: unknown): JsonObject | null {
+  return isJsonObject(value) && !Array.isArray(value) ? value : null
 }
 
 /**

@@ -1,3 +1,5 @@
+// The part of go-etcd that 0.4 discovery needs: one request with its redirects and its retry.
+
 import { ms, NEVER, seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
@@ -55,6 +57,7 @@ const RETRY_DELAY_US = ms(200)
 /** Go's net/http stops at the tenth redirect, before an eleventh request. */
 const MAX_REQUESTS = 10
 const TIMEOUTS: Timeouts = { dial: seconds(1), header: NEVER, total: NEVER }
+/** The statuses that go-etcd returns to its caller. Any other is retried or redirected. */
 const FINAL_STATUSES: ReadonlySet<number> = new Set([200, 201, 400, 403, 404, 412])
 
 export function startGoEtcdCall(request: GoEtcdRequest, key: number, system: System): GoEtcdCall {
@@ -125,13 +128,14 @@ function handleResponse(call: GoEtcdCall, system: System): GoEtcdResult | undefi
 }
 
 /**
- * Follows a redirect as net/http does. It does not count as an attempt, and the next attempt starts
- * at the original URL.
+ * Follows a redirect as net/http does. A redirect does not count as an attempt, and the next
+ * attempt starts at the original URL.
  *
  * Departure: binaries built in 2014 did not follow a redirected PUT in net/http. go-etcd switched
  * to the new host instead, which used up an attempt. The recordings were made with a newer Go.
  *
- * Source: test/fixtures/etcd-0.4/own-discovery-cluster.json; Go 1.19, net/http/client.go, defaultCheckRedirect.
+ * Source: test/fixtures/etcd-0.4/own-discovery-cluster.json; Go 1.19, net/http/client.go,
+ * defaultCheckRedirect.
  */
 function followRedirect(call: GoEtcdCall, system: System): GoEtcdResult | undefined {
   const location = call.head === null ? undefined : getHeader(call.head.headers, 'Location')

@@ -1,4 +1,8 @@
+// Decodes responses of the v2 API as etcd's client library does. As in Go, a missing or null field
+// has its zero value, and a field of the wrong type makes the whole body invalid.
+
 import { isJsonObject, type JsonObject } from '../../../base/json.ts'
+import { getHeader, type ResponseHead } from '../../../sim/network/http.ts'
 
 /** A v2 store node in a response from the discovery service. */
 export interface RegistryNode {
@@ -13,8 +17,8 @@ export interface RegistryNode {
 export type RegistryResponse =
   /** `index` is the `X-Etcd-Index` header, or 0 if absent. */
   | { readonly kind: 'node'; readonly node: RegistryNode; readonly index: number }
-  /** A 5xx status. `detail` is the etcd client's error message. */
-  | { readonly kind: 'server-error'; readonly detail: string }
+  /** Upstream's `ClusterError`: a 5xx status or a network error. `detail` is its message. */
+  | { readonly kind: 'cluster-error'; readonly detail: string }
   /** A v2 API error. The code is 0 if the response is invalid for another reason. */
   | { readonly kind: 'error'; readonly code: number; readonly text: string }
   /** The body is not the expected JSON, so the endpoint is probably not an etcd. */
@@ -37,25 +41,23 @@ const STATUS_TEXTS: ReadonlyMap<number, string> = new Map([
 ])
 
 /**
- * Parses a complete response. `endpoint` (`scheme://host:port`) is used in error messages. `index`
- * is the raw `X-Etcd-Index` header, or '' if absent.
+ * Parses a complete response. `endpoint` (`scheme://host:port`) is used in error messages.
  *
  * Source: etcd v3.4.23, client/client.go, httpClusterClient.Do; client/keys.go,
  * unmarshalHTTPResponse.
  */
-export function parseRegistryResponse(response: {
-  readonly endpoint: string
-  readonly status: number
-  readonly index: string
-  readonly body: string
-}): RegistryResponse {
-  const { endpoint, status, index, body } = response
-  if (status >= 500) return { kind: 'server-error', detail: formatServerError(endpoint, status) }
+export function parseRegistryResponse(
+  { status, headers }: ResponseHead,
+  body: string,
+  endpoint: string,
+): RegistryResponse {
+  if (status >= 500) return { kind: 'cluster-error', detail: formatServerError(endpoint, status) }
   if (status !== 200 && status !== 201) return parseError(body)
   if (body === '') return { kind: 'empty' }
   const fields = parseStruct(body)
   const node = fields === undefined ? undefined : parseNode(fields.node)
   if (node === undefined) return { kind: 'not-json' }
+  const index = getHeader(headers, 'X-Etcd-Index') ?? ''
   if (!/^\d*$/.test(index)) {
     const text = `strconv.ParseUint: parsing ${JSON.stringify(index)}: invalid syntax`
     return { kind: 'error', code: 0, text }
@@ -69,16 +71,13 @@ function formatServerError(endpoint: string, status: number): string {
   return `${member} returns server error [${STATUS_TEXTS.get(status) ?? ''}]`
 }
 
-/**
- * As in Go, a missing or null field has its zero value, and a field of the wrong type is an error.
- */
 function parseError(body: string): RegistryResponse {
   const fields = parseStruct(body)
   if (fields === undefined) return { kind: 'not-json' }
-  const code = numberOf(fields.errorCode)
-  const message = textOf(fields.message)
-  const cause = textOf(fields.cause)
-  const index = numberOf(fields.index)
+  const code = decodeNumber(fields.errorCode)
+  const message = decodeString(fields.message)
+  const cause = decodeString(fields.cause)
+  const index = decodeNumber(fields.index)
   const isValid =
     code !== undefined && message !== undefined && cause !== undefined && index !== undefined
   if (!isValid) return { kind: 'not-json' }
@@ -100,10 +99,10 @@ function parseStruct(text: string): JsonObject | undefined {
 function parseNode(value: unknown): RegistryNode | null | undefined {
   if (value === undefined || value === null) return null
   if (!isJsonObject(value) || Array.isArray(value)) return undefined
-  const key = textOf(value.key)
-  const text = textOf(value.value)
-  const createdIndex = numberOf(value.createdIndex)
-  const modifiedIndex = numberOf(value.modifiedIndex)
+  const key = decodeString(value.key)
+  const text = decodeString(value.value)
+  const createdIndex = decodeNumber(value.createdIndex)
+  const modifiedIndex = decodeNumber(value.modifiedIndex)
   const nodes = parseNodes(value.nodes)
   if (key === undefined || text === undefined || nodes === undefined) return undefined
   if (createdIndex === undefined || modifiedIndex === undefined) return undefined
@@ -122,10 +121,12 @@ function parseNodes(value: unknown): readonly RegistryNode[] | undefined {
   return nodes
 }
 
-function textOf(value: unknown): string | undefined {
+/** Returns undefined if the value has the wrong type. */
+function decodeString(value: unknown): string | undefined {
   return value === undefined || value === null ? '' : typeof value === 'string' ? value : undefined
 }
 
-function numberOf(value: unknown): number | undefined {
+/** Returns undefined if the value has the wrong type. */
+function decodeNumber(value: unknown): number | undefined {
   return value === undefined || value === null ? 0 : typeof value === 'number' ? value : undefined
 }

@@ -2,19 +2,20 @@
 //
 // A member checks the registry (the size, then the members), registers itself, checks again, and
 // watches until `size` members have registered. Unlike in v2 discovery, the registration is an
-// unconditional put, so a restarted member keeps its place and neither a reused ID nor a duplicate
-// name is detected. `v3/connection.ts` carries the calls, and `v3/registry.ts` has the key layout.
+// unconditional put, so a restarted member keeps its position among the registrations, and neither
+// a reused ID nor a duplicate name is detected. `connection.ts` sends the gRPC calls, and
+// `registry.ts` has the key layout.
 
 import { formatGoDuration } from '../../../base/go/duration.ts'
-import { seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Message } from '../../api/schema.ts'
-import type { DiscoveryEvent, DiscoveryFailureReason } from '../../shared/discovery-event.ts'
+import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
+import { emitEvent } from '../../shared/emit.ts'
 import type { LogEvent, LogFields } from '../../shared/log-event.ts'
 import type { DiscoveryRules } from '../bug-hooks.ts'
-import { backoffSeconds, type Registration } from '../v2/decision.ts'
+import { backoffDelayUs, createRegisteredEvent, type Registration } from '../registration.ts'
 import {
   advanceConnection,
   type CallResult,
@@ -34,15 +35,16 @@ export const V3_DISCOVERY_TIMERS = [BACKOFF_TIMER, ...V3_CONNECTION_TIMERS] as c
 export interface V3DiscoveryClient {
   readonly connection: RegistryConnection
   readonly memberId: string
-  /** `name=url,name=url`. */
+  /** This member's name and peer URLs: `name=url,name=url`. */
   readonly registration: string
   /** The call in progress, or the one to make after a backoff. */
   step: 'size' | 'list' | 'register' | 'watch'
   isRegistered: boolean
   /** Consecutive failed calls. */
   failures: number
+  /** The expected cluster size; 0 until it has been read. */
   size: number
-  /** Oldest first. Nothing leaves the list, not even a deleted key. */
+  /** The registrations found so far, oldest first. Deleting a key does not remove it here. */
   found: readonly Registration[]
 }
 
@@ -60,6 +62,10 @@ export interface V3DiscoveryContext {
   readonly rules: DiscoveryRules
 }
 
+/**
+ * Starts v3 discovery by requesting the cluster size. Pass every input to `advanceV3Discovery`
+ * until it returns an outcome.
+ */
 export function startV3Discovery(
   settings: V3DiscoverySettings,
   member: Pick<V3DiscoveryClient, 'memberId' | 'registration'>,
@@ -101,7 +107,7 @@ const tokenOf = ({ connection }: V3DiscoveryClient): string => connection.settin
 const memberKey = (client: V3DiscoveryClient, id: string): string =>
   `${v3MembersPrefix(tokenOf(client))}/${id}`
 
-/** The range of all keys that start with `.../members`. */
+/** Returns the range of the keys with the prefix `.../members`. It ends at `.../membert`. */
 function membersRange(client: V3DiscoveryClient) {
   const key = encodeUtf8(v3MembersPrefix(tokenOf(client)))
   return { key, rangeEnd: `${key.slice(0, -1)}t` }
@@ -109,10 +115,10 @@ function membersRange(client: V3DiscoveryClient) {
 
 function request(client: V3DiscoveryClient, step: V3DiscoveryClient['step'], system: System): void {
   client.step = step
-  startCall(client.connection, callOf(client), system)
+  startCall(client.connection, createCall(client), system)
 }
 
-function callOf(client: V3DiscoveryClient): RegistryCall {
+function createCall(client: V3DiscoveryClient): RegistryCall {
   switch (client.step) {
     case 'size':
       return { kind: 'range', key: encodeUtf8(v3SizeKey(tokenOf(client))), rangeEnd: '' }
@@ -184,7 +190,7 @@ function handleList(
 
 function emitWaiting(client: V3DiscoveryClient, context: V3DiscoveryContext): undefined {
   const missing = client.size - client.found.length
-  emit({ kind: 'discovery.waiting', token: tokenOf(client), missing }, context)
+  emitEvent(context.system, { kind: 'discovery.waiting', token: tokenOf(client), missing })
   return undefined
 }
 
@@ -194,8 +200,7 @@ function handleRegistered(client: V3DiscoveryClient, context: V3DiscoveryContext
   client.isRegistered = true
   const fields = { memberKey: memberKey(client, memberId), memberInfo: registration }
   log(client, { level: 'info', msg: 'register member itself successfully', fields }, context)
-  const [, name = '', url = ''] = /^([^=]*)=([^,]*)/.exec(registration) ?? []
-  emit({ kind: 'discovery.registered', token: tokenOf(client), name, url }, context)
+  emitEvent(context.system, createRegisteredEvent(tokenOf(client), registration))
   request(client, 'size', context.system)
   return undefined
 }
@@ -223,7 +228,7 @@ function addRegistrations(
     }
   }
   const peers = client.found.map(({ value }) => value)
-  emit({ kind: 'discovery.peers-listed', token: tokenOf(client), peers }, context)
+  emitEvent(context.system, { kind: 'discovery.peers-listed', token: tokenOf(client), peers })
 }
 
 function finish(client: V3DiscoveryClient, context: V3DiscoveryContext): V3DiscoveryOutcome {
@@ -254,12 +259,13 @@ function fail(
   const error = ERRORS[reason]
   const msg = 'discovery failed to join cluster'
   log(client, { level: 'error', msg, fields: { cluster, error } }, context)
-  emit({ kind: 'discovery.failed', token: tokenOf(client), reason }, context)
+  emitEvent(context.system, { kind: 'discovery.failed', token: tokenOf(client), reason })
   return { kind: 'failed', error }
 }
 
 /**
- * Waits, then repeats the put or the whole check. There is no practical limit on the retries.
+ * Waits, then repeats the registration or the whole check. There is no practical limit on the
+ * retries.
  *
  * Source: v3discovery/discovery.go, logAndBackoffForRetry.
  */
@@ -267,7 +273,7 @@ function backOff(client: V3DiscoveryClient, error: string, context: V3DiscoveryC
   const [msg, fields] = describeFailedCall(client)
   log(client, { level: 'warn', msg, fields: { ...fields, error } }, context)
   client.failures += 1
-  const backoffUs = seconds(backoffSeconds(client.failures))
+  const backoffUs = backoffDelayUs(client.failures)
   if (client.step === 'list') client.step = 'size'
   const retry = {
     reason: client.step === 'size' ? 'cluster status check' : 'register member itself',
@@ -302,8 +308,4 @@ function log(client: V3DiscoveryClient, event: LogEvent, context: V3DiscoveryCon
   const { token, endpoints } = client.connection.settings
   const common = { 'discovery-token': token, 'discovery-endpoints': endpoints.join(',') }
   context.log({ ...event, fields: { ...common, ...event.fields } })
-}
-
-function emit(event: DiscoveryEvent, { system }: V3DiscoveryContext): void {
-  system.emit(event)
 }

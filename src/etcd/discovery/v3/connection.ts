@@ -1,5 +1,5 @@
-// The part of clientv3 that v3 discovery needs: one call at a time, which waits for a connection
-// to any endpoint until the request timeout, and a watch that resumes by itself.
+// The part of clientv3 that v3 discovery needs: one call at a time. A range or put tries the
+// endpoints in turn until the request timeout. A watch reconnects and resumes indefinitely.
 
 import { type Micros, NEVER, seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
@@ -31,9 +31,9 @@ export type RegistryCall =
   | { readonly kind: 'watch'; readonly key: Bytes; readonly rangeEnd: Bytes }
 
 export type CallResult =
-  /** The keys of a range, the keys of some watch events, or none after a put. */
+  /** The key-value pairs of a range response or of a batch of watch events; empty for a put. */
   | { readonly kind: 'keys'; readonly kvs: readonly Message<'KeyValue'>[] }
-  /** A watch never fails. */
+  /** A range or put failed. A watch reconnects instead of failing. */
   | { readonly kind: 'failed'; readonly error: string }
 
 export interface RegistryConnection {
@@ -41,8 +41,8 @@ export interface RegistryConnection {
   call: RegistryCall | null
   /** 0 while no request is in flight. */
   exchange: ExchangeId
-  /** The number of failed attempts, which selects the endpoint. */
-  attempts: number
+  /** The number of failed connections. Each failure moves on to the next endpoint. */
+  failures: number
   /** The last revision seen in a range response or a watch event. */
   revision: number
 }
@@ -53,10 +53,15 @@ const KEEP_ALIVE_TIMER = 'v3-discovery-keep-alive'
 
 export const V3_CONNECTION_TIMERS = [DEADLINE_TIMER, RECONNECT_TIMER, KEEP_ALIVE_TIMER] as const
 
-/** Departure: gRPC's delay between rounds of dials grows from this value. */
+/**
+ * The delay after every endpoint has failed once.
+ *
+ * Departure: the delay is constant. In gRPC it starts at this value and grows.
+ */
 const RECONNECT_US = seconds(1)
-/** gRPC's minimum keep-alive time, and the default of `--discovery-keepalive-timeout`. */
+/** The idle time after which a watch sends a ping: gRPC's minimum keep-alive time. */
 const KEEP_ALIVE_US = seconds(10)
+/** The time to wait for the ping's response: the default of `--discovery-keepalive-timeout`. */
 const KEEP_ALIVE_TIMEOUT_US = seconds(6)
 
 const RANGE = 'etcdserverpb.KV/Range'
@@ -65,7 +70,7 @@ const WATCH = 'etcdserverpb.Watch/Watch'
 const METHODS = { range: RANGE, put: PUT, watch: WATCH } as const
 
 export function createConnection(settings: V3DiscoverySettings): RegistryConnection {
-  return { settings, call: null, exchange: 0, attempts: 0, revision: 0 }
+  return { settings, call: null, exchange: 0, failures: 0, revision: 0 }
 }
 
 export function startCall(
@@ -81,7 +86,7 @@ export function startCall(
 
 function send(connection: RegistryConnection, call: RegistryCall, system: System): void {
   const { endpoints, tls, dialTimeoutUs: dial } = connection.settings
-  const endpoint = parseGrpcEndpoint(endpoints[connection.attempts % endpoints.length] ?? '', tls)
+  const endpoint = parseGrpcEndpoint(endpoints[connection.failures % endpoints.length] ?? '', tls)
   const isOpen = call.kind === 'watch'
   const request = {
     method: 'POST',
@@ -103,7 +108,7 @@ function encodeCall(call: RegistryCall, revision: number) {
     : toRequestBody(WATCH, [{ createRequest: { key, rangeEnd, startRevision: revision + 1 } }])
 }
 
-/** Handles an input, and returns the result of the call if the input brings one. */
+/** Handles an input. Returns a result when a range or put completes, or a watch has events. */
 export function advanceConnection(
   connection: RegistryConnection,
   input: ProgramInput,
@@ -113,7 +118,7 @@ export function advanceConnection(
   if (call === null) return undefined
   if (input.kind === 'timer') return handleTimer(connection, call, input.timer, system)
   if (!('exchange' in input) || input.exchange !== connection.exchange) return undefined
-  // A server that does not speak gRPC, such as a peer port, counts as no connection.
+  // A response that is not gRPC, such as one from a peer port, is ignored, and its end reconnects.
   if (input.kind === 'chunk' && isGrpcBody(input.body)) {
     return call.kind === 'watch'
       ? handleWatchMessages(connection, input.body, system)
@@ -152,9 +157,9 @@ function reconnect(connection: RegistryConnection, system: System): void {
   system.abort(connection.exchange)
   system.clearTimer(KEEP_ALIVE_TIMER, 0)
   if (connection.call?.kind === 'watch') system.clearTimer(DEADLINE_TIMER, 0)
-  if (connection.exchange !== 0) connection.attempts += 1
+  if (connection.exchange !== 0) connection.failures += 1
   connection.exchange = 0
-  const hasTriedAll = connection.attempts % connection.settings.endpoints.length === 0
+  const hasTriedAll = connection.failures % connection.settings.endpoints.length === 0
   system.setTimer(RECONNECT_TIMER, 0, hasTriedAll ? RECONNECT_US : 0)
 }
 

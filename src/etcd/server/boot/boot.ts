@@ -15,12 +15,12 @@ import { formatUrlFailure, parseUrl } from '../../../base/go/url.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
 import type { ProgramInput, StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
+import type { V2DiscoveryOutcome } from '../../discovery/v2/client.ts'
 import {
   advanceV2Discovery,
   isV2DiscoveryInput,
   startV2Discovery,
 } from '../../discovery/v2/client.ts'
-import type { V2DiscoveryOutcome } from '../../discovery/v2/outcome.ts'
 import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3/client.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
 import type { EtcdServerRules } from '../bug-hooks.ts'

@@ -1,6 +1,6 @@
 import type { System } from '../../../sim/host/system.ts'
 import { discoveryToken } from '../../discovery/discovery-url.ts'
-import type { V2DiscoveryFailure, V2DiscoveryOutcome } from '../../discovery/v2/outcome.ts'
+import type { V2DiscoveryOutcome } from '../../discovery/v2/client.ts'
 import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { type LogEvent, logEvent } from '../logger.ts'
@@ -14,21 +14,21 @@ import { logStartFailure } from './exit.ts'
  */
 export function handleDiscoveryFailure(
   config: Config,
-  { error, reason }: Extract<V2DiscoveryOutcome, { kind: 'failed' }>,
+  { reason, error }: Extract<V2DiscoveryOutcome, { kind: 'failed' }>,
   system: System,
 ): void {
   const { name, discovery, dataDir } = config
-  emitDiscoveryFailed(config, FAILURE_REASONS[error], system)
-  if (error !== 'duplicate-id' && error !== 'duplicate-name') {
-    exitWithDiscoveryError(config, reason, system)
+  emitDiscoveryFailed(config, reason, system)
+  if (reason !== 'previously-registered' && reason !== 'duplicate-name') {
+    exitWithDiscoveryError(config, error, system)
     return
   }
-  logStartFailure(config, 'server', formatJoinError(reason), system)
-  if (error === 'duplicate-id') {
+  logStartFailure(config, 'server', formatJoinError(error), system)
+  if (reason === 'previously-registered') {
     logEvent(system, {
       level: 'warn',
       msg: 'member has been registered with discovery service',
-      fields: { name, 'discovery-token': discovery, error: reason },
+      fields: { name, 'discovery-token': discovery, error },
       capnslog: [
         [
           'E',
@@ -52,7 +52,7 @@ export function handleDiscoveryFailure(
     logEvent(system, {
       level: 'warn',
       msg: 'member with duplicated name has already been registered',
-      fields: { 'discovery-token': discovery, error: reason },
+      fields: { 'discovery-token': discovery, error },
       capnslog: [
         [
           'E',
@@ -85,14 +85,6 @@ export function emitDiscoveryFailed(
   system: System,
 ): void {
   emitEvent(system, { kind: 'discovery.failed', token: discoveryToken(discovery), reason })
-}
-
-const FAILURE_REASONS: Readonly<Record<V2DiscoveryFailure, DiscoveryFailureReason>> = {
-  'duplicate-id': 'previously-registered',
-  'duplicate-name': 'duplicate-name',
-  'bad-size': 'bad-size',
-  timeout: 'service-unreachable',
-  other: 'service-error',
 }
 
 /** Logs upstream's generic discovery error with the given reason, and exits. */

@@ -1,19 +1,19 @@
 import type { Micros } from '../../../base/time.ts'
-import type { V2DiscoveryClient } from '../../discovery/v2/request.ts'
+import type { V2DiscoveryClient } from '../../discovery/v2/client.ts'
 import type { V3DiscoveryClient } from '../../discovery/v3/client.ts'
 import type { IncomingRequest } from '../api/state.ts'
 import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
-import type { Proxy34 } from '../proxy/state.ts'
+import type { V2Proxy } from '../proxy/state.ts'
 import type { MembersFetch } from '../transport/members-fetch.ts'
 import type { OpenDatabaseResult } from './data-dir.ts'
 
 /** The phases of a process other than running as a member. */
 export type NonMemberPhase =
   | { readonly kind: 'booting'; readonly boot: Boot }
-  | { readonly kind: 'proxy'; readonly proxy: Proxy34 }
+  | { readonly kind: 'proxy'; readonly proxy: V2Proxy }
   | { readonly kind: 'ended' }
 
 /**

@@ -11,7 +11,7 @@ import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 import { CORS_HEADERS } from '../api/responses.ts'
 import { logLine } from '../logger.ts'
 import { formatConnectionFailure } from '../transport/failure.ts'
-import type { ForwardedRequest, ProxiedRequest, Proxy34, ProxyEndpoint } from './state.ts'
+import type { ForwardedRequest, ProxiedRequest, ProxyEndpoint, V2Proxy } from './state.ts'
 
 /** Timer that makes a failed endpoint available again. Its key is the endpoint's number. */
 export const RETEST_TIMER = 'proxy-retest'
@@ -23,7 +23,7 @@ const PACKAGE = 'proxy/httpproxy'
  *
  * Source: etcd v3.4.23, proxy/httpproxy/reverse.go, ServeHTTP.
  */
-export function forwardProxyRequest(proxy: Proxy34, proxied: ProxiedRequest, system: System): void {
+export function forwardProxyRequest(proxy: V2Proxy, proxied: ProxiedRequest, system: System): void {
   const endpoints = availableEndpoints(proxy)
   if (endpoints.length === 0) {
     logLine(system, 'I', PACKAGE, 'zero endpoints currently available')
@@ -34,11 +34,11 @@ export function forwardProxyRequest(proxy: Proxy34, proxied: ProxiedRequest, sys
 }
 
 /** Returns the endpoints that are not marked as failed. */
-export function availableEndpoints({ endpoints, failed }: Proxy34): readonly ProxyEndpoint[] {
+export function availableEndpoints({ endpoints, failed }: V2Proxy): readonly ProxyEndpoint[] {
   return endpoints.filter(({ number }) => !failed.has(number))
 }
 
-function tryEndpoint(proxy: Proxy34, attempt: ForwardedRequest, system: System): void {
+function tryEndpoint(proxy: V2Proxy, attempt: ForwardedRequest, system: System): void {
   const { request, endpoints, position } = attempt
   const endpoint = endpoints[position]
   if (endpoint === undefined) {
@@ -61,7 +61,7 @@ function sendError(exchange: ExchangeId, status: number, message: string, system
 }
 
 /** Returns true if the input belongs to a forwarded request or is the retest timer. */
-export function isForwardInput(proxy: Proxy34, input: ProgramInput): boolean {
+export function isForwardInput(proxy: V2Proxy, input: ProgramInput): boolean {
   if (input.kind === 'timer') return input.timer === RETEST_TIMER
   return 'exchange' in input && input.kind !== 'request' && proxy.forwards.has(input.exchange)
 }
@@ -70,7 +70,7 @@ export function isForwardInput(proxy: Proxy34, input: ProgramInput): boolean {
  * Handles a member's response or the retest timer. The response is buffered and relayed in one
  * piece, so a watch client receives nothing before its event.
  */
-export function handleForwardInput(proxy: Proxy34, input: ProgramInput, system: System): void {
+export function handleForwardInput(proxy: V2Proxy, input: ProgramInput, system: System): void {
   if (input.kind === 'timer') {
     retest(proxy, input.key, system)
     return
@@ -108,7 +108,7 @@ function relayResponse({ exchange, head, body, request }: ForwardedRequest, syst
 }
 
 function handleEndpointFailure(
-  proxy: Proxy34,
+  proxy: V2Proxy,
   attempt: ForwardedRequest,
   failure: Extract<ProgramInput, { kind: 'failed' }>['failure'],
   system: System,
@@ -128,7 +128,7 @@ function handleEndpointFailure(
   tryEndpoint(proxy, { ...attempt, position: attempt.position + 1 }, system)
 }
 
-function retest(proxy: Proxy34, number: number, system: System): void {
+function retest(proxy: V2Proxy, number: number, system: System): void {
   const url = proxy.failed.get(number)
   if (url === undefined) return
   proxy.failed.delete(number)
@@ -136,7 +136,7 @@ function retest(proxy: Proxy34, number: number, system: System): void {
 }
 
 /** Aborts the forwarded requests of a client that disconnected. */
-export function abortForwardedRequests(proxy: Proxy34, exchange: ExchangeId, system: System): void {
+export function abortForwardedRequests(proxy: V2Proxy, exchange: ExchangeId, system: System): void {
   for (const [upstream, attempt] of proxy.forwards) {
     if (attempt.exchange !== exchange) continue
     proxy.forwards.delete(upstream)

@@ -1,20 +1,20 @@
 // The v2 HTTP proxy (`--proxy=on`), which forwards client requests to the cluster without being a
 // member. Upstream: proxy/httpproxy and `startProxy` in etcdmain/etcd.go.
 //
-// A proxy (`Proxy34` in `state.ts`) gets the cluster's peer URLs from its cluster file, from
+// A proxy (`V2Proxy` in `state.ts`) gets the cluster's peer URLs from its cluster file, from
 // discovery or from `--initial-cluster`. It periodically fetches the member list to refresh its
 // endpoints. `forward.ts` forwards each request and fails over between the endpoints.
 
 import { seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
+import type { V2DiscoveryOutcome } from '../../discovery/v2/client.ts'
 import {
   advanceV2Discovery,
   cloneV2Discovery,
   isV2DiscoveryInput,
   startV2Discovery,
 } from '../../discovery/v2/client.ts'
-import type { V2DiscoveryOutcome } from '../../discovery/v2/outcome.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
 import { compareBytes } from '../../v2store/path.ts'
 import { CORS_HEADERS } from '../api/responses.ts'
@@ -38,7 +38,7 @@ import {
   isForwardInput,
   RETEST_TIMER,
 } from './forward.ts'
-import type { ForwardedRequest, ProxiedRequest, Proxy34 } from './state.ts'
+import type { ForwardedRequest, ProxiedRequest, V2Proxy } from './state.ts'
 
 /** Timer for the next refresh of the member list. */
 const REFRESH_TIMER = 'proxy-refresh'
@@ -65,8 +65,8 @@ export function startProxy(
   config: Config,
   held: readonly ProxiedRequest[],
   system: System,
-): Proxy34 {
-  const proxy: Proxy34 = {
+): V2Proxy {
+  const proxy: V2Proxy = {
     config,
     discovery: null,
     peerUrls: [],
@@ -113,19 +113,19 @@ interface ClusterFile {
   readonly PeerURLs: readonly string[]
 }
 
-function startFromUrlsMap(proxy: Proxy34, text: string, system: System): void {
+function startFromUrlsMap(proxy: V2Proxy, text: string, system: System): void {
   const parsed = parseUrlsMap(text)
   const urls = parsed.kind === 'map' ? [...parsed.urls.values()].flat().sort(compareBytes) : []
   logLine(system, 'I', 'etcdmain', `proxy: using peer urls [${urls.join(' ')}] `)
   startFromPeerUrls(proxy, urls, system)
 }
 
-function startFromPeerUrls(proxy: Proxy34, peerUrls: readonly string[], system: System): void {
+function startFromPeerUrls(proxy: V2Proxy, peerUrls: readonly string[], system: System): void {
   proxy.peerUrls = peerUrls
   refresh(proxy, system)
 }
 
-function refresh(proxy: Proxy34, system: System): void {
+function refresh(proxy: V2Proxy, system: System): void {
   const options = {
     urls: proxy.peerUrls,
     timeoutUs: FETCH_MEMBERS_TIMEOUT_US,
@@ -140,7 +140,7 @@ function refresh(proxy: Proxy34, system: System): void {
 }
 
 /** Source: etcd v3.4.23, proxy/httpproxy/director.go, refresh; etcdmain/etcd.go, startProxy. */
-function handleRefreshResult(proxy: Proxy34, result: MembersFetchResult, system: System): void {
+function handleRefreshResult(proxy: V2Proxy, result: MembersFetchResult, system: System): void {
   proxy.fetch = null
   if (result.kind === 'failed') {
     logLine(system, 'W', 'etcdmain', `proxy: ${result.reason}`)
@@ -174,20 +174,20 @@ function shuffled(urls: readonly string[], system: System): readonly string[] {
   return order
 }
 
-function logEndpointsOnce(proxy: Proxy34, system: System): void {
+function logEndpointsOnce(proxy: V2Proxy, system: System): void {
   if (proxy.hasLoggedEndpoints || proxy.endpoints.length === 0) return
   proxy.hasLoggedEndpoints = true
   const urls = proxy.endpoints.map(({ url }) => JSON.stringify(url)).join(' ')
   logLine(system, 'I', 'proxy/httpproxy', `endpoints found [${urls}]`)
 }
 
-function armRefresh(proxy: Proxy34, system: System): void {
+function armRefresh(proxy: V2Proxy, system: System): void {
   const { refreshUs } = proxy.config.proxyTimes
   const hasNoEndpoints = refreshUs >= DEFAULT_REFRESH_US && availableEndpoints(proxy).length === 0
   system.setTimer(REFRESH_TIMER, 0, hasNoEndpoints ? FAST_REFRESH_US : refreshUs)
 }
 
-function listen(proxy: Proxy34, system: System): void {
+function listen(proxy: V2Proxy, system: System): void {
   proxy.isListening = true
   system.notifyReady()
   for (const { url, port, host } of proxy.config.clientListen) {
@@ -207,7 +207,7 @@ function listen(proxy: Proxy34, system: System): void {
   for (const proxied of held) serveProxy(proxy, proxied, system)
 }
 
-export function handleProxyInput(proxy: Proxy34, input: ProgramInput, system: System): void {
+export function handleProxyInput(proxy: V2Proxy, input: ProgramInput, system: System): void {
   if (input.kind === 'request') serveProxy(proxy, input, system)
   else if (input.kind === 'signal') {
     logInterrupt(input.signal, system)
@@ -228,7 +228,7 @@ export function handleProxyInput(proxy: Proxy34, input: ProgramInput, system: Sy
   }
 }
 
-function handleDiscoveryOutcome(proxy: Proxy34, outcome: V2DiscoveryOutcome, system: System): void {
+function handleDiscoveryOutcome(proxy: V2Proxy, outcome: V2DiscoveryOutcome, system: System): void {
   proxy.discovery = null
   switch (outcome.kind) {
     case 'cluster':
@@ -243,12 +243,12 @@ function handleDiscoveryOutcome(proxy: Proxy34, outcome: V2DiscoveryOutcome, sys
       system.exit(2)
       return
     case 'failed':
-      logLine(system, 'C', 'etcdmain', outcome.reason)
+      logLine(system, 'C', 'etcdmain', outcome.error)
       system.exit(1)
   }
 }
 
-function serveProxy(proxy: Proxy34, proxied: ProxiedRequest, system: System): void {
+function serveProxy(proxy: V2Proxy, proxied: ProxiedRequest, system: System): void {
   const { exchange, request } = proxied
   const { method, path } = request
   if (!proxy.isListening) {
@@ -265,7 +265,7 @@ function serveProxy(proxy: Proxy34, proxied: ProxiedRequest, system: System): vo
 }
 
 /** Source: etcd v3.4.23, proxy/httpproxy/proxy.go, newConfigHandler. */
-function serveConfig(proxy: Proxy34, { exchange, request }: ProxiedRequest, system: System): void {
+function serveConfig(proxy: V2Proxy, { exchange, request }: ProxiedRequest, system: System): void {
   const type = ['Content-Type', 'text/plain; charset=utf-8'] as const
   if (request.method !== 'GET') {
     const headers = [...CORS_HEADERS, ['Allow', 'GET'] as const, type]
@@ -283,7 +283,7 @@ function serveConfig(proxy: Proxy34, { exchange, request }: ProxiedRequest, syst
 }
 
 /** Returns a deep copy that shares only immutable values. */
-export function cloneProxy(proxy: Proxy34): Proxy34 {
+export function cloneProxy(proxy: V2Proxy): V2Proxy {
   const forwards = new Map<number, ForwardedRequest>()
   for (const [upstream, attempt] of proxy.forwards) forwards.set(upstream, { ...attempt })
   return {

@@ -1,10 +1,10 @@
 import type { ExchangeId, HttpRequest, ResponseHead } from '../../../sim/network/http.ts'
-import type { V2DiscoveryClient } from '../../discovery/v2/request.ts'
+import type { V2DiscoveryClient } from '../../discovery/v2/client.ts'
 import type { Config } from '../options/config.ts'
 import type { MembersFetch } from '../transport/members-fetch.ts'
 
 /** The state of an etcd 3.4 process that runs as a v2 proxy. */
-export interface Proxy34 {
+export interface V2Proxy {
   readonly config: Config
   /** The discovery client, or null if discovery is finished or not used. */
   discovery: V2DiscoveryClient | null

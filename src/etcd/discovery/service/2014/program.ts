@@ -36,13 +36,14 @@ export interface DiscoveryService2014 {
 interface PendingRequest {
   readonly client: ExchangeId
   readonly continuation: Continuation
-  /** Kept so that it can be resent after a redirect. */
+  /** The request to the backing etcd, kept so that it can be resent after a redirect. */
   readonly request: HttpRequest
   readonly redirects: number
   head: ResponseHead | null
   body: string
 }
 
+/** The action to take when the backing etcd responds. */
 type Continuation =
   /** If `streams` is set, chunks are relayed as they arrive; otherwise the response is buffered. */
   | { readonly kind: 'forward'; readonly streams: boolean }
@@ -262,7 +263,7 @@ function isStreaming({ continuation, head }: PendingRequest): boolean {
   )
 }
 
-/** Resends a request to the redirect target. After a write, later requests also go there. */
+/** Resends a request to the redirect target. A redirected write also updates `state.storage`. */
 function followRedirect(
   state: DiscoveryService2014,
   waiting: PendingRequest,

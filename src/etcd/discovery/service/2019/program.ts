@@ -50,14 +50,16 @@ export interface DiscoveryService2019 {
 interface PendingRequest {
   /** Null for garbage collection, which has no client. */
   readonly client: ExchangeId | null
-  readonly job: Job
+  readonly continuation: Continuation
   head: ResponseHead | null
   body: string
 }
 
-type Job =
+/** The action to take when the backing etcd responds. */
+type Continuation =
   /** Relay the response to the client. */
   | { readonly kind: 'forward'; readonly method: Method }
+  /** Relay a watch event to the client. */
   | { readonly kind: 'wait' }
   /** Send the `rest` of the requests one by one, then respond. Stops at the first failure. */
   | {
@@ -77,7 +79,8 @@ const WATCH_TIMEOUTS: Timeouts = { dial: NEVER, header: NEVER, total: minutes(1)
 /**
  * The discovery.etcd.io service of 2019, backed by an etcd on the same host.
  *
- * It ignores `prevExist`, so a repeated registration never fails with "key already exists".
+ * The service ignores `prevExist`, so a repeated registration never fails with "key already
+ * exists".
  *
  * Departure: tokens are stored through the v2 API of an etcd 3.4. The real service keeps the same
  * tree in the v3 store.
@@ -109,7 +112,7 @@ function handleInput(state: DiscoveryService2019, input: ProgramInput, system: S
       system.setTimer(GC_TIMER, 0, GC_INTERVAL_US)
       requestStorage(
         state,
-        { client: null, job: { kind: 'collect' } },
+        { client: null, continuation: { kind: 'collect' } },
         storageGetRequest(GC_PREFIX, 'recursive=true'),
         system,
       )
@@ -145,7 +148,7 @@ function handleRequest(
   const forward = (storageRequest: HttpRequest) =>
     requestStorage(
       state,
-      { client, job: { kind: 'forward', method: request.method } },
+      { client, continuation: { kind: 'forward', method: request.method } },
       storageRequest,
       system,
     )
@@ -167,7 +170,7 @@ function handleRequest(
     case 'wait': {
       const query = `recursive=${route.isRecursive}&wait=true&waitIndex=${route.index}`
       const storageRequest = storageGetRequest(REGISTRY_PREFIX + route.key, query)
-      requestStorage(state, { client, job: { kind: 'wait' } }, storageRequest, system)
+      requestStorage(state, { client, continuation: { kind: 'wait' } }, storageRequest, system)
       break
     }
     case 'set':
@@ -209,7 +212,12 @@ function createToken(
   const success = plainTextResponse(200, `${state.publicUrl}/${token}`)
   const failure = badRequestResponse('unable to generate token')
   const [first, ...rest] = createTokenRequests(token, parsed.size, system)
-  requestStorage(state, { client, job: { kind: 'chain', rest, success, failure } }, first, system)
+  requestStorage(
+    state,
+    { client, continuation: { kind: 'chain', rest, success, failure } },
+    first,
+    system,
+  )
 }
 
 /** Creates and deletes a token. Source: handlers/health.go. */
@@ -219,16 +227,21 @@ function checkHealth(state: DiscoveryService2019, client: ExchangeId, system: Sy
   const rest = [second, ...deleteTokenRequests(token, gcRecordKey(token, system))]
   const success = plainTextResponse(200, 'OK')
   const failure = badRequestResponse('health failed to setupToken')
-  requestStorage(state, { client, job: { kind: 'chain', rest, success, failure } }, first, system)
+  requestStorage(
+    state,
+    { client, continuation: { kind: 'chain', rest, success, failure } },
+    first,
+    system,
+  )
 }
 
 function requestStorage(
   { pending }: DiscoveryService2019,
-  waiting: Pick<PendingRequest, 'client' | 'job'>,
+  waiting: Pick<PendingRequest, 'client' | 'continuation'>,
   request: HttpRequest,
   system: System,
 ): void {
-  const timeouts = waiting.job.kind === 'wait' ? WATCH_TIMEOUTS : NO_TIMEOUTS
+  const timeouts = waiting.continuation.kind === 'wait' ? WATCH_TIMEOUTS : NO_TIMEOUTS
   pending.set(system.request(STORAGE_ENDPOINT, request, timeouts), {
     ...waiting,
     head: null,
@@ -262,11 +275,11 @@ function handleEnd(state: DiscoveryService2019, exchange: ExchangeId, system: Sy
   const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
   state.pending.delete(exchange)
-  const { client, job, body } = waiting
+  const { client, continuation, body } = waiting
   const head = waiting.head ?? { status: 0, headers: [] }
-  switch (job.kind) {
+  switch (continuation.kind) {
     case 'forward':
-      respond(client, toClientResponse(job.method, head, body), system)
+      respond(client, toClientResponse(continuation.method, head, body), system)
       break
     case 'wait': {
       // A watch that fails to start gets the same response as one that times out.
@@ -277,22 +290,22 @@ function handleEnd(state: DiscoveryService2019, exchange: ExchangeId, system: Sy
     case 'chain': {
       const isSuccess = head.status === 200 || head.status === 201
       if (!isSuccess) {
-        respond(client, job.failure, system)
+        respond(client, continuation.failure, system)
         return
       }
-      const [next, ...rest] = job.rest
+      const [next, ...rest] = continuation.rest
       if (next === undefined) {
-        respond(client, job.success, system)
+        respond(client, continuation.success, system)
         return
       }
-      requestStorage(state, { client, job: { ...job, rest } }, next, system)
+      requestStorage(state, { client, continuation: { ...continuation, rest } }, next, system)
       break
     }
     case 'collect':
       collectGarbage(state, body, system)
       break
     default:
-      unreachable(job)
+      unreachable(continuation)
   }
 }
 
@@ -306,10 +319,10 @@ function handleFailure(
   const waiting = state.pending.get(exchange)
   if (waiting === undefined) return
   state.pending.delete(exchange)
-  const { client, job } = waiting
-  switch (job.kind) {
+  const { client, continuation } = waiting
+  switch (continuation.kind) {
     case 'forward':
-      respond(client, badRequestResponse(`unable to ${job.method} token`), system)
+      respond(client, badRequestResponse(`unable to ${continuation.method} token`), system)
       break
     case 'wait':
       respond(
@@ -319,17 +332,17 @@ function handleFailure(
       )
       break
     case 'chain':
-      respond(client, job.failure, system)
+      respond(client, continuation.failure, system)
       break
     case 'collect':
       break
     default:
-      unreachable(job)
+      unreachable(continuation)
   }
 }
 
-function respond(client: ExchangeId | null, exchange: ServiceResponse, system: System): void {
-  if (client !== null) sendServiceResponse(client, exchange, system)
+function respond(client: ExchangeId | null, response: ServiceResponse, system: System): void {
+  if (client !== null) sendServiceResponse(client, response, system)
 }
 
 /** Deletes expired tokens. Source: discoveryserver of 2019, handlers/gc.go. */
@@ -340,7 +353,7 @@ function collectGarbage(state: DiscoveryService2019, body: string, system: Syste
     if (!shouldCollectToken((system.wallClock() - createdUs) / hours(1))) continue
     const [first, second] = deleteTokenRequests(token, key)
     const done = plainTextResponse(200, '')
-    const job = { kind: 'chain', rest: [second], success: done, failure: done } as const
-    requestStorage(state, { client: null, job }, first, system)
+    const continuation = { kind: 'chain', rest: [second], success: done, failure: done } as const
+    requestStorage(state, { client: null, continuation }, first, system)
   }
 }

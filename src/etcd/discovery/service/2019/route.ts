@@ -22,9 +22,9 @@ export type ServiceRoute2019 =
   | { readonly kind: 'wrong-method' }
   | { readonly kind: 'not-found' }
 
-const TOKEN = /^\/[a-f0-9]{32}\/?$/
-const MACHINE = /^\/[a-f0-9]{32}\/[^/]+$/
-const SIZE = /^\/[a-f0-9]{32}\/_config\/size$/
+const TOKEN_PATH = /^\/[a-f0-9]{32}\/?$/
+const KEY_PATH = /^\/[a-f0-9]{32}\/[^/]+$/
+const SIZE_PATH = /^\/[a-f0-9]{32}\/_config\/size$/
 
 /**
  * Routes a request to the 2019 discovery service. A token must be exactly 32 lowercase hex digits.
@@ -72,9 +72,9 @@ function routeToken(method: Method, path: string, query: string): ServiceRoute20
 }
 
 function allowedMethods(path: string): readonly Method[] {
-  if (TOKEN.test(path)) return ['GET', 'PUT']
-  if (SIZE.test(path)) return ['GET']
-  return MACHINE.test(path) ? ['GET', 'PUT', 'DELETE'] : []
+  if (TOKEN_PATH.test(path)) return ['GET', 'PUT']
+  if (SIZE_PATH.test(path)) return ['GET']
+  return KEY_PATH.test(path) ? ['GET', 'PUT', 'DELETE'] : []
 }
 
 /** Returns the first value of a query parameter, undecoded, or '' if it is absent. */
