@@ -24,7 +24,7 @@ export interface BugDetection {
 export interface DetectionOptions {
   /** Maximum number of fuzz runs per bug. */
   readonly maxRuns: number
-  /** Default: 1. */
+  /** The first of the consecutive seeds to try. Default: 1. */
   readonly firstSeed?: number
   /** Called before each run. Returning true stops the search. */
   readonly shouldStop?: () => boolean
@@ -63,8 +63,9 @@ export function shrinkDetectedBug(
 }
 
 /**
- * Only etcd 0.4 uses the hook that `assume-dead-means-new` replaces. etcd 3.4 uses all others,
- * including those of the v2 API and v2 discovery.
+ * Returns the fuzz options under which a bug can be detected. Only etcd 0.4 uses the hook that
+ * `assume-dead-means-new` replaces. etcd 3.4 uses all other hooks, including those of the v2 API
+ * and v2 discovery.
  */
 const fuzzOptionsFor = ({ name }: InjectedBug): FuzzOptions => ({
   etcdVersion: name === 'assume-dead-means-new' ? '0.4' : '3.4',
@@ -76,7 +77,8 @@ function fuzzWithBug(bug: InjectedBug, seed: string): CheckFailure | undefined {
   const run = runToEnd(scenario, [BUG_NAMES.includes(bug.name) ? bug.name : bug])
   const [failure] = listFailures(run)
   if (failure === undefined) return undefined
-  // `fuzz` would not report a failure that looks like a known flaw, so neither does this.
+  // A failure that matches a known upstream bug does not count as a detection, because `fuzz` would
+  // not report it either.
   const outcome = {
     scenario,
     trace: run.trace,

@@ -11,7 +11,10 @@ export interface Classification {
   readonly knownBug?: string
 }
 
-/** Decides whether a failure was foreseen, by the scenario or as a known upstream bug. */
+/**
+ * Classifies a run as passed, failed or an expected failure. A failure is expected if the scenario
+ * has `expected-failure`, or if a known upstream bug explains it.
+ */
 export function classifyRun(run: Run): Classification {
   const { failures, scenario } = run
   const reason = scenario.expectedFailure

@@ -28,9 +28,15 @@ export interface ScenarioEnumerationOptions extends EnumerationOptions, CompileO
   readonly kinds?: readonly StepFaultKind[]
   /** How long each fault lasts, in microseconds. Default: 10 s. */
   readonly durationUs?: Micros
-  /** Only steps from this virtual time on count, in microseconds, also for a second fault. Default: 0. */
+  /**
+   * The earliest virtual time of a step at which a first or second fault is injected, in
+   * microseconds. Default: 0.
+   */
   readonly from?: SimTime
-  /** Only steps up to this virtual time count. Default: the end of the scenario. */
+  /**
+   * The latest virtual time of a step at which a fault is injected, in microseconds. Default: the
+   * end of the scenario.
+   */
   readonly to?: SimTime
 }
 
@@ -68,9 +74,10 @@ const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluste
  *
  * A step is a microsecond in which a member changes its role, vote, log or applied index, or a
  * machine sends an HTTP request or receives a response. A run fails if it violates an invariant,
- * creates more clusters than the run without faults, or has a history that is not linearizable. It
- * is stuck if, 60 s after the end, fewer members follow one leader than without faults. The
- * scenario's own expectations do not apply, since they describe a run without these faults.
+ * creates more clusters than the run without faults, or has a history that is not linearizable. A
+ * run is stuck if, 60 s after the scenario and its faults have ended, fewer members follow one
+ * leader than in the run without faults. The scenario's own expectations do not apply, since they
+ * describe a run without these faults.
  *
  * @throws {SimError} ENUMERATION_NO_STEPS, and the codes of `Simulation.start`.
  * @example
@@ -107,7 +114,7 @@ export async function enumerateScenario(
   })
 }
 
-/** A run with some faults that has been paused, so that runs with one more can fork from it. */
+/** A paused run that has a fault, from which runs with one more fault are forked. */
 interface Prefix {
   readonly fault: InjectedFault
   readonly run: Simulation
@@ -116,11 +123,17 @@ interface Prefix {
 class ScenarioSubject implements EnumerationSubject {
   private readonly scenario: Scenario
   private readonly options: ScenarioEnumerationOptions
-  /** The run without faults. Faults are tried in order of time, so it only moves forwards. */
+  /**
+   * The run without faults, from which other runs are forked. Faults are tried in order of time, so
+   * it never has to be rewound.
+   */
   private readonly start: Simulation
   /** The latest runs with one fault and with two. */
   private readonly prefixes: Prefix[] = []
-  /** What the run without faults achieves. Undefined until it has run. */
+  /**
+   * The outcome of the run without faults, against which the other runs are compared. Undefined
+   * until that run has finished.
+   */
   private goal:
     | { readonly clusters: number; readonly members: number; readonly endsAt: SimTime }
     | undefined
@@ -256,5 +269,5 @@ function classifyOutcome(run: Simulation, clusters: number, members: number): Tr
   return { kind: 'stuck', name: bug?.name ?? 'no-known-cause', message }
 }
 
-/** The name of the problem of a run that creates more clusters than the run without faults. */
+/** The problem name for a run that creates more clusters than the run without faults. */
 export const SECOND_CLUSTER = 'second-cluster'

@@ -1,9 +1,10 @@
-// A fault at every step: runs a subject once, notes its steps, and then runs it again for every
-// combination of a step and a fault. This finds windows that are too narrow for random faults.
+// Systematic fault injection: runs a subject (a scenario or an application test) once to record its
+// steps, and then again for every combination of a step and a fault. This finds windows that are
+// too narrow for random faults.
 //
-// The search knows nothing about how a run is produced. enumerate-scenario.ts forks a simulation,
-// and the test library replays application code. It covers one ordering of events, that of the seed,
-// so a result without findings is a bound and not a proof.
+// The search does not depend on how a run is produced: enumerate-scenario.ts forks a simulation,
+// and the test library replays application code. It covers only the ordering of events that the
+// seed produces, so a result without findings does not prove that no fault can cause a failure.
 
 import { formatCount } from '../../base/text/format-count.ts'
 import { type Micros, ms, type SimTime } from '../../base/time.ts'
@@ -39,7 +40,7 @@ export type StepFaultKind = 'isolate' | 'outbound' | 'inbound' | 'pause' | 'cras
 export interface StepFault {
   readonly kind: StepFaultKind
   readonly machine: string
-  /** How long it lasts, in microseconds. */
+  /** How long the fault lasts, in microseconds. */
   readonly durationUs: Micros
   /** The actions that make up the fault, with absolute times, for `Simulation.schedule`. */
   readonly steps: readonly ScheduledStep[]
@@ -51,7 +52,10 @@ export type InjectedFault<F = StepFault> = F & { readonly step: RunStep }
 /** Why a run did not pass: it `failed` a check, or it was `stuck` after the faults had ended. */
 export interface TrialProblem {
   readonly kind: 'failed' | 'stuck'
-  /** Groups runs with the same problem: the name of an invariant or of a known upstream bug. */
+  /**
+   * The name of the violated invariant or known upstream bug. Runs with the same name are reported
+   * together.
+   */
   readonly name: string
   readonly message: string
 }
@@ -63,11 +67,14 @@ export interface Trial {
   readonly steps: readonly RunStep[]
 }
 
-/** Something that can be run repeatedly, with the same result for the same faults. */
+/**
+ * The scenario or test that is enumerated. It must produce the same result whenever it runs with
+ * the same faults.
+ */
 export interface EnumerationSubject<F = StepFault> {
   /**
-   * Runs with the given faults, which are in time order. It is called without faults first, and
-   * then depth first, in order of time.
+   * Runs the subject with the given faults, which are in time order. The first call has no faults.
+   * Later calls go through the combinations depth first, in order of time.
    */
   run(faults: readonly InjectedFault<F>[]): Trial | Promise<Trial>
   /** Returns the faults to try at a step. */
@@ -77,11 +84,14 @@ export interface EnumerationSubject<F = StepFault> {
 /** Bounds of an enumeration. */
 export interface EnumerationOptions<F = StepFault> {
   /**
-   * Faults per run. With 2, each run with one fault that did not fail is repeated with a second
-   * fault at each of its own later steps. Default: 1.
+   * The maximum number of faults per run. With 2, each single-fault run that did not fail is
+   * repeated with a second fault at each later step of that run. Default: 1.
    */
   readonly maxFaults?: 1 | 2
-  /** Tries only every `total`th first fault, starting at `index` (from 1). Default: all. */
+  /**
+   * Splits the search into `total` shards and runs the one numbered `index` (from 1). A shard tries
+   * every `total`th first fault. Default: the whole search.
+   */
   readonly shard?: { readonly index: number; readonly total: number }
   /** Called after each run, with the counts so far. */
   readonly onProgress?: (progress: Enumeration<F>) => void
@@ -91,12 +101,15 @@ export interface EnumerationOptions<F = StepFault> {
 
 /** A run that did not pass. */
 export interface EnumerationFinding<F = StepFault> {
-  /** Empty if the subject does not pass even without faults. Nothing else is tried then. */
+  /**
+   * The faults of the run. Empty if the subject does not pass even without faults, in which case no
+   * faults are tried.
+   */
   readonly faults: readonly InjectedFault<F>[]
   readonly outcome: TrialProblem
 }
 
-/** What an enumeration has tried and found. */
+/** The progress and findings of an enumeration. */
 export interface Enumeration<F = StepFault> {
   /** The number of runs with faults. */
   readonly runs: number
@@ -136,7 +149,10 @@ export async function enumerateFaults<F = StepFault>(
   if (baseline.outcome.kind !== 'passed')
     return { ...result, findings: [{ faults: [], outcome: baseline.outcome }] }
 
-  /** Returns false if the search was stopped. */
+  /**
+   * Runs the subject with `fault` added to `earlier`, and then with each possible further fault.
+   * Returns false if the search was stopped.
+   */
   const tryFault = async (
     earlier: readonly InjectedFault<F>[],
     fault: InjectedFault<F>,
@@ -159,13 +175,13 @@ export async function enumerateFaults<F = StepFault>(
   return { ...result, isComplete: true }
 }
 
-/** Which faults `createStepFaults` creates. */
+/** Options for `createStepFaults`. */
 export interface StepFaultOptions {
   /** The machines to inject faults into. */
   readonly machines: readonly string[]
   /** The hosts that `isolate` cuts a machine off from. May include the machine itself. */
   readonly hosts: readonly string[]
-  /** Default: all kinds. */
+  /** The kinds of fault to create. Default: all kinds. */
   readonly kinds?: readonly StepFaultKind[]
   /** How long each fault lasts, in microseconds. */
   readonly durationUs: Micros
@@ -187,7 +203,7 @@ export function createStepFaults(step: RunStep, options: StepFaultOptions): read
       pause: { kind: 'pause', machine, durationUs },
       crash: { kind: 'crash', machine, disk: 'unsynced-lost', durationUs },
     }
-    // Nothing else would start etcd on a bare machine.
+    // A bare machine has no systemd, so etcd must be restarted explicitly after a crash.
     const respawn = { at: at + durationUs + ms(1), action: { kind: 'respawn', machine } } as const
     return kinds.map((kind) => {
       return {

@@ -1,5 +1,5 @@
 // Bugs of real etcd that the simulator reproduces, and that faults alone can trigger. A run that
-// meets one is reported under its name: it is neither a pass nor a new failure.
+// hits one is reported under the bug's name, and is neither a pass nor a new failure.
 
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { SimTime } from '../../base/time.ts'
@@ -11,11 +11,11 @@ import { isRecoveryAssertion } from '../fuzz/generate.ts'
 import type { Run } from '../run/run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
-/** A flaw of real etcd that faults alone can trigger. */
+/** A bug in real etcd that faults alone can trigger. */
 export interface KnownUpstreamBug {
-  /** Such as `registered-but-never-started`. */
+  /** The identifier of the bug, such as `registered-but-never-started`. */
   readonly name: string
-  /** A clause without a final full stop. */
+  /** What goes wrong, as a clause without a final full stop. */
   readonly description: string
 }
 
@@ -30,7 +30,11 @@ type RecordOf<K> = TraceRecord<Extract<TraceEvent, { readonly kind: K }>>
 const recordsOf = <K extends TraceEvent['kind']>(trace: Trace, kind: K) =>
   [...trace.of(new Set([kind]))] as RecordOf<K>[]
 
-/** A surplus machine is rejected as a duplicate too when it restarts, but nobody waits for it. */
+/**
+ * Returns true if discovery rejected an initial member as a duplicate. Machines beyond the cluster
+ * size do not count: they are also rejected when they restart, but the cluster does not wait for
+ * them.
+ */
 function hasRejectedMember(trace: Trace): boolean {
   const failures = recordsOf(trace, 'discovery.failed')
   const machinesWith = (reason: string) =>
@@ -125,7 +129,10 @@ function hasMemberWithoutLog(trace: Trace): boolean {
   )
 }
 
-/** Looks for a member that has not been a follower since it accepted a snapshot, and lacks a newer one. */
+/**
+ * Looks for a member that has not become a follower since it accepted a snapshot, and that is still
+ * behind the leader's latest snapshot.
+ */
 function hasMemberStuckAfterSnapshot(trace: Trace): boolean {
   const leader = recordsOf(trace, 'raft.became-leader').at(-1)?.event.name
   const newest = recordsOf(trace, 'raft.snapshot-taken').findLast(
@@ -182,13 +189,16 @@ function isRemovalUnknownToSurvivors(trace: Trace): boolean {
       (removal) =>
         removal.event.member !== id ||
         removedMachines.has(removal.machine) ||
-        isForgotten(trace, removal),
+        mayHaveForgottenRemoval(trace, removal),
     ),
   )
 }
 
-/** The commit index is not synced, so a member that loses power can forget what it has applied. */
-function isForgotten(trace: Trace, { machine, seq }: TraceRecord): boolean {
+/**
+ * Returns true if a member may have forgotten a removal that it applied. The commit index is not
+ * fsynced, so this happens if the member loses power and has no snapshot that includes the removal.
+ */
+function mayHaveForgottenRemoval(trace: Trace, { machine, seq }: TraceRecord): boolean {
   const isLater = (record: TraceRecord) => record.machine === machine && record.seq > seq
   const index = recordsOf(trace, 'membership.applied').find(isLater)?.event.index ?? 0
   const snapshots = [
@@ -201,7 +211,7 @@ function isForgotten(trace: Trace, { machine, seq }: TraceRecord): boolean {
   )
 }
 
-/** Returns the known flaw that explains why a cluster is stuck, if there is one. */
+/** Returns the known upstream bug that explains why a cluster is stuck, if there is one. */
 export function explainStuckCluster(
   { etcdVersion }: Scenario,
   trace: Trace,
@@ -246,7 +256,10 @@ const SNAPSHOT_FROM_DEPOSED_LEADER: KnownUpstreamBug = {
     'an etcd 0.4 member installs an outdated snapshot from a deposed leader, and then panics or loses data',
 }
 
-/** Returns when a deposed leader first sent a snapshot whose index its receiver had already reached. */
+/**
+ * Returns the first time at which a deposed leader sent a snapshot whose index the receiver had
+ * already reached, or undefined if that never happened.
+ */
 function findOutdatedSnapshot(trace: Trace): SimTime | undefined {
   const snapshots = recordsOf(trace, 'raft.snapshot-sent')
   return snapshots.find(({ seq, event: { name, to, index } }) => {
@@ -265,8 +278,8 @@ function findOutdatedSnapshot(trace: Trace): SimTime | undefined {
 }
 
 /**
- * Returns the known flaw that made a fuzz run fail, or null. The flaws in `RULES` excuse only a
- * cluster that does not recover, never a violated invariant or a panic.
+ * Returns the known upstream bug that made a fuzz run fail, or null. The bugs in `RULES` can
+ * explain only a cluster that does not recover, never a violated invariant or a panic.
  */
 export function findKnownUpstreamBug(
   run: Pick<Run, 'scenario' | 'trace' | 'violations' | 'expectations'>,

@@ -30,7 +30,7 @@ export function withFixedSteps(
   }
   const { endsWithWorkload, ...fixed } = {
     ...scenario,
-    // The boots of a later `boot-at` have become steps.
+    // A machine with a `boot-at` later than 0 is now booted by one of the steps.
     machines: scenario.machines.map((machine) => ({
       ...machine,
       bootAt: machine.bootAt === 0 ? 0 : null,

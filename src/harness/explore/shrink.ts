@@ -77,7 +77,10 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   return { scenario: withStepChecks(best), failure, size: scenarioSize(best), tries, isMinimal }
 }
 
-/** Leaves `allow-failure` only on the steps that fail, with or without the injected bugs. */
+/**
+ * Marks every step as required to succeed, except the steps that fail with or without the injected
+ * bugs. Only those keep `allow-failure`.
+ */
 function withStepChecks(scenario: Scenario): Scenario {
   const checked = scenario.steps.map((step) => ({ ...step, check: { location: null } }))
   const failing = [scenario.bugs, []].flatMap((bugs) => {
@@ -92,7 +95,10 @@ function withStepChecks(scenario: Scenario): Scenario {
   return { ...scenario, steps }
 }
 
-/** Restates failed request steps as expectations, so that the other steps are free to fail. */
+/**
+ * Turns each failed request step into an expectation that the request succeeds. The failure is then
+ * preserved without checking steps, so other steps may fail during shrinking.
+ */
 function expectSuccess(
   { steps, endsAt }: Scenario,
   failures: readonly { readonly name: string }[],

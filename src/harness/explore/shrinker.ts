@@ -57,7 +57,10 @@ const SNAPSHOT_COUNTS = [1, 2, 5, 10, 20]
 const FEW_STEPS = 20
 const MAX_NEIGHBOURS = 4
 
-/** Returns false if the scenario's file would not load, e.g. because it names a removed step. */
+/**
+ * Returns false if the scenario could not be loaded after saving it, for example because an
+ * expectation names a removed step.
+ */
 function isValid(scenario: Scenario): boolean {
   const { yaml, files } = serializeScenario(scenario)
   const readBytes = (path: string) => files.get(path)
@@ -77,7 +80,10 @@ export class Shrinker {
   failure: CheckFailure
   tries = 0
   private readonly options: ShrinkerOptions
-  /** True if the failure is due to the scenario's faults, which must then remain its cause. */
+  /**
+   * True if the original scenario fails only with its faults. A shrunk scenario must then also pass
+   * without its faults.
+   */
   private readonly needsFaults: boolean
   private readonly tried = new Set<string>()
   private seeds: readonly string[] = []
@@ -141,7 +147,10 @@ export class Shrinker {
     return true
   }
 
-  /** Removing a machine, for example, can leave a cluster that never has a quorum. */
+  /**
+   * Returns true if a candidate fails even with its faults removed. That happens when shrinking
+   * causes a different problem, such as removing so many machines that there is never a quorum.
+   */
   private failsWithoutFaults(scenario: Scenario): boolean {
     const steps = scenario.steps.filter(
       ({ actions }) => !actions.map(withoutTrigger).some(isDisruptive),
@@ -262,7 +271,8 @@ export class Shrinker {
   private isNeeded(step: ScenarioStep): boolean {
     if (isBootstrapStep(step)) return !this.canRemoveBootstrap
     const kinds = step.actions.map((action) => withoutTrigger(action).kind)
-    // Without its audit, or with a member that stays down, a cluster trivially does not recover.
+    // Keep the workload and `respawn` steps if recovery is expected. Without the workload's audit,
+    // or with a member that stays down, that expectation would fail trivially.
     if (kinds.includes('workload') || (kinds.includes('respawn') && !this.isFailureMeaningful)) {
       return this.best.expect.some(({ assertions }) => assertions.some(isRecoveryAssertion))
     }

@@ -18,9 +18,12 @@ import { delayBy, endOf, onEvent } from './faults.ts'
 import { createUserData, DISCOVERY_SERVICE, DISCOVERY_URL } from './user-data.ts'
 import { createAudit } from './workload.ts'
 
-/** How the machines of a run find each other. */
+/** A bootstrap protocol, by which the machines of a run find each other. */
 interface Protocol extends Pick<FuzzPlan, 'discovery' | 'network'> {
-  /** Whether it admits only the first `size` machines. Otherwise all of them become members. */
+  /**
+   * Whether the protocol admits only the first `size` machines. Otherwise all machines become
+   * members.
+   */
   readonly hasSize: boolean
   readonly configure: (name: string) => Partial<MachineConfig>
 }
@@ -104,7 +107,8 @@ export function generateBootstrapPlan(random: Random, etcdVersion: EtcdVersion):
     }
   })
   const withinUs = spreadUs + seconds(4)
-  // etcd 0.4 tries to join for 10 s, and what matters is what it does then.
+  // Faults last longer for etcd 0.4. It tries to join for 10 s, and the behaviour to test is what
+  // it does after giving up.
   const maxUs = seconds(capabilitiesOf(etcdVersion).hasV3Api ? 8 : 24)
   const faults = Array.from({ length: random.between(0, 3) }, () =>
     drawFault(random, names, discovery, withinUs, maxUs),
@@ -114,7 +118,8 @@ export function generateBootstrapPlan(random: Random, etcdVersion: EtcdVersion):
     ...createAudit(names, etcdVersion, healedAt),
     minMembers: hasSize ? size : names.length,
   }
-  // With a distant service, one machine's request often falls between two requests of another.
+  // Delaying packets to the discovery service makes the requests of different machines interleave
+  // more often.
   const byUs = ms(random.between(100, 600))
   const distance = {
     kind: 'delay',
@@ -131,8 +136,8 @@ export function generateBootstrapPlan(random: Random, etcdVersion: EtcdVersion):
   return { machines, network, discovery, steps, healedAt }
 }
 
-/** The steps of a bootstrap after which a machine can fail. */
-const MILESTONES = [
+/** The events of a bootstrap that can trigger a fault. */
+const BOOTSTRAP_TRIGGER_EVENTS = [
   'http.requested',
   'http.responded',
   'discovery.registered',
@@ -188,14 +193,15 @@ function drawFault(
       ]
     case 'response':
       return [{ at: 0, action: { kind: 'tamper-response', ...tamper, durationUs: withinUs } }]
-    // The others register meanwhile, so it learns of several of them from the service's history.
+    // Other machines register during the pause, so the paused machine learns of several at once
+    // from the discovery service's watch history.
     case 'pause': {
       const when = [{ kind: random.chance(80) ? 'discovery.waiting' : 'discovery.registered' }]
       const action = { kind: 'pause', machine: EVENT_MACHINE, durationUs } as const
       return onEvent({ when, nth: 1, withinUs }, [{ at: 0, action }])
     }
     default: {
-      const when = [{ kind: random.pick(MILESTONES), machine: { matches: '^m' } }]
+      const when = [{ kind: random.pick(BOOTSTRAP_TRIGGER_EVENTS), machine: { matches: '^m' } }]
       const action =
         kind === 'crash'
           ? ({ kind: 'crash', machine: EVENT_MACHINE, disk: 'unsynced-lost', durationUs } as const)

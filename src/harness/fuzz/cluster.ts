@@ -16,21 +16,24 @@ import type { EventPattern } from '../../world/runtime/pattern.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { createUserData, DISCOVERY_SERVICE } from './user-data.ts'
 
-/** An event that must occur `count` times between `from` and `until`. Default: the whole run. */
+/**
+ * An event that must occur `count` times between `from` and `until`. By default, the period is the
+ * whole run.
+ */
 export interface ExpectedEvent {
   readonly pattern: EventPattern
-  /** Null means at least once. */
+  /** The exact number of occurrences, or null for at least one. */
   readonly count: number | null
   readonly from?: Micros
   readonly until?: Micros
 }
 
-/** What a generator decides about a fuzz scenario. */
+/** The randomly generated parts of a fuzz scenario. */
 export interface FuzzPlan extends Pick<Scenario, 'machines' | 'network' | 'discovery' | 'limits'> {
   readonly steps: readonly ScheduledStep[]
   /** The time at which all faults have ended and the final audit starts. */
   readonly healedAt: Micros
-  /** What must hold besides the expectations of every fuzz run. */
+  /** Events that this run must produce, in addition to the expectations of every fuzz run. */
   readonly expect?: readonly ExpectedEvent[]
 }
 
@@ -43,17 +46,23 @@ export interface Cluster extends Omit<FuzzPlan, 'healedAt' | 'expect'> {
   readonly spares: readonly string[]
   /** The flags that all members share. */
   readonly flags: readonly string[]
-  /** A follower campaigns after one to two times this duration. */
+  /** The election timeout. A follower campaigns after one to two times this duration. */
   readonly electionUs: Micros
   /** The time by which the members have usually elected a leader. */
   readonly formedAt: Micros
-  /** If true, `respawn` restarts etcd at once. Otherwise systemd does, after 10 s. */
+  /**
+   * True if the machines are bare, so that `respawn` restarts etcd at once. Otherwise systemd
+   * restarts it after 10 s.
+   */
   readonly isBare: boolean
-  /** Whether its logs are so short that a follower needs a snapshot after missing a few writes. */
+  /**
+   * Whether the members' Raft logs are so short that a follower needs a snapshot after missing a
+   * few writes.
+   */
   readonly hasShortLogs: boolean
 }
 
-/** A time by which the members have a leader, however many votes were split. */
+/** Returns a time by which the members have elected a leader, even after several split votes. */
 export const settledAt = ({ formedAt, electionUs }: Cluster): Micros => formedAt + 20 * electionUs
 
 export const nameMachines = (count: number): readonly string[] =>
@@ -156,7 +165,8 @@ export const DEFAULT_TUNING: Tuning = {
 }
 
 export function drawTuning(random: Random, size: number): Tuning {
-  // With short timeouts, elections are not rare among leases, watches and requests in flight.
+  // Short timeouts make elections frequent enough to overlap with leases, watches and requests in
+  // flight.
   const [heartbeatMs, electionMs] = random.weighted([
     [7, [20, 100]],
     [2, [30, 300]],
@@ -187,8 +197,9 @@ export function createStaticCluster(options: StaticClusterOptions, tuning: Tunin
   const names = nameMachines(size + options.spares)
   const members = names.slice(0, size)
   const flags = [...tuning.flags, ...options.flags]
-  // A new member first asks its peers for their member lists. If two ask each other, both wait for
-  // a timeout of 1 s, and a short run would be over before the cluster exists.
+  // Stagger the starts. A new member first asks its peers for their member lists. If two members
+  // ask each other, both wait for a timeout of 1 s, and a short run would end before the cluster
+  // has formed.
   const startGapUs = ms(20) + 2 * size * network.latency.to
   const steps = members.map((machine, index): ScheduledStep => {
     const args = [...memberFlags(machine, etcdVersion), initialClusterFlag(members), ...flags]
@@ -216,7 +227,8 @@ export function createStaticCluster(options: StaticClusterOptions, tuning: Tunin
  * A follower that misses a few entries needs a snapshot.
  */
 export function drawQuickCluster(random: Random, etcdVersion: EtcdVersion, spares = 0): Cluster {
-  // The strict check wants all members to have been connected for five seconds.
+  // `--strict-reconfig-check` would reject membership changes until all members have been connected
+  // for five seconds.
   const flags = ['--strict-reconfig-check=false', `--snapshot-count=${random.between(1, 3)}`]
   const options = { etcdVersion, size: 3, spares, flags }
   const tuning = drawTuning(random, options.size)
@@ -234,7 +246,11 @@ function drawNetwork(random: Random, electionUs: Micros): NetworkConfig {
   }
 }
 
-/** Source: FoundationDB's simulation, which randomizes its "knobs" for each run. */
+/**
+ * Draws small values for etcd's internal limits, so that a short run reaches them.
+ *
+ * Source: FoundationDB's simulation, which randomizes its "knobs" for each run.
+ */
 function drawLimits(random: Random, takesSnapshots: boolean): InternalLimits {
   return {
     ...(takesSnapshots && random.chance(90) ? { catchUpEntries: random.scaled(1, 8) } : {}),

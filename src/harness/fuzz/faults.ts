@@ -1,4 +1,5 @@
-// Single faults. Each one ends by itself, and restarts etcd if it has stopped it.
+// The individual faults of fuzz runs. Each fault heals after its duration, and a fault that stops
+// etcd also restarts it.
 
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
@@ -16,7 +17,10 @@ export interface FaultContext {
 }
 
 export interface FaultKind {
-  /** Whether it makes its target unavailable, and if so, whether etcd has to start again. */
+  /**
+   * The effect on the target: it stays available (`degrades`), becomes unreachable (`disconnects`),
+   * or etcd exits and has to be restarted (`stops`).
+   */
   readonly effect: 'degrades' | 'disconnects' | 'stops'
   /** Returns the steps, with times relative to the start of the fault. */
   readonly generate: (context: FaultContext) => readonly ScheduledStep[]
@@ -26,8 +30,8 @@ export interface FaultKind {
 export const SYSTEMD_RESTART_US = seconds(13)
 
 /**
- * Cuts the target off from the other members. Clients can still reach it, and sometimes so can the
- * machines that joined later, which may be learners.
+ * Returns a partition that cuts the target off from the other members. Clients can still reach the
+ * target, and sometimes so can the spare machines, which may have joined as learners.
  */
 export function isolate(
   { random, cluster, machine, durationUs }: FaultContext,
@@ -41,7 +45,7 @@ export function isolate(
 }
 
 /** Applies an action that stops etcd, and starts etcd again after the duration. */
-function restarting(
+function withRestart(
   { cluster, machine, durationUs }: FaultContext,
   action: Action,
 ): readonly ScheduledStep[] {
@@ -52,7 +56,7 @@ function restarting(
 export function losePower(context: FaultContext): readonly ScheduledStep[] {
   const { random, machine, durationUs } = context
   const disk = random.pick(['kept', 'unsynced-lost', 'unsynced-lost', 'torn'] as const)
-  return restarting(context, { kind: 'crash', machine, disk, durationUs })
+  return withRestart(context, { kind: 'crash', machine, disk, durationUs })
 }
 
 const signal = (machine: string, name: 'SIGKILL' | 'SIGTERM'): Action => ({
@@ -62,9 +66,12 @@ const signal = (machine: string, name: 'SIGKILL' | 'SIGTERM'): Action => ({
   signal: name,
 })
 
-/** Applies an action that may or may not end etcd, and makes sure of it after the duration. */
-const killingAfter = (context: FaultContext, action: Action): readonly ScheduledStep[] => [
-  ...restarting(context, action),
+/**
+ * Applies an action that may or may not make etcd exit. After the duration, kills etcd and restarts
+ * it, so that the result is the same in both cases.
+ */
+const withKillAndRestart = (context: FaultContext, action: Action): readonly ScheduledStep[] => [
+  ...withRestart(context, action),
   ...(context.cluster.isBare
     ? [{ at: context.durationUs, action: signal(context.machine, 'SIGKILL') }]
     : []),
@@ -90,11 +97,14 @@ function drawLink<T extends object>(
 
 const drawRate = ({ random }: FaultContext): number => random.between(1, 40) * 10_000
 
-/** From a fraction of a heartbeat to longer than an election. */
+/** Draws a delay between a twentieth of the election timeout and three election timeouts. */
 const drawDelay = ({ random, cluster }: FaultContext): Micros =>
   random.duration(cluster.electionUs / 20, 3 * cluster.electionUs)
 
-/** Splits the members into two sides. In a bridge, one member can reach both. */
+/**
+ * Returns a partition that splits the members into two sides. With `isBridge`, one member is on
+ * neither side and can reach both.
+ */
 function split(context: FaultContext, isBridge: boolean): Action {
   const { random, cluster, durationUs } = context
   const names = random
@@ -132,7 +142,7 @@ export const FAULT_KINDS = {
   shutdown: {
     effect: 'stops',
     generate: (context) =>
-      restarting(context, {
+      withRestart(context, {
         kind: 'stop',
         machine: context.machine,
         durationUs: context.durationUs,
@@ -140,16 +150,16 @@ export const FAULT_KINDS = {
   },
   kill: {
     effect: 'stops',
-    generate: (context) => restarting(context, signal(context.machine, 'SIGKILL')),
+    generate: (context) => withRestart(context, signal(context.machine, 'SIGKILL')),
   },
   terminate: {
     effect: 'stops',
-    generate: (context) => killingAfter(context, signal(context.machine, 'SIGTERM')),
+    generate: (context) => withKillAndRestart(context, signal(context.machine, 'SIGTERM')),
   },
   'full-disk': {
     effect: 'stops',
     generate: (context) =>
-      killingAfter(context, {
+      withKillAndRestart(context, {
         kind: 'full-disk',
         machine: context.machine,
         durationUs: context.durationUs,
@@ -205,7 +215,10 @@ export const FAULT_KINDS = {
 export const delayBy = (byUs: Micros, steps: readonly ScheduledStep[]): readonly ScheduledStep[] =>
   steps.map(({ at, action }) => ({ at: at + byUs, action }))
 
-/** Makes the times of steps relative to an event, instead of to the start of the fault. */
+/**
+ * Wraps steps in triggers, so that their times are relative to an event instead of to the start of
+ * the fault.
+ */
 export const onEvent = (
   {
     when,
@@ -221,10 +234,10 @@ export const onEvent = (
 
 /** Returns the latest time at which one of the steps can still have an effect. */
 export const endOf = (steps: readonly ScheduledStep[]): Micros =>
-  Math.max(0, ...steps.map(({ at, action }) => at + lengthOf(action)))
+  Math.max(0, ...steps.map(({ at, action }) => at + actionDuration(action)))
 
-function lengthOf(action: Action): Micros {
+function actionDuration(action: Action): Micros {
   if (action.kind === 'trigger')
-    return (action.withinUs ?? 0) + action.afterUs + lengthOf(action.action)
+    return (action.withinUs ?? 0) + action.afterUs + actionDuration(action.action)
   return 'durationUs' in action ? (action.durationUs ?? 0) : 0
 }

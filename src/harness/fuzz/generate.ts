@@ -1,8 +1,9 @@
 // Generates a random scenario from a seed, in the style of TigerBeetle's VOPR and etcd's robustness
 // tests. Most runs start a cluster (cluster.ts) and let clients use it (workload.ts) while faults
-// are injected (schedule.ts, faults.ts, sequences.ts). Others only bootstrap one (bootstrap.ts),
-// or have one fault (single-fault.ts) or none (no-faults.ts), and so can expect more.
-// Once all faults have ended, the cluster must pass an audit, and the run ends as soon as it has.
+// are injected (schedule.ts, faults.ts, sequences.ts). Other runs only bootstrap a cluster
+// (bootstrap.ts), or have one fault (single-fault.ts) or none (no-faults.ts), which allows stricter
+// expectations. Once all faults have ended, the cluster must pass an audit, and the run ends as
+// soon as the audit passes.
 //
 // The result is an ordinary `Scenario`, so it can be replayed, saved and shrunk.
 
@@ -118,7 +119,10 @@ const drawCluster = (
     ? createStaticCluster({ etcdVersion, size, spares, flags }, drawTuning(random, size))
     : drawCoreOsCluster(random, size)
 
-/** Clients and faults on a cluster that has formed. */
+/**
+ * Generates a run in which clients use a cluster that has already formed, while faults are
+ * injected.
+ */
 function generateTraffic(
   random: Random,
   options: FuzzOptions,
@@ -163,7 +167,7 @@ function generateTraffic(
   const respawns = (isBare ? members : []).map(
     (machine): ScheduledStep => ({ at: healedAt, action: { kind: 'respawn', machine } }),
   )
-  // The others must recover without the help of a member that never returns.
+  // Sometimes one member is lost permanently, and the others must recover without it.
   const isLossy = size >= 3 && !mix.membership && random.chance(15)
   const loss = isLossy
     ? [
@@ -178,12 +182,13 @@ function generateTraffic(
 }
 
 /**
- * Clients and faults on a cluster of the previous version, whose members are upgraded one by one.
- * Some runs end with the upgrade unfinished.
+ * Generates a run with clients and faults, in which a cluster of the previous version is upgraded
+ * one member at a time. Some runs end with the upgrade unfinished.
  */
 function generateUpgrade(random: Random, options: FuzzOptions, previous: EtcdVersion): FuzzPlan {
-  // Real members of different versions can diverge over auth and alarms, 3.6 refuses v2 data, and
-  // an old member cannot join once the cluster version has risen.
+  // Leave out the features that do not work across versions in real etcd: members can diverge over
+  // auth and alarms, 3.6 refuses v2 data, and an old member cannot join once the cluster version
+  // has been raised.
   const { auth, alarm, membership, ...mix } = drawMix(random, previous, false)
   const plan = generateTraffic(random, { ...options, etcdVersion: previous }, mix)
   const names = random.shuffle(plan.machines.map(({ name }) => name))

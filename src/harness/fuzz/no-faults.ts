@@ -1,5 +1,6 @@
-// Short runs in which nothing goes wrong. Elsewhere any request may time out, so a feature that
-// never works would go unnoticed. Here requests must be answered promptly, without an election.
+// Short runs without faults. In runs with faults any request may time out, so a feature that never
+// works would go unnoticed. In these runs, requests must be answered promptly, and no unexpected
+// election may occur.
 
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
@@ -19,7 +20,7 @@ import {
   toPlan,
 } from './cluster.ts'
 import { delayBy } from './faults.ts'
-import { callGateway, flood, moveLeader } from './sequences.ts'
+import { callGateway, moveLeader, sendPuts } from './sequences.ts'
 import { drawFlagsFor, drawMix, drawWorkload } from './workload.ts'
 
 export function generateFaultFreePlan(random: Random, etcdVersion: EtcdVersion): FuzzPlan {
@@ -36,8 +37,9 @@ const expectNoElection = (from: Micros): ExpectedEvent => ({
 })
 
 /**
- * Every request is answered. On etcd 3.x that takes less than half a heartbeat interval, since
- * nothing on the way waits for a timer. etcd 0.4 replicates only with its heartbeats.
+ * Generates a run in which every request must be answered. On etcd 3.x, the response must arrive
+ * within half a heartbeat interval, since no part of a request waits for a timer. etcd 0.4 is
+ * slower, because it replicates only with its heartbeats.
  */
 function serveClients(random: Random, etcdVersion: EtcdVersion): FuzzPlan {
   const drawn = drawMix(random, etcdVersion)
@@ -61,8 +63,8 @@ function serveClients(random: Random, etcdVersion: EtcdVersion): FuzzPlan {
 }
 
 /**
- * Leadership goes to one member and then to another, under load. The first is then shut down, and
- * the leader must stay in office with a bare majority.
+ * Generates a run that transfers leadership under load to one member and then to another. The first
+ * member is then shut down, and the second must remain the leader with a minimal majority.
  */
 function transferLeadership(random: Random, etcdVersion: EtcdVersion): FuzzPlan {
   const cluster = drawQuickCluster(random, etcdVersion)
@@ -72,8 +74,8 @@ function transferLeadership(random: Random, etcdVersion: EtcdVersion): FuzzPlan 
   const steps: readonly ScheduledStep[] = [
     { at: after(0), action: drawWorkload(random, cluster, { kv: 1 }, 12 * electionUs) },
     ...delayBy(after(1), moveLeader(members, first)),
-    // The second has to catch up before it can take over.
-    ...delayBy(after(4), flood(ipOf(first), 3, electionUs)),
+    // These writes force the second member to catch up before it can become the leader.
+    ...delayBy(after(4), sendPuts(ipOf(first), 3, electionUs)),
     ...delayBy(after(4) + ms(3), moveLeader([first], second)),
     { at: after(7), action: { kind: 'stop', machine: first } },
   ]
@@ -88,7 +90,10 @@ function transferLeadership(random: Random, etcdVersion: EtcdVersion): FuzzPlan 
   }
 }
 
-/** A member moves to another peer URL, as in etcd's "Runtime reconfiguration", and one is removed. */
+/**
+ * Generates a run in which one member moves to another peer URL, as in etcd's "Runtime
+ * reconfiguration" guide, and another member is removed.
+ */
 function reconfigure(random: Random, etcdVersion: EtcdVersion): FuzzPlan {
   const cluster = drawQuickCluster(random, etcdVersion)
   const { members, electionUs, flags } = cluster

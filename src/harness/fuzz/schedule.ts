@@ -14,8 +14,8 @@ import {
 } from './faults.ts'
 import {
   ALL_KEYS,
-  blackOut,
   callGateway,
+  crashAllMembers,
   interruptReconfiguration,
   SEQUENCES,
   SNAPSHOT_SEQUENCES,
@@ -32,8 +32,11 @@ export interface FaultScheduleOptions {
   readonly isReconfigured: boolean
 }
 
-/** Events that open a window in which a fault is especially likely to matter. */
-const WINDOWS: readonly (readonly [pattern: EventPattern, maxNth: number])[] = [
+/**
+ * The events that can trigger a fault, because a fault right after them is especially likely to
+ * expose a bug. The trigger waits for up to `maxNth` occurrences.
+ */
+const TRIGGER_EVENTS: readonly (readonly [pattern: EventPattern, maxNth: number])[] = [
   [{ kind: 'raft.appended' }, 10],
   [{ kind: 'raft.applied' }, 10],
   [{ kind: 'raft.became-candidate' }, 2],
@@ -45,8 +48,8 @@ const WINDOWS: readonly (readonly [pattern: EventPattern, maxNth: number])[] = [
 ]
 
 /**
- * Generates the faults of a run: single faults of a random subset of kinds, sequences, or both,
- * and reads that are timed to meet them.
+ * Generates the faults of a run: single faults of a random subset of kinds, sequences of faults, or
+ * both. Most runs also get reads that are sent when a member is most likely to be stale.
  *
  * Source: Groce et al., "Swarm Testing": runs that omit some features find more bugs than runs that
  * use all of them.
@@ -64,7 +67,7 @@ export function generateFaultSchedule(
   return [
     ...(style === 'sequences' ? [] : generateSingleFaults(random, options)),
     ...(style === 'single' ? [] : generateSequences(random, options)),
-    ...(random.chance(70) ? generateTimelyReads(random, options) : []),
+    ...(random.chance(70) ? generateStaleReadProbes(random, options) : []),
     ...(options.isReconfigured ? generateInterruptions(random, options) : []),
   ]
 }
@@ -98,7 +101,7 @@ export function generateSingleFaults(
     const durationUs = random.duration(effect === 'stops' ? electionUs / 8 : electionUs / 2, maxUs)
     const fault = delayBy(
       at,
-      aim(random, options, `target-${steps.length}`, (machine) =>
+      withRandomTarget(random, options, `target-${steps.length}`, (machine) =>
         generate({ random, cluster, machine, durationUs }),
       ),
     )
@@ -109,8 +112,11 @@ export function generateSingleFaults(
   return steps
 }
 
-/** Aims a fault at a machine, at the holder of a role, or at the machine of a coming event. */
-function aim(
+/**
+ * Generates a fault whose target is a random machine, the leader, a follower, or the machine on
+ * which a future event occurs.
+ */
+function withRandomTarget(
   random: Random,
   { cluster }: FaultScheduleOptions,
   alias: string,
@@ -125,8 +131,9 @@ function aim(
   if (target === 'machine') return generate(random.pick(cluster.members))
   if (target !== 'event')
     return [{ at: 0, action: { kind: 'select', role: target, name: alias } }, ...generate(alias)]
-  const [pattern, maxNth] = random.pick(WINDOWS)
-  // The discovery service has an etcd of its own, which emits the same events.
+  const [pattern, maxNth] = random.pick(TRIGGER_EVENTS)
+  // Match only the cluster's machines, because the discovery service's own etcd emits the same
+  // events.
   const when = [cluster.isBare ? pattern : { ...pattern, machine: { matches: '^m' } }]
   const trigger = { when, nth: random.between(1, maxNth), withinUs: 2 * cluster.electionUs }
   return onEvent(
@@ -141,8 +148,9 @@ function generateSequences(
   { cluster, from, until }: FaultScheduleOptions,
 ): readonly ScheduledStep[] {
   // The other sequences need followers.
-  const kinds = cluster.members.length + cluster.spares.length === 1 ? [blackOut] : SEQUENCES
-  // One kind alone lets a leader that is stuck stay in office, where the audit finds it.
+  const kinds = cluster.members.length + cluster.spares.length === 1 ? [crashAllMembers] : SEQUENCES
+  // With only one kind of sequence, a stuck leader may never be deposed, so that the final audit
+  // detects it.
   const mix = cluster.hasShortLogs
     ? SNAPSHOT_SEQUENCES
     : Array.from({ length: random.between(1, 2) }, () => random.pick(kinds))
@@ -166,20 +174,22 @@ function generateInterruptions(
 }
 
 /** Events right after which a member may not know how far behind it is. */
-const STALE_MOMENTS = [
+const STALE_READ_EVENTS = [
   'raft.became-leader',
   'machine.resumed',
   'raft.snapshot-restored',
   'raft.leader-changed',
 ]
 
-/** Sends a linearizable read of all keys to a member at each of these moments. */
-function generateTimelyReads(
+/**
+ * Sends a linearizable read of all keys to a member right after each of the `STALE_READ_EVENTS`.
+ */
+function generateStaleReadProbes(
   random: Random,
   { from, until, cluster }: FaultScheduleOptions,
 ): readonly ScheduledStep[] {
   const withinUs = until - from + 4 * cluster.electionUs
-  return STALE_MOMENTS.flatMap((kind) =>
+  return STALE_READ_EVENTS.flatMap((kind) =>
     Array.from({ length: kind === 'raft.became-leader' ? 8 : 3 }, (_, index) => {
       const action = callGateway(
         `read-${kind}-${index + 1}`,

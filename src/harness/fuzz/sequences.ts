@@ -1,6 +1,7 @@
-// Sequences of faults that put a cluster into a situation which independent faults rarely reach.
-// They follow events instead of the clock, because the windows last about one round trip. Several
-// of them stop all members for a moment, which must cost availability and nothing else.
+// Sequences of faults that put a cluster into a state which independent faults rarely reach. The
+// faults are triggered by events instead of fixed times, because the critical windows last only
+// about one round trip. Several sequences briefly stop all members, which may make the cluster
+// unavailable but must not violate any invariant.
 
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { curlRequest } from '../../etcd/client/v2-requests.ts'
@@ -11,7 +12,10 @@ import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
 import { initialIdOf, ipOf } from './cluster.ts'
 import { delayBy, FAULT_KINDS, type FaultContext, isolate, losePower, onEvent } from './faults.ts'
 
-/** `alias` is a name that no other sequence uses. Times are relative to the sequence's start. */
+/**
+ * Generates the steps of a sequence, with times relative to its start. `alias` is a role alias that
+ * no other sequence uses.
+ */
 export type Sequence = (
   context: Pick<FaultContext, 'random' | 'cluster'>,
   alias: string,
@@ -43,7 +47,10 @@ export function callGateway(
   }
 }
 
-/** Asks members to hand leadership to an initial member. Only the leader accepts. */
+/**
+ * Asks each member in `through` to transfer leadership to the initial member `target`. Only the
+ * current leader accepts the request.
+ */
 export const moveLeader = (through: readonly string[], target: string): readonly ScheduledStep[] =>
   through.map((machine) => ({
     at: 0,
@@ -56,7 +63,7 @@ export const moveLeader = (through: readonly string[], target: string): readonly
 export const ALL_KEYS = { key: btoa('\0'), range_end: btoa('\0') }
 
 /** Sends a member several puts at once. */
-export const flood = (
+export const sendPuts = (
   machine: string,
   count: number,
   timeoutUs: Micros,
@@ -67,18 +74,20 @@ export const flood = (
     return { at: ms(1), action: callGateway(id, machine, ['kv/put', put], timeoutUs) }
   })
 
-/** Writes through the leader, more than a short log holds. */
+/** Writes more entries through the leader than a short log retains (see `Cluster.hasShortLogs`). */
 const fillLog = (alias: string, electionUs: Micros): readonly ScheduledStep[] => [
   select('leader', `${alias}-writer`),
-  ...flood(`${alias}-writer`, 6, electionUs),
+  ...sendPuts(`${alias}-writer`, 6, electionUs),
 ]
 
 const cutOff = (context: FaultContext): readonly ScheduledStep[] => [
   { at: 0, action: isolate(context) },
 ]
 
-/** Crashes the target, and loses the packets that it has in flight. */
-const vanish = (context: FaultContext): readonly ScheduledStep[] => [
+/**
+ * Kills etcd on the target, and briefly isolates the target so that its packets in flight are lost.
+ */
+const killAndDropPackets = (context: FaultContext): readonly ScheduledStep[] => [
   ...cutOff({ ...context, durationUs: Math.min(context.durationUs, ms(20)) }),
   ...FAULT_KINDS.kill.generate(context),
 ]
@@ -99,7 +108,7 @@ const deposeLeaders: Sequence = (context, alias) => {
     : members.map((machine) => ({ at: 0, action: { kind: 'respawn', machine } }) as const)
   const remove = (machine: string): readonly ScheduledStep[] => {
     const target = { ...context, machine, durationUs: 4 * electionUs }
-    return keepsRunning ? [{ at: 0, action: isolate(target, alias) }] : vanish(target)
+    return keepsRunning ? [{ at: 0, action: isolate(target, alias) }] : killAndDropPackets(target)
   }
   const laggard = `${alias}-follower`
   const lagUs = random.chance(35) ? random.between(electionUs / 2, 2 * electionUs) : 0
@@ -118,8 +127,8 @@ const deposeLeaders: Sequence = (context, alias) => {
 }
 
 /**
- * Restarts the voters as soon as they have elected a leader, and gives the old leader, which missed
- * the election, a head start. It asks for their votes in the same term.
+ * Kills the leader, and cuts the power of the followers as soon as they have elected a new one. The
+ * old leader restarts first. Having missed the election, it asks for their votes in the same term.
  *
  * Source: Raft paper, figure 2: term and vote are persistent state.
  */
@@ -137,7 +146,7 @@ const restartVoters: Sequence = (context, alias) => {
 }
 
 /** Cuts the power of all members right after a commit, and brings them back in any order. */
-export const blackOut: Sequence = (context) => {
+export const crashAllMembers: Sequence = (context) => {
   const { random, cluster } = context
   const { members, electionUs } = cluster
   const slowDisks = members
@@ -156,8 +165,8 @@ export const blackOut: Sequence = (context) => {
 }
 
 /**
- * Freezes the leader until it has been replaced, and keeps that from it for a while, so that it
- * serves clients in the belief that it still leads.
+ * Pauses the leader until it has been replaced, and keeps it isolated for a while after it resumes.
+ * During that time it serves clients while wrongly believing that it is still the leader.
  */
 const freezeLeader: Sequence = (context, machine) => {
   const { random, cluster } = context
@@ -184,7 +193,7 @@ const leaveFollowerBehind: Sequence = (context, machine) => {
   const when = [{ kind: random.chance(65) ? 'raft.snapshot-sent' : 'raft.snapshot-restored' }]
   const disturbance = onEvent(
     { when, nth: 1, withinUs: durationUs + 5 * electionUs },
-    random.pick([cutOff, vanish, FAULT_KINDS.kill.generate, losePower])(target),
+    random.pick([cutOff, killAndDropPackets, FAULT_KINDS.kill.generate, losePower])(target),
   )
   const watch = (name: string, revision: number): ScheduledStep => ({
     at: 0,
@@ -193,7 +202,8 @@ const leaveFollowerBehind: Sequence = (context, machine) => {
       { create_request: { ...ALL_KEYS, start_revision: revision } },
     ]),
   })
-  // The snapshot meets watchers that are up to date, wait for a later revision, and are catching up.
+  // When the snapshot arrives, the follower has three watchers: one that is synced, one that waits
+  // for a future revision and one that is catching up.
   const watches = [
     watch('current', 0),
     watch('future', random.scaled(10, 160)),
@@ -211,7 +221,10 @@ const leaveFollowerBehind: Sequence = (context, machine) => {
   ]
 }
 
-/** Lets a follower miss the deletion of the key for which one of its clients waits in a lock. */
+/**
+ * Cuts off a follower while one of its clients waits for a lock, and deletes the lock holder's key
+ * meanwhile. The follower learns of the deletion only from a snapshot.
+ */
 const leaveWaiterBehind: Sequence = (context, machine) => {
   const { random, cluster } = context
   const { electionUs } = cluster
@@ -241,14 +254,14 @@ const leaveWaiterBehind: Sequence = (context, machine) => {
 }
 
 /**
- * Cuts the leader off and floods it with writes. It returns with a long tail of entries that never
- * commit, which may reach beyond its successor's snapshot.
+ * Cuts the leader off and sends it many writes. It rejoins with a long tail of entries that never
+ * commit, which may extend beyond the new leader's snapshot.
  */
 const strandWrites: Sequence = (context, machine) => {
   const { random, cluster } = context
   const { electionUs } = cluster
   const durationUs = random.between(3 * electionUs, 6 * electionUs)
-  const writes = flood(machine, random.scaled(8, 48), electionUs)
+  const writes = sendPuts(machine, random.scaled(8, 48), electionUs)
   return [select('leader', machine), ...cutOff({ ...context, machine, durationUs }), ...writes]
 }
 
@@ -274,10 +287,12 @@ export const interruptReconfiguration: Sequence = (context) => {
     durationUs: random.between(2 * electionUs, 6 * electionUs),
   }
   const { machine: from, durationUs } = target
-  const mute = [{ at: 0, action: { kind: 'partition-oneway', from, to: '*', durationUs } }] as const
+  const dropOutbound = [
+    { at: 0, action: { kind: 'partition-oneway', from, to: '*', durationUs } },
+  ] as const
   return onEvent(
     { when, nth: random.pick([1, 1, 2, 3]), withinUs: 10 * electionUs },
-    random.pick([mute, cutOff(target), vanish(target)]),
+    random.pick([dropOutbound, cutOff(target), killAndDropPackets(target)]),
   )
 }
 
@@ -287,7 +302,7 @@ export const SEQUENCES: readonly Sequence[] = [
   deposeLeaders,
   deposeLeaders,
   restartVoters,
-  blackOut,
+  crashAllMembers,
   freezeLeader,
   leaveFollowerBehind,
   strandWrites,

@@ -1,5 +1,6 @@
-// Short runs of etcd 3.x with one fault. Overlapping faults excuse almost any delay, and a later
-// fault often frees a member that was stuck. With one fault, a run can expect more.
+// Short runs of etcd 3.x with exactly one fault. With overlapping faults almost any delay is
+// acceptable, and a later fault often frees a member that was stuck. A single fault allows stricter
+// expectations.
 
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
@@ -38,13 +39,14 @@ export function generateSingleFaultPlan(random: Random, etcdVersion: EtcdVersion
 }
 
 /**
- * A member loses its disk and starts again, which its peers must prevent. If another fault kept it
- * from asking them, it would rejoin without its votes and its log, and Raft promises nothing then.
+ * A member loses its disk and restarts, and must be refused because its peers report it as already
+ * bootstrapped. If another fault kept it from asking its peers, it would rejoin without its votes
+ * and its log, and Raft guarantees nothing in that case.
  */
 function loseDisk(random: Random, cluster: Cluster): FuzzPlan {
   const machine = random.pick(cluster.members)
   const withinUs = 10 * cluster.electionUs
-  // After this many entries, its peers know that it has started.
+  // Wait for 25 applied entries, by which time the peers know that the member has started.
   const loss = onEvent({ when: [{ kind: 'raft.applied', machine }], nth: 25, withinUs }, [
     { at: 0, action: { kind: 'crash', machine, disk: 'wiped', durationUs: ms(100) } },
     { at: ms(101), action: { kind: 'respawn', machine } },
@@ -55,7 +57,10 @@ function loseDisk(random: Random, cluster: Cluster): FuzzPlan {
   return toPlan(cluster, [{ at: cluster.formedAt, action: workload }, ...loss, retire], healedAt)
 }
 
-/** A member fails for good. The leader must give up the attempts to hand over to it. */
+/**
+ * A member fails permanently. The leader must abort any attempt to transfer leadership to that
+ * member.
+ */
 function loseMember(random: Random, cluster: Cluster): FuzzPlan {
   const { formedAt, electionUs, members } = cluster
   const lengthUs = 12 * electionUs
@@ -109,7 +114,7 @@ function isolateAll(cluster: Cluster): FuzzPlan {
  */
 function isolateOne(random: Random, cluster: Cluster): FuzzPlan {
   const { members, electionUs, etcdVersion } = cluster
-  // If it was the leader, the others need time to replace it.
+  // If the isolated member was the leader, the others need time to replace it.
   const [at, durationUs] = [settledAt(cluster), 24 * electionUs]
   const names = random.shuffle(members)
   const groups = [names.slice(0, 1), names.slice(1)]
@@ -145,7 +150,7 @@ function restartAfterCompaction(random: Random, cluster: Cluster): FuzzPlan {
     ...keys.map((key) => ['kv/put', key] as const),
     ['kv/deleterange', random.pick([ALL_KEYS, ...keys])] as const,
     ['kv/compaction', { revision }] as const,
-    // These fill the log without making a revision.
+    // Lease grants add log entries, which trigger a snapshot, without creating a revision.
     ...Array.from({ length: 5 }, () => ['lease/grant', { TTL: 60 }] as const),
   ]
   const after = (elections: number) => settledAt(cluster) + elections * electionUs
@@ -163,7 +168,10 @@ function restartAfterCompaction(random: Random, cluster: Cluster): FuzzPlan {
   return toPlan(cluster, steps, after(end + 12))
 }
 
-/** A member learns of a new member from a snapshot, becomes the leader, and must catch that member up. */
+/**
+ * A member is down while another one is added, and learns of the new member from a snapshot. It
+ * then becomes the leader, and must bring the new member up to date.
+ */
 function missNewMember(random: Random, cluster: Cluster): FuzzPlan {
   const { members, spares, electionUs, etcdVersion, flags } = cluster
   const [absent = '', ...present] = random.shuffle(members)
@@ -177,7 +185,7 @@ function missNewMember(random: Random, cluster: Cluster): FuzzPlan {
     '--initial-cluster-state=existing',
   ]
   const steps: readonly ScheduledStep[] = [
-    // It is not the leader when it stops.
+    // Make sure that `absent` is not the leader when it stops.
     ...delayBy(after(0), moveLeader(members, random.pick(present))),
     { at: after(2), action: drawWorkload(random, cluster, { kv: 1 }, 22 * electionUs) },
     ...restart(absent, after(2), after(12)),

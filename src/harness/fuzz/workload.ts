@@ -10,9 +10,13 @@ import { type Cluster, clientUrlOf, memberFlags, peerUrlOf } from './cluster.ts'
 export type Mix = WorkloadConfig['mix']
 
 /** For each group of operations: the percentage of runs that use it, and its greatest weight. */
-type Odds = readonly (readonly [feature: WorkloadFeature, percent: number, maxWeight: number])[]
+type FeatureOdds = readonly (readonly [
+  feature: WorkloadFeature,
+  percent: number,
+  maxWeight: number,
+])[]
 
-const V3_ODDS: Odds = [
+const V3_ODDS: FeatureOdds = [
   ['kv', 100, 16],
   ['txn', 60, 16],
   ['history', 55, 8],
@@ -27,7 +31,7 @@ const V3_ODDS: Odds = [
   ['membership', 30, 5],
 ]
 
-const V2_ODDS: Odds = [
+const V2_ODDS: FeatureOdds = [
   ['v2', 100, 16],
   ['v2-ttl', 60, 8],
   ['v2-watch', 60, 4],
@@ -49,23 +53,28 @@ export function drawMix(
   const mix: Mix = Object.fromEntries(
     drawn.map(([feature, , max]) => [feature, random.between(Math.ceil(max / 4), max)]),
   )
-  // Before etcd 3.6, an alarm turns off permission checks until a restart, so real members diverge.
+  // Before etcd 3.6, an alarm turns off a member's permission checks until it restarts, so real
+  // members diverge. Do not combine alarms with auth on those versions.
   const { alarm, ...withoutAlarm } = mix
   return mix.auth && !profileOf({ etcdVersion }).keepsChecksUnderAlarm ? withoutAlarm : mix
 }
 
-/** Returns the etcd 3.x flags without which a mix would miss its point. */
+/**
+ * Returns the etcd 3.x flags that the operations of a mix need, or that make them exercise more of
+ * the server.
+ */
 export function drawFlagsFor(random: Random, mix: Mix, version: EtcdVersion): readonly string[] {
-  // Releases drop the prefix of a flag once it is stable.
+  // A flag loses its `experimental-` prefix in the release that makes it stable.
   const flag = (name: string, value: string) =>
     `--${flagsOf(version).has(name) ? '' : 'experimental-'}${name}=${value}`
   return [
     ...(mix.v2 ? ['--enable-v2=true'] : []),
     ...(mix.watch ? [flag('watch-progress-notify-interval', '200ms')] : []),
-    // The strict check wants all members to have been connected for five seconds.
+    // `--strict-reconfig-check` would reject membership changes until all members have been
+    // connected for five seconds.
     ...(mix.membership && random.chance(90) ? ['--strict-reconfig-check=false'] : []),
     ...(mix.history && random.chance(20) ? [flag('corrupt-check-time', '1s')] : []),
-    // An empty database has 20 KiB, so these are full after about 60 and 90 writes.
+    // An empty database is 20 KiB, so these quotas are reached after about 60 and 90 writes.
     ...(mix.alarm && random.chance(40)
       ? [`--quota-backend-bytes=${random.pick([28, 32]) * 1024}`]
       : []),
@@ -110,7 +119,11 @@ export function drawWorkload(
   }
 }
 
-/** A learner that never starts must not count towards the quorum. It also blocks further learners. */
+/**
+ * Draws a machine that the workload may add. Some learners are never started, to check that they do
+ * not count towards the quorum. Such a learner blocks further learners, so it is more often the
+ * last joiner.
+ */
 function drawJoiner(
   random: Random,
   { etcdVersion, flags }: Cluster,
@@ -118,12 +131,12 @@ function drawJoiner(
   isLast: boolean,
 ): WorkloadJoiner {
   const isLearner = random.chance(60)
-  const staysAway = isLearner && random.chance(isLast ? 40 : 20)
+  const neverStarts = isLearner && random.chance(isLast ? 40 : 20)
   return {
     machine,
     peerUrl: peerUrlOf(machine),
     isLearner,
-    args: staysAway ? null : [...memberFlags(machine, etcdVersion), ...flags],
+    args: neverStarts ? null : [...memberFlags(machine, etcdVersion), ...flags],
   }
 }
 

@@ -3,8 +3,8 @@ import { createIssue, type DocumentPath } from './issues.ts'
 import type { ResolveContext } from './resolve/context.ts'
 
 /**
- * Reads a file that the scenario names at `path`. Reports an error there and returns undefined if
- * the file is missing or the reader refuses it.
+ * Reads a file that the scenario refers to. If the file is missing or `read` rejects it, reports an
+ * error at `path` in the scenario and returns undefined.
  *
  * @param read `context.read` or `context.readBytes`.
  */

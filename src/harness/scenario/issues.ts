@@ -274,7 +274,7 @@ const ISSUES = {
     hint: () =>
       'Use a path relative to the scenario file, such as user-data/m1.yaml, or inline user-data with `user-data: |`.',
   }),
-  /** The reader of the scenario's files gives the reason. */
+  /** The message and hint come from the `SimError` that `ParseOptions.read` threw. */
   SCENARIO_FILE_NOT_ALLOWED: defineIssue<{ message: string; hint: string }>({
     message: (d) => d.message,
     hint: (d) => d.hint,

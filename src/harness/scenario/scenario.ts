@@ -74,9 +74,9 @@ export interface ScenarioStep {
   readonly at: SimTime
   readonly actions: readonly Action[]
   /**
-   * Set if the run fails when this step does: when its request fails or is still pending at the
-   * end, or when it has no effect. Absent with `allow-failure`, in steps that cannot fail, and in
-   * generated or recorded steps.
+   * Set if a failure of this step fails the run. A step fails if its request fails or is still
+   * pending at the end, or if it has no effect. Absent if the step has `allow-failure`, cannot
+   * fail, or was generated or recorded.
    */
   readonly check?: { readonly location: SourceLocation | null }
 }
@@ -95,7 +95,10 @@ export interface SourceLocation {
  * not count, and the state is first examined once all events at `from` have been processed.
  */
 export type Timing =
-  /** At some time up to `until`. Without `from`, holding before a fault in the window is a failure. */
+  /**
+   * The assertions must hold at some time up to `until`. Without `from`, the expectation fails if
+   * they already hold before a fault in the window, because it then says nothing about that fault.
+   */
   | { readonly kind: 'by'; readonly from?: SimTime; readonly until: SimTime }
   /** After all events at that time have been processed. */
   | { readonly kind: 'at'; readonly from?: SimTime; readonly at: SimTime }

@@ -19,7 +19,10 @@ import {
 } from './schema-primitives.ts'
 import { STEP_FIELDS } from './steps/registry.ts'
 
-/** The last member gets 10.10.10.99, which leaves addresses for other machines. */
+/**
+ * The maximum size of `cluster`. The last member then has the address 10.10.10.99, which leaves the
+ * higher addresses for other machines.
+ */
 export const MAX_CLUSTER_SIZE = 99
 
 const network = z.strictObject({

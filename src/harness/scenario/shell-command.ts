@@ -8,7 +8,7 @@ import type { Scenario } from './scenario.ts'
 
 /** A shell command entered on a machine. */
 export interface ShellCommand {
-  /** Starts with `etcdctl` (etcd 3.x) or `curl`. */
+  /** The command line. It starts with `etcdctl` (etcd 3.x) or `curl`. */
   readonly line: string
   readonly machine: string
   /** The name of the response. */

@@ -1,7 +1,7 @@
 import type { SimTime } from '../../base/time.ts'
 import type { Assertion, Timing } from './scenario.ts'
 
-/** Returns the time at which an expectation is decided, at the latest. */
+/** Returns the latest time at which an expectation is decided. */
 export const deadlineOf = (timing: Timing): SimTime =>
   timing.kind === 'at' ? timing.at : timing.until
 

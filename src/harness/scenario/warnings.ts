@@ -17,8 +17,8 @@ import type { Scenario } from './scenario.ts'
 type StartAction = Extract<Action, { readonly kind: 'start' }>
 
 /**
- * Warns about user-data that refers to a discovery service the scenario does not have, and about
- * steps that use the v2 API where it is disabled or missing, and about flags of another version.
+ * Warns about user-data that refers to a discovery service that the scenario does not have, steps
+ * that use the v2 API where it is disabled or missing, and flags of another etcd version.
  */
 export const findScenarioWarnings = (file: string, scenario: Scenario): readonly Issue[] => [
   ...findUnknownDiscoveryHosts(file, scenario),

@@ -98,8 +98,9 @@ function validateKeys(context: ResolveContext, path: DocumentPath, shape: Assert
 }
 
 /**
- * A role stands for whichever machines have it when the state is examined. That says nothing in an
- * assertion about roles, and does not identify the machine of a past event.
+ * Reports roles such as `leader` where they are not allowed. A role stands for the machines that
+ * have it when the state is examined, so it would make an assertion about roles trivially true, and
+ * it cannot identify the machine of a past event.
  */
 function validateRoles(context: ResolveContext, path: DocumentPath, shape: AssertionsShape): void {
   const { on, leader, leaders = [], followers = [], event } = shape
@@ -196,7 +197,10 @@ function reportEmpty({ context, path }: AssertionSource, key: string, instead: s
   context.errors.push(createIssue('SCENARIO_EMPTY_ASSERTION', [...path, key], { key, instead }))
 }
 
-/** A plain string is a substring here. Warns if it looks like a regular expression. */
+/**
+ * Resolves the matcher of a `journal` assertion, in which a plain string matches as a substring.
+ * Warns if the string looks like a regular expression.
+ */
 function resolveJournalMatcher(
   { context, path }: AssertionSource,
   value: TextMatcherShape,
@@ -212,7 +216,7 @@ function resolveJournalMatcher(
   return resolveTextMatcher(context, at, { contains: value })
 }
 
-/** A regular expression that matches all of these texts is taken to match any text. */
+/** A regular expression that matches all of these texts is assumed to match any text. */
 const UNRELATED_TEXTS = ['', '\0', 'Z9 /\u00e9']
 
 function resolveTextMatcher(
@@ -287,7 +291,10 @@ function resolveResponseAssertions(
     : [{ kind: 'response', id, status, body: resolveText('body'), failure }]
 }
 
-/** Reports the keys that the named step's result does not have, or that would be ignored. */
+/**
+ * Reports assertion keys that do not apply to the named step's kind of result (HTTP response or
+ * etcdctl output), and keys that conflict with each other.
+ */
 function validateResponseKeys(input: AssertionSource, name: string, isCommand: boolean): void {
   const { context, path, shape } = input
   const subject = isCommand ? 'an etcdctl command' : 'an HTTP request'
@@ -343,7 +350,10 @@ function resolveEventAssertions(input: AssertionSource): readonly Assertion[] {
   return [{ kind: 'event', pattern, count: shape.count ?? null }]
 }
 
-/** Events of the world itself. Their machine, if any, is in the `action` field. */
+/**
+ * The event kinds that the world records without a machine. The affected machine, if any, is in the
+ * `action` field.
+ */
 const MACHINELESS_KINDS: ReadonlySet<string> = new Set(['action.applied', 'fault.healed'])
 
 /** Reports values of the wrong type, with which a pattern would match no event. */
@@ -366,7 +376,10 @@ function validateEventValues(
   }
 }
 
-/** Describes the type of a field if `value` cannot match it. */
+/**
+ * Returns a description of a field's type, such as "a number", if `value` can never match that
+ * type. Otherwise returns undefined.
+ */
 function findTypeMismatch(type: FieldType, value: PatternValue): string | undefined {
   const operator = typeof value === 'object' && value !== null ? Object.keys(value)[0] : undefined
   if (value === null && type.endsWith('?')) return undefined

@@ -28,13 +28,17 @@ export function expandCluster(
   return members.map((member, index) => ({
     name: member.name,
     'private-ipv4': member.ip,
-    // A member of etcd 0.4 must find the first one running, and members join one at a time.
+    // etcd 0.4 machines boot one second apart, because the first member must be running before the
+    // others join, and they join one at a time.
     'boot-at': `${joinsFirstMember ? index : 0}s`,
     etcd: { args: [...listFlags(member, members, version), ...flags] },
   }))
 }
 
-/** The reverse of `expandCluster`: writes the first machines as `cluster`, if they are one. */
+/**
+ * The inverse of `expandCluster`: replaces the leading machines with a `cluster` key if that key
+ * would expand to exactly those machines.
+ */
 export function collapseCluster(
   machines: readonly MachineInput[],
   version: EtcdVersion,

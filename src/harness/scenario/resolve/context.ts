@@ -16,7 +16,7 @@ export interface ResolveContext {
   /** In the order they were found. */
   readonly errors: ScenarioIssue[]
   readonly warnings: ScenarioIssue[]
-  /** Null where roles and aliases are not allowed. */
+  /** The roles and aliases in scope. Null in places where they are not allowed. */
   readonly roles: RoleScope | null
   readonly etcdVersion: EtcdVersion
   /** Whether the scenario starts an etcd with `--enable-v2`. */
@@ -182,7 +182,7 @@ function reportUnknownMachine(
   context.errors.push(createIssue('SCENARIO_UNKNOWN_MACHINE', path, { name, known }))
 }
 
-/** Warns about a patch release that runs as another. */
+/** Warns if `text` names a patch release that is simulated by a different patch release. */
 export function warnIfOtherRelease(
   { warnings }: ResolveContext,
   path: DocumentPath,

@@ -46,7 +46,10 @@ export function resolveDiscovery(
   return { service, token: url.token }
 }
 
-/** Reports keys of different discovery protocols, and v3 discovery without the v3 API. */
+/**
+ * Reports an error if `discovery` has neither `url` nor `token`, mixes the keys of different
+ * protocols, or uses v3 discovery on a version without the v3 API.
+ */
 function validateProtocol({ errors, etcdVersion }: DiscoveryContext, shape: DiscoveryShape): void {
   const isV3 = shape.token !== undefined
   if (!isV3 && shape.url === undefined) {

@@ -27,7 +27,8 @@ export function resolveExpectations(
     const timing = resolveTiming(context, path, shape, scope)
     if (timing === undefined) return []
     const assertions = resolveNestedAssertions(context, path, shape, scope)
-    // After an error, the timing and the assertions contain placeholders.
+    // Skip the soundness check after an error, because the timing and the assertions then contain
+    // placeholders.
     if (context.errors.length === errorCount) {
       validateSoundness(context, path, { shape, timing, assertions, steps: scope.steps })
     }
@@ -65,7 +66,10 @@ function resolveTiming(
   return key === 'by' ? { kind: 'by', ...start, until } : { kind: 'at', ...start, at: until }
 }
 
-/** Resolves a time or the name of a step. If several steps share the name, the latest applies. */
+/**
+ * Resolves a bound of a time window, given as a time or as the name of a step. If several steps
+ * share the name, the latest one applies.
+ */
 function resolveBound(
   context: ResolveContext,
   path: DocumentPath,

@@ -36,8 +36,8 @@ export function findMachinePath({ machines = [] }: ScenarioShape, name: string):
 }
 
 /**
- * Returns the machines by name: those of `cluster`, then the others in file order. If a name is
- * duplicated, the first machine is kept.
+ * Returns the machines by name: first those that `cluster` expands to, then those under `machines`
+ * in file order. If a name is duplicated, the first machine is kept.
  */
 export function resolveMachines(
   context: ResolveContext,
@@ -196,7 +196,10 @@ function registerAddresses(
   }
 }
 
-/** Docker resolves names with underscores, although DNS does not allow them. */
+/**
+ * Returns true for a valid host name. Underscores are allowed because Docker resolves such names,
+ * although DNS forbids them.
+ */
 export const isValidHostname = (name: string): boolean =>
   /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/.test(name) && !isIpv4(name) && name !== 'localhost'
 

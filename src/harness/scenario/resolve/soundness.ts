@@ -1,6 +1,6 @@
-// Rejects combinations of a time operator and assertions whose outcome does not depend on the run,
-// or whose meaning is not what they appear to say. What can only be known during a run is checked
-// by the `ExpectationMonitor`.
+// Rejects combinations of a time operator and assertions that would pass or fail regardless of the
+// run, or that do not mean what they appear to. Problems that can only be detected during a run are
+// checked by the `ExpectationMonitor`.
 
 import { formatDuration } from '../../../base/text/duration.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
@@ -123,7 +123,10 @@ function validateNever(
   }
 }
 
-/** Returns what to write instead, for an assertion that makes no sense under `never`. */
+/**
+ * Returns a suggested replacement for an assertion that makes no sense under `never`, or undefined
+ * if the assertion is valid there.
+ */
 function suggestInsteadOfNever(assertion: Assertion): string | undefined {
   switch (assertion.kind) {
     case 'holds':

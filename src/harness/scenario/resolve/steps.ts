@@ -31,7 +31,7 @@ export interface ResolvedStep {
   readonly step: ScenarioStep
   /** The name of the step's response. Null if the step sends no request. */
   readonly response: string | null
-  /** The step's `as`, if it has one. */
+  /** The name given to the step with `as`, if any. */
   readonly name: string | undefined
   /** True if the step waits for an event, so that `at` is only its earliest time. */
   readonly isTriggered: boolean
@@ -101,8 +101,8 @@ const V3_COMMANDS: Readonly<Partial<Record<string, string>>> = {
 }
 
 /**
- * Reports each step that must succeed on the v2 API, if no etcd of the scenario can have it.
- * User-data may name any version in an image tag.
+ * Reports each step that must succeed and uses the v2 API, if no etcd version in the scenario has
+ * that API. Nothing is reported if a machine has user-data, whose image tag may select any version.
  */
 function validateV2Steps(
   { etcdVersion, machines, errors }: ResolveContext,
@@ -255,11 +255,11 @@ function validateHasEffect(
   actions: readonly Action[],
 ): void {
   const [[type, value] = []] = Object.entries(fields)
-  // `boot: []` is how a step without actions is saved.
+  // An empty `boot` list is allowed, because a step without actions is serialized as `boot: []`.
   if (Array.isArray(value) && value.length === 0 && type !== 'boot') {
     context.errors.push(createIssue('SCENARIO_NO_EFFECT', path, { reason: 'it names no machine' }))
   }
-  // Cutting the power for no time still restarts the machine.
+  // A `crash` or `stop` with a duration of 0 still has an effect: it restarts the machine.
   const needsTime = actions.some(
     (action) => isFault(action) && action.kind !== 'crash' && action.kind !== 'stop',
   )
@@ -268,7 +268,10 @@ function validateHasEffect(
   }
 }
 
-/** A step has one response, so only the endpoints of etcdctl may name several machines. */
+/**
+ * Reports a request whose host is an alias for several machines, because a step has only one
+ * response. The endpoints of etcdctl are exempt.
+ */
 function validateSingleRequest(
   context: ResolveContext,
   path: DocumentPath,
@@ -283,8 +286,8 @@ function validateSingleRequest(
 }
 
 /**
- * Prepends a `select` action for each role that the step uses. The step's `as`
- * becomes an alias for the selected machine, unless it already names a response.
+ * Prepends a `select` action for each role that the step uses. The step's `as` becomes an alias for
+ * the selected machine, unless the step is a request, whose response `as` names.
  */
 function withRoleSelection(
   { roles }: ResolveContext,

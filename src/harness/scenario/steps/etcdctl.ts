@@ -98,7 +98,8 @@ export function resolveEtcdctl(
   const args = withCommandFirst(words)
   const line = parseEtcdctlArgs(args, tool)
   if ('kind' in line) context.errors.push(toScenarioIssue(line, at))
-  // Records the use of `$leader` or `$follower`.
+  // `isRoleOrAlias` is called for its side effect: it records each use of `$leader` or `$follower`,
+  // so that the role is selected before the step runs.
   for (const variable of args.flatMap(findIdVariables)) isRoleOrAlias(context, variable)
   const route = chooseRoute(context, from, to)
   const members = route.to.map((machine) =>
@@ -118,7 +119,10 @@ export function resolveEtcdctl(
   ]
 }
 
-/** Applies the defaults of `from` and `to`. An undefined `from` means the first endpoint. */
+/**
+ * Applies the defaults of `from` and `to`. If the returned `from` is undefined, etcdctl runs on the
+ * machine of the first endpoint.
+ */
 function chooseRoute(
   context: ResolveContext,
   from: LongForm['from'],

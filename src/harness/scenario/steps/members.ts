@@ -53,7 +53,10 @@ export const MEMBER_STEPS = {
   }),
 }
 
-/** Returns no action for etcd 0.4, or if the change is invalid. */
+/**
+ * Resolves a `member` step to a v2 request or an etcdctl command. Reports an error and returns no
+ * action for etcd 0.4, or if the change is invalid.
+ */
 function resolveMemberStep(
   step: StepContext,
   input: MemberShape,
@@ -97,7 +100,8 @@ function resolveMemberChange(
   const name = input[kind] ?? ''
   validateMachineName(context, [...path, kind], name)
   const machine = context.machines.get(name)
-  // A role or alias stands in for the address, and is replaced when the step runs.
+  // For a role or alias, the name is used in place of the address, and is replaced when the step
+  // runs.
   const ip = machine === undefined ? name : addressOf(machine)
   const hosts = [...new Set([ip, machine?.publicIpv4 ?? ip])]
   const explicitUrls = input['peer-urls']

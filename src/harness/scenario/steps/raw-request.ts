@@ -177,7 +177,10 @@ function serializeBody(companionFiles: CompanionFiles, body: string) {
   return { 'body-file': companionFiles.add('body', body, 'bin') }
 }
 
-/** Writes ASCII only, so that every byte survives the encodings of a scenario file. */
+/**
+ * Formats gRPC messages as JSON. Non-ASCII bytes are escaped, so that saving and loading a scenario
+ * file does not change them.
+ */
 function formatMessages({ messages }: GrpcBody): string {
   return JSON.stringify(messages).replace(
     /[\x7f-\xff]/g,

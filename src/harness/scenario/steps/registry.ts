@@ -97,7 +97,10 @@ const REQUEST_KINDS: ReadonlySet<Action['kind']> = new Set<RequestAction['kind']
 export const isRequestAction = (action: Action): action is RequestAction =>
   REQUEST_KINDS.has(action.kind)
 
-/** Actions other than requests that can find nothing to act on. */
+/**
+ * The kinds of action, other than requests, that can have no effect, such as `resume` on a machine
+ * that is not paused.
+ */
 const CONDITIONAL_KINDS: ReadonlySet<Action['kind']> = new Set<Action['kind']>([
   'boot',
   'crash',

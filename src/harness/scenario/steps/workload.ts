@@ -14,7 +14,10 @@ import {
   type StepContext,
 } from './define-step.ts'
 
-/** Clients whose requests fail at once would send millions of them in a second. */
+/**
+ * The shortest request timeout. With a shorter one, clients would fail at once and send millions of
+ * requests per second.
+ */
 const MIN_TIMEOUT_US = ms(1)
 
 const joiner = z.strictObject({
