@@ -3,9 +3,9 @@ import { hasV3Api } from '../../base/version.ts'
 import type {
   ClientRequest,
   EarlyExpiry,
+  EtcdctlCommand,
   EtcdStart,
   Fact,
-  FailedCommand,
   HealthProblem,
   MemberEntry,
   RunFacts,
@@ -77,7 +77,7 @@ export type Symptom = Fact & { readonly machine: string } & (
     | { readonly kind: 'peer-blocked'; readonly to: string }
     | { readonly kind: 'request-failed'; readonly request: ClientRequest }
     /** An etcdctl command failed with a specific error, not a timeout. */
-    | { readonly kind: 'command-failed'; readonly command: FailedCommand }
+    | { readonly kind: 'command-failed'; readonly command: EtcdctlCommand }
     /** A member bootstrapped again, after losing its disk or with another data directory. */
     | { readonly kind: 'data-lost'; readonly start: EtcdStart }
     /** A request to an unavailable member failed while the rest of the cluster has quorum. */

@@ -1,8 +1,13 @@
+import {
+  REQUEST_EVENT_KINDS,
+  type RequestOutcome,
+  updateOutcomes,
+} from '../../analysis/request-outcome.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { minutes } from '../../base/time.ts'
-import type { Simulation } from '../../harness/run/simulation.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioInput } from '../../harness/scenario/schema.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { Scheduler } from './runtime/scheduler.ts'
 
 /** HTTP headers as name-value pairs, in wire order. */
@@ -72,78 +77,30 @@ export function runRequestStep(
   const run = scheduler.simulation
   const options = { file: 'request', usedNames: usedIds, prefix: 'ask' }
   const actions = parseSteps(JSON.stringify(step), run.scenario, options)
-  const request = actions.find((actions) => 'id' in actions)
+  const request = actions.find((action) => 'id' in action)
   const id = request !== undefined && 'id' in request ? request.id : undefined
   if (id === undefined) return throwNotARequest(step)
   usedIds.add(id)
-  const collector =
-    request?.kind === 'etcdctl' ? collectEtcdctlOutput(run, id) : collectResponse(run, id)
+  const outcomes = new Map<string, RequestOutcome>()
+  const observe = (recorded: TraceRecord): void => void updateOutcomes(outcomes, recorded)
+  for (const kind of REQUEST_EVENT_KINDS) run.on(kind, observe)
   const unresolvedBefore = run.unresolvedRoles.length
   for (const action of actions) run.schedule(run.now, action)
   const isUnresolved = () => run.unresolvedRoles.length > unresolvedBefore
-  scheduler.runWithoutApps(run.now + REQUEST_TIMEOUT_US, () => collector.isDone() || isUnresolved())
-  return collector.finish(isUnresolved() ? 'unresolved-role' : 'client-died')
-}
+  const hasEnded = () => (outcomes.get(id)?.endedAt ?? null) !== null
+  scheduler.runWithoutApps(run.now + REQUEST_TIMEOUT_US, () => hasEnded() || isUnresolved())
+  for (const kind of REQUEST_EVENT_KINDS) run.off(kind, observe)
 
-/** Collects the result of one request from trace events. */
-interface ResultCollector {
-  readonly isDone: () => boolean
-  /**
-   * Unsubscribes and returns the result.
-   * @param failure The reason to report if there was no response.
-   */
-  readonly finish: (failure: string) => HttpResult | EtcdctlResult
+  const outcome = outcomes.get(id)
+  if (request?.kind === 'etcdctl') {
+    return { code: outcome?.exitCode ?? null, output: outcome?.text ?? '' }
+  }
+  if (outcome !== undefined && outcome.status !== null) {
+    return { status: outcome.status, headers: outcome.headers, body: outcome.text }
+  }
+  const failure = outcome?.failure ?? (isUnresolved() ? 'unresolved-role' : 'client-died')
+  return { status: 0, headers: [], body: '', failure }
 }
-
-interface EventWithId<E> {
-  readonly event: E & { readonly id: string }
-}
-
-function collectResponse(run: Simulation, id: string): ResultCollector {
-  let result: HttpResult | undefined
-  const onResponse = ({ event }: EventWithId<HttpResult>): void => {
-    const { status, headers, body } = event
-    if (event.id === id) result = { status, headers, body }
-  }
-  const onFailure = ({ event }: EventWithId<{ readonly failure: string }>): void => {
-    if (event.id === id) result = failedResult(event.failure)
-  }
-  run.on('client.responded', onResponse).on('client.failed', onFailure)
-  return {
-    isDone: () => result !== undefined,
-    finish(failure) {
-      run.off('client.responded', onResponse).off('client.failed', onFailure)
-      return result ?? failedResult(failure)
-    },
-  }
-}
-
-function collectEtcdctlOutput(run: Simulation, id: string): ResultCollector {
-  let result: EtcdctlResult = { code: null, output: '' }
-  const onOutput = ({ event }: EventWithId<{ readonly text: string }>): void => {
-    if (event.id === id) result = { code: null, output: result.output + event.text }
-  }
-  const onExit = ({
-    event,
-  }: EventWithId<{ readonly code: number; readonly output: string }>): void => {
-    if (event.id === id) result = { code: event.code, output: event.output }
-  }
-  run.on('etcdctl.output', onOutput).on('etcdctl.exited', onExit)
-  return {
-    isDone: () => result.code !== null,
-    finish() {
-      run.off('etcdctl.output', onOutput).off('etcdctl.exited', onExit)
-      return result
-    },
-  }
-}
-
-const failedResult = (failure: string): HttpResult => ({
-  status: 0,
-  headers: [],
-  body: '',
-  failure,
-})
 
 function throwNotARequest(step: RequestStep | EtcdctlStep | MemberStep): never {
   return throwIssue({

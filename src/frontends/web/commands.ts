@@ -1,15 +1,13 @@
 import { formatConnectionFailure } from '../../analysis/render/format-event.ts'
 import type { JournalRow, Playback } from '../../analysis/render/playback/playback.ts'
-import { seconds } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
 import {
-  advanceOutcome,
+  collectOutcomes,
   hasFailed,
   REQUEST_EVENT_KINDS,
-  type RequestOutcome,
   readOutput,
-  requestIdOf,
-} from '../../harness/run/assertions/request-outcome.ts'
+} from '../../analysis/request-outcome.ts'
+import { seconds } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Run } from '../../harness/run/run.ts'
 import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
@@ -44,17 +42,6 @@ export function commandOf(
 
 type EventSource = Pick<Run, 'scenario' | 'trace'>
 
-/** Returns what has become of each request of a run, by request ID. */
-export function collectOutcomes({ trace }: EventSource): ReadonlyMap<string, RequestOutcome> {
-  const outcomes = new Map<string, RequestOutcome>()
-  for (const recorded of trace.of(REQUEST_EVENT_KINDS)) {
-    const id = requestIdOf(recorded)
-    const outcome = id === undefined ? null : advanceOutcome(outcomes.get(id) ?? null, recorded)
-    if (id !== undefined && outcome !== null) outcomes.set(id, outcome)
-  }
-  return outcomes
-}
-
 export interface CommandResult {
   readonly isOk: boolean
   /** The first paragraph of the output or, if the command failed, its last line. */
@@ -67,7 +54,7 @@ export function collectResults(
   faults: readonly Fault[],
 ): readonly (CommandResult | null)[] {
   if (faults.length === 0) return []
-  const outcomes = collectOutcomes(run)
+  const outcomes = collectOutcomes(run.trace.of(REQUEST_EVENT_KINDS))
   return faults.map((fault, position) => {
     const outcome = outcomes.get(commandOf(fault, position, run.scenario.etcdVersion)?.id ?? '')
     if (outcome === undefined) return null

@@ -1,17 +1,18 @@
-import { type SimTime, seconds } from '../../base/time.ts'
-import { hasV3Api } from '../../base/version.ts'
 import {
+  collectOutcomes,
   hasSucceeded,
+  REQUEST_EVENT_KINDS,
   type RequestOutcome,
   readOutput,
-} from '../../harness/run/assertions/request-outcome.ts'
+} from '../../analysis/request-outcome.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import { leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
-import { isRequestAction } from '../../harness/scenario/steps/registry.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { decodeUtf8 } from '../../sim/network/http.ts'
-import { collectOutcomes } from './commands.ts'
+import { isRequestAction } from '../../world/runtime/action.ts'
 
 /**
  * Adds assertions that describe what happens in a scenario, so that it passes now and fails if
@@ -34,7 +35,7 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
     if (at === endsAt || JSON.stringify(cluster) !== previous) add(at, cluster)
     previous = JSON.stringify(cluster)
   }
-  const outcomes = collectOutcomes(simulation)
+  const outcomes = collectOutcomes(simulation.trace.of(REQUEST_EVENT_KINDS))
   for (const outcome of outcomes.values()) {
     if (outcome.endedAt === null) continue
     add(Math.min(endsAt, toWholeSeconds(outcome.endedAt)), [observeResponse(outcome)])

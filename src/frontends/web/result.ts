@@ -1,6 +1,6 @@
+import { REQUEST_EVENT_KINDS, requestIdOf } from '../../analysis/request-outcome.ts'
 import type { SimTime } from '../../base/time.ts'
 import { type Classification, classifyRun } from '../../harness/explore/classify-run.ts'
-import { REQUEST_EVENT_KINDS, requestIdOf } from '../../harness/run/assertions/request-outcome.ts'
 import type { RunFailure } from '../../harness/run/failure.ts'
 import { formatReproCommand, type Run } from '../../harness/run/run.ts'
 import type { Execution } from './execute.ts'

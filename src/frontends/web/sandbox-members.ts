@@ -1,12 +1,15 @@
+import {
+  collectOutcomes,
+  hasSucceeded,
+  REQUEST_EVENT_KINDS,
+} from '../../analysis/request-outcome.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import { hasSucceeded } from '../../harness/run/assertions/request-outcome.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { expandCluster } from '../../harness/scenario/resolve/cluster.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
-import { collectOutcomes } from './commands.ts'
 import type { Fault } from './fault.ts'
 import { parseMemberTarget, peerUrlOf, sandboxAddressOf } from './sandbox.ts'
 
@@ -29,7 +32,10 @@ export function completeMemberChange(
   const { member, via } = parseMemberTarget(target)
   const simulation = Simulation.start(scenario)
   simulation.runUntil(at + RESPONSE_WAIT_US)
-  const outcome = requestId === undefined ? undefined : collectOutcomes(simulation).get(requestId)
+  const outcome =
+    requestId === undefined
+      ? undefined
+      : collectOutcomes(simulation.trace.of(REQUEST_EVENT_KINDS)).get(requestId)
   if (outcome !== undefined && !hasSucceeded(outcome)) return scenario
   const next = seconds(Math.ceil((outcome?.endedAt ?? at) / seconds(1)))
   if (action === 'remove-member') {

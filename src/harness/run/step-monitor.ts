@@ -1,17 +1,4 @@
 import { formatAction } from '../../analysis/render/format-action.ts'
-import { formatDuration } from '../../base/text/duration.ts'
-import type { SimTime } from '../../base/time.ts'
-import type { DomainEvent } from '../../sim/host/event.ts'
-import { LINK_FAULT_KINDS } from '../../sim/network/link-faults.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import { isPermanentFault } from '../../world/runtime/actions/active-faults.ts'
-import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
-import { withoutTrigger } from '../../world/runtime/triggers.ts'
-import type { MachineView } from '../../world/runtime/view.ts'
-import type { MissingCounts } from '../../world/runtime/world.ts'
-import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
-import { canFail, isFault, isRequestAction } from '../scenario/steps/registry.ts'
-import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import {
   advanceOutcome,
   getLifetime,
@@ -20,7 +7,21 @@ import {
   isSuccessStatus,
   type RequestOutcome,
   requestIdOf,
-} from './assertions/request-outcome.ts'
+} from '../../analysis/request-outcome.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import { LINK_FAULT_KINDS } from '../../sim/network/link-faults.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import { isRequestAction } from '../../world/runtime/action.ts'
+import { isPermanentFault } from '../../world/runtime/actions/active-faults.ts'
+import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import type { MachineView } from '../../world/runtime/view.ts'
+import type { MissingCounts } from '../../world/runtime/world.ts'
+import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import { canFail, isFault } from '../scenario/steps/registry.ts'
+import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import type { RunView } from './run-view.ts'

@@ -2,6 +2,7 @@ import { type Issue, SimError } from '../../base/errors.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import { isRequestAction } from '../../world/runtime/action.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { createIssue, type DocumentPath } from './issues.ts'
 import { locateIssues, stripByteOrderMark } from './parse.ts'
@@ -16,7 +17,6 @@ import {
 import { resolveTrigger } from './resolve/triggers.ts'
 import type { Scenario } from './scenario.ts'
 import { type StepShape, scenarioSchema } from './schema.ts'
-import { isRequestAction } from './steps/registry.ts'
 import { convertZodIssues } from './zod-issues.ts'
 
 /** Options for parsing steps that do not come from a scenario file. */

@@ -328,3 +328,19 @@ export type InstantAction =
   | { readonly kind: 'disconnect'; readonly id: string }
   /** Enables an injected bug (see `world/bugs/`) in the processes that start from now on. */
   | { readonly kind: 'bug'; readonly name: string }
+
+export type RequestAction = Extract<
+  Action,
+  { readonly kind: 'request' | 'member' | 'etcdctl' | 'raw-request' }
+>
+
+const REQUEST_KINDS: ReadonlySet<Action['kind']> = new Set<RequestAction['kind']>([
+  'request',
+  'member',
+  'etcdctl',
+  'raw-request',
+])
+
+/** Returns true if the action sends a request, and therefore has a named response. */
+export const isRequestAction = (action: Action): action is RequestAction =>
+  REQUEST_KINDS.has(action.kind)

@@ -3,14 +3,15 @@ import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
+import type { RequestOutcome } from '../../request-outcome.ts'
 import type {
   AlteredDisk,
   ClientRequest,
   DiagnosisContext,
+  EtcdctlCommand,
   EtcdExit,
   EtcdStart,
   Fact,
-  FailedCommand,
   Leadership,
   MemberEntry,
   RunFacts,
@@ -48,7 +49,6 @@ interface EtcdProcess {
   start: EtcdStart | null
 }
 
-type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 type List<T> = T extends readonly (infer E)[] ? E[] : never
 
 /** The mutable form of `RunFacts`, plus bookkeeping needed only while reading the trace. */
@@ -70,9 +70,9 @@ export interface FactsBuilder {
   auth: RunFacts['auth']
   readonly expiringKeys: Set<string>
   failedRequests: readonly ClientRequest[]
-  failedCommands: readonly FailedCommand[]
-  /** Running etcdctl commands, by ID. */
-  readonly runningCommands: Map<string, FailedCommand>
+  failedCommands: readonly EtcdctlCommand[]
+  readonly succeededCommands: EtcdctlCommand[]
+  readonly outcomes: Map<string, RequestOutcome>
   readonly learners: Set<string>
   /** Values that clients have written, keyed by API version and key: `v2 /a`. */
   readonly writtenKeys: Map<string, string>
@@ -111,7 +111,6 @@ export interface FactsBuilder {
   readonly lastProcess: Map<string, number>
   /** Units by their main process, with the sequence number of `unit.started`. */
   readonly units: Map<number, { readonly unit: string; readonly seq: number }>
-  readonly pending: Map<string, Mutable<ClientRequest>>
   /** The write time and TTL of each v2 key that has a TTL. */
   readonly ttls: Map<string, { readonly at: number; readonly ttlSeconds: number }>
 }
@@ -139,7 +138,8 @@ export function createFactsBuilder({
     expiringKeys: new Set(),
     failedRequests: [],
     failedCommands: [],
-    runningCommands: new Map(),
+    succeededCommands: [],
+    outcomes: new Map(),
     learners: new Set(),
     writtenKeys: new Map(),
     v2WriteTimes: new Map(),
@@ -167,7 +167,6 @@ export function createFactsBuilder({
     processes: new Map(),
     lastProcess: new Map(),
     units: new Map(),
-    pending: new Map(),
     ttls: new Map(),
   }
 }

@@ -5,6 +5,7 @@ import { hasV3Api } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
+import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
 import { isOneOf } from '../one-of.ts'
 import {
   type EventOf,
@@ -16,19 +17,18 @@ import {
   recordMemberAdded,
   recordMemberRemoved,
 } from './builder.ts'
-import type { DiagnosisContext, EtcdStart, RunFacts } from './facts.ts'
+import type { DiagnosisContext, EtcdStart, Fact, RunFacts } from './facts.ts'
 import { commandOfService } from './flags.ts'
-import { clientHandlers } from './observe-clients.ts'
-import { etcdctlHandlers, recordCommand } from './observe-etcdctl.ts'
+import { handleKeyExpired, observeHttpRequest } from './observe-clients.ts'
+import { observeCommand } from './observe-etcdctl.ts'
 import { disambiguateClusterId } from './separate-cluster.ts'
 
 /**
  * Updates the builder with one trace record. Ignores events on the discovery service's machines.
  */
-export function observeRecord(
-  builder: FactsBuilder,
-  { t: at, seq, machine, event }: TraceRecord,
-): void {
+export function observeRecord(builder: FactsBuilder, recorded: TraceRecord): void {
+  const { t: at, seq, machine, event } = recorded
+  updateOutcomes(builder.outcomes, recorded)
   const handler = HANDLERS[event.kind] as Handler<never> | undefined
   if (handler === undefined || machine?.startsWith('discovery') === true) return
   handler(builder, disambiguateClusterId(builder, event, machine ?? '') as never, {
@@ -95,7 +95,6 @@ function handleAction(builder: FactsBuilder, action: Action, fact: MachineFact):
   }
   if (action.kind === 'boot' || action.kind === 'reboot') recordMachineChange(builder, action)
   if (action.kind === 'bug') builder.injectedBugs.push(action.name)
-  recordCommand(builder, action, fact)
   recordDiskAction(builder, action, fact)
   if (action.kind === 'start' && isEtcd(action.program)) {
     builder.startAction.set(action.machine, [
@@ -354,9 +353,19 @@ const handleAppended = (
   { machine }: MachineFact,
 ): void => recordClusterId(builder, event, machine)
 
+/** Creates a handler for an event that ends a request. It passes on the request's outcome. */
+const onRequestEnd =
+  (observe: (builder: FactsBuilder, outcome: RequestOutcome, end: Fact) => void) =>
+  (builder: FactsBuilder, { id }: { readonly id: string }, { at, seq }: MachineFact): void => {
+    const outcome = builder.outcomes.get(id)
+    if (outcome !== undefined) observe(builder, outcome, { at, seq })
+  }
+
 const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
-  ...clientHandlers,
-  ...etcdctlHandlers,
+  'client.responded': onRequestEnd(observeHttpRequest),
+  'client.failed': onRequestEnd(observeHttpRequest),
+  'etcdctl.exited': onRequestEnd(observeCommand),
+  'store.expired': handleKeyExpired,
   'action.applied': (builder, { action }, origin) => handleAction(builder, action, origin),
   'fault.healed': (builder, { action }, { at }) => {
     builder.lastActionAt = at

@@ -1,7 +1,7 @@
 // The facts that diagnosis rules read.
 //
 // `collect.ts` folds the trace into a `FactsBuilder` (`builder.ts`); `observe-clients.ts` and
-// `observe-etcdctl.ts` handle client events. `RunFacts` is the read-only result. Its central type
+// `observe-etcdctl.ts` handle finished requests. `RunFacts` is the read-only result. Its central type
 // is `EtcdStart`: one etcd process, from loading its configuration to its exit. The other files are
 // queries over the facts or the trace, such as quorum, peer reachability and failed discovery
 // attempts.
@@ -15,6 +15,8 @@ import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { RequestOutcome } from '../../request-outcome.ts'
+import type { ParsedCommand } from './parse-request.ts'
 
 /** The time and sequence number of the trace record that shows a fact. */
 export interface Fact {
@@ -153,12 +155,14 @@ export interface ClientRequest extends Fact {
   readonly body: string
 }
 
-/** A failed etcdctl command. It is discarded when a later command of the same type succeeds. */
-export interface FailedCommand extends Fact {
+/** An etcdctl command that has exited. `at` and `seq` are those of its exit. */
+export interface EtcdctlCommand extends Fact, ParsedCommand {
   readonly id: string
   readonly via: string
   /** The arguments after `etcdctl`. */
   readonly args: readonly string[]
+  /** Standard input; empty for none. */
+  readonly input: string
   /** The client URLs that the command was sent to. */
   readonly endpoints: readonly string[]
   readonly output: string
@@ -215,7 +219,12 @@ export interface RunFacts extends DiagnosisContext {
    * succeeded.
    */
   readonly failedRequests: readonly ClientRequest[]
-  readonly failedCommands: readonly FailedCommand[]
+  /** Failed etcdctl commands, unless a later command of the same type succeeded. */
+  readonly failedCommands: readonly EtcdctlCommand[]
+  /** The etcdctl commands that exited with code 0, oldest first. */
+  readonly succeededCommands: readonly EtcdctlCommand[]
+  /** The outcome of each request and etcdctl command, by request ID. */
+  readonly outcomes: ReadonlyMap<string, RequestOutcome>
   /** The peer URLs of the learners. */
   readonly learners: ReadonlySet<string>
   /** Values that clients have written, keyed by API version and key: `v2 /a`. */

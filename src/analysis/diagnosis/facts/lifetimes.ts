@@ -1,12 +1,21 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
+import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
+import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
 import type { MachineFact } from './builder.ts'
 import type { RunFacts } from './facts.ts'
+import {
+  type LeaseReport,
+  type ParsedCommand,
+  parseCommand,
+  parseLeaseReport,
+  parseV2KeyRequest,
+} from './parse-request.ts'
 
-/** A lease or a v2 key that did not live as long as its holder meant it to. */
+/** A lease or a v2 key that expired earlier or later than its holder intended. */
 export interface LifetimeAnomaly extends MachineFact {
   /**
-   * `expired`: it ended although its holder tried to renew it. `extended`: it outlived its TTL
-   * although nobody renewed it. `machine` is the holder.
+   * `expired`: it expired although its holder tried to renew it. `extended`: it outlived its TTL
+   * without being renewed. `machine` is the holder.
    */
   readonly kind: 'expired' | 'extended'
   /** Such as `lease 694d7a` or `/leader`. */
@@ -15,12 +24,6 @@ export interface LifetimeAnomaly extends MachineFact {
   /** The time of the grant or of the last renewal. */
   readonly renewedAt: SimTime
 }
-
-/** Source: etcd v3.4.23, etcdctl/ctlv3/command/printer_simple.go and lease_command.go. */
-const RENEWED = /lease (\w+) (?:granted|keepalived) with TTL\((\d+)s?\)$/m
-const REMAINING = /lease (\w+) granted with TTL\(\d+s\), remaining\((\d+)s\)/
-const ENDED = /lease (\w+) expired or revoked/
-const REVOKED = /lease (\w+) revoked/
 
 /** One election extends a lease by a second or two, which is normal. */
 const TOLERANCE_US = seconds(5)
@@ -34,97 +37,109 @@ export const findLifetimeAnomalies = (facts: RunFacts): readonly LifetimeAnomaly
   facts.hasLifetimes ? [...findLeaseAnomalies(facts), ...findUnrefreshedKeys(facts)] : []
 
 function findLeaseAnomalies({ events }: RunFacts): readonly LifetimeAnomaly[] {
+  const outcomes = new Map<string, RequestOutcome>()
   const leases = new Map<string, Lifetime>()
   const found = new Map<string, LifetimeAnomaly>()
-  const streaming = new Set<string>()
   const keys = new LeasedKeys()
-  for (const { t: at, seq, machine, event } of events) {
-    if (event.kind === 'etcdctl.started') keys.onStart(event.id, event.args, at)
+  for (const recorded of events) {
+    const outcome = updateOutcomes(outcomes, recorded)
+    if (outcome?.action.kind !== 'etcdctl') continue
+    const { t: at, seq, event } = recorded
+    const command = parseCommand(outcome.action)
+    if (event.kind === 'etcdctl.started') keys.onStart(command)
     if (event.kind !== 'etcdctl.output' && event.kind !== 'etcdctl.exited') continue
-    // The output at the exit repeats everything that was printed before.
-    const text =
-      event.kind === 'etcdctl.output' ? event.text : (event.output.trim().split('\n').at(-1) ?? '')
-    const isRepeated = event.kind === 'etcdctl.exited' && streaming.has(event.id)
-    if (event.kind === 'etcdctl.output') streaming.add(event.id)
-    const [, renewed, ttl] = RENEWED.exec(text) ?? []
-    if (renewed !== undefined && !isRepeated)
-      leases.set(renewed, { machine: machine ?? '', ttlSeconds: Number(ttl), renewedAt: at })
-    if (renewed !== undefined) keys.onGrant(event.id, renewed)
-    leases.delete(REVOKED.exec(text)?.[1] ?? '')
-    const read = event.kind === 'etcdctl.exited' ? keys.onExit(event) : undefined
-    const [, id = read?.lease ?? '', remaining] = REMAINING.exec(text) ?? ENDED.exec(text) ?? []
+    const isExit = event.kind === 'etcdctl.exited'
+    const report = parseLeaseReport(isExit ? event.output : event.text)
+    // The output at the exit repeats the renewals that were printed before.
+    if (report?.kind === 'renewed' && !(isExit && outcome.firstOutputAt !== null)) {
+      const machine = outcome.action.from
+      leases.set(report.lease, { machine, ttlSeconds: report.seconds, renewedAt: at })
+    }
+    if (report?.kind === 'revoked') leases.delete(report.lease)
+    if (outcome.exitCode === 0) keys.onSuccess(command)
+    const isFound = outcome.exitCode === 0 && outcome.text.trim() !== ''
+    const id = report?.lease ?? (isFound ? keys.findLeaseOfRead(command) : undefined) ?? ''
     const lease = leases.get(id)
     if (lease === undefined || found.has(id)) continue
-    const overdueUs = at - lease.renewedAt - seconds(lease.ttlSeconds)
-    const common = { ...lease, at, seq, subject: `lease ${id}` }
-    if (read !== undefined) {
-      if (overdueUs - (at - read.sentAt) > EXPIRY_DELAY_US)
-        found.set(id, { ...common, kind: 'extended' })
-    } else if (remaining === undefined) {
-      if (overdueUs > -seconds(1)) found.set(id, { ...common, kind: 'expired' })
-    } else if (overdueUs + seconds(Number(remaining)) > TOLERANCE_US) {
-      found.set(id, { ...common, kind: 'extended' })
-    }
+    const kind = classifyLease(lease, report, outcome.sentAt, at)
+    if (kind !== undefined) found.set(id, { ...lease, at, seq, kind, subject: `lease ${id}` })
   }
   return [...found.values()]
 }
 
-/** Follows which keys `etcdctl put` has attached to which leases. */
+/**
+ * Compares what a command saw of a lease with the time at which the lease was due to expire.
+ * @param report Undefined if the command read a key that is attached to the lease.
+ */
+function classifyLease(
+  { renewedAt, ttlSeconds }: Lifetime,
+  report: LeaseReport | undefined,
+  sentAt: SimTime,
+  respondedAt: SimTime,
+): LifetimeAnomaly['kind'] | undefined {
+  const dueAt = renewedAt + seconds(ttlSeconds)
+  if (report === undefined) return sentAt - dueAt > EXPIRY_DELAY_US ? 'extended' : undefined
+  const overdueUs = respondedAt - dueAt
+  if (report.kind === 'expired') return overdueUs > -seconds(1) ? 'expired' : undefined
+  if (report.kind !== 'remaining') return undefined
+  return overdueUs + seconds(report.seconds) > TOLERANCE_US ? 'extended' : undefined
+}
+
+/** Tracks which keys `etcdctl put` has attached to which leases. */
 class LeasedKeys {
-  private readonly commands = new Map<string, { args: readonly string[]; sentAt: SimTime }>()
-  /** Lease IDs by `$step`, the variable that stands for the lease which that step was granted. */
-  private readonly variables = new Map<string, string>()
+  /** Lease IDs, by key. */
   private readonly leases = new Map<string, string>()
 
-  onStart(step: string, args: readonly string[], sentAt: SimTime): void {
-    this.commands.set(step, { args, sentAt })
-    // Any other write of the key, even one that times out, may detach it.
-    if (args[0] === 'put') this.leases.delete(args[1] ?? '')
-    if (args[0] === 'txn') this.leases.clear()
+  /** Any write of a key, even one that times out, may detach the key from its lease. */
+  onStart({ name, positionals: [key = ''] }: ParsedCommand): void {
+    if (name === 'put') this.leases.delete(key)
+    if (name === 'txn') this.leases.clear()
   }
 
-  onGrant(step: string, lease: string): void {
-    this.variables.set(`$${step}`, lease)
+  onSuccess({ name, positionals: [key = ''], flags }: ParsedCommand): void {
+    const lease = flags.get('lease')
+    if (name !== 'put' || lease === undefined) return
+    const noMachine = () => undefined
+    this.leases.set(key, expandIdVariables(lease, noMachine))
   }
 
-  /** If the command read a key that has a lease, returns the lease and the time of the request. */
-  onExit({ id, code, output }: { id: string; code: number; output: string }) {
-    const { args = [], sentAt = 0 } = this.commands.get(id) ?? {}
-    const [command, key = '', ...rest] = args
-    if (code !== 0) return undefined
-    const [, attached] = /--lease[= ](\S+)/.exec(rest.join(' ')) ?? []
-    if (command === 'put' && attached !== undefined) {
-      this.leases.set(key, this.variables.get(attached) ?? attached)
-    }
-    const isPlainRead = command === 'get' && rest.every((flag) => flag === '--print-value-only')
-    const lease = isPlainRead && output.trim() !== '' ? this.leases.get(key) : undefined
-    return lease === undefined ? undefined : { lease, sentAt }
+  /** If the command is a linearizable read of one key's current value, returns the key's lease. */
+  findLeaseOfRead({ name, positionals, flags }: ParsedCommand): string | undefined {
+    const [key = '', rangeEnd] = positionals
+    const isPlain = [...flags.keys()].every((flag) => flag === 'print-value-only')
+    return name === 'get' && rangeEnd === undefined && isPlain ? this.leases.get(key) : undefined
   }
 }
 
 /** Finds v2 keys that expired after an attempt to refresh them had failed. */
-function findUnrefreshedKeys({ events, failures }: RunFacts): readonly LifetimeAnomaly[] {
-  const requests = new Map<string, Lifetime & { readonly key: string }>()
-  const keys = new Map<string, Lifetime & { isWanted: boolean }>()
+function findUnrefreshedKeys({ events, outcomes, failures }: RunFacts): readonly LifetimeAnomaly[] {
+  const keys = new Map<string, Lifetime & { hasFailedRefresh: boolean }>()
   const failed = new Set(failures.map(({ id }) => id))
   const found: LifetimeAnomaly[] = []
-  for (const { t: at, seq, machine, event } of events) {
-    if (event.kind === 'client.requested' && event.method === 'PUT') {
-      const key = /\/v2\/keys(\/[^?]*)/.exec(event.url)?.[1] ?? ''
-      const ttlSeconds = Number(/(?:^|[&?])ttl=(\d+)/.exec(`${event.body}&${event.url}`)?.[1] ?? 0)
-      const known = keys.get(key)
-      if (ttlSeconds > 0)
-        requests.set(event.id, { key, machine: machine ?? '', ttlSeconds, renewedAt: at })
-      if (ttlSeconds > 0 && known !== undefined && failed.has(event.id)) known.isWanted = true
+  for (const { t: at, seq, event } of events) {
+    if (event.kind === 'store.expired') {
+      const known = keys.get(event.key)
+      keys.delete(event.key)
+      if (known?.hasFailedRefresh === true)
+        found.push({ ...known, at, seq, kind: 'expired', subject: event.key })
+    } else if (event.kind === 'client.requested' && failed.has(event.id)) {
+      const known = keys.get(parseTtlWrite(outcomes.get(event.id))?.key ?? '')
+      if (known !== undefined) known.hasFailedRefresh = true
+    } else if (event.kind === 'client.responded' && event.status < 300) {
+      const write = parseTtlWrite(outcomes.get(event.id))
+      if (write !== undefined) keys.set(write.key, { ...write, hasFailedRefresh: false })
     }
-    const request =
-      event.kind === 'client.responded' && event.status < 300 ? requests.get(event.id) : undefined
-    if (request !== undefined) keys.set(request.key, { ...request, isWanted: false })
-    if (event.kind !== 'store.expired') continue
-    const known = keys.get(event.key)
-    keys.delete(event.key)
-    if (known?.isWanted === true)
-      found.push({ ...known, at, seq, kind: 'expired', subject: event.key })
   }
   return found
+}
+
+/** Returns undefined unless the request is a PUT of a v2 key with a TTL. */
+function parseTtlWrite(
+  outcome: RequestOutcome | undefined,
+): (Lifetime & { readonly key: string }) | undefined {
+  if (outcome?.http?.event.method !== 'PUT') return undefined
+  const { t: renewedAt, event } = outcome.http
+  const { key, ttlSeconds } = parseV2KeyRequest(event.url, event.body) ?? {}
+  if (key === undefined || !ttlSeconds) return undefined
+  return { key, machine: outcome.action.from, ttlSeconds, renewedAt }
 }

@@ -1,50 +1,37 @@
 import { seconds } from '../../../base/time.ts'
+import type { RequestOutcome } from '../../request-outcome.ts'
 import { isOneOf } from '../one-of.ts'
-import type { FactsBuilder, Handler, MachineFact } from './builder.ts'
-import type { ClientRequest } from './facts.ts'
+import type { FactsBuilder, MachineFact } from './builder.ts'
+import type { ClientRequest, Fact } from './facts.ts'
+import { parseV2KeyRequest } from './parse-request.ts'
 
-/** Event handlers that track client requests. They ignore the requests made by fix verification. */
-export const clientHandlers: {
-  readonly 'client.requested': Handler<'client.requested'>
-  readonly 'client.responded': Handler<'client.responded'>
-  readonly 'client.failed': Handler<'client.failed'>
-  readonly 'store.expired': Handler<'store.expired'>
-} = {
-  'client.requested': (
-    builder,
-    { id, method, url, body: requestBody },
-    { at, seq, machine: via },
-  ) => {
-    if (id.startsWith('fix:')) return
-    const open = { status: null, failure: null, body: '' }
-    builder.pending.set(id, { at, seq, id, via, method, url, requestBody, ...open })
-  },
-  'client.responded': (builder, { id, status, body }, { at, seq }) => {
-    const request = builder.pending.get(id)
-    if (request === undefined) return
-    builder.pending.delete(id)
-    Object.assign(request, { status, body: body.slice(0, 40) })
-    if (status >= 500) builder.failures.push({ at, seq, id, url: request.url })
-    if (status < 300) recordWrite(builder, request, at)
-    const isChange = request.method !== 'GET' && /\/v2\/members/.test(request.url)
-    const isRejected = body.startsWith('404 page not found') || (isChange && status >= 500)
-    const key = keyIn(request.url)
-    const isV3OnlyKey =
-      request.method === 'GET' &&
-      status === 404 &&
-      [key, key.slice(1)].some((name) => builder.writtenKeys.has(`v3 ${name}`))
-    if (isRejected || isV3OnlyKey) recordFailedRequest(builder, request)
-    else if (status < 500) clearFailedRequests(builder, request)
-  },
-  'client.failed': (builder, { id, failure }, { at, seq }) => {
-    const request = builder.pending.get(id)
-    if (request === undefined) return
-    builder.pending.delete(id)
-    builder.failures.push({ at, seq, id, url: request.url })
+/** Updates the facts with a finished HTTP request. Ignores the requests of fix verification. */
+export function observeHttpRequest(
+  builder: FactsBuilder,
+  { action, http, status, failure, text }: RequestOutcome,
+  end: Fact,
+): void {
+  const { id, from: via } = action
+  if (http === null || id.startsWith('fix:')) return
+  const { method, url, body: requestBody } = http.event
+  const sent = { at: http.t, seq: http.seq, id, via, method, url, requestBody }
+  const request: ClientRequest = { ...sent, status, failure, body: text.slice(0, 40) }
+  if (status === null || status >= 500) builder.failures.push({ ...end, id, url })
+  if (status === null) {
     if (isOneOf(failure, 'refused', 'dial-timeout', 'no-route'))
-      recordFailedRequest(builder, Object.assign(request, { failure }))
-  },
-  'store.expired': handleExpired,
+      recordFailedRequest(builder, request)
+    return
+  }
+  if (status < 300) recordWrite(builder, request, end.at)
+  const isChange = method !== 'GET' && /\/v2\/members/.test(url)
+  const isRejected = text.startsWith('404 page not found') || (isChange && status >= 500)
+  const key = parseV2KeyRequest(url, requestBody)?.key ?? ''
+  const isV3OnlyKey =
+    method === 'GET' &&
+    status === 404 &&
+    [key, key.slice(1)].some((name) => builder.writtenKeys.has(`v3 ${name}`))
+  if (isRejected || isV3OnlyKey) recordFailedRequest(builder, request)
+  else if (status < 500) clearFailedRequests(builder, request)
 }
 
 /** Requests with the same client, server and API prefix count as retries of each other. */
@@ -65,31 +52,30 @@ export function clearFailedRequests(builder: FactsBuilder, request: ClientReques
   )
 }
 
-const keyIn = (url: string): string => /\/v2\/keys(\/[^?]*)/.exec(url)?.[1] ?? ''
-
 /** Longer than any write takes in a healthy cluster. */
 const SLOW_WRITE_US = seconds(0.5)
 
 function recordWrite(builder: FactsBuilder, request: ClientRequest, respondedAt: number): void {
   const { method, url, requestBody, at, seq, via } = request
-  const key = keyIn(url)
-  if (method === 'GET' || key === '') return
-  builder.writtenKeys.set(`v2 ${key}`, new URLSearchParams(requestBody).get('value') ?? '')
+  const write = method === 'GET' ? undefined : parseV2KeyRequest(url, requestBody)
+  if (write === undefined) return
+  const { key, value, ttlSeconds } = write
+  builder.writtenKeys.set(`v2 ${key}`, value)
   builder.v2WriteTimes.set(key, respondedAt)
   builder.lastWriteAt = respondedAt
   const durationUs = respondedAt - at
   builder.slowWrite = durationUs < SLOW_WRITE_US ? null : { at, seq, via, durationUs }
-  const ttl = /(?:^|[&?])ttl=(\d+)/.exec(`${requestBody}&${url}`)?.[1]
-  builder.hasLifetimes ||= ttl !== undefined
-  builder.expiringKeys[ttl === undefined ? 'delete' : 'add'](key)
-  if (ttl === undefined) builder.ttls.delete(key)
-  else builder.ttls.set(key, { at, ttlSeconds: Number(ttl) })
+  builder.hasLifetimes ||= ttlSeconds !== null
+  builder.expiringKeys[ttlSeconds === null ? 'delete' : 'add'](key)
+  if (ttlSeconds === null) builder.ttls.delete(key)
+  else builder.ttls.set(key, { at, ttlSeconds })
 }
 
 /** The leader checks TTLs every 500 ms, so expiry times are approximate. */
 const TOLERANCE_US = seconds(1.5)
 
-function handleExpired(
+/** Records a v2 key that expired before its TTL had elapsed. */
+export function handleKeyExpired(
   builder: FactsBuilder,
   { key }: { readonly key: string },
   { at, seq }: MachineFact,

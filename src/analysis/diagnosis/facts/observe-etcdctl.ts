@@ -1,100 +1,102 @@
-import type { Action } from '../../../world/runtime/action.ts'
+import type { RequestOutcome } from '../../request-outcome.ts'
 import { isOneOf } from '../one-of.ts'
-import type { FactsBuilder, Handler, MachineFact } from './builder.ts'
-import type { ClientRequest, FailedCommand } from './facts.ts'
+import type { FactsBuilder } from './builder.ts'
+import type { ClientRequest, EtcdctlCommand, Fact } from './facts.ts'
 import { clearFailedRequests, recordFailedRequest } from './observe-clients.ts'
+import { parseCommand } from './parse-request.ts'
 import { ETCDCTL_TIMEOUT } from './rejected-requests.ts'
 
-/** Records a command's arguments and endpoints, which the `etcdctl.exited` event does not carry. */
-export function recordCommand(
+/** Updates the facts with an etcdctl command that has exited. */
+export function observeCommand(
   builder: FactsBuilder,
-  action: Action,
-  { at, seq }: MachineFact,
+  { action, exitCode, text: output }: RequestOutcome,
+  end: Fact,
 ): void {
   if (action.kind !== 'etcdctl') return
-  const { id, from, args } = action
-  const flagValue = args.find((arg) => arg.startsWith('--endpoints='))?.slice('--endpoints='.length)
-  const endpoints = flagValue?.split(',') ?? action.endpoints
-  builder.runningCommands.set(id, { at, seq, id, via: from, args, endpoints, output: '' })
+  const { id, from: via, args, input } = action
+  const parsed = parseCommand(action)
+  const endpoints = parsed.flags.get('endpoints')?.split(',') ?? action.endpoints
+  const command = { ...end, ...parsed, id, via, args, input, endpoints, output }
+  builder.hasLifetimes ||= command.name === 'lease grant'
+  if (exitCode === 0) recordSuccess(builder, command)
+  // Fix verification checks the results of its own commands.
+  else if (!id.startsWith('fix:')) recordFailure(builder, command)
 }
 
-/** Classifies a command. A success clears earlier failures of the same type. */
-function commandType({ args }: FailedCommand): string {
-  const [verb = '', second = ''] = args.filter((arg) => !arg.startsWith('-'))
+function recordSuccess(builder: FactsBuilder, command: EtcdctlCommand): void {
+  const { at, id, name, positionals, flags, output } = command
+  const [key = '', value = ''] = positionals
+  const isVerification = id.startsWith('fix:')
+  builder.succeededCommands.push(command)
+  if (!isVerification) discardEarlierFailures(builder, command)
+  recordAuth(builder, command)
+  if (name === 'put' && !isVerification) {
+    builder.writtenKeys.set(`v3 ${key}`, value)
+    builder.lastWriteAt = at
+  }
+  if (name === 'get' && output === '' && builder.writtenKeys.has(`v2 /${key.replace(/^\//, '')}`)) {
+    builder.failedCommands = [...builder.failedCommands, command]
+  }
+  // etcd 3.4 allows at most one learner.
+  if (name === 'member promote') builder.learners.clear()
+  if (name === 'member remove') clearFailedRequests(builder, toMemberRemove(command))
+  if (name === 'member add') {
+    clearFailedRequests(builder, toMemberAdd(command))
+    if (flags.get('learner') === 'true') builder.learners.add(flags.get('peer-urls') ?? '')
+  }
+}
+
+function recordFailure(builder: FactsBuilder, command: EtcdctlCommand): void {
+  const { at, seq, id, name, endpoints, output } = command
+  if (ETCDCTL_TIMEOUT.test(output)) builder.failures.push({ at, seq, id, url: endpoints[0] ?? '' })
+  if (/not enough started members|unhealthy cluster/.test(output)) {
+    const request = name === 'member remove' ? toMemberRemove(command) : toMemberAdd(command)
+    recordFailedRequest(builder, request)
+    return
+  }
+  discardEarlierFailures(builder, command)
+  builder.failedCommands = [...builder.failedCommands, { ...command, output: output.trim() }]
+}
+
+/** Discards the failed commands that `command` retries, or whose NOSPACE alarm it disarms. */
+function discardEarlierFailures(builder: FactsBuilder, command: EtcdctlCommand): void {
+  const isDisarm = command.name === 'alarm disarm'
+  builder.failedCommands = builder.failedCommands.filter(
+    (other) =>
+      commandType(other) !== commandType(command) && !(isDisarm && /space/.test(other.output)),
+  )
+}
+
+/** Commands of the same type count as retries of each other. */
+function commandType({ name }: EtcdctlCommand): string {
+  const [verb = ''] = name.split(' ')
   if (isOneOf(verb, 'get', 'watch')) return 'read'
-  return isOneOf(verb, 'member', 'lease', 'alarm') ? `${verb} ${second}` : verb
+  return isOneOf(verb, 'member', 'lease', 'alarm') ? name : verb
 }
 
-const peerUrlIn = ({ args }: FailedCommand): string =>
-  args.find((arg) => arg.startsWith('--peer-urls='))?.slice('--peer-urls='.length) ?? ''
-
-function recordAuth(builder: FactsBuilder, { args }: FailedCommand): void {
-  const command = args.join(' ')
-  const [, change] = /\bauth (enable|disable)\b/.exec(command) ?? []
-  const [, rootPassword] =
-    /\buser add root(?::| .*--new-user-password[= ])(\S+)/.exec(command) ?? []
-  if (change !== undefined) builder.auth = { ...builder.auth, isEnabled: change === 'enable' }
-  if (rootPassword !== undefined) builder.auth = { ...builder.auth, rootPassword }
-}
-
-/** Event handlers that track the results of etcdctl commands. */
-export const etcdctlHandlers: { readonly 'etcdctl.exited': Handler<'etcdctl.exited'> } = {
-  'etcdctl.exited': (builder, { id, code, output }, { at, seq }) => {
-    const command = builder.runningCommands.get(id)
-    if (command === undefined) return
-    builder.runningCommands.delete(id)
-    const type = commandType(command)
-    builder.hasLifetimes ||= type === 'lease grant'
-    const [url = ''] = command.endpoints
-    const kept = builder.failedCommands.filter(
-      (other) =>
-        commandType(other) !== type && !(type === 'alarm disarm' && /space/.test(other.output)),
-    )
-    if (code === 0) {
-      if (!id.startsWith('fix:')) builder.failedCommands = kept
-      const [verb, key = '', value = ''] = command.args.filter((arg) => !arg.startsWith('-'))
-      recordAuth(builder, command)
-      const path = `/${key.replace(/^\//, '')}`
-      if (verb === 'put' && !id.startsWith('fix:')) {
-        builder.writtenKeys.set(`v3 ${key}`, value)
-        builder.lastWriteAt = at
-      }
-      if (verb === 'get' && output === '' && builder.writtenKeys.has(`v2 ${path}`)) {
-        builder.failedCommands = [...kept, { ...command, at, seq, output }]
-      }
-      // etcd 3.4 allows at most one learner.
-      if (type === 'member promote') builder.learners.clear()
-      if (type === 'member remove') clearFailedRequests(builder, toMemberRemove(command, ''))
-      if (type !== 'member add') return
-      clearFailedRequests(builder, toMemberAdd(command, ''))
-      if (command.args.includes('--learner')) builder.learners.add(peerUrlIn(command))
-      return
-    }
-    // Fix verification judges its own commands.
-    if (id.startsWith('fix:')) return
-    if (ETCDCTL_TIMEOUT.test(output)) builder.failures.push({ at, seq, id, url })
-    if (/not enough started members|unhealthy cluster/.test(output)) {
-      recordFailedRequest(
-        builder,
-        type === 'member remove' ? toMemberRemove(command, output) : toMemberAdd(command, output),
-      )
-    } else builder.failedCommands = [...kept, { ...command, at, seq, output: output.trim() }]
-  },
+function recordAuth(builder: FactsBuilder, { name, positionals, flags }: EtcdctlCommand): void {
+  if (isOneOf(name, 'auth enable', 'auth disable')) {
+    builder.auth = { ...builder.auth, isEnabled: name === 'auth enable' }
+  }
+  if (name !== 'user add') return
+  const [user, ...password] = (positionals[0] ?? '').split(':')
+  const rootPassword = flags.get('new-user-password') ?? password.join(':')
+  if (user === 'root' && rootPassword !== '') builder.auth = { ...builder.auth, rootPassword }
 }
 
 /**
  * Converts `member add` to the equivalent v2 members API request, so that the rules handle both
  * alike.
  */
-const toMemberAdd = (command: FailedCommand, body: string): ClientRequest => {
-  const { at, seq, id, via, endpoints } = command
+function toMemberAdd(command: EtcdctlCommand): ClientRequest {
+  const { at, seq, id, via, endpoints, flags, output: body } = command
   const url = `${endpoints[0]}/v2/members`
-  const requestBody = JSON.stringify({ peerURLs: [peerUrlIn(command)] })
+  const requestBody = JSON.stringify({ peerURLs: [flags.get('peer-urls') ?? ''] })
   return { at, seq, id, via, method: 'POST', url, requestBody, status: 500, failure: null, body }
 }
 
-const toMemberRemove = (command: FailedCommand, body: string): ClientRequest => {
-  const { args, endpoints } = command
-  const url = `${endpoints[0]}/v2/members/${args.at(-1)}`
-  return { ...toMemberAdd(command, body), method: 'DELETE', url, requestBody: '' }
+function toMemberRemove(command: EtcdctlCommand): ClientRequest {
+  const { positionals, endpoints } = command
+  const url = `${endpoints[0]}/v2/members/${positionals[0]}`
+  return { ...toMemberAdd(command), method: 'DELETE', url, requestBody: '' }
 }

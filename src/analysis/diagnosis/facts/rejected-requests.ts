@@ -1,6 +1,6 @@
 import { hostPortOf, isLoopbackAddress, portOf } from '../../../base/address.ts'
 import { truncate } from '../../../base/text/truncate.ts'
-import type { ClientRequest, Fact, FailedCommand, RunFacts } from './facts.ts'
+import type { ClientRequest, EtcdctlCommand, Fact, RunFacts } from './facts.ts'
 import { findMachineByUrl, mainClusterId, membersOf, runningEtcdOn } from './members.ts'
 import { computeQuorum } from './quorum.ts'
 
@@ -8,7 +8,7 @@ import { computeQuorum } from './quorum.ts'
 export const ETCDCTL_TIMEOUT = /context deadline exceeded/
 
 /** Formats an etcdctl command line, truncating the arguments to 40 characters. */
-export const formatCommand = ({ args }: Pick<FailedCommand, 'args'>): string => {
+export const formatCommand = ({ args }: Pick<EtcdctlCommand, 'args'>): string => {
   const text = args.join(' ')
   return `etcdctl ${truncate(text, 40)}`
 }
@@ -19,7 +19,7 @@ export const formatCommand = ({ args }: Pick<FailedCommand, 'args'>): string => 
  */
 export const findCommandErrors = (
   facts: RunFacts,
-): readonly (Fact & { readonly machine: string; readonly command: FailedCommand })[] =>
+): readonly (Fact & { readonly machine: string; readonly command: EtcdctlCommand })[] =>
   facts.failedCommands
     .filter(({ output }) => !ETCDCTL_TIMEOUT.test(output))
     .map((command) => {

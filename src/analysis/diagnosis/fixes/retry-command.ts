@@ -1,5 +1,5 @@
 import { hostPortOf } from '../../../base/address.ts'
-import type { ClientRequest, FailedCommand, RunFacts } from '../facts/facts.ts'
+import type { ClientRequest, EtcdctlCommand, RunFacts } from '../facts/facts.ts'
 import type { Finding } from '../rule.ts'
 import type { Fix, PlannedStep } from './fix.ts'
 import type { PlainStep } from './step.ts'
@@ -12,7 +12,7 @@ export type CommandFinding = Pick<
 
 /** Runs etcdctl with other arguments, on the machine and endpoints of a failed command. */
 export const commandLike = (
-  { via, endpoints }: Pick<FailedCommand, 'via' | 'endpoints'>,
+  { via, endpoints }: Pick<EtcdctlCommand, 'via' | 'endpoints'>,
   args: readonly string[],
 ): Extract<PlainStep, { readonly kind: 'etcdctl' }> => ({
   kind: 'etcdctl',

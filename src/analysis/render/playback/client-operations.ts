@@ -1,5 +1,7 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { RequestAction } from '../../../world/runtime/action.ts'
+import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
 import { describeEtcdctlCall, formatEtcdctlExit, formatEtcdctlOutput } from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {
@@ -27,74 +29,67 @@ export interface OperationState {
   readonly text: string
 }
 
-type Event = TraceRecord['event']
-/**
- * Returns the new state of one operation after an event, or undefined if the event does not affect
- * the operation.
- */
-type OperationTracker = (event: Event) => Omit<OperationState, 'seq'> | undefined
-
 /** Finds the client operations of a run, in the order in which they start. */
 export function findClientOperations(
   events: readonly TraceRecord[],
   machines: readonly PlaybackMachine[],
 ): readonly ClientOperation[] {
-  const operations: ClientOperation[] = []
-  const open = new Map<
-    string,
-    { readonly states: OperationState[]; readonly track: OperationTracker }
-  >()
-  const endpoints = new Map<string, readonly string[]>()
-  for (const { seq, machine, event } of events) {
-    // Skip the requests that the discovery service sends to its own etcd backend.
-    if (machine === 'discovery') continue
-    if (event.kind === 'action.applied' && event.action.kind === 'etcdctl') {
-      endpoints.set(event.action.id, event.action.endpoints)
-    }
+  const outcomes = new Map<string, RequestOutcome>()
+  const operations = new Map<RequestAction, ClientOperation & { states: OperationState[] }>()
+  for (const recorded of events) {
+    const outcome = updateOutcomes(outcomes, recorded)
+    if (outcome === undefined) continue
+    const { seq, event } = recorded
+    const { action } = outcome
     if (event.kind === 'client.requested' || event.kind === 'etcdctl.started') {
-      const [url = '', other] = 'url' in event ? [event.url] : (endpoints.get(event.id) ?? [])
-      const host = other === undefined ? hostOf(url) : ''
-      const isLocal = isLocalAddress(host)
-      const target = machines.find(({ name, ip }) =>
-        isLocal ? name === machine : host !== '' && (ip === host || name === host),
-      )
-      const [{ description, value }, track] = startTracking(event)
-      const states: OperationState[] = [{ seq, kind: 'pending', text: 'waiting' }]
-      const request = value === '' ? description : `${description}: ${value}`
-      operations.push({ request, via: target?.name ?? '', states })
-      open.set(event.id, { states, track })
-    } else if ('id' in event && typeof event.id === 'string') {
-      const operation = open.get(event.id)
-      const state = operation?.track(event)
-      if (state !== undefined) operation?.states.push({ seq, ...state })
+      const { description, value } =
+        event.kind === 'client.requested' ? describeClientCall(event) : describeEtcdctlCall(event)
+      operations.set(action, {
+        request: value === '' ? description : `${description}: ${value}`,
+        via: findContactedMachine(outcome, machines),
+        states: [{ seq, kind: 'pending', text: 'waiting' }],
+      })
     }
+    const state = toOperationState(outcome, event)
+    if (state !== undefined) operations.get(action)?.states.push({ seq, ...state })
   }
-  return operations
+  return [...operations.values()]
 }
 
-function startTracking(
-  start: Extract<Event, { readonly kind: 'client.requested' | 'etcdctl.started' }>,
-): readonly [ClientCall, OperationTracker] {
-  if (start.kind === 'client.requested') {
-    const call = describeClientCall(start)
-    const track: OperationTracker = (event) => {
-      if (event.kind === 'client.failed') {
-        return { kind: 'failed', text: formatConnectionFailure(event.failure) }
-      }
-      if (event.kind !== 'client.responded') return undefined
-      return toResult(call, formatCompletedCall(call, event), isErrorResponse(call, event))
-    }
-    return [call, track]
+/** Returns the machine that a request is sent to, or an empty string if there are several. */
+function findContactedMachine(
+  { action, http }: RequestOutcome,
+  machines: readonly PlaybackMachine[],
+): string {
+  const [url, other] = action.kind === 'etcdctl' ? action.endpoints : [http?.event.url]
+  if (url === undefined || other !== undefined) return ''
+  const host = hostOf(url)
+  const isLocal = isLocalAddress(host)
+  const target = machines.find(({ name, ip }) =>
+    isLocal ? name === action.from : ip === host || name === host,
+  )
+  return target?.name ?? ''
+}
+
+/** Returns the state of an operation after one of its events, if the event changes it. */
+function toOperationState(
+  { action, http }: RequestOutcome,
+  event: TraceEvent,
+): Omit<OperationState, 'seq'> | undefined {
+  if (event.kind === 'client.failed') {
+    return { kind: 'failed', text: formatConnectionFailure(event.failure) }
   }
-  const call = describeEtcdctlCall(start)
-  const track: OperationTracker = (event) => {
-    if (event.kind === 'etcdctl.output') {
-      return { kind: 'pending', text: formatEtcdctlOutput(call, event.text) }
-    }
-    if (event.kind !== 'etcdctl.exited') return undefined
-    return toResult(call, formatEtcdctlExit(call, event), event.code !== 0)
+  if (event.kind === 'client.responded' && http !== null) {
+    const call = describeClientCall(http.event)
+    return toResult(call, formatCompletedCall(call, event), isErrorResponse(call, event))
   }
-  return [call, track]
+  if (action.kind !== 'etcdctl') return undefined
+  const call = describeEtcdctlCall(action)
+  if (event.kind === 'etcdctl.output') {
+    return { kind: 'pending', text: formatEtcdctlOutput(call, event.text) }
+  }
+  if (event.kind !== 'etcdctl.exited') return undefined
+  return toResult(call, formatEtcdctlExit(call, event), event.code !== 0)
 }
 
 /**

@@ -3,18 +3,14 @@ import type { SimTime } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/runtime/action.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { collectOutcomes, type RequestOutcome } from '../../request-outcome.ts'
 import { formatAction, formatHealedFault, isFault } from '../format-action.ts'
 import {
   formatConnectionFailure,
   formatDiscoveryFailure,
   formatExitStatus,
 } from '../format-event.ts'
-import {
-  type ClientCall,
-  describeClientCall,
-  formatCompletedCall,
-  formatFailedCall,
-} from '../format-http.ts'
+import { describeClientCall, formatCompletedCall, formatFailedCall } from '../format-http.ts'
 
 /** An event that changes the course of a run, with a one-sentence description. */
 export interface KeyEvent {
@@ -35,7 +31,7 @@ interface ScanState {
   readonly campaigns: Map<string, TraceRecord>
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
-  readonly calls: Map<string, ClientCall>
+  readonly outcomes: ReadonlyMap<string, RequestOutcome>
   /** Machine names, keyed by member name and member ID. */
   readonly hosts: Map<string, string>
   /** Faults that have an ID, by that ID. */
@@ -54,7 +50,7 @@ export function findKeyEvents(
   const state: ScanState = {
     campaigns: new Map(),
     emitted: new Set(),
-    calls: new Map(),
+    outcomes: collectOutcomes(events),
     hosts: new Map(),
     faults: new Map(),
   }
@@ -161,19 +157,16 @@ function describeMemberEvent(
       return `${machine} joins the cluster.`
     case 'standby.started':
       return `${machine} becomes a standby because the cluster is full.`
-    case 'client.requested':
-      state.calls.set(event.id, describeClientCall(event))
-      return undefined
-    case 'client.responded': {
-      const call = state.calls.get(event.id)
-      return call && `Through ${machine}, a client ${formatCompletedCall(call, event)}.`
-    }
+    case 'client.responded':
     case 'client.failed': {
-      const call = state.calls.get(event.id)
-      return (
-        call &&
-        `Through ${machine}, a client ${formatFailedCall(call, formatConnectionFailure(event.failure))}.`
-      )
+      const request = state.outcomes.get(event.id)?.http?.event
+      if (request === undefined) return undefined
+      const call = describeClientCall(request)
+      const result =
+        event.kind === 'client.responded'
+          ? formatCompletedCall(call, event)
+          : formatFailedCall(call, formatConnectionFailure(event.failure))
+      return `Through ${machine}, a client ${result}.`
     }
     default:
       return undefined

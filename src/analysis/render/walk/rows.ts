@@ -1,8 +1,10 @@
+import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
+import { collectOutcomes, type RequestOutcome } from '../../request-outcome.ts'
 import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
 import {
   describeEtcdctlCall,
@@ -27,7 +29,6 @@ import type { Label } from '../label.ts'
 import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
-import { findSlowCalls } from '../slow-calls.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 import { ReplicationRows } from './replication-rows.ts'
 import { type ArrowRow, DISCOVERY, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
@@ -36,16 +37,12 @@ import { type ArrowRow, DISCOVERY, type MarkerRow, OPERATOR, type WalkRow } from
 interface RowState {
   /** In-flight HTTP requests, by exchange ID. */
   readonly requests: Map<number, HttpRequested>
-  /** Pending client requests, by request ID. */
-  readonly calls: Map<string, ClientCall>
+  /** The final outcome of each client request, by request ID. */
+  readonly outcomes: ReadonlyMap<string, RequestOutcome>
   /** Running etcdctl commands, by ID. */
   readonly commands: Map<string, EtcdctlCall>
   /** IDs of `lease keep-alive` commands whose first renewal has been shown. */
   readonly renewing: Set<string>
-  /** IDs of requests that get a "pending" row before their result. */
-  readonly slow: ReadonlySet<string>
-  /** The machine from which each external client's request is sent, by request ID. */
-  readonly callers: Map<string, string>
   /** Machine names, keyed by registered name or member ID. */
   readonly owners: Map<string, string>
   /**
@@ -68,6 +65,9 @@ interface RowState {
 /** Further rows are only counted. */
 const MAX_ROWS = 2000
 
+/** A request that takes longer than this gets a "pending" row before its result. */
+const SLOW_THRESHOLD_US = seconds(1)
+
 /** Events that the replication rows cover. */
 const ENTRY_KINDS: ReadonlySet<string> = new Set(['raft.appended', 'store.changed'])
 
@@ -83,11 +83,9 @@ export function buildWalkRows(
   const rows: WalkRow[] = []
   const state: RowState = {
     requests: new Map(),
-    calls: new Map(),
-    callers: new Map(),
+    outcomes: collectOutcomes(events),
     commands: new Map(),
     renewing: new Set(),
-    slow: findSlowCalls(events),
     owners: new Map(),
     removed: new Set(),
     isServiceShown: events.some(({ machine }) => machine === `${DISCOVERY}-2`),
@@ -189,11 +187,10 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
     case 'member.removed':
       return removalRow(state, recorded, event.member)
     case 'client.requested': {
-      if (state.calls.has(event.id)) return undefined
-      const call = describeClientCall({ ...event, url: withNames(state, event.url) })
-      state.calls.set(event.id, call)
-      if (!state.slow.has(event.id)) return undefined
-      return clientMarker(recorded, { text: formatPendingCall(call), isFault: false })
+      const outcome = state.outcomes.get(event.id)
+      if (outcome?.action.kind === 'member' || !isSlow(outcome, t)) return undefined
+      const text = formatPendingCall(describeHttpRequest(state, event.id))
+      return clientMarker(recorded, { text, isFault: false })
     }
     case 'client.responded':
     case 'client.failed':
@@ -203,11 +200,6 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
     case 'etcdctl.exited':
       return commandRow(state, recorded, event)
     case 'action.applied':
-      if (event.action.kind === 'member') {
-        const { kind, member } = event.action.change
-        state.calls.set(event.action.id, { description: `${kind} ${member}`, value: '' })
-      }
-      if (event.action.kind === 'raw-request') state.callers.set(event.action.id, event.action.from)
       if (event.action.kind === 'disconnect') {
         return unlessRepeated(state, event.action.id, cancelledRow(state, t, event.action.id))
       }
@@ -284,14 +276,14 @@ function arrow(
 
 /** Creates the row for an etcdctl event, on the lane of the machine that runs the command. */
 function commandRow(
-  { commands, renewing, slow }: RowState,
+  { commands, renewing, outcomes }: RowState,
   recorded: TraceRecord,
   event: EtcdctlEvent,
 ): MarkerRow | undefined {
   if (event.kind === 'etcdctl.started') {
     const command = describeEtcdctlCall(event)
     commands.set(event.id, command)
-    if (!slow.has(event.id)) return undefined
+    if (!isSlow(outcomes.get(event.id), recorded.t)) return undefined
     return clientMarker(recorded, { text: formatPendingCall(command), isFault: false })
   }
   const command = commands.get(event.id)
@@ -316,14 +308,32 @@ function commandRow(
 function clientRow(state: RowState, recorded: TraceRecord): MarkerRow | undefined {
   const { event } = recorded
   if (event.kind !== 'client.failed' && event.kind !== 'client.responded') return undefined
-  const call = state.calls.get(event.id) ?? { description: 'client', value: '' }
-  state.calls.delete(event.id)
+  const call = describeHttpRequest(state, event.id)
   if (event.kind === 'client.responded') {
     const isFault = isErrorResponse(call, event)
     return clientMarker(recorded, { text: formatCompletedCall(call, event), isFault })
   }
   const [reason] = failureLabel(event.failure)
   return clientMarker(recorded, { text: formatFailedCall(call, reason), isFault: true })
+}
+
+/** Returns true if a request that started at `startedAt` got its first result late or never. */
+function isSlow(outcome: RequestOutcome | undefined, startedAt: SimTime): boolean {
+  if (outcome === undefined) return false
+  const firstResultAt = outcome.firstOutputAt ?? outcome.endedAt
+  return firstResultAt === null || firstResultAt - startedAt > SLOW_THRESHOLD_US
+}
+
+function describeHttpRequest(state: RowState, id: string): ClientCall {
+  const outcome = state.outcomes.get(id)
+  if (outcome?.action.kind === 'member') {
+    const { kind, member } = outcome.action.change
+    return { description: `${kind} ${member}`, value: '' }
+  }
+  const request = outcome?.http?.event
+  // A diagram of a time range can include a response without its request.
+  if (request === undefined) return { description: 'client', value: '' }
+  return describeClientCall({ ...request, url: withNames(state, request.url) })
 }
 
 function clientMarker(
@@ -358,7 +368,7 @@ function unlessRepeated(
   id: string,
   row: MarkerRow | undefined,
 ): MarkerRow | undefined {
-  if (row === undefined || !state.callers.has(id)) return row
+  if (row === undefined || state.outcomes.get(id)?.action.kind !== 'raw-request') return row
   const lane = `client on ${row.actor}`
   if (state.lastMarkers.get(lane) === row.label[0]) return undefined
   state.lastMarkers.set(lane, row.label[0])
@@ -367,10 +377,11 @@ function unlessRepeated(
 
 /** Creates the row for an external client that disconnects while its request is still pending. */
 function cancelledRow(state: RowState, t: number, id: string): MarkerRow | undefined {
-  const [call, actor] = [state.calls.get(id), state.callers.get(id)]
-  if (call === undefined || actor === undefined) return undefined
-  state.calls.delete(id)
-  const label: Label = [formatFailedCall(call, 'cancelled')]
+  const outcome = state.outcomes.get(id)
+  if (outcome?.action.kind !== 'raw-request') return undefined
+  if (outcome.http === null || !outcome.isDisconnected) return undefined
+  const actor = outcome.action.from
+  const label: Label = [formatFailedCall(describeHttpRequest(state, id), 'cancelled')]
   return { kind: 'marker', t, actor, sign: '✗', label, style: 'fault', isClient: true }
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { isNode, type Node, parseDocument } from 'yaml'
+import { isSuccessStatus } from '../../../analysis/request-outcome.ts'
 import { throwIssue } from '../../../base/errors.ts'
-import { isSuccessStatus } from '../../../harness/run/assertions/request-outcome.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { pathKind } from '../path-kind.ts'

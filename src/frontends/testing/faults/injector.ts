@@ -2,12 +2,9 @@ import { formatAction, formatHealedFault } from '../../../analysis/render/format
 import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
-import {
-  isFault,
-  isKnownAction,
-  isRequestAction,
-} from '../../../harness/scenario/steps/registry.ts'
+import { isFault, isKnownAction } from '../../../harness/scenario/steps/registry.ts'
 import type { Action } from '../../../world/runtime/action.ts'
+import { isRequestAction } from '../../../world/runtime/action.ts'
 import { requireHost } from '../cluster.ts'
 import { toMicros } from '../duration.ts'
 import type { Call, CallListener } from '../network/calls.ts'

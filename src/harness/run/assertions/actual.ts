@@ -1,3 +1,4 @@
+import { hasFailed, type RequestOutcome, readOutput } from '../../../analysis/request-outcome.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'
@@ -7,7 +8,6 @@ import { formatFields } from '../../scenario/serialize-assertions.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import type { History } from './history.ts'
-import { hasFailed, type RequestOutcome, readOutput } from './request-outcome.ts'
 import { matchesOutput, trimFinalNewline } from './text.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>

@@ -1,8 +1,3 @@
-import type { SimTime } from '../../../base/time.ts'
-import { matchesPattern } from '../../../world/runtime/pattern.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
-import type { HistoryAssertion } from '../../scenario/timing.ts'
 import {
   advanceOutcome,
   getLifetime,
@@ -11,7 +6,12 @@ import {
   type RequestOutcome,
   readOutput,
   requestIdOf,
-} from './request-outcome.ts'
+} from '../../../analysis/request-outcome.ts'
+import type { SimTime } from '../../../base/time.ts'
+import { matchesPattern } from '../../../world/runtime/pattern.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
+import type { HistoryAssertion } from '../../scenario/timing.ts'
 import { matchesOutput, matchesText } from './text.ts'
 
 /** What the events so far mean for one history assertion. */
@@ -32,7 +32,7 @@ export const EMPTY_HISTORY: History = { count: 0, lastMatch: null, request: null
 export function canMatchKind(assertion: Assertion, kind: string): boolean {
   if (assertion.kind === 'journal') return kind === 'journal.line'
   if (assertion.kind === 'exit') return kind === 'process.exited'
-  if ('id' in assertion) return REQUEST_EVENT_KINDS.has(kind)
+  if ('id' in assertion) return (REQUEST_EVENT_KINDS as ReadonlySet<string>).has(kind)
   return assertion.kind === 'event' && kind === assertion.pattern.kind
 }
 

@@ -8,6 +8,7 @@
 import type * as z from 'zod'
 import { assert } from '../../../base/assert.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
+import { isRequestAction } from '../../../world/runtime/action.ts'
 import { CLIENT_STEPS } from './clients.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
 import { DISCOVERY_STEPS } from './discovery.ts'
@@ -83,19 +84,6 @@ export const isKnownAction = (action: Action): boolean =>
 /** Returns true if the action is a fault, which lasts until it is healed or expires. */
 export const isFault = (action: Action): action is Fault =>
   action.kind !== 'trigger' && SERIALIZERS[getStepType(action)].isFault
-
-export type RequestAction = ActionOfKind<'request' | 'member' | 'etcdctl' | 'raw-request'>
-
-const REQUEST_KINDS: ReadonlySet<Action['kind']> = new Set<RequestAction['kind']>([
-  'request',
-  'member',
-  'etcdctl',
-  'raw-request',
-])
-
-/** Returns true if the action sends a request, and therefore has a named response. */
-export const isRequestAction = (action: Action): action is RequestAction =>
-  REQUEST_KINDS.has(action.kind)
 
 /**
  * The kinds of action, other than requests, that can have no effect, such as `resume` on a machine

@@ -1,3 +1,4 @@
+import { parseV2KeyRequest } from '../../facts/parse-request.ts'
 import { formatCommand } from '../../facts/rejected-requests.ts'
 import { fixOf } from '../../fixes/fix.ts'
 import { commandLike } from '../../fixes/retry-command.ts'
@@ -20,7 +21,7 @@ export const wrongApiVersion: DiagnosisRule = {
       const keyspaceNote = 'the two APIs have separate keyspaces'
       if (symptom.kind === 'request-failed' && symptom.request.status === 404) {
         const { url, via, id } = symptom.request
-        const key = /\/v2\/keys(\/[^?]*)/.exec(url)?.[1] ?? ''
+        const key = parseV2KeyRequest(url, '')?.key ?? ''
         const value =
           facts.writtenKeys.get(`v3 ${key}`) ?? facts.writtenKeys.get(`v3 ${key.slice(1)}`)
         if (value === undefined) return []
@@ -44,7 +45,7 @@ export const wrongApiVersion: DiagnosisRule = {
       }
       if (symptom.kind !== 'command-failed' || symptom.command.output !== '') return []
       const { command } = symptom
-      const key = command.args.filter((arg) => !arg.startsWith('-'))[1] ?? ''
+      const [key = ''] = command.positionals
       const value = facts.writtenKeys.get(`v2 /${key.replace(/^\//, '')}`) ?? ''
       return [
         {

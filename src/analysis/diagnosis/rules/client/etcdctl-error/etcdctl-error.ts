@@ -3,7 +3,7 @@
 // This file matches etcdctl's output against etcd's error messages and defines the rule. quota.ts
 // explains an exceeded space quota, and revision.ts explains errors about revisions.
 
-import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
+import type { EtcdctlCommand, RunFacts } from '../../../facts/facts.ts'
 import { formatCommand } from '../../../facts/rejected-requests.ts'
 import type { Fix } from '../../../fixes/fix.ts'
 import { fixOf, restartAll } from '../../../fixes/fix.ts'
@@ -18,7 +18,7 @@ type CommandFailure = Extract<Symptom, { readonly kind: 'command-failed' }>
 
 interface ErrorPattern {
   readonly pattern: RegExp
-  readonly describe: (facts: RunFacts, command: FailedCommand) => CommandFinding
+  readonly describe: (facts: RunFacts, command: EtcdctlCommand) => CommandFinding
 }
 
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/rpctypes/error.go. */
@@ -71,8 +71,8 @@ const PATTERNS: readonly ErrorPattern[] = [
   },
 ]
 
-function leaseFixes(command: FailedCommand): readonly Fix[] {
-  if (command.args[0] !== 'put') return []
+function leaseFixes(command: EtcdctlCommand): readonly Fix[] {
+  if (command.name !== 'put') return []
   const again = command.args.map((arg) => (arg.startsWith('--lease=') ? '--lease=$lease' : arg))
   const grant = { ...commandLike(command, ['lease', 'grant', '60']), leaseVariable: 'lease' }
   return [insteadOfRequest(grant, commandLike(command, again))]

@@ -1,4 +1,4 @@
-import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
+import type { EtcdctlCommand, RunFacts } from '../../../facts/facts.ts'
 import { fixOf, restartAll } from '../../../fixes/fix.ts'
 import type { CommandFinding } from '../../../fixes/retry-command.ts'
 import { commandLike } from '../../../fixes/retry-command.ts'
@@ -10,7 +10,7 @@ const ALARM_NOTE = 'The NOSPACE alarm rejects all writes until it is disarmed.'
  * Describes an exceeded space quota. The fix depends on whether live keys or old revisions fill the
  * database.
  */
-export function describeDatabaseFull(facts: RunFacts, command: FailedCommand): CommandFinding {
+export function describeDatabaseFull(facts: RunFacts, command: EtcdctlCommand): CommandFinding {
   const commands: readonly (readonly string[])[] = [
     ['compaction', `${estimateRevision(facts)}`],
     ['defrag', '--cluster'],
@@ -48,23 +48,15 @@ export function describeDatabaseFull(facts: RunFacts, command: FailedCommand): C
  * Returns the total bytes that etcdctl has written, and the bytes in the latest version of each
  * key.
  */
-function writtenBytes({ events }: RunFacts): { readonly all: number; readonly live: number } {
-  const commands = new Map<string, { readonly key: string; readonly size: number }>()
+function writtenBytes(facts: RunFacts): { readonly all: number; readonly live: number } {
   const latest = new Map<string, number>()
   let all = 0
-  for (const { event } of events) {
-    if (event.kind === 'action.applied' && event.action.kind === 'etcdctl') {
-      const { id, args, input } = event.action
-      const [verb, key = '', value = input] = args.filter((arg) => !arg.startsWith('-'))
-      if (verb === 'put' || verb === 'del') {
-        commands.set(id, { key, size: verb === 'put' ? key.length + value.length : 0 })
-      }
-    }
-    const write =
-      event.kind === 'etcdctl.exited' && event.code === 0 ? commands.get(event.id) : undefined
-    if (write === undefined) continue
-    all += write.size
-    latest.set(write.key, write.size)
+  for (const { name, positionals, input } of facts.succeededCommands) {
+    if (name !== 'put' && name !== 'del') continue
+    const [key = '', value = input] = positionals
+    const size = name === 'put' ? key.length + value.length : 0
+    all += size
+    latest.set(key, size)
   }
   return { all, live: [...latest.values()].reduce((sum, size) => sum + size, 0) }
 }

@@ -1,21 +1,19 @@
-import type { FailedCommand, RunFacts } from '../../../facts/facts.ts'
+import type { EtcdctlCommand, RunFacts } from '../../../facts/facts.ts'
 import { formatCommand } from '../../../facts/rejected-requests.ts'
 import type { CommandFinding } from '../../../fixes/retry-command.ts'
 import { commandLike, insteadOfRequest } from '../../../fixes/retry-command.ts'
 
 /** Returns a lower bound on the current revision: each acknowledged put creates one. */
-export const estimateRevision = ({ events }: RunFacts): number =>
-  events.filter(
-    ({ event }) => event.kind === 'etcdctl.exited' && event.code === 0 && event.output === 'OK\n',
-  ).length + 1
+export const estimateRevision = ({ succeededCommands }: RunFacts): number =>
+  succeededCommands.filter(({ name }) => name === 'put').length + 1
 
 /** Describes a command that requests a compacted or future revision. */
-export function describeBadRevision(facts: RunFacts, command: FailedCommand): CommandFinding {
-  const { args, output } = command
+export function describeBadRevision(facts: RunFacts, command: EtcdctlCommand): CommandFinding {
+  const { args, positionals, flags, output } = command
   const isFuture = output.includes('future')
   const name = isFuture ? 'future-revision' : 'compacted-revision'
-  const [verb, target] = args.filter((arg) => !arg.startsWith('-'))
-  if (verb === 'compaction') {
+  if (command.name === 'compaction') {
+    const [target] = positionals
     const last = estimateRevision(facts)
     return {
       name,
@@ -26,10 +24,10 @@ export function describeBadRevision(facts: RunFacts, command: FailedCommand): Co
       fixText: isFuture
         ? 'Use an existing revision. "etcdctl endpoint status -w json" shows the current one.'
         : 'No action is needed. To discard more history, compact at a later revision.',
-      fixes: isFuture ? [insteadOfRequest(commandLike(command, [verb, `${last}`]))] : [],
+      fixes: isFuture ? [insteadOfRequest(commandLike(command, ['compaction', `${last}`]))] : [],
     }
   }
-  const revision = /--rev=(\d+)/.exec(args.join(' '))?.[1] ?? 'N'
+  const revision = flags.get('rev') ?? 'N'
   const now = ['get', ...args.slice(1).filter((arg) => !arg.startsWith('--rev'))]
   return {
     name,

@@ -1,39 +1,70 @@
-import type { SimTime } from '../../../base/time.ts'
-import { parseEtcdctlArgs } from '../../../etcd/etcdctl/command-line.ts'
-import { type ConnectionFailure, decodeUtf8 } from '../../../sim/network/http.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import { isRequestAction, type RequestAction } from '../../scenario/steps/registry.ts'
+// The record of a client request.
+//
+// A request begins with one of four actions (`request`, `member`, `raw-request`, `etcdctl`) and ends
+// with one of three events (`client.responded`, `client.failed`, `etcdctl.exited`). `advanceOutcome`
+// folds these and the events in between into a `RequestOutcome`. Assertions, diagnosis, renderers
+// and front ends read that record instead of pairing the events themselves.
 
-/** What has become of an HTTP request or etcdctl command so far. */
+import type { SimTime } from '../base/time.ts'
+import { parseEtcdctlArgs } from '../etcd/etcdctl/command-line.ts'
+import { type ConnectionFailure, decodeUtf8, type Headers } from '../sim/network/http.ts'
+import { isRequestAction, type RequestAction } from '../world/runtime/action.ts'
+import type { TraceEvent, TraceRecord } from '../world/runtime/trace-record.ts'
+
+/** The state of an HTTP request or etcdctl command, after the events seen so far. */
 export interface RequestOutcome {
   readonly action: RequestAction
+  /** When the action was applied. */
   readonly sentAt: SimTime
-  /** Null while it is pending or streaming. */
+  /**
+   * The `client.requested` event, with the method and URL. Null for etcdctl, and until the client
+   * sends the request: a `member` action first looks up the member ID.
+   */
+  readonly http: TraceRecord<Extract<TraceEvent, { readonly kind: 'client.requested' }>> | null
+  /** When a command first printed output before exiting, or null if it has not. */
+  readonly firstOutputAt: SimTime | null
+  /** Null while the request is pending or streaming. */
   readonly endedAt: SimTime | null
   readonly status: number | null
+  /** The response headers. */
+  readonly headers: Headers
   readonly failure: ConnectionFailure | null
   readonly exitCode: number | null
   /** The output of a command, or the bytes of a response body. See `readOutput`. */
   readonly text: string
-  /** True if a `disconnect` step ended it. */
+  /** True if a `disconnect` step ended the request. */
   readonly isDisconnected: boolean
 }
 
-/** The kinds of events that change a `RequestOutcome`. */
-export const REQUEST_EVENT_KINDS: ReadonlySet<string> = new Set([
+const NO_RESULT = {
+  http: null,
+  firstOutputAt: null,
+  endedAt: null,
+  status: null,
+  headers: [],
+  failure: null,
+  exitCode: null,
+  text: '',
+  isDisconnected: false,
+} as const
+
+/** The kinds of events that belong to a request. */
+export const REQUEST_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([
   'action.applied',
+  'client.requested',
   'client.head',
   'client.chunk',
   'client.responded',
   'client.failed',
+  'etcdctl.started',
   'etcdctl.output',
   'etcdctl.exited',
-])
+] as const)
 
 /** Matches the limit on the text in `client.responded` and `etcdctl.exited` events. */
 const MAX_TEXT_LENGTH = 1_048_576
 
-/** Returns the name of the request that an event is about, if any. */
+/** Returns the ID of the request that an event is about, if any. */
 export function requestIdOf({ event }: TraceRecord): string | undefined {
   if (!REQUEST_EVENT_KINDS.has(event.kind)) return undefined
   if (event.kind !== 'action.applied') return 'id' in event ? event.id : undefined
@@ -47,11 +78,11 @@ export function requestIdOf({ event }: TraceRecord): string | undefined {
  */
 export function advanceOutcome(
   outcome: RequestOutcome | null,
-  { t, event }: TraceRecord,
+  recorded: TraceRecord,
 ): RequestOutcome | null {
+  const { t, event } = recorded
   if (event.kind === 'action.applied' && isRequestAction(event.action)) {
-    const empty = { endedAt: null, status: null, failure: null, exitCode: null, text: '' }
-    return { action: event.action, sentAt: t, ...empty, isDisconnected: false }
+    return { action: event.action, sentAt: t, ...NO_RESULT }
   }
   if (outcome === null || outcome.endedAt !== null) return outcome
   const append = (more: string): RequestOutcome =>
@@ -59,14 +90,22 @@ export function advanceOutcome(
   switch (event.kind) {
     case 'action.applied':
       return { ...outcome, isDisconnected: true }
+    case 'client.requested':
+      return { ...outcome, http: { ...recorded, event } }
     case 'client.head':
-      return { ...outcome, status: event.status }
+      return { ...outcome, status: event.status, headers: event.headers }
     case 'client.chunk':
       return append(event.body)
     case 'etcdctl.output':
-      return append(event.text)
+      return { ...append(event.text), firstOutputAt: outcome.firstOutputAt ?? t }
     case 'client.responded':
-      return { ...outcome, endedAt: t, status: event.status, text: event.body }
+      return {
+        ...outcome,
+        endedAt: t,
+        status: event.status,
+        headers: event.headers,
+        text: event.body,
+      }
     case 'client.failed':
       return { ...outcome, endedAt: t, failure: event.failure }
     case 'etcdctl.exited':
@@ -74,6 +113,30 @@ export function advanceOutcome(
     default:
       return outcome
   }
+}
+
+/**
+ * Applies a trace record to `outcomes`, which is keyed by request ID. Returns the new outcome of the
+ * request that the record belongs to, or undefined if it belongs to none.
+ */
+export function updateOutcomes(
+  outcomes: Map<string, RequestOutcome>,
+  recorded: TraceRecord,
+): RequestOutcome | undefined {
+  const id = requestIdOf(recorded)
+  const outcome = id === undefined ? null : advanceOutcome(outcomes.get(id) ?? null, recorded)
+  if (outcome === null) return undefined
+  outcomes.set(outcome.action.id, outcome)
+  return outcome
+}
+
+/** Returns the latest outcome of each request in a trace, by request ID, in the order of sending. */
+export function collectOutcomes(
+  events: Iterable<TraceRecord>,
+): ReadonlyMap<string, RequestOutcome> {
+  const outcomes = new Map<string, RequestOutcome>()
+  for (const recorded of events) updateOutcomes(outcomes, recorded)
+  return outcomes
 }
 
 /** Returns the output or response body as text, from an offset into `outcome.text`. */
