@@ -10,5 +10,5 @@ steps:
   - { at: 7s, do: { start: { machine: m2, env: *listen, args: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", --initial-cluster-state=existing] } } }
   - { at: 10s, do: { etcdctl: { run: "put a 1", from: m2 } }, as: write }
 expect:
-  - { at: 17s, response: write, exit: 1, output: { contains: "rpc not supported for learner" } }
+  - { at: 17s, response: write, exit-code: 1, output: { contains: "rpc not supported for learner" } }
 duration: 17s
