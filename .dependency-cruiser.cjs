@@ -79,8 +79,8 @@ module.exports = {
       {
         path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
         // The wording of user-data warnings, which the trace records as a code and data, and
-        // event patterns, which are pure functions of a record.
-        pathNot: '^src/(machine/lint/messages|world/runtime/pattern)\\.ts$',
+        // event patterns and the properties of actions, which are pure functions of a record.
+        pathNot: '^src/(machine/lint/messages|world/runtime/(pattern|action-properties))\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     ),

@@ -6,7 +6,6 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { formatDuration } from '../src/base/text/duration.ts'
 import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
-import { isDisruptive } from '../src/harness/scenario/steps/registry.ts'
 import {
   type Action,
   builtinScenarios,
@@ -16,6 +15,7 @@ import {
   type Scenario,
   Simulation,
 } from '../src/node.ts'
+import { isDisruptive } from '../src/world/runtime/action-properties.ts'
 import { withoutTrigger } from '../src/world/runtime/triggers.ts'
 
 const START_BOOTS = 'The start step that follows powers the machine on by itself.'

@@ -8,7 +8,7 @@
 import type { SimTime } from '../base/time.ts'
 import { parseEtcdctlArgs } from '../etcd/etcdctl/command-line.ts'
 import { type ConnectionFailure, decodeUtf8, type Headers } from '../sim/network/http.ts'
-import { isRequestAction, type RequestAction } from '../world/runtime/action.ts'
+import { isRequestAction, type RequestAction } from '../world/runtime/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../world/runtime/trace-record.ts'
 
 /** The state of an HTTP request or etcdctl command, after the events seen so far. */

@@ -1,6 +1,7 @@
 import type { SimTime } from '../../base/time.ts'
 import type { ClientResponded } from '../../etcd/client/event.ts'
 import { type ConnectionFailure, getHeader } from '../../sim/network/http.ts'
+import { hasProperty } from '../../world/runtime/action-properties.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 
 /** The outcome of a v2 keys request, as the client saw it. */
@@ -107,7 +108,7 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
       case 'action.applied':
       case 'fault.healed':
         hasClockSkew ||= event.action.kind === 'clock-skew'
-        if (!CLIENT_ACTIONS.has(event.action.kind)) disturbances.push(t)
+        if (!hasProperty(event.action, 'traffic')) disturbances.push(t)
         break
       case 'store.changed':
       case 'store.expired': {
@@ -120,8 +121,6 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
   const history = { operations: [...operations.values()], changes, isV04 }
   return hasClockSkew ? history : { ...history, disturbances }
 }
-
-const CLIENT_ACTIONS: ReadonlySet<string> = new Set(['request', 'raw-request', 'etcdctl'])
 
 /** Host names of the discovery service. */
 const DISCOVERY_HOST = /^discovery(-\d+)?$/

@@ -1,6 +1,7 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import type { Micros } from '../../base/time.ts'
 import type { Action, Fault } from '../../world/runtime/action.ts'
+import { isFault } from '../../world/runtime/action-properties.ts'
 import { formatPattern } from '../../world/runtime/pattern.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -183,8 +184,6 @@ export function formatHealedFault({ durationUs: _, ...action }: Fault): string {
  * actions appear on the machine's lane instead.
  */
 export const isShownAsNote = ({ kind }: Action): boolean => FORMATS[kind].shows === 'note'
-
-export const isFault = (action: Action): action is Fault => action.kind in FAULTS
 
 /**
  * Formats a clock change: "jumps by 3s, drift 0 ppm", or "drifts by 200 ppm" if it does not jump.

@@ -1,5 +1,7 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import { hasProperty } from '../../world/runtime/action-properties.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
@@ -104,17 +106,11 @@ function withHostNames(recorded: TraceRecord, hosts: ReadonlyMap<string, string>
   }
 }
 
-/** Actions that are routine or that undo a fault. */
-const IGNORED_ACTIONS: ReadonlySet<string> = new Set([
-  'request',
-  'raw-request',
-  'send',
-  'select',
-  'start',
-  'boot',
-  'heal',
-  'resume',
-])
+/** Whether an action is routine or undoes a fault. An etcdctl command may change the cluster. */
+const isIgnored = (action: Action): boolean =>
+  action.kind === 'select' ||
+  hasProperty(action, 'recovery') ||
+  (hasProperty(action, 'traffic') && action.kind !== 'etcdctl')
 
 function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): number {
   const { term, index, machines = [], keys = [], requests = [] } = data
@@ -124,7 +120,7 @@ function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): n
   if (event.kind === 'action.applied') {
     const { kind } = event.action
     if (kind === 'etcdctl' && requests.includes(event.action.id)) return 900
-    if (IGNORED_ACTIONS.has(kind)) return 0
+    if (isIgnored(event.action)) return 0
     const action = JSON.stringify(event.action)
     const isAbout = machines.some((name) => action.includes(JSON.stringify(name)))
     return base + (isAbout ? 15 : 0)

@@ -12,7 +12,7 @@ import { Simulation } from '../../harness/run/simulation.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { decodeUtf8 } from '../../sim/network/http.ts'
-import { isRequestAction } from '../../world/runtime/action.ts'
+import { isRequestAction } from '../../world/runtime/action-properties.ts'
 
 /**
  * Adds assertions that describe what happens in a scenario, so that it passes now and fails if

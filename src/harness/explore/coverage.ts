@@ -1,8 +1,9 @@
+import type { Action } from '../../world/runtime/action.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import type { Run } from '../run/run.ts'
 
 /** Fault kinds that fuzzing is expected to cover. */
-const FAULTS = [
+const FAULTS: readonly Action['kind'][] = [
   'partition',
   'partition-oneway',
   'block',
@@ -19,13 +20,13 @@ const FAULTS = [
   'clock-skew',
   'full-disk',
   'discovery',
-].map((kind) => `fault ${kind}`)
+]
 const RESPONSES = ['response 201', 'response 404', 'response 412', 'response 500', 'no response']
 const PROTOCOL = /^(raft|store|cluster|membership|link)\./
 
 /** All coverage points of fuzzing, in report order. */
 export const COVERAGE_POINTS: readonly string[] = [
-  ...FAULTS,
+  ...FAULTS.map((kind) => `fault ${kind}`),
   ...RESPONSES,
   ...EVENT_KINDS.filter((kind) => PROTOCOL.test(kind)),
 ]

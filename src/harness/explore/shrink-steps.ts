@@ -1,13 +1,13 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import { hasProperty } from '../../world/runtime/action-properties.ts'
 import { addressOf } from '../../world/runtime/config.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import { isRecoveryAssertion } from '../fuzz/generate.ts'
 import type { Expectation, Scenario, ScenarioStep, Timing } from '../scenario/scenario.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 
-/** Actions whose effect depends on the course of a run. */
-const REACTIVE: ReadonlySet<Action['kind']> = new Set(['select', 'trigger', 'workload'])
+const isReactive = (action: Action): boolean => hasProperty(action, 'reactive')
 
 /**
  * Replaces role aliases, triggers and workloads with the actions that they led to in a run. The
@@ -17,14 +17,13 @@ export function withFixedSteps(
   scenario: Scenario,
   { trace, now }: { readonly trace: Trace; readonly now: number },
 ): Scenario {
-  if (!scenario.steps.some(({ actions }) => actions.some(({ kind }) => REACTIVE.has(kind))))
-    return scenario
+  if (!scenario.steps.some(({ actions }) => actions.some(isReactive))) return scenario
   const bootsAtStart = new Set(
     scenario.machines.flatMap(({ name, bootAt }) => (bootAt === 0 ? name : [])),
   )
   const steps: ScenarioStep[] = []
   for (const { t, event } of trace) {
-    if (event.kind !== 'action.applied' || REACTIVE.has(event.action.kind)) continue
+    if (event.kind !== 'action.applied' || isReactive(event.action)) continue
     if (t === 0 && event.action.kind === 'boot' && bootsAtStart.has(event.action.machine)) continue
     steps.push({ at: t, actions: [event.action] })
   }

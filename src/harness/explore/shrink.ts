@@ -9,7 +9,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { isRequestAction } from '../../world/runtime/action.ts'
+import { isRequestAction } from '../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import { withoutChecks } from '../run/recording.ts'

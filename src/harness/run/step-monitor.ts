@@ -11,23 +11,18 @@ import {
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import { LINK_FAULT_KINDS } from '../../sim/network/link-faults.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { isRequestAction } from '../../world/runtime/action.ts'
+import { hasProperty, isFault, isRequestAction } from '../../world/runtime/action-properties.ts'
 import { isPermanentFault } from '../../world/runtime/actions/active-faults.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { MachineView } from '../../world/runtime/view.ts'
 import type { MissingCounts } from '../../world/runtime/world.ts'
 import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
-import { canFail, isFault } from '../scenario/steps/registry.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import type { RunView } from './run-view.ts'
-
-/** The faults that a `heal` without a name ends. */
-const NETWORK_FAULT_KINDS: ReadonlySet<string> = new Set(['partition', ...LINK_FAULT_KINDS])
 
 interface CheckedRequest {
   readonly step: ScenarioStep
@@ -111,8 +106,8 @@ export class StepMonitor implements WorldSink {
   /** An action is recorded before it takes effect, so the view shows the state that it meets. */
   private checkEffect(action: Action, at: SimTime): void {
     if (isFault(action) && action.id !== undefined) this.healable.add(action.id)
-    if (NETWORK_FAULT_KINDS.has(action.kind)) this.healable.add(undefined)
-    if (!canFail(action) || isRequestAction(action)) return
+    if (hasProperty(action, 'link')) this.healable.add(undefined)
+    if (!hasProperty(action, 'conditional')) return
     if (action.kind === 'tamper-response' || action.kind === 'drop-message') {
       this.countingActions.push({ action, at })
     }

@@ -1,12 +1,12 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { isRequestAction } from '../../world/runtime/action.ts'
+import { canFail, isFault, isRequestAction } from '../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { serializeTrigger } from './resolve/triggers.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import type { SerializeContext } from './steps/define-step.ts'
-import { canFail, isFault, serializeAction } from './steps/registry.ts'
+import { serializeAction } from './steps/registry.ts'
 
 /** One item of `steps`, as written in a scenario file. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number]

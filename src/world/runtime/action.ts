@@ -11,8 +11,9 @@ import type { LinkFault } from '../../sim/network/link-faults.ts'
 import type { EventPattern } from './pattern.ts'
 
 // To add an action, declare it here, or in `network/link-faults.ts` if it is a link fault. The
-// compiler then requires a handler in `actions/registry.ts` (except for link faults), a description
-// in `render/format-action.ts` and a scenario step in `scenario/steps/`.
+// compiler then requires its properties in `action-properties.ts`, a handler in
+// `actions/registry.ts` (except for link faults), a description in `render/format-action.ts` and a
+// scenario step in `scenario/steps/`.
 
 /**
  * An external action on a world: a fault, a client request or an operator command. A host is a
@@ -328,19 +329,3 @@ export type InstantAction =
   | { readonly kind: 'disconnect'; readonly id: string }
   /** Enables an injected bug (see `world/bugs/`) in the processes that start from now on. */
   | { readonly kind: 'bug'; readonly name: string }
-
-export type RequestAction = Extract<
-  Action,
-  { readonly kind: 'request' | 'member' | 'etcdctl' | 'raw-request' }
->
-
-const REQUEST_KINDS: ReadonlySet<Action['kind']> = new Set<RequestAction['kind']>([
-  'request',
-  'member',
-  'etcdctl',
-  'raw-request',
-])
-
-/** Returns true if the action sends a request, and therefore has a named response. */
-export const isRequestAction = (action: Action): action is RequestAction =>
-  REQUEST_KINDS.has(action.kind)

@@ -3,6 +3,7 @@ import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
+import { hasProperty, isFault } from '../../../world/runtime/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
 import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
@@ -65,22 +66,11 @@ export const toRunFacts = (
  * Whether an action is ordinary client traffic or a bug injection, as opposed to a fault or a
  * repair.
  */
-export const isClientTraffic = (action: Action): boolean =>
-  isOneOf(action.kind, 'raw-request', 'disconnect', 'bug') ||
-  (action.kind === 'etcdctl' && !action.args.includes('member')) ||
-  (action.kind === 'request' && action.url.includes('/v2/keys'))
-
-const LINK_FAULTS: ReadonlySet<string> = new Set([
-  'partition-oneway',
-  'block',
-  'delay',
-  'packet-loss',
-  'duplicate',
-  'reorder',
-  'partition',
-])
-const OTHER_FAULTS: ReadonlySet<string> = new Set(['discovery', 'host', 'firewall', 'slow-disk'])
-const STOP_ACTIONS: ReadonlySet<string> = new Set(['stop', 'reboot', 'crash'])
+export function isClientTraffic(action: Action): boolean {
+  if (action.kind === 'etcdctl') return !action.args.includes('member')
+  if (action.kind === 'request') return action.url.includes('/v2/keys')
+  return action.kind === 'bug' || hasProperty(action, 'traffic')
+}
 
 function handleAction(builder: FactsBuilder, action: Action, fact: MachineFact): void {
   if (!isClientTraffic(action)) builder.lastActionAt = fact.at
@@ -103,18 +93,17 @@ function handleAction(builder: FactsBuilder, action: Action, fact: MachineFact):
     ])
   }
   const isKill = action.kind === 'kill' && isEtcd(action.program)
-  if ((isKill || STOP_ACTIONS.has(action.kind)) && 'machine' in action && action.machine !== null) {
+  if (isKill || hasProperty(action, 'shutdown')) {
     for (const start of builder.running.get(action.machine) ?? []) builder.stopping.add(start)
   }
-  if (LINK_FAULTS.has(action.kind) || OTHER_FAULTS.has(action.kind)) {
-    // The sets contain only fault kinds, but `has` does not narrow the type.
-    const fault = action as RunFacts['faults'][number]['action']
-    builder.faults = [...builder.faults, { at: fact.at, seq: fact.seq, action: fault }]
+  // Outages are tracked in `down`, because a boot or a resume also ends them.
+  if (isFault(action) && !hasProperty(action, 'outage')) {
+    builder.faults = [...builder.faults, { at: fact.at, seq: fact.seq, action }]
   }
   if (action.kind !== 'heal') return
   const { id } = action
   retainFaults(builder, (fault) =>
-    id === undefined ? !LINK_FAULTS.has(fault.kind) : fault.id !== id,
+    id === undefined ? !hasProperty(fault, 'link') : fault.id !== id,
   )
 }
 
@@ -136,7 +125,7 @@ function retainFaults(
   builder.faults = builder.faults.filter(({ action }) => isKept(action))
   builder.blocked.clear()
   // `link.delivering` is emitted only with the next packet, and there may be none.
-  if (!builder.faults.some(({ action }) => LINK_FAULTS.has(action.kind)))
+  if (!builder.faults.some(({ action }) => hasProperty(action, 'link')))
     builder.partitionedLinks.clear()
 }
 

@@ -208,6 +208,7 @@ export interface RunFacts extends DiagnosisContext {
   readonly down: ReadonlyMap<string, Fact & { readonly how: 'off' | 'paused' }>
   /** Links that are currently partitioned, keyed as `m1>m2`. */
   readonly partitionedLinks: ReadonlyMap<string, Fact>
+  /** The active faults, except for the outages that `down` lists. */
   readonly faults: readonly (Fact & { readonly action: Fault })[]
   /** The names of the bugs injected by scenario steps. */
   readonly injectedBugs: readonly string[]

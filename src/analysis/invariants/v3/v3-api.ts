@@ -17,6 +17,7 @@ import { ms, seconds } from '../../../base/time.ts'
 import { METHODS } from '../../../etcd/api/methods.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
+import { hasProperty } from '../../../world/runtime/action-properties.ts'
 import { createV3Model, execute, type V3Request } from '../../models/v3.ts'
 import { getKey } from '../../models/v3-kv.ts'
 import {
@@ -129,14 +130,6 @@ const INVARIANTS: Readonly<Record<V3InvariantName, readonly [string, string]>> =
 /** The invariants whose violation means that the KV history is not linearizable. */
 const LINEARIZABILITY: readonly V3InvariantName[] = ['kv-matches-model', 'revisions-increase']
 
-/** Actions after which a member cannot be expected to find what it wrote to its disk. */
-const DISK_EDITS: ReadonlySet<string> = new Set([
-  'restore-disk',
-  'corrupt-disk',
-  'move-dir',
-  'copy-dir',
-])
-
 /** Deadlines are checked at most this often. */
 const DEADLINE_CHECK_INTERVAL_US = ms(50)
 /**
@@ -200,7 +193,7 @@ export const v3Api: InvariantGroup<V3State> = {
 
 function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
   const { event, machine, t: now } = record
-  if (event.kind === 'action.applied' && DISK_EDITS.has(event.action.kind)) {
+  if (event.kind === 'action.applied' && hasProperty(event.action, 'edits-disk')) {
     for (const { raft } of state.shadows.values()) raft.promised = NO_PROMISES
   }
   if (machine === null || event.kind === 'action.applied') return undefined

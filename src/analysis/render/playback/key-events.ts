@@ -2,9 +2,10 @@ import { formatElapsed } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/runtime/action.ts'
+import { isFault } from '../../../world/runtime/action-properties.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { collectOutcomes, type RequestOutcome } from '../../request-outcome.ts'
-import { formatAction, formatHealedFault, isFault } from '../format-action.ts'
+import { formatAction, formatHealedFault } from '../format-action.ts'
 import {
   formatConnectionFailure,
   formatDiscoveryFailure,

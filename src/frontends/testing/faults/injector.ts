@@ -2,9 +2,12 @@ import { formatAction, formatHealedFault } from '../../../analysis/render/format
 import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
-import { isFault, isKnownAction } from '../../../harness/scenario/steps/registry.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { isRequestAction } from '../../../world/runtime/action.ts'
+import {
+  hasProperty,
+  isFault,
+  isKnownAction,
+  isRequestAction,
+} from '../../../world/runtime/action-properties.ts'
 import { requireHost } from '../cluster.ts'
 import { toMicros } from '../duration.ts'
 import type { Call, CallListener } from '../network/calls.ts'
@@ -20,19 +23,6 @@ import {
 } from './fault.ts'
 import { FAULT_KIND_SPECS, FAULT_KINDS } from './kinds.ts'
 import { Maintenance } from './maintenance.ts'
-
-/** Kinds that need no ID to be healed: a plain `heal`, a boot or a resume ends them. */
-const HEALED_WITHOUT_ID: ReadonlySet<Action['kind']> = new Set([
-  'partition-oneway',
-  'block',
-  'delay',
-  'packet-loss',
-  'duplicate',
-  'reorder',
-  'partition',
-  'crash',
-  'pause',
-])
 
 const ROLES: ReadonlySet<unknown> = new Set(['leader', 'follower', 'caller', 'callee'])
 const MIN_IDLE_US = seconds(1)
@@ -104,8 +94,7 @@ export class FaultInjector {
     this.maintenance = new Maintenance(runtime.scheduler)
     const { scheduler, timeline } = runtime
     scheduler.on('action.applied', ({ event: { action } }) => {
-      const isTraffic =
-        isRequestAction(action) || action.kind === 'send' || action.kind === 'disconnect'
+      const isTraffic = isRequestAction(action) || hasProperty(action, 'traffic')
       if (!isTraffic && action.kind !== 'boot') timeline.add('fault', '', formatAction(action))
     })
     scheduler.on('fault.healed', ({ event }) =>
@@ -204,7 +193,9 @@ export class FaultInjector {
     if (action.kind === 'member') this.maintenance.changeMembership(action.change, action.timeoutUs)
     else if (!isFault(action)) this.runtime.scheduler.apply(action)
     else {
-      const id = HEALED_WITHOUT_ID.has(action.kind) ? action.id : (action.id ?? action.kind)
+      // `healAll` ends link faults with a plain `heal`, and outages with a boot or a resume.
+      const needsId = !hasProperty(action, 'link') && !hasProperty(action, 'outage')
+      const id = action.id ?? (needsId ? action.kind : undefined)
       if (id !== undefined) this.faultIds.add(id)
       this.runtime.scheduler.apply({
         ...action,

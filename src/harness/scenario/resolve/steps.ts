@@ -3,7 +3,7 @@ import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { Action } from '../../../world/runtime/action.ts'
-import { isRequestAction } from '../../../world/runtime/action.ts'
+import { canFail, isFault, isRequestAction } from '../../../world/runtime/action-properties.ts'
 import { listHosts, renameHosts } from '../../../world/runtime/role-aliases.ts'
 import { EVENT_MACHINE } from '../../../world/runtime/triggers.ts'
 import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
@@ -11,7 +11,7 @@ import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
 import type { StepShape } from '../schema.ts'
 import type { StepContext } from '../steps/define-step.ts'
-import { canFail, isFault, STEP_FIELDS, STEP_TYPES, type StepType } from '../steps/registry.ts'
+import { STEP_FIELDS, STEP_TYPES, type StepType } from '../steps/registry.ts'
 import {
   declareAlias,
   isMachineGroup,

@@ -8,7 +8,6 @@
 import type * as z from 'zod'
 import { assert } from '../../../base/assert.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
-import { isRequestAction } from '../../../world/runtime/action.ts'
 import { CLIENT_STEPS } from './clients.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
 import { DISCOVERY_STEPS } from './discovery.ts'
@@ -75,55 +74,4 @@ function getStepType(action: Action): keyof Serializers {
   if (action.kind === 'etcdctl') return action.tool ?? 'etcdctl'
   if (action.kind !== 'tamper-response') return action.kind
   return action.effect.kind === 'lost' ? 'drop-response' : 'delay-response'
-}
-
-/** Returns false for an action from untyped code whose kind does not exist. */
-export const isKnownAction = (action: Action): boolean =>
-  action.kind === 'trigger' || Object.hasOwn(SERIALIZERS, getStepType(action))
-
-/** Returns true if the action is a fault, which lasts until it is healed or expires. */
-export const isFault = (action: Action): action is Fault =>
-  action.kind !== 'trigger' && SERIALIZERS[getStepType(action)].isFault
-
-/**
- * The kinds of action, other than requests, that can have no effect, such as `resume` on a machine
- * that is not paused.
- */
-const CONDITIONAL_KINDS: ReadonlySet<Action['kind']> = new Set<Action['kind']>([
-  'boot',
-  'crash',
-  'stop',
-  'pause',
-  'resume',
-  'start',
-  'kill',
-  'heal',
-  'select',
-  'tamper-response',
-  'drop-message',
-])
-
-/** Returns true if the action can fail or have no effect, so that `allow-failure` applies to it. */
-export const canFail = (action: Action): boolean =>
-  isRequestAction(action) || CONDITIONAL_KINDS.has(action.kind)
-
-/** Returns true if the action harms the cluster: a fault, or a one-off such as `kill` or `wipe`. */
-export function isDisruptive(action: Action): boolean {
-  switch (action.kind) {
-    case 'host':
-    case 'discovery':
-      return action.state !== 'up'
-    case 'firewall':
-      return action.action !== 'accept'
-    case 'drop-message':
-    case 'kill':
-    case 'upgrade':
-    case 'reboot':
-    case 'wipe':
-    case 'corrupt-disk':
-    case 'restore-disk':
-      return true
-    default:
-      return isFault(action)
-  }
 }

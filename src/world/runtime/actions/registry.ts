@@ -13,6 +13,7 @@ import {
   removeLinkFault,
 } from '../../../sim/network/link-faults.ts'
 import type { Action, ActiveFault, Fault } from '../action.ts'
+import { hasProperty } from '../action-properties.ts'
 import type { Core } from '../core.ts'
 import { backUpDisk, restoreDisk, resumeMachine, wipeDisk } from '../power.ts'
 import { activateFault, deactivateFaults, keepsPaused } from './active-faults.ts'
@@ -90,7 +91,9 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   heal: {
     hosts: noHosts,
     apply(core, { id }) {
-      healFaults(core, (fault) => (id === undefined ? isLinkFault(fault) : fault.action.id === id))
+      healFaults(core, ({ action }) =>
+        id === undefined ? hasProperty(action, 'link') : action.id === id,
+      )
     },
   },
   'drop-message': {
@@ -205,6 +208,3 @@ function healFaults(
     if ('heal' in handler) handler.heal(core, action as never, number)
   }
 }
-
-const isLinkFault = ({ action }: ActiveFault): boolean =>
-  action.kind === 'partition' || action.kind in LINK_FAULTS

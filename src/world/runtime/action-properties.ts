@@ -1,0 +1,123 @@
+// The properties of each kind of action. Code that treats a group of actions alike tests a property
+// from this table instead of listing kinds, so that a new action has to be classified only once.
+
+import type { Action, Fault } from './action.ts'
+
+export type ActionProperty =
+  /** Stays active until its duration elapses or it is healed. */
+  | 'fault'
+  /** Takes effect once and has nothing to heal. */
+  | 'instant'
+  /** A partition or another fault of network links. A `heal` without an ID ends it. */
+  | 'link'
+  /** A fault that keeps a machine from running. A `boot` or `resume` ends it. */
+  | 'outage'
+  /** Ends all processes of a machine. */
+  | 'shutdown'
+  /** Changes the files on a disk, so that a member may not find what it wrote there. */
+  | 'edits-disk'
+  /** Can harm the cluster. Use `isDisruptive`, which also considers the action's settings. */
+  | 'disruptive'
+  /** Starts a machine or a program, or ends a fault. */
+  | 'recovery'
+  /** Sends one request, and therefore has a named response. */
+  | 'request'
+  /** Ordinary client traffic, as opposed to a fault or a change of the cluster. */
+  | 'traffic'
+  /** Can have no effect, as a `resume` has on a machine that is not paused. */
+  | 'conditional'
+  /** Leads to other actions, or to their targets, depending on the course of the run. */
+  | 'reactive'
+
+type Timing<K> = K extends Fault['kind'] ? 'fault' : 'instant'
+
+const PROPERTIES = {
+  partition: ['fault', 'link', 'disruptive'],
+  'partition-oneway': ['fault', 'link', 'disruptive'],
+  block: ['fault', 'link', 'disruptive'],
+  delay: ['fault', 'link', 'disruptive'],
+  'packet-loss': ['fault', 'link', 'disruptive'],
+  duplicate: ['fault', 'link', 'disruptive'],
+  reorder: ['fault', 'link', 'disruptive'],
+  firewall: ['fault', 'disruptive'],
+  host: ['fault', 'disruptive'],
+  discovery: ['fault', 'disruptive'],
+  'tamper-response': ['fault', 'disruptive', 'conditional'],
+  'drop-message': ['instant', 'disruptive', 'conditional'],
+  heal: ['instant', 'recovery', 'conditional'],
+
+  stop: ['fault', 'outage', 'shutdown', 'disruptive', 'conditional'],
+  crash: ['fault', 'outage', 'shutdown', 'disruptive', 'conditional'],
+  pause: ['fault', 'outage', 'disruptive', 'conditional'],
+  'clock-skew': ['fault', 'disruptive'],
+  boot: ['instant', 'recovery', 'conditional'],
+  reboot: ['instant', 'shutdown', 'disruptive'],
+  resume: ['instant', 'recovery', 'conditional'],
+
+  start: ['instant', 'recovery', 'conditional'],
+  respawn: ['instant', 'recovery'],
+  upgrade: ['instant', 'disruptive'],
+  kill: ['instant', 'disruptive', 'conditional'],
+
+  'slow-disk': ['fault', 'disruptive'],
+  'full-disk': ['fault', 'disruptive'],
+  wipe: ['instant', 'disruptive'],
+  'backup-disk': ['instant'],
+  'restore-disk': ['instant', 'edits-disk', 'disruptive'],
+  'corrupt-disk': ['instant', 'edits-disk', 'disruptive'],
+  'move-dir': ['instant', 'edits-disk'],
+  'copy-dir': ['instant', 'edits-disk'],
+
+  request: ['instant', 'request', 'traffic'],
+  etcdctl: ['instant', 'request', 'traffic'],
+  'raw-request': ['instant', 'request', 'traffic'],
+  member: ['instant', 'request'],
+  send: ['instant', 'traffic'],
+  disconnect: ['instant', 'traffic'],
+  workload: ['instant', 'traffic', 'reactive'],
+
+  select: ['instant', 'reactive', 'conditional'],
+  trigger: ['instant', 'reactive'],
+  bug: ['instant'],
+} as const satisfies {
+  readonly [K in Action['kind']]: readonly [
+    Timing<K>,
+    ...Exclude<ActionProperty, 'fault' | 'instant'>[],
+  ]
+}
+
+type KindWith<P extends ActionProperty> = {
+  [K in Action['kind']]: P extends (typeof PROPERTIES)[K][number] ? K : never
+}[Action['kind']]
+
+/** The actions that have a property. */
+type ActionWith<P extends ActionProperty> = Extract<Action, { readonly kind: KindWith<P> }>
+
+export type RequestAction = ActionWith<'request'>
+
+export function hasProperty<P extends ActionProperty>(
+  action: Action,
+  property: P,
+): action is ActionWith<P> {
+  const properties: readonly ActionProperty[] = PROPERTIES[action.kind]
+  return properties.includes(property)
+}
+
+/** Returns false for an action from untyped code whose kind does not exist. */
+export const isKnownAction = ({ kind }: Action): boolean => Object.hasOwn(PROPERTIES, kind)
+
+export const isFault = (action: Action): action is Fault => hasProperty(action, 'fault')
+
+export const isRequestAction = (action: Action): action is RequestAction =>
+  hasProperty(action, 'request')
+
+/** Returns true if the action can fail or have no effect, so that `allow-failure` applies to it. */
+export const canFail = (action: Action): boolean =>
+  hasProperty(action, 'request') || hasProperty(action, 'conditional')
+
+/** Returns true if the action harms the cluster. A fault that restores a service does not. */
+export function isDisruptive(action: Action): boolean {
+  if (action.kind === 'host' || action.kind === 'discovery') return action.state !== 'up'
+  if (action.kind === 'firewall') return action.action !== 'accept'
+  return hasProperty(action, 'disruptive')
+}
