@@ -79,8 +79,9 @@ module.exports = {
       {
         path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
         // The wording of user-data warnings, which the trace records as a code and data, and
-        // event patterns and the properties of actions, which are pure functions of a record.
-        pathNot: '^src/(machine/lint/messages|world/runtime/(pattern|action-properties))\\.ts$',
+        // pure functions of a record: event patterns, the properties of actions, the roles of hosts.
+        pathNot:
+          '^src/(machine/lint/messages|world/runtime/(pattern|action-properties|host-roles))\\.ts$',
         dependencyTypesNot: ['type-only'],
       },
     ),

@@ -2,6 +2,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { ClientResponded } from '../../etcd/client/event.ts'
 import { type ConnectionFailure, getHeader } from '../../sim/network/http.ts'
 import { hasProperty } from '../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 
 /** The outcome of a v2 keys request, as the client saw it. */
@@ -80,7 +81,7 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
   let hasClockSkew = false
   for (const { t, machine, event } of trace) {
     // The discovery service has its own store.
-    if (machine !== null && DISCOVERY_HOST.test(machine)) continue
+    if (isDiscoveryHost(machine)) continue
     switch (event.kind) {
       case 'client.requested': {
         const { id, method, url, body } = event
@@ -121,9 +122,6 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
   const history = { operations: [...operations.values()], changes, isV04 }
   return hasClockSkew ? history : { ...history, disturbances }
 }
-
-/** Host names of the discovery service. */
-const DISCOVERY_HOST = /^discovery(-\d+)?$/
 
 /** Internal keys that etcd 0.4 members write without a client request. */
 const INTERNAL_KEYS = /^\/_etcd\/(machines\/|config$)/

@@ -2,6 +2,7 @@ import { formatTime } from '../../base/text/format-time.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { hasProperty } from '../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
@@ -68,7 +69,7 @@ export function buildTimeline(
   for (const recorded of events) {
     if (recorded.t > at) break
     // Skip the discovery service, which is a separate cluster.
-    if (recorded.machine?.startsWith('discovery') === true) continue
+    if (isDiscoveryHost(recorded.machine)) continue
     recordHost(hosts, recorded)
     // If a machine retries, give only the first event of each kind top priority.
     const kind = `${recorded.event.kind} ${recorded.machine}`

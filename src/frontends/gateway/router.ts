@@ -2,6 +2,7 @@ import { isLocalAddress, isLoopbackAddress, joinHostPort } from '../../base/addr
 import { capabilitiesOf } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import type { OpenPort } from '../../world/runtime/view.ts'
 import type { RealPort, Route } from './listeners.ts'
 import { SERVICE_PORT } from './loopback-addresses.ts'
@@ -19,8 +20,6 @@ export type Addressing =
     }
   /** The hosts have loopback addresses (`relocateToLoopback`), with all their ports open. */
   | { readonly kind: 'loopback' }
-
-export const DISCOVERY_HOST = 'discovery'
 
 /** The default client ports of etcd 2 and later, and of 0.4. */
 const CLIENT_PORTS = [2379, 4001]

@@ -13,6 +13,7 @@ import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { PACKAGE_FOLDER } from '../../package.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
+import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/runtime/host-roles.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 
 /**
@@ -38,7 +39,7 @@ const MAX_CLUSTER_SIZE = 9
 const MAX_APP_HOSTS = 254
 const RESERVED_NAMES = [
   'operator',
-  'discovery',
+  ...DISCOVERY_HOSTS,
   'localhost',
   'leader',
   'follower',
@@ -126,7 +127,7 @@ export function withAppHosts(cluster: Scenario, hosts: readonly string[]): Scena
 
 /** @throws {SimError} TESTING_UNKNOWN_MACHINE unless an application can run on the host. */
 export function requireHost(cluster: Scenario, name: string): void {
-  if (name !== 'operator' && (name !== 'discovery' || cluster.discovery === null))
+  if (name !== 'operator' && (name !== DISCOVERY_HOST || cluster.discovery === null))
     clientUrl(cluster, name)
 }
 

@@ -1,4 +1,5 @@
 import type { PlaybackMessage } from '../../analysis/render/playback/messages.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 
 /** A position in pixels from the top left corner of the stage. */
 export interface Point {
@@ -136,7 +137,7 @@ export function routeMessage(
   if (a !== undefined && b !== undefined) return routeBetweenMachines(layout, a, b, isRequest)
   const machine = a ?? b
   if (machine === undefined) return undefined
-  const isService = (a === undefined ? from : to).startsWith('discovery')
+  const isService = isDiscoveryHost(a === undefined ? from : to)
   const route =
     isService && layout.card !== null
       ? routeFromRegistry(layout, layout.card, machine, isRequest)

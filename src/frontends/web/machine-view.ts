@@ -1,6 +1,7 @@
 import { computed, signal } from '@preact/signals'
 import type { Frame } from '../../analysis/render/playback/frames.ts'
 import type { Participant } from '../../analysis/render/playback/scene.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import type { ContactIntervals } from './contact-intervals.ts'
 import { currentFrame, cursor, playback } from './state.ts'
 
@@ -52,8 +53,7 @@ export const visibleFrame = computed((): Frame => {
 /** Returns the discovery registry as of the machine's last response from the discovery service. */
 function registryKnownTo(name: string, before: readonly Frame[]): Frame['registry'] {
   const read = before.findLast(
-    ({ message }) =>
-      message?.to === name && message.from.startsWith('discovery') && !message.isLost,
+    ({ message }) => message?.to === name && isDiscoveryHost(message.from) && !message.isLost,
   )
   return read?.registry ?? {}
 }

@@ -1,4 +1,5 @@
 import type { PlaybackMessage } from '../../analysis/render/playback/messages.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import {
   arrowheadPath,
   type MessageRoute,
@@ -53,7 +54,7 @@ function lostMarkerX({ points }: MessageRoute, { x, width }: { x: number; width:
 
 /** Whether request and response have separate routes. Client messages share one. */
 const hasSeparateRoutes = (layout: StageLayout, { from, to }: PlaybackMessage): boolean =>
-  [from, to].every((host) => layout.at.has(host) || host.startsWith('discovery'))
+  [from, to].every((host) => layout.at.has(host) || isDiscoveryHost(host))
 
 /**
  * Picks the longest label that fits, prefixed with the host's name if that host is not on the

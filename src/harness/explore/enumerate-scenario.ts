@@ -1,6 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
+import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
 import { withSeed } from '../fuzz/generate.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
@@ -82,9 +83,8 @@ const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluste
  * @throws {SimError} ENUMERATION_NO_STEPS, and the codes of `Simulation.start`.
  * @example
  * ```ts
- * import { enumerateScenario, formatEnumeration } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
+ * import { enumerateScenario } from 'etcdsim'
+ *  *
  * const scenario = loadScenario('scenarios/new-cluster.yaml')
  * const result = await enumerateScenario(scenario, { kinds: ['crash'], to: 2_000_000 })
  * const summary = formatEnumeration(result)
@@ -150,7 +150,7 @@ class ScenarioSubject implements EnumerationSubject {
     const { kinds = DEFAULT_FAULT_KINDS, durationUs = DEFAULT_FAULT_DURATION_US } = this.options
     const { machines, discovery } = this.scenario
     const service =
-      discovery === null ? [] : [{ name: 'discovery' }, ...extraDiscoveryHosts(this.scenario)]
+      discovery === null ? [] : [{ name: DISCOVERY_HOST }, ...extraDiscoveryHosts(this.scenario)]
     const hosts = [...machines, ...service].map(({ name }) => name)
     return createStepFaults(step, {
       machines: this.targets.get(step) ?? [],

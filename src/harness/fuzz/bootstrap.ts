@@ -12,6 +12,7 @@ import {
   type MachineConfig,
   type ScheduledStep,
 } from '../../world/runtime/config.ts'
+import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
 import { createMachine, type FuzzPlan, memberFlags, nameMachines } from './cluster.ts'
 import { delayBy, endOf, onEvent } from './faults.ts'
@@ -124,7 +125,7 @@ export function generateBootstrapPlan(random: Random, etcdVersion: EtcdVersion):
   const distance = {
     kind: 'delay',
     from: '*',
-    to: 'discovery',
+    to: DISCOVERY_HOST,
     byUs,
     durationUs: healedAt,
   } as const
@@ -156,7 +157,7 @@ function drawFault(
   const durationUs = random.duration(ms(300), maxUs)
   const from = random.pick(names)
   const byUs = random.duration(ms(20), seconds(3))
-  const link = { from: random.pick([from, '*']), to: 'discovery', durationUs }
+  const link = { from: random.pick([from, '*']), to: DISCOVERY_HOST, durationUs }
   const effect = random.pick([{ kind: 'lost' }, { kind: 'delayed', byUs }] as const)
   const tamper = {
     from,

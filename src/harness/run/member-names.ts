@@ -1,5 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import type { TraceEvent, TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
 
 /** The URLs that a member serves on. */
@@ -40,7 +41,7 @@ export class MemberNames implements WorldSink {
         this.recordRegistration(event.token, event.name, t)
         break
       case 'server.listening':
-        if (machine !== 'discovery') this.urls.set(event.name, event)
+        if (!isDiscoveryHost(machine)) this.urls.set(event.name, event)
         break
       case 'cluster.created':
       case 'cluster.bootstrapped':

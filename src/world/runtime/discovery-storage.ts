@@ -1,4 +1,5 @@
 import type { DiscoveryConfig, DiscoveryService, WorldConfig } from './config.ts'
+import { DISCOVERY_HOST } from './host-roles.ts'
 import { DISCOVERY, extraDiscoveryHosts, FIRST_MACHINE } from './hosts.ts'
 
 /** A member of the etcd cluster that backs the discovery service. */
@@ -62,7 +63,7 @@ export function getTokenLocation(service: DiscoveryService): TokenLocation {
 export function listDiscoveryBackends(worldConfig: WorldConfig): readonly DiscoveryBackend[] {
   const service = discoveryServiceOf(worldConfig.discovery)
   const hosts = [
-    { name: 'discovery', ip: addressOf(worldConfig, service), number: DISCOVERY },
+    { name: DISCOVERY_HOST, ip: addressOf(worldConfig, service), number: DISCOVERY },
     ...extraDiscoveryHosts(worldConfig).map(({ name, ip }, index) => {
       return { name, ip, number: FIRST_MACHINE + worldConfig.machines.length + index }
     }),

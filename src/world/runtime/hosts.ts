@@ -3,6 +3,7 @@ import type { Prng } from '../../sim/kernel/prng.ts'
 import { assignAddresses, type HostAddresses } from '../../sim/network/dns.ts'
 import { createNetwork, type Network } from '../../sim/network/state.ts'
 import { isV3Registry, type MachineConfig, type WorldConfig } from './config.ts'
+import { DISCOVERY_HOST, DISCOVERY_HOSTS } from './host-roles.ts'
 import { createMachine, type Machine } from './machines.ts'
 
 /** Host number of the operator, the default source of client requests. */
@@ -20,7 +21,7 @@ export function buildMachines(worldConfig: WorldConfig): Machine[] {
   const service = { config: null, etcdVersion: backendVersionOf(worldConfig) }
   return [
     { name: 'operator', config: null, etcdVersion },
-    { name: 'discovery', ...service },
+    { name: DISCOVERY_HOST, ...service },
     ...machines.map((machine) => ({
       name: machine.name,
       config: machine,
@@ -54,9 +55,9 @@ export function extraDiscoveryHosts({
   discovery,
 }: Pick<WorldConfig, 'discovery'>): readonly ExtraDiscoveryHost[] {
   if (discovery === null || discovery.members !== 3) return []
-  return [1, 2].map((offset) => ({
-    name: `discovery-${offset + 1}`,
-    ip: discovery.extraIps?.[offset - 1] ?? addressAfter(discovery.ip, offset),
+  return DISCOVERY_HOSTS.slice(1).map((name, index) => ({
+    name,
+    ip: discovery.extraIps?.[index] ?? addressAfter(discovery.ip, index + 1),
   }))
 }
 
@@ -72,7 +73,7 @@ export function buildNetwork(worldConfig: WorldConfig, prng: Prng): Network {
   const hosts = [
     { name: 'operator', addresses: [OPERATOR_ADDRESS], names: [] },
     {
-      name: 'discovery',
+      name: DISCOVERY_HOST,
       addresses: discovery === null ? [] : [discovery.ip],
       names: discovery === null ? [] : discovery.names,
     },

@@ -4,6 +4,7 @@ import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { hasProperty, isFault } from '../../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
 import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
@@ -31,7 +32,7 @@ export function observeRecord(builder: FactsBuilder, recorded: TraceRecord): voi
   const { t: at, seq, machine, event } = recorded
   updateOutcomes(builder.outcomes, recorded)
   const handler = HANDLERS[event.kind] as Handler<never> | undefined
-  if (handler === undefined || machine?.startsWith('discovery') === true) return
+  if (handler === undefined || isDiscoveryHost(machine)) return
   handler(builder, disambiguateClusterId(builder, event, machine ?? '') as never, {
     at,
     seq,

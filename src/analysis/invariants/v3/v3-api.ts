@@ -18,6 +18,7 @@ import { METHODS } from '../../../etcd/api/methods.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
 import { hasProperty } from '../../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { createV3Model, execute, type V3Request } from '../../models/v3.ts'
 import { getKey } from '../../models/v3-kv.ts'
 import {
@@ -478,12 +479,6 @@ function checkResponse(context: Context, call: Call, event: ApiEventOf<'api.sent
 }
 
 /**
- * Matches the hosts of the discovery service, whose revisions are unrelated to those of the
- * clients' cluster.
- */
-const DISCOVERY_HOST = /^discovery(-\d+)?$/
-
-/**
  * Checks the real-time order of revisions. Between two clusters, or across a new bootstrap, a
  * decrease is no fault of etcd, but it still makes the clients' history non-linearizable.
  */
@@ -499,7 +494,7 @@ function checkOrder(
   if (revision === 0) return
   const seen = { revision, machine, seq: record.seq }
   const isNewer = (known: SeenRevision | undefined) => revision > (known?.revision ?? 0)
-  const isShared = !DISCOVERY_HOST.test(machine)
+  const isShared = !isDiscoveryHost(machine)
   if (isNewer(state.floors.get(settings.clusterId))) state.floors.set(settings.clusterId, seen)
   if (isShared && isNewer(state.globalFloor)) state.globalFloor = seen
   if (!isLinearizable(call)) return

@@ -3,6 +3,7 @@ import type { SimTime } from '../../../base/time.ts'
 import type { ConfigRejected } from '../../../machine/cloudinit/event.ts'
 import type { Fault } from '../../../world/runtime/action.ts'
 import { isFault } from '../../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { collectOutcomes, type RequestOutcome } from '../../request-outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
@@ -206,7 +207,7 @@ function describeHealing(fault: Fault): string {
 }
 
 const formatSides = (groups: readonly (readonly string[])[]): string =>
-  groups.map((group) => group.filter((host) => host !== 'discovery').join(', ')).join(' | ')
+  groups.map((group) => group.filter((host) => !isDiscoveryHost(host)).join(', ')).join(' | ')
 
 /** Describes an action as a caption sentence. */
 function describeAction(action: AppliedAction): string {

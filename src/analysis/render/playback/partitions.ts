@@ -1,3 +1,4 @@
+import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 
 /** An active network partition. */
@@ -88,7 +89,7 @@ export function findIsolatedGroups(
     ]
   }
   const weightOf = (group: readonly string[]): number =>
-    group.length + (group.some((name) => !isPartitioned(name, 'discovery')) ? names.length : 0)
+    group.length + (group.some((name) => !isPartitioned(name, DISCOVERY_HOST)) ? names.length : 0)
   const maxWeight = Math.max(...groups.map(weightOf))
   const main = groups.find((group) => weightOf(group) === maxWeight)
   return groups.filter((group) => group !== main)

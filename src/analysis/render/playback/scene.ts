@@ -1,5 +1,6 @@
 import type { SimTime } from '../../../base/time.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
 import { formatDiscoveryFailure } from '../format-event.ts'
@@ -153,7 +154,7 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
     case 'discovery.failed':
       return runs(formatDiscoveryFailure(event.reason))
     case 'http.requested':
-      return current.status === 'starting' && event.to.startsWith('discovery')
+      return current.status === 'starting' && isDiscoveryHost(event.to)
         ? runs('discovering peers')
         : current
     case 'proxy.started':

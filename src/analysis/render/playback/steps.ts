@@ -1,5 +1,6 @@
 // Divides the frames of a run into steps, and decides what the stage shows during each of them.
 
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { classifyExchange } from '../format-http.ts'
 import type { Caption } from './captions.ts'
@@ -138,7 +139,7 @@ function subjectOf(record: TraceRecord | undefined): StageView | undefined {
   const { machine, event } = record
   const peer = event.kind === 'http.requested' ? event.to : 'from' in event ? event.from : ''
   const isDiscovery =
-    [machine, peer].some((host) => String(host).startsWith('discovery')) ||
+    [machine, peer].some((host) => isDiscoveryHost(String(host))) ||
     (event.kind === 'action.applied' && event.action.kind === 'discovery')
   if (isDiscovery || CLUSTER_EVENTS.test(event.kind)) return 'cluster'
   return isJoinRequest(record) || RAFT_EVENTS.test(event.kind) ? 'raft' : undefined

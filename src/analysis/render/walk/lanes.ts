@@ -1,11 +1,12 @@
 import { timeColumnWidth } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { Style } from '../ansi.ts'
 import { displayWidth } from '../display-width.ts'
 import { findFittingLabel, type Label } from '../label.ts'
 import { Line, type LineLayout, wrapText } from '../line.ts'
 import type { WalkMachine } from './options.ts'
-import { type ArrowRow, DISCOVERY, type MarkerRow, OPERATOR } from './row.ts'
+import { type ArrowRow, type MarkerRow, OPERATOR } from './row.ts'
 import { formatTimeColumn } from './text-rows.ts'
 
 /** Lanes do not spread beyond this column. */
@@ -40,7 +41,7 @@ export function planLanes(
   if (layout.width < MIN_WIDTH || machines.length > MAX_MACHINES) return undefined
   const names = [
     ...(hasClient ? [OPERATOR] : []),
-    ...(discovery ? [DISCOVERY] : []),
+    ...(discovery ? [DISCOVERY_HOST] : []),
     ...machines.map(({ name }) => name),
   ]
   if (names.length === 0) return undefined
@@ -63,7 +64,7 @@ export function planLanes(
     ]),
     end,
     maxTime,
-    powered: new Set(names.filter((name) => name === OPERATOR || name.startsWith(DISCOVERY))),
+    powered: new Set(names.filter((name) => name === OPERATOR || isDiscoveryHost(name))),
   }
 }
 

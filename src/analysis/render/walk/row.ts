@@ -4,9 +4,6 @@ import type { Label } from '../label.ts'
 import type { LaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
 
-/** The name of the discovery service's host and lane. */
-export const DISCOVERY = 'discovery'
-
 /** The host that sends requests from outside the scenario's machines. */
 export const OPERATOR = 'operator'
 

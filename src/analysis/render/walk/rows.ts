@@ -2,6 +2,7 @@ import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
+import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { collectOutcomes, type RequestOutcome } from '../../request-outcome.ts'
@@ -31,7 +32,7 @@ import type { BoundStep } from '../narration.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
 import { ReplicationRows } from './replication-rows.ts'
-import { type ArrowRow, DISCOVERY, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
+import { type ArrowRow, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
 
 /** State carried between events while building rows. */
 interface RowState {
@@ -88,7 +89,9 @@ export function buildWalkRows(
     renewing: new Set(),
     owners: new Map(),
     removed: new Set(),
-    isServiceShown: events.some(({ machine }) => machine === `${DISCOVERY}-2`),
+    isServiceShown: events.some(
+      ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
+    ),
     v3Discovery: new V3DiscoveryMessages(),
     lastMarkers: new Map(),
     shownTerms: findFollowedTerms(events),
@@ -107,7 +110,8 @@ export function buildWalkRows(
       state.isReplicationShown = step.replication === true
     }
     const details = replication?.next(recorded) ?? []
-    const isDetailed = state.isReplicationShown && recorded.machine?.startsWith(DISCOVERY) === false
+    const isDetailed =
+      state.isReplicationShown && recorded.machine !== null && !isDiscoveryHost(recorded.machine)
     const own = toRow(state, recorded)
     const isNarrated =
       narrated.has(recorded.seq) && !(isDetailed && ENTRY_KINDS.has(recorded.event.kind))
@@ -269,7 +273,7 @@ function arrow(
   label: Label,
   isBroken = false,
 ): ArrowRow {
-  const isRegistry = route.from.startsWith(DISCOVERY) || route.to.startsWith(DISCOVERY)
+  const isRegistry = isDiscoveryHost(route.from) || isDiscoveryHost(route.to)
   const style = isBroken ? 'fault' : isRegistry ? 'registry' : 'plain'
   return { kind: 'arrow', ...route, label, style, isFailed: isBroken }
 }
@@ -340,7 +344,7 @@ function clientMarker(
   { t, machine }: TraceRecord,
   { text, isFault }: { readonly text: string; readonly isFault: boolean },
 ): MarkerRow | undefined {
-  if (machine === null || machine === DISCOVERY) return undefined
+  if (machine === null || isDiscoveryHost(machine)) return undefined
   const [sign, style] = isFault ? (['✗', 'fault'] as const) : (['·', 'plain'] as const)
   return { kind: 'marker', t, actor: machine, sign, label: [text], style, isClient: true }
 }
@@ -412,7 +416,7 @@ function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefi
   const marker = toLaneMarker(event)
   if (marker === undefined || machine === null) return undefined
   // Hide the internals of a single-member discovery service, except for TTL expiry.
-  const isHidden = machine === DISCOVERY && !state.isServiceShown
+  const isHidden = machine === DISCOVERY_HOST && !state.isServiceShown
   if (isHidden && event.kind !== 'store.expired') return undefined
   if (event.kind === 'cluster.bootstrapped') state.owners.set(event.id, machine)
   const key = marker.repeats ?? `${marker.sign} ${marker.label[0]}`

@@ -6,6 +6,7 @@ import { runScenario } from '../../../harness/run/run.ts'
 import { listJournalUnits, renderRunJournal } from '../../../harness/run/view/journal.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
+import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { formatRunFailure } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
@@ -79,7 +80,7 @@ function selectMachine(
       hint: `Select one, as in \`${name} journal ${scenario.name} --machine ${only}\`.`,
     })
   }
-  const hosts = scenario.discovery === null ? machines : [...machines, 'discovery']
+  const hosts = scenario.discovery === null ? machines : [...machines, DISCOVERY_HOST]
   if (hosts.includes(requested)) return requested
   const closest = findClosestName(requested, hosts)
   return throwIssue({

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { throwIssue } from '../../../base/errors.ts'
 import { ms, seconds } from '../../../base/time.ts'
+import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { type Duration, toDuration, toMicros } from '../duration.ts'
 import { type OptionNames, validateOptions } from '../options.ts'
 import { type EncodedFault, FaultListArbitrary, TRIGGERS } from './arbitrary.ts'
@@ -41,7 +42,7 @@ const FAULT_OPTIONS: OptionNames<FaultOptions> = {
 
 const ROLES: readonly string[] = ['leader', 'follower']
 /** Hosts that are not machines, and so get only network faults. */
-const NON_MACHINE_HOSTS: readonly string[] = ['discovery', 'operator']
+const NON_MACHINE_HOSTS: readonly string[] = [DISCOVERY_HOST, 'operator']
 /** The number of choices for one unit of weight, shared among the hosts. */
 const CHOICES_PER_WEIGHT = 24
 /** Time for a member to rejoin the cluster after a fault, and for systemd to restart etcd. */
@@ -70,8 +71,7 @@ interface Choice {
  * ```ts
  * import fc from 'fast-check'
  * import { faults } from 'etcdsim/fast-check'
- * import { simulate } from 'etcdsim/testing'
- *
+ *  *
  * await fc.assert(
  *   fc.asyncProperty(faults(3, { keepQuorum: true }), fc.nat(), (faults, seed) =>
  *     simulate(3, { seed, faults }, (world) => world.advance('1m')),

@@ -8,6 +8,7 @@ import {
   isKnownAction,
   isRequestAction,
 } from '../../../world/runtime/action-properties.ts'
+import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { requireHost } from '../cluster.ts'
 import { toMicros } from '../duration.ts'
 import type { Call, CallListener } from '../network/calls.ts'
@@ -101,7 +102,7 @@ export class FaultInjector {
       timeline.add('fault', '', formatHealedFault(event.action)),
     )
     scheduler.on('raft.became-leader', ({ machine }) => {
-      if (machine !== 'discovery') timeline.add('cluster', machine ?? '', "becomes etcd's leader")
+      if (!isDiscoveryHost(machine)) timeline.add('cluster', machine ?? '', "becomes etcd's leader")
     })
   }
 
@@ -247,7 +248,7 @@ export class FaultInjector {
   private expandWildcard(groups: readonly (readonly string[])[]): readonly (readonly string[])[] {
     const { machines, discovery } = this.runtime.scheduler.lagging.scenario
     const all = [...machines.map(({ name }) => name), 'operator']
-    if (discovery !== null) all.push('discovery')
+    if (discovery !== null) all.push(DISCOVERY_HOST)
     const named = new Set(groups.flat())
     const running = this.runtime.scheduler.simulation.members().map(({ machine }) => machine)
     const members = machines

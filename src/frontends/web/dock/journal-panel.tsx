@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
+import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { currentFailure } from '../failures.ts'
 import { viewpoint } from '../machine-view.ts'
 import { seek, toggleViewpoint } from '../player.ts'
@@ -151,4 +152,6 @@ export function MessagesPanel() {
 }
 
 const nameOf = (host: string): string =>
-  host === 'discovery' && currentRun.value.service !== null ? 'discovery service' : addressOf(host)
+  host === DISCOVERY_HOST && currentRun.value.service !== null
+    ? 'discovery service'
+    : addressOf(host)

@@ -2,6 +2,7 @@ import { addPacketLossRows, formatMermaid } from '../../../analysis/render/merma
 import { buildWalkRows } from '../../../analysis/render/walk/rows.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
+import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Run } from '../run.ts'
 
@@ -17,9 +18,8 @@ export interface MermaidWindow {
  *
  * @example
  * ```ts
- * import { renderMermaid, runScenario, seconds } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
+ * import { renderMermaid } from 'etcdsim'
+ *  *
  * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
  * const diagram = renderMermaid(run, { to: seconds(5) }).join('\n')
  * ```
@@ -38,7 +38,7 @@ export function renderMermaid(
   const rows = addPacketLossRows(buildWalkRows(events, steps, violations), events)
   return formatMermaid(rows, {
     hosts: [
-      ...(scenario.discovery === null ? [] : [{ name: 'discovery', ip: scenario.discovery.ip }]),
+      ...(scenario.discovery === null ? [] : [{ name: DISCOVERY_HOST, ip: scenario.discovery.ip }]),
       ...scenario.machines.map((machine) => ({ name: machine.name, ip: addressOf(machine) })),
     ],
     maxTime: end.at,

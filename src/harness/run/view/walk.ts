@@ -17,6 +17,7 @@ import {
   type WalkSections,
 } from '../../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
+import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { formatHealth } from '../fixes/health.ts'
 import { withoutVerification } from '../fixes/verified-diagnoses.ts'
 import type { Run } from '../run.ts'
@@ -29,9 +30,8 @@ import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
  *
  * @example
  * ```ts
- * import { renderWalkthrough, runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
+ * import { renderWalkthrough } from 'etcdsim'
+ *  *
  * const run = runScenario(loadScenario('scenarios/stale-token.yaml'))
  * const text = renderWalkthrough(run, { width: 100, explain: true }).join('\n')
  * ```
@@ -87,9 +87,7 @@ function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
 
 /** Returns lanes for the second and third members of a multi-member discovery service. */
 const serviceMachines = ({ discovery }: Run['scenario']): readonly WalkMachine[] =>
-  (discovery?.members ?? 1) < 3
-    ? []
-    : ['2', '3'].map((number) => ({ name: `discovery-${number}`, ip: '' }))
+  (discovery?.members ?? 1) < 3 ? [] : DISCOVERY_HOSTS.slice(1).map((name) => ({ name, ip: '' }))
 
 /** Sorts entries in machine order, with those of unknown machines last. */
 function summarizeRegistry({ registry, scenario }: Run): WalkRegistry | null {

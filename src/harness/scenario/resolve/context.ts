@@ -8,6 +8,7 @@ import {
   parseEtcdVersion,
 } from '../../../base/version.ts'
 import type { DiscoveryConfig, MachineConfig, MicrosRange } from '../../../world/runtime/config.ts'
+import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import type { SourceLocation } from '../scenario.ts'
 
@@ -170,7 +171,7 @@ export function validateHostName(
 
 export function discoveryHostNames({ discovery }: ResolveContext): readonly string[] {
   if (discovery === null) return []
-  return discovery.members === 3 ? ['discovery', 'discovery-2', 'discovery-3'] : ['discovery']
+  return discovery.members === 3 ? DISCOVERY_HOSTS : [DISCOVERY_HOST]
 }
 
 function reportUnknownMachine(

@@ -1,5 +1,6 @@
 import { isIpv4 } from '../../../base/address.ts'
 import type { DiscoveryConfig, MachineConfig } from '../../../world/runtime/config.ts'
+import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { machineIdOf } from '../../../world/runtime/machine-id.ts'
 import { resolveEtcdService } from '../etcd-service.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
@@ -15,9 +16,7 @@ import {
 import { resolveDatasources } from './datasources.ts'
 
 const RESERVED_NAMES = new Set([
-  'discovery',
-  'discovery-2',
-  'discovery-3',
+  ...DISCOVERY_HOSTS,
   'operator',
   'none',
   'any',

@@ -3,6 +3,7 @@ import { resetUnreadConnections } from '../../../sim/network/teardown.ts'
 import type { Action, Fault } from '../action.ts'
 import type { Core } from '../core.ts'
 import { setDiscoveryState } from '../discovery-host.ts'
+import { DISCOVERY_HOST } from '../host-roles.ts'
 import { deactivateFaults, isPermanentFault } from './active-faults.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -42,7 +43,7 @@ export function updateHostState(core: Core, action: HostState): void {
 /** Returns the host whose state a fault sets, or undefined for other kinds of fault. */
 function hostOf(action: Fault): string | undefined {
   if (action.kind === 'host') return action.host
-  return action.kind === 'discovery' ? 'discovery' : undefined
+  return action.kind === 'discovery' ? DISCOVERY_HOST : undefined
 }
 
 function modeOf(action: Fault): HostMode {

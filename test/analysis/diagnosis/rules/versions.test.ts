@@ -121,3 +121,12 @@ test.each(['3.4', '3.6'])('a flag value that Go cannot parse is the cause on %s'
     expect.stringMatching(/^invalid-flag-value: .*"1s" for heartbeat-interval/),
   ])
 })
+
+test('a machine whose name starts with "discovery" is diagnosed like any other', () => {
+  const etcd = { args: ['--no-such-flag=1'] }
+  const machines = [{ name: 'discovery-box', 'private-ipv4': '10.10.10.1', etcd }]
+
+  const { diagnoses } = runScenario(scenario({ 'etcd-version': '3.5', machines, duration: '5s' }))
+
+  expect(diagnoses?.map(({ name }) => name)).toEqual(['unknown-flag'])
+})

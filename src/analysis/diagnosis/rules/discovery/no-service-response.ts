@@ -1,5 +1,6 @@
 import { hostOf, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
+import { isDiscoveryHost } from '../../../../world/runtime/host-roles.ts'
 import type { TraceEvent } from '../../../../world/runtime/trace-record.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl } from '../../facts/members.ts'
@@ -98,12 +99,14 @@ type HttpFailure = Extract<TraceEvent, { readonly kind: 'http.failed' }>
  * Returns the outcome of the last completed request to the discovery service, if it was a failure.
  */
 function lastFailure({ events }: RunFacts, start: EtcdStart): HttpFailure | undefined {
+  // If the host of the URL does not resolve, the event names it instead of a simulated host.
+  const dnsName = hostOf(start.config.discovery)
   const last = events.findLast(
     ({ machine, seq, event }) =>
       machine === start.machine &&
       seq > start.seq &&
-      ((event.kind === 'http.failed' && event.to.startsWith('discovery')) ||
-        (event.kind === 'http.responded' && event.from.startsWith('discovery'))),
+      ((event.kind === 'http.failed' && (isDiscoveryHost(event.to) || event.to === dnsName)) ||
+        (event.kind === 'http.responded' && isDiscoveryHost(event.from))),
   )?.event
   return last?.kind === 'http.failed' ? last : undefined
 }

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
+import { isDiscoveryHost } from '../../../../world/runtime/host-roles.ts'
 import { fixOf, restart } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
@@ -11,7 +12,7 @@ export const partitioned: DiagnosisRule = {
     exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
       // The service-unreachable rule handles a partition from the discovery service.
       const faults = [...facts.partitionedLinks].filter(
-        ([pair]) => pair.split('>').includes(machine) && !pair.includes('discovery'),
+        ([pair]) => pair.split('>').includes(machine) && !pair.split('>').some(isDiscoveryHost),
       )
       const [first] = faults.map(([, fact]) => fact).sort((a, b) => a.at - b.at)
       if (first === undefined) return []
