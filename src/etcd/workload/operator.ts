@@ -4,6 +4,7 @@
 import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
+import { initialClusterFlag } from '../shared/member-flags.ts'
 import { listAlarms } from './admin.ts'
 import { type Call, type CallContext, type CallOptions, rpc } from './call.ts'
 import type { WorkloadConfig } from './config.ts'
@@ -40,7 +41,7 @@ export function listJoinerStarts(
   const listed = findMostAdvancedMember(hosts)?.members ?? []
   const nameOf = ({ name, peerUrl }: ListedMember) =>
     joiners.find((joiner) => joiner.peerUrl === peerUrl)?.machine ?? name
-  const cluster = listed.map((member) => `${nameOf(member)}=${member.peerUrl}`).join(',')
+  const cluster = listed.map((member) => ({ ...member, name: nameOf(member) }))
   return joiners.flatMap(({ machine, peerUrl, args }) => {
     const isIdle = hosts.some(
       ({ name, isOn, member }) => name === machine && isOn && member === undefined,
@@ -49,7 +50,7 @@ export function listJoinerStarts(
     return [
       {
         machine,
-        args: [...args, `--initial-cluster=${cluster}`, '--initial-cluster-state=existing'],
+        args: [...args, initialClusterFlag(cluster), '--initial-cluster-state=existing'],
       },
     ]
   })

@@ -5,6 +5,7 @@ import { type Micros, ms, seconds } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
 import { computeMemberId, formatDecimalId } from '../../etcd/server/ids.ts'
 import type { InternalLimits } from '../../etcd/shared/limits.ts'
+import { initialClusterFlag, staticMemberFlags } from '../../etcd/shared/member-flags.ts'
 import {
   DEFAULT_NETWORK,
   type MachineConfig,
@@ -92,8 +93,8 @@ export const createMachine = (name: string): MachineConfig => ({
   userDataFile: null,
 })
 
-export const initialClusterFlag = (names: readonly string[]): string =>
-  `--initial-cluster=${names.map((name) => `${name}=${peerUrlOf(name)}`).join(',')}`
+export const initialClusterOf = (names: readonly string[]): string =>
+  initialClusterFlag(names.map((name) => ({ name, peerUrl: peerUrlOf(name) })))
 
 /** Returns the name and address flags of a member of etcd 3.x. */
 export function memberFlags(
@@ -101,14 +102,7 @@ export function memberFlags(
   version: EtcdVersion,
   peerUrl = peerUrlOf(name),
 ): readonly string[] {
-  const clientUrl = clientUrlOf(name, version)
-  return [
-    `--name=${name}`,
-    `--listen-peer-urls=${peerUrl}`,
-    `--initial-advertise-peer-urls=${peerUrl}`,
-    `--listen-client-urls=${clientUrl}`,
-    `--advertise-client-urls=${clientUrl}`,
-  ]
+  return staticMemberFlags({ name, peerUrl, clientUrl: clientUrlOf(name, version) })
 }
 
 /**
@@ -202,7 +196,7 @@ export function createStaticCluster(options: StaticClusterOptions, tuning: Tunin
   // has formed.
   const startGapUs = ms(20) + 2 * size * network.latency.to
   const steps = members.map((machine, index): ScheduledStep => {
-    const args = [...memberFlags(machine, etcdVersion), initialClusterFlag(members), ...flags]
+    const args = [...memberFlags(machine, etcdVersion), initialClusterOf(members), ...flags]
     return {
       at: index * startGapUs,
       action: { kind: 'start', machine, program: 'etcd', env: {}, args },

@@ -13,7 +13,7 @@ import {
   drawQuickCluster,
   drawTuning,
   type FuzzPlan,
-  initialClusterFlag,
+  initialClusterOf,
   ipOf,
   memberFlags,
   peerUrlOf,
@@ -181,7 +181,7 @@ function missNewMember(random: Random, cluster: Cluster): FuzzPlan {
   const args = [
     ...memberFlags(joiner, etcdVersion),
     ...flags,
-    initialClusterFlag([...members, joiner]),
+    initialClusterOf([...members, joiner]),
     '--initial-cluster-state=existing',
   ]
   const steps: readonly ScheduledStep[] = [

@@ -1,7 +1,9 @@
+import { portOf } from '../../../base/address.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { type MemberChange, toEtcdctlArgs } from '../../../etcd/client/member-change.ts'
 import { v3Call } from '../../../etcd/client/v3-call.ts'
+import { initialClusterFlag, staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
 import { findLeaderMachine, type RunningMember } from '../../../world/runtime/view.ts'
 import { clientUrl } from '../cluster.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
@@ -122,23 +124,21 @@ export class Maintenance {
   private startNewMember(machine: string, peerUrl: string, { view }: RunningMember): void {
     const { scenario } = this.scheduler.lagging
     const url = clientUrl(scenario, machine)
-    const cluster = view.members.map(
-      (member) => `${member.peerUrl === peerUrl ? machine : member.name}=${member.peerUrl}`,
+    const listenClientUrl = `http://0.0.0.0:${portOf(url)}`
+    const cluster = view.members.map((member) =>
+      member.peerUrl === peerUrl ? { ...member, name: machine } : member,
     )
     const {
       env = {},
       files = {},
       args = [
-        `--listen-peer-urls=${peerUrl}`,
-        `--initial-advertise-peer-urls=${peerUrl}`,
-        `--listen-client-urls=http://0.0.0.0:${new URL(url).port}`,
-        `--advertise-client-urls=${url}`,
+        ...staticMemberFlags({ name: machine, peerUrl, clientUrl: url, listenClientUrl }),
         ...(capabilitiesOf(scenario.etcdVersion).hasV2Api ? ['--enable-v2=true'] : []),
       ],
     } = scenario.machines.find(({ name }) => name === machine)?.etcd ?? {}
     const join = [
       `--name=${machine}`,
-      `--initial-cluster=${cluster}`,
+      initialClusterFlag(cluster),
       '--initial-cluster-state=existing',
     ]
     // Another fault may have ended, and booted the machine with its old configuration.

@@ -1,4 +1,5 @@
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import { staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
 import {
   type ClusterShape,
   MAX_CLUSTER_SIZE,
@@ -58,20 +59,17 @@ export function collapseCluster(
 
 /** The flags of a static bootstrap, in which every member lists all members. */
 function listStaticFlags(
-  { name, ip }: ClusterMember,
+  member: ClusterMember,
   members: readonly ClusterMember[],
   version: EtcdVersion,
 ): readonly string[] {
   const { clientPort, peerPort } = capabilitiesOf(version)
-  const peers = members.map((member) => `${member.name}=http://${member.ip}:${peerPort}`)
-  return [
-    `--name=${name}`,
-    `--initial-cluster=${peers.join()}`,
-    `--listen-peer-urls=http://${ip}:${peerPort}`,
-    `--initial-advertise-peer-urls=http://${ip}:${peerPort}`,
-    `--listen-client-urls=http://${ip}:${clientPort}`,
-    `--advertise-client-urls=http://${ip}:${clientPort}`,
-  ]
+  const withUrls = ({ name, ip }: ClusterMember) => ({
+    name,
+    peerUrl: `http://${ip}:${peerPort}`,
+    clientUrl: `http://${ip}:${clientPort}`,
+  })
+  return staticMemberFlags(withUrls(member), members.map(withUrls))
 }
 
 /** The flags of etcd 0.4, where the first member starts a cluster and the others join it. */

@@ -1,0 +1,34 @@
+// The command-line flags with which etcdsim itself starts a member of etcd 3.x.
+
+/** An entry of `--initial-cluster`. */
+export interface InitialMember {
+  readonly name: string
+  readonly peerUrl: string
+}
+
+export interface StaticMember extends InitialMember {
+  readonly clientUrl: string
+  /** Default: `clientUrl`. */
+  readonly listenClientUrl?: string
+}
+
+export const initialClusterFlag = (members: readonly InitialMember[]): string =>
+  `--initial-cluster=${members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')}`
+
+/**
+ * Returns the flags that give a member its name and addresses.
+ * @param initialCluster The members to list in `--initial-cluster`. Default: omit that flag.
+ */
+export function staticMemberFlags(
+  { name, peerUrl, clientUrl, listenClientUrl = clientUrl }: StaticMember,
+  initialCluster?: readonly InitialMember[],
+): readonly string[] {
+  return [
+    `--name=${name}`,
+    ...(initialCluster === undefined ? [] : [initialClusterFlag(initialCluster)]),
+    `--listen-peer-urls=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+    `--listen-client-urls=${listenClientUrl}`,
+    `--advertise-client-urls=${clientUrl}`,
+  ]
+}
