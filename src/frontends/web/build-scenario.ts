@@ -4,9 +4,10 @@ import { parseFuzzName } from '../../harness/fuzz/names.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { decodeDocument, encodeDocument } from '../../harness/scenario/companion-files.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
-import type { Scenario, Timing } from '../../harness/scenario/scenario.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import { parseShellCommand } from '../../harness/scenario/shell-command.ts'
+import { mapTimes } from '../../harness/scenario/timing.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { commandOf } from './commands.ts'
@@ -125,21 +126,6 @@ function withStep(scenario: Scenario, at: SimTime, actions: readonly Action[]): 
 }
 
 function delayByWeek(scenario: Scenario, from: number): Scenario {
-  const later = (at: number): number => (at > from ? at + WEEK_US : at)
-  const delay = (timing: Timing): Timing => ({
-    ...(timing.kind === 'at'
-      ? { ...timing, at: later(timing.at) }
-      : { ...timing, until: later(timing.until) }),
-    ...(timing.from === undefined ? {} : { from: later(timing.from) }),
-  })
-  return {
-    ...scenario,
-    steps: scenario.steps.map((step) => ({ ...step, at: later(step.at) })),
-    machines: scenario.machines.map((machine) => ({
-      ...machine,
-      bootAt: machine.bootAt === null ? null : later(machine.bootAt),
-    })),
-    expect: scenario.expect.map((item) => ({ ...item, timing: delay(item.timing) })),
-    endsAt: Math.max(scenario.endsAt, from + 1 + MIN_RUN_AFTER_FAULT_US) + WEEK_US,
-  }
+  const endsAt = Math.max(scenario.endsAt, from + 1 + MIN_RUN_AFTER_FAULT_US)
+  return mapTimes({ ...scenario, endsAt }, (at) => (at > from ? at + WEEK_US : at))
 }

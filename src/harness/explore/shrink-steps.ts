@@ -1,11 +1,10 @@
-import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { hasProperty } from '../../world/runtime/action-properties.ts'
 import { addressOf } from '../../world/runtime/config.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import { isRecoveryAssertion } from '../fuzz/generate.ts'
-import type { Expectation, Scenario, ScenarioStep, Timing } from '../scenario/scenario.ts'
-import { deadlineOf } from '../scenario/timing.ts'
+import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import { mapExpectationTimes, mapTimes } from '../scenario/timing.ts'
 
 const isReactive = (action: Action): boolean => hasProperty(action, 'reactive')
 
@@ -115,15 +114,9 @@ function withoutInitialMember(arg: string, name: string): string {
   return `${prefix}${members.filter((member) => !member.startsWith(`${name}=`)).join(',')}`
 }
 
-/** Moves all steps and expectations from `from` on earlier by `byUs`. */
+/** Moves all steps, boots and expectations from `from` on earlier by `byUs`. */
 export function shiftEarlier(scenario: Scenario, from: number, byUs: number): Scenario {
-  const earlier = (at: number): number => (at < from ? at : at - byUs)
-  return {
-    ...scenario,
-    steps: scenario.steps.map((step) => ({ ...step, at: earlier(step.at) })),
-    expect: scenario.expect.map((expectation) => mapExpectationTime(expectation, earlier)),
-    endsAt: earlier(scenario.endsAt),
-  }
+  return mapTimes(scenario, (at) => (at < from ? at : at - byUs))
 }
 
 /** Ends a scenario at an earlier time, and evaluates later expectations at that time. */
@@ -132,7 +125,7 @@ export function truncateAt(scenario: Scenario, at: number): Scenario {
     ...scenario,
     steps: scenario.steps.filter((step) => step.at <= at),
     expect: scenario.expect.map((expectation) =>
-      mapExpectationTime(expectation, (time) => Math.min(time, at)),
+      mapExpectationTimes(expectation, (time) => Math.min(time, at)),
     ),
     endsAt: at + 1000,
   }
@@ -141,10 +134,11 @@ export function truncateAt(scenario: Scenario, at: number): Scenario {
 /** Multiplies all times and durations by a factor. */
 export function scaleTime(scenario: Scenario, factor: number): Scenario {
   const longer = (at: number): number => at * factor
+  const scaled = mapTimes(scenario, longer)
   return {
-    ...scenario,
-    steps: scenario.steps.map(({ at, actions }) => ({
-      at: longer(at),
+    ...scaled,
+    steps: scaled.steps.map(({ at, actions }) => ({
+      at,
       actions: actions.map((action) => ({
         ...action,
         ...('durationUs' in action && action.durationUs !== undefined
@@ -153,24 +147,7 @@ export function scaleTime(scenario: Scenario, factor: number): Scenario {
         ...('byUs' in action ? { byUs: longer(action.byUs) } : {}),
       })),
     })),
-    expect: scenario.expect.map((expectation) => mapExpectationTime(expectation, longer)),
-    endsAt: longer(scenario.endsAt),
   }
-}
-
-function mapExpectationTime(expectation: Expectation, change: (at: number) => number): Expectation {
-  const { text } = expectation
-  const before = deadlineOf(expectation.timing)
-  const timing = mapTimes(expectation.timing, change)
-  const updatedText = text.replace(formatDuration(before), formatDuration(change(before)))
-  return { ...expectation, timing, text: updatedText }
-}
-
-function mapTimes(timing: Timing, change: (at: number) => number): Timing {
-  const start = timing.from === undefined ? {} : { from: change(timing.from) }
-  return timing.kind === 'at'
-    ? { ...timing, ...start, at: change(timing.at) }
-    : { ...timing, ...start, until: change(timing.until) }
 }
 
 const ROUNDING_UNITS_US = [1_000_000, 500_000, 100_000, 50_000, 10_000, 1000]

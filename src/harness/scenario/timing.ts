@@ -1,9 +1,55 @@
+import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { Assertion, Timing } from './scenario.ts'
+import type { Assertion, Expectation, Scenario, Timing } from './scenario.ts'
 
 /** Returns the latest time at which an expectation is decided. */
 export const deadlineOf = (timing: Timing): SimTime =>
   timing.kind === 'at' ? timing.at : timing.until
+
+/**
+ * Returns a scenario in which each point in time is replaced by `change(time)`: steps, boots, the
+ * availability of datasources, expectations and the end. Durations stay as they are.
+ */
+export function mapTimes(scenario: Scenario, change: (time: SimTime) => SimTime): Scenario {
+  const mapDatasource = (source: Datasource): Datasource => ({
+    ...source,
+    ...(typeof source.availableAt === 'number' ? { availableAt: change(source.availableAt) } : {}),
+    ...(source.recoversAt === undefined ? {} : { recoversAt: change(source.recoversAt) }),
+  })
+  return {
+    ...scenario,
+    machines: scenario.machines.map((machine) => ({
+      ...machine,
+      bootAt: machine.bootAt === null ? null : change(machine.bootAt),
+      ...(machine.datasources === undefined
+        ? {}
+        : { datasources: machine.datasources.map(mapDatasource) }),
+    })),
+    steps: scenario.steps.map((step) => ({ ...step, at: change(step.at) })),
+    expect: scenario.expect.map((expectation) => mapExpectationTimes(expectation, change)),
+    endsAt: change(scenario.endsAt),
+  }
+}
+
+type Datasource = NonNullable<Scenario['machines'][number]['datasources']>[number]
+
+/** Changes the window of an expectation, and the deadline that its text quotes. */
+export function mapExpectationTimes(
+  expectation: Expectation,
+  change: (time: SimTime) => SimTime,
+): Expectation {
+  const { timing, text } = expectation
+  const before = deadlineOf(timing)
+  const after = change(before)
+  return {
+    ...expectation,
+    timing: {
+      ...(timing.kind === 'at' ? { ...timing, at: after } : { ...timing, until: after }),
+      ...(timing.from === undefined ? {} : { from: change(timing.from) }),
+    },
+    text: text.replace(formatDuration(before), formatDuration(after)),
+  }
+}
 
 /** An assertion about the events in an expectation's window, as opposed to the current state. */
 export type HistoryAssertion = Extract<
