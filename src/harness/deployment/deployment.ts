@@ -1,16 +1,19 @@
 // `etcdsim diagnose`: boots the cluster that deployment files describe, and explains what is wrong.
 //
 // 1. `formats.ts` recognizes each file, and `import.ts` passes it to an importer in `importers/`.
-//    An importer is a pure function from text to `Member`s. It interprets no shell and no template.
+//    An importer is a pure function from text to `Member`s. It interprets no template, and only
+//    the simplest shell commands.
 // 2. `topology.ts` adds the members that the files only mention, and gives every member an address.
 // 3. `to-scenario.ts` turns them into a scenario, without passwords (`redact.ts`).
 // 4. `diagnose.ts` runs it and maps each cause and fix back to a file and line. For a healthy
 //    cluster, `restarts.ts` tries restarts.
 //
-// Whatever the files do not say is an assumption, and every assumption is reported.
+// Whatever the files do not say is an assumption. Whatever they say that is not simulated is a
+// limit of the verdict (`limits.ts`). Both are reported.
 
 import { SimError } from '../../base/errors.ts'
 import { issueAt, type SourceText } from '../../base/text/source.ts'
+import type { Limit } from './limits.ts'
 
 /** A line of an input file, counted from 1. */
 export interface Position {
@@ -26,7 +29,7 @@ export interface Word {
 
 /** One etcd server, as a file describes it. */
 export interface Member {
-  /** The file's own name for it: a service or a pod. Null if it has only etcd's `--name`. */
+  /** The name of its service or pod. Null if the member has only etcd's `--name`. */
   readonly name: string | null
   readonly at: Position
   readonly platform: Platform
@@ -40,7 +43,9 @@ export interface Member {
   readonly imageTag: string | null
   /** The directories that outlive the container. Null if the member uses the disk of its host. */
   readonly volumes: readonly Volume[] | null
-  /** True if the platform never starts it; see `Obstacle`. */
+  /** The working directory of the container. Undefined if it is not known. */
+  readonly workingDir?: string | undefined
+  /** True if the platform never starts the member; see `Obstacle`. */
   readonly isHeldBack?: boolean
 }
 
@@ -60,9 +65,9 @@ export type Platform =
 
 /** The network identity of a container. */
 export interface Container {
-  /** The names that resolve to it. */
+  /** The host names that resolve to the container. */
   readonly hostnames: readonly string[]
-  /** Null if the platform chooses one that the configuration cannot refer to. */
+  /** The IP address. Null if the platform chooses it and the configuration cannot refer to it. */
   readonly address: string | null
   /** The container's port for each port that is published on the host. */
   readonly ports: ReadonlyMap<string, string>
@@ -85,6 +90,7 @@ export interface Deployment {
   /** Complete sentences. */
   readonly assumptions: readonly string[]
   readonly obstacles: readonly Obstacle[]
+  readonly limits: readonly Limit[]
 }
 
 export interface ImportOptions {
@@ -98,6 +104,7 @@ export const mergeDeployments = (parts: readonly Partial<Deployment>[]): Deploym
   members: parts.flatMap(({ members = [] }) => members),
   assumptions: [...new Set(parts.flatMap(({ assumptions = [] }) => assumptions))],
   obstacles: parts.flatMap(({ obstacles = [] }) => obstacles),
+  limits: parts.flatMap(({ limits = [] }) => limits),
 })
 
 /** Rejects input that cannot be turned into etcd's flags. `hint` says what is needed instead. */

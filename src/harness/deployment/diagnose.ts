@@ -6,10 +6,16 @@ import { diagnoseAndVerify, type VerifiedDiagnosis } from '../run/fixes/verified
 import { Simulation } from '../run/simulation.ts'
 import { scenario as buildScenario } from '../scenario/build.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import type { ImportOptions, Obstacle, Position } from './deployment.ts'
+import {
+  type ImportOptions,
+  type Obstacle,
+  type Position,
+  throwNotUnderstood,
+} from './deployment.ts'
 import { findChangedSetting, formatDeploymentFix } from './fix-style.ts'
 import { importDeployment } from './import.ts'
-import { checkRestarts, type RestartResult } from './restarts.ts'
+import type { Limit } from './limits.ts'
+import { checkRestarts, type RestartReport } from './restarts.ts'
 import { getSetting } from './settings.ts'
 import { type DeploymentScenario, toScenario } from './to-scenario.ts'
 import { restoreAddresses } from './topology.ts'
@@ -27,13 +33,15 @@ export interface Finding
 export interface DeploymentReport {
   readonly scenario: Scenario
   readonly assumptions: readonly string[]
+  /** The parts of the files that were not simulated. */
+  readonly limits: readonly Limit[]
   /** True if all members form one cluster and are in sync. */
   readonly isHealthy: boolean
   /** The result of the health check, in complete sentences. */
   readonly health: string
   readonly findings: readonly Finding[]
-  /** Tries restarts of a healthy deployment. Returns nothing for any other, or for a scenario. */
-  readonly checkRestarts: () => readonly RestartResult[]
+  /** Tries restarts of a healthy deployment. Returns null for an unhealthy one, and for a scenario. */
+  readonly checkRestarts: () => RestartReport | null
 }
 
 export interface DiagnoseOptions extends Pick<ImportOptions, 'readRelative'> {
@@ -51,10 +59,11 @@ export function diagnoseScenario(
   return {
     scenario,
     assumptions,
+    limits: [],
     isHealthy: health.isHealthy,
     health: formatHealth(health),
     findings: diagnoseAndVerify(simulation).map((diagnosis) => ({ ...diagnosis, at: null })),
-    checkRestarts: () => [],
+    checkRestarts: () => null,
   }
 }
 
@@ -83,6 +92,7 @@ export function diagnoseFiles(
       input: { ...layout.input, steps: [...(layout.input.steps ?? []), ...layout.checks] },
     }),
     assumptions: layout.assumptions,
+    limits: layout.limits,
     isHealthy: health.isHealthy && !isUnintended,
     health: isUnintended
       ? `Not as configured: ${formatClusters(health.clusters)}.`
@@ -92,7 +102,11 @@ export function diagnoseFiles(
     return {
       ...report,
       findings: [],
-      checkRestarts: () => checkRestarts(simulation, layout.members),
+      checkRestarts: () =>
+        checkRestarts(simulation, layout, (restarted) => {
+          const [finding] = findCauses({ ...cluster, simulation: restarted })
+          return finding && { at: finding.at, text: finding.cause }
+        }),
     }
   // An obstacle hides the errors in etcd's own configuration, so those are looked for without it.
   const corrected = obstacles.length === 0 ? cluster : boot(true)
@@ -100,7 +114,39 @@ export function diagnoseFiles(
     ...obstacles.map((obstacle) => toFinding(obstacle, corrected)),
     ...(corrected.health.isHealthy ? [] : findCauses(corrected)),
   ]
-  return { ...report, findings, checkRestarts: () => [] }
+  rejectUncertainFailure(findings, layout)
+  return { ...report, findings, checkRestarts: () => null }
+}
+
+/**
+ * Rejects the files if the cluster may have failed only because a part of them is not simulated.
+ * @throws {SimError} DEPLOYMENT_NOT_UNDERSTOOD.
+ */
+function rejectUncertainFailure(
+  findings: readonly Finding[],
+  { limits, members }: DeploymentScenario,
+): void {
+  const reasons = findings.map(({ name, at, cause }) => {
+    const limit = limits.find(({ mayPrevent }) => mayPrevent.includes(name))
+    if (limit !== undefined) {
+      const message = `The result depends on ${limit.subject}, which etcdsim does not simulate. Otherwise the cluster fails: ${cause}`
+      return { at: limit.at, message }
+    }
+    const hasUserData = members.some(({ platform }) => platform.kind === 'user-data')
+    if (name === 'member-not-started' && hasUserData)
+      return {
+        at,
+        message: 'No unit starts etcd, or one does so in a way that etcdsim does not simulate.',
+      }
+    return name === 'not-simulated' ? { at, message: cause } : undefined
+  })
+  const [first] = reasons
+  if (first?.at == null || reasons.includes(undefined)) return
+  throwNotUnderstood(
+    first.at,
+    first.message,
+    'Pass the settings that etcd finally gets, as one file of ETCD_* variables for each member, or describe the steps in a scenario.',
+  )
 }
 
 function runToEnd(scenario: Scenario): Simulation {

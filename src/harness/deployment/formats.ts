@@ -22,11 +22,12 @@ const SIGNATURES: readonly (readonly [FileFormat, (text: string) => boolean])[] 
   ['shell script', (text) => text.startsWith('#!')],
   ['butane', isButane],
   ['kubernetes', (text) => /^\s*\{?\s*"?apiVersion"?\s*:/m.test(text) && /\bkind"?\s*:/.test(text)],
-  ['compose', (text) => /^services\s*:/m.test(text)],
+  ['compose', (text) => /^services\s*:|^\s*\{[\s\S]*"services"\s*:\s*\{/m.test(text)],
   [
     'scenario',
     (text) =>
-      /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m.test(text),
+      /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m.test(text) ||
+      /^\s*(?:#.*\s*)*\{[\s\S]*\bduration["']?\s*:/.test(text),
   ],
   // A cloud-config that lacks its header.
   [
@@ -35,7 +36,7 @@ const SIGNATURES: readonly (readonly [FileFormat, (text: string) => boolean])[] 
   ],
   // The first Compose format has its services at the top level.
   ['compose', (text) => /^[\w.-]+:\s*\n(?:[ \t].*\n)*?[ \t]+image:/m.test(text)],
-  ['systemd unit', (text) => /^\s*\[Service\]/m.test(text)],
+  ['systemd unit', (text) => /^\s*\[(Service|Container)\]/m.test(text)],
   ['environment file', (text) => /^\s*(export\s+)?ETCD_\w+\s*=/m.test(text)],
   ['etcd configuration', (text) => CONFIG_KEYS.test(text)],
 ]

@@ -1,4 +1,4 @@
-import { throwIssue } from '../../base/errors.ts'
+import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import type { SourceText } from '../../base/text/source.ts'
 import {
   type Deployment,
@@ -13,6 +13,7 @@ import { findLine } from './importers/environment.ts'
 import { findBrokenCommands, importHostFiles, joinBrokenCommands } from './importers/host.ts'
 import { importKubernetes } from './importers/kubernetes.ts'
 import { importUserData } from './importers/user-data.ts'
+import { redactText } from './redact.ts'
 
 /**
  * Imports the files of one cluster.
@@ -22,6 +23,20 @@ export function importDeployment(
   sources: readonly SourceText[],
   options: ImportOptions,
 ): Deployment {
+  try {
+    return importFiles(sources, options)
+  } catch (thrown) {
+    throw thrown instanceof SimError ? new SimError(thrown.issues.map(redactIssue)) : thrown
+  }
+}
+
+/** Drops the excerpt, which may show the end of a password without its name. */
+const redactIssue = ({ excerpt: _, ...issue }: Issue): Issue => ({
+  ...issue,
+  message: redactText(issue.message),
+})
+
+function importFiles(sources: readonly SourceText[], options: ImportOptions): Deployment {
   for (const source of sources) validateFormat(source)
   const referenced = new Set<string>()
   const readRelative: ImportOptions['readRelative'] = (from, path) => {
@@ -69,7 +84,8 @@ function validateFormat(source: SourceText): void {
   const format = detectFormat(source.text)
   if (format === 'shell script') throwShell(start)
   const tag = findLine(source, (line) => TEMPLATE_TAG.test(line))
-  if (tag !== undefined) {
+  // Helm's output names the source of each object. Any braces in it are for another program.
+  if (tag !== undefined && !/^# Source: /m.test(source.text)) {
     throwNotUnderstood(
       tag,
       'This file is a template, and etcdsim does not interpret templates.',

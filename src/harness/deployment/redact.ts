@@ -15,6 +15,12 @@ const ASSIGNMENT = new RegExp(
 const USER_PASSWORD =
   /((?::\/\/|--user[= ]|ETCDCTL_USER[=:] ?|\s-u )["']?[^\s:/@"']+:)(?:[^\s/"']+(?=@)|(?<!\/\/[^\s/]*)[^\s"']+)/g
 
+/** A variable of a Kubernetes container, whose name and value are separate keys. */
+const NAMED_VALUE = new RegExp(
+  String.raw`(\bname["']?: *["']?(${SECRET_NAME})["']?[,\s]+["']?value["']?: *)("[^"\n]*"|'[^'\n]*'|[^\n,}]*[^\s,}])`,
+  'gi',
+)
+
 const PRIVATE_KEY = /(?<=-----BEGIN [A-Z ]*PRIVATE KEY-----)[^-]*/g
 
 /**
@@ -25,6 +31,7 @@ export const redactText = (text: string): string =>
   text
     .replace(PRIVATE_KEY, (body) => body.replace(/[\w+/=]{8,}/g, REDACTED))
     .replace(USER_PASSWORD, `$1${REDACTED}`)
+    .replace(NAMED_VALUE, (match, prefix, name) => (isSecretName(name) ? prefix + REDACTED : match))
     .replace(ASSIGNMENT, (match, name, separator, value: string) => {
       const quote = /^["']/.exec(value)?.[0] ?? ''
       return isSecretName(name) ? `${name}${separator}${quote}${REDACTED}${quote}` : match

@@ -3,15 +3,27 @@ import { hasV3Api } from '../../base/version.ts'
 import type { MachineChange } from '../../world/runtime/action.ts'
 import { assessHealth, formatHealth } from '../run/fixes/health.ts'
 import type { Simulation } from '../run/simulation.ts'
-import { findVolume, getSetting, listConnectionFlags } from './settings.ts'
+import type { Position } from './deployment.ts'
+import { getSetting, keepsData, listConnectionFlags } from './settings.ts'
+import type { DeploymentScenario } from './to-scenario.ts'
 import type { PlacedMember } from './topology.ts'
 
-/** The result of restarting some members of a healthy cluster at once. */
-export interface RestartResult {
-  readonly members: readonly string[]
-  /** What is wrong afterwards, in complete sentences. Null if nothing is. */
-  readonly problem: string | null
+/** A reason why a healthy cluster does not survive some restarts. */
+export interface RestartWarning {
+  readonly at: Position | null
+  /** Complete sentences. */
+  readonly text: string
 }
+
+export interface RestartReport {
+  /** Null if restarts were not tried, because something that could affect them is not simulated. */
+  readonly survives: boolean | null
+  /** One for each cause. */
+  readonly warnings: readonly RestartWarning[]
+}
+
+/** Returns the cause of a simulation's problems, if a rule finds one. */
+type Explain = (simulation: Simulation) => RestartWarning | undefined
 
 const KEY = '/etcdsim-restart'
 /** Long enough for a boot, an election and one automatic restart. */
@@ -24,28 +36,40 @@ const RECOVERY_US = seconds(15)
  */
 export function checkRestarts(
   simulation: Simulation,
-  members: readonly PlacedMember[],
-): readonly RestartResult[] {
+  { members, limits }: Pick<DeploymentScenario, 'members' | 'limits'>,
+  explain: Explain,
+): RestartReport {
+  if (limits.some(({ affectsRestarts }) => affectsRestarts))
+    return { survives: null, warnings: members.flatMap(findRestartHazards).slice(0, 1) }
   const base = simulation.fork()
   writeKey(base, members)
   const hasKey = (run: Simulation) => run.members().some(({ view }) => view.getV3?.(KEY) != null)
   const groups = [...members.map((member) => [member]), ...(members.length > 1 ? [members] : [])]
-  return groups.map((group) => {
+  const failures = groups.flatMap((group) => {
     const fork = base.fork()
     for (const member of group) restart(fork, member)
     fork.runUntil(fork.now + RECOVERY_US)
     const health = assessHealth(fork, { members: members.map(({ name }) => name) })
-    const outcome = !health.isHealthy
-      ? formatHealth(health)
-      : hasKey(base) && !hasKey(fork)
-        ? 'All keys are lost.'
-        : null
-    const reasons = new Set(group.flatMap(listRestartEffects))
+    const losesKeys = health.isHealthy && hasKey(base) && !hasKey(fork)
+    if (health.isHealthy && !losesKeys) return []
+    const [hazard] = group.flatMap(findRestartHazards)
+    return { group, fork, health, losesKeys, hazard }
+  })
+  const causes = new Set(failures.map(({ hazard }) => hazard?.text))
+  const warnings = [...causes].flatMap((cause) => {
+    const same = failures.filter(({ hazard }) => hazard?.text === cause)
+    const [first] = same
+    if (first === undefined) return []
+    const { at = null, text = formatHealth(first.health) } =
+      first.hazard ?? explain(first.fork) ?? {}
+    const restarted = same.map(({ group }) => (group.length > 1 ? 'all members' : group[0]?.name))
+    const loss = same.some(({ losesKeys }) => losesKeys) ? ' All keys are lost.' : ''
     return {
-      members: group.map(({ name }) => name),
-      problem: outcome && [outcome, ...reasons].join(' '),
+      at,
+      text: `The cluster does not survive a restart of ${restarted.join(', or of ')}.${loss} ${text}`,
     }
   })
+  return { survives: failures.length === 0, warnings }
 }
 
 function writeKey(simulation: Simulation, [first]: readonly PlacedMember[]): void {
@@ -63,27 +87,27 @@ function writeKey(simulation: Simulation, [first]: readonly PlacedMember[]): voi
   simulation.runUntil(simulation.now + seconds(1))
 }
 
-const keepsData = (member: PlacedMember): boolean =>
-  member.volumes === null ||
-  findVolume(member, getSetting(member, 'data-dir')?.text ?? '') !== undefined
-
 const getsNewAddress = ({ platform, container }: PlacedMember): boolean =>
   platform.kind === 'kubernetes' && container !== null
 
-const listRestartEffects = (member: PlacedMember): readonly string[] => [
-  ...(keepsData(member)
-    ? []
-    : ['The data directory is on no persistent volume, so a recreated container starts empty.']),
-  ...(getsNewAddress(member) &&
-  getSetting(member, 'initial-advertise-peer-urls')?.text.includes(`//${member.addresses[0]}:`)
-    ? ["The peer URL contains the pod's address, which changes."]
-    : []),
-]
+/** Returns what the files themselves show to be lost when a member's container is recreated. */
+function findRestartHazards(member: PlacedMember): readonly RestartWarning[] {
+  if (keepsData(member) === false) {
+    const { at } = getSetting(member, 'data-dir') ?? member
+    const text =
+      'The data directory is on no persistent volume, so a recreated container starts empty.'
+    return [{ at, text }]
+  }
+  const peerUrl = getSetting(member, 'initial-advertise-peer-urls')
+  return getsNewAddress(member) && peerUrl?.text.includes(`//${member.addresses[0]}:`)
+    ? [{ at: peerUrl.at, text: "The peer URL contains the pod's address, which changes." }]
+    : []
+}
 
 function restart(simulation: Simulation, member: PlacedMember): void {
   const { name: machine } = member
   const change = getsNewAddress(member) ? { change: moveToNewAddress(simulation, member) } : {}
-  if (!keepsData(member)) simulation.apply({ kind: 'crash', machine, disk: 'wiped' })
+  if (keepsData(member) === false) simulation.apply({ kind: 'crash', machine, disk: 'wiped' })
   simulation.apply({ kind: 'reboot', machine, ...change })
 }
 

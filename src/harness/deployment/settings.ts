@@ -1,5 +1,5 @@
-// Reads a member's settings, to lay out the cluster and to find their lines. It is lenient, because
-// judging the settings is left to the simulated etcd.
+// Reads a member's settings, to lay out the cluster and to find their lines. Invalid values are
+// passed on, because the simulated etcd validates them.
 
 import { fileKeyOf, listFileSettings, variableOf } from '../../analysis/diagnosis/facts/flags.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
@@ -75,6 +75,14 @@ export const listInitialCluster = (member: Member): readonly ClusterEntry[] =>
 export const needsPeers = (member: Member): boolean =>
   new Set(listInitialCluster(member).map(({ name }) => name)).size > 1
 
+/** Returns the absolute path of the data directory, or undefined if the working directory is needed but unknown. */
+export function resolveDataDir(member: Member): string | undefined {
+  const name = getSetting(member, 'name')?.text ?? 'default'
+  const path = getSetting(member, 'data-dir')?.text ?? `${name}.etcd`
+  if (path.startsWith('/')) return path
+  return member.workingDir?.replace(/\/?$/, () => `/${path.replace(/^\.(\/|$)/, '')}`)
+}
+
 /** Returns the volume that contains a path of the container. */
 export const findVolume = ({ volumes }: Member, path: string): Volume | undefined =>
   volumes?.find(({ inside }) => `${path}/`.startsWith(`${inside.replace(/\/$/, '')}/`))
@@ -86,4 +94,11 @@ export function listConnectionFlags(member: Member): readonly string[] {
   if (!url.startsWith('https:')) return [endpoint]
   // The simulation assumes that certificates are valid, so any name will do.
   return [endpoint, '--cacert=ca.crt', '--cert=client.crt', '--key=client.key']
+}
+
+/** Whether a member's data outlives its container. Undefined if that depends on an unknown working directory. */
+export function keepsData(member: Member): boolean | undefined {
+  if (member.volumes === null || member.volumes.length === 0) return member.volumes === null
+  const path = resolveDataDir(member)
+  return path === undefined ? undefined : findVolume(member, path) !== undefined
 }

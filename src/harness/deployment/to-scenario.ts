@@ -2,6 +2,7 @@ import { hostOf, portOf } from '../../base/address.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { MachineInput, ScenarioInput } from '../scenario/schema.ts'
 import type { Deployment } from './deployment.ts'
+import { type Limit, listLimits } from './limits.ts'
 import { redactArgs, redactText, redactVariable } from './redact.ts'
 import {
   getSetting,
@@ -20,6 +21,7 @@ export interface DeploymentScenario extends Topology {
   readonly input: ScenarioInput
   /** Steps that fail unless every member serves. Diagnosis has a health check of its own. */
   readonly checks: Steps
+  readonly limits: readonly Limit[]
 }
 
 /** In seconds: the time for a bootstrap, and for each member that joins later. */
@@ -56,7 +58,7 @@ export function toScenario(
   const steps = joiners.flatMap((member, index) =>
     initialMember === undefined
       ? []
-      : // An older member may count the newest as inactive, after a dial from before its start.
+      : // Ask the newest member: an older one may still regard the newest as inactive, and reject the request.
         toJoinSteps(member, joiners[index - 1] ?? initialMember, {
           at: (index + 1) * JOIN_SECONDS,
           rewrite,
@@ -96,7 +98,13 @@ export function toScenario(
     ...(usesTls ? ['The certificates were not seen. They exist and are valid.'] : []),
     'The data directories are empty at first, and no firewall is in the way.',
   ]
-  return { ...topology, input, checks, assumptions: [...new Set(assumptions)] }
+  return {
+    ...topology,
+    input,
+    checks,
+    assumptions: [...new Set(assumptions)],
+    limits: listLimits(deployment),
+  }
 }
 
 type Rewrite = (text: string) => string

@@ -8,7 +8,7 @@ import { type ClusterEntry, getSetting, listInitialCluster, listUrls } from './s
 /** A member on a simulated machine of its own. */
 export interface PlacedMember extends Member {
   readonly name: string
-  /** One or two. */
+  /** Its private IP address, followed by its public one if it has one. */
   readonly addresses: readonly string[]
   /** False if the address was chosen for the simulation. */
   readonly isAddressGiven: boolean
@@ -19,7 +19,7 @@ export interface PlacedMember extends Member {
 
 export interface Topology {
   readonly members: readonly PlacedMember[]
-  /** The simulated `host:port` for each one in the files that several members would share. */
+  /** Maps each `host:port` on a host that several members share to its simulated `host:port`. */
   readonly endpoints: ReadonlyMap<string, string>
   readonly assumptions: readonly string[]
 }
@@ -118,7 +118,7 @@ function assumeListedMembers(given: readonly Member[]): readonly Member[] {
   return [...assumed.values()]
 }
 
-/** A Compose file with several members, or a StatefulSet, is the whole cluster. */
+/** Whether a member's file covers only its own host. A StatefulSet, or a Compose file with several members, covers the cluster. */
 function describesOneHost(member: Member, given: readonly Member[]): boolean {
   if (member.container === null) return true
   const isAlone = given.every(
@@ -188,7 +188,7 @@ function createAssumedMember(
   }
 }
 
-/** Prefers the file's own name, then etcd's, then the name of the file. */
+/** Names each machine after its service, or else its `--name`, or else its file. The first valid, unique name wins. */
 function chooseNames(members: readonly Member[]): readonly string[] {
   const candidates = members.map((member) => [
     member.name,
@@ -230,7 +230,7 @@ export function listPublishedUrls(
     .filter((url) => container?.ports.has(portOf(url)) === true && isOutside(hostOf(url)))
 }
 
-/** Hands out addresses and names, each to one member. */
+/** Assigns each IP address and host name to at most one member. */
 class NetworkPlan {
   readonly endpoints = new Map<string, string>()
   private readonly members: readonly Member[]

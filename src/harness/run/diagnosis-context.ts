@@ -2,7 +2,7 @@ import type { DiagnosisContext } from '../../analysis/diagnosis/facts/facts.ts'
 import { hasV3Api, V3_VERSIONS } from '../../base/version.ts'
 import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import { FLAGS as FLAGS_04 } from '../../etcd/v04/options/flag-table.ts'
-import { lintUserData } from '../../machine/lint/lint.ts'
+import { lintDocument } from '../scenario/lint-document.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { RunView } from './run-view.ts'
 
@@ -44,7 +44,7 @@ export function createDiagnosisContext(
     ),
     findUserDataError(machine) {
       const { userData = null } = machines.find(({ name }) => name === machine) ?? {}
-      const issues = userData === null ? [] : lintUserData('user-data', userData)
+      const issues = userData === null ? [] : lintDocument('user-data', userData)
       return issues.find(({ severity }) => severity === 'error')
     },
     tokens: discovery?.tokens ?? [],

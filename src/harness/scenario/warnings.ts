@@ -84,6 +84,14 @@ const ASSUMPTIONS = [
   },
 ] as const
 
+/** Source: etcd issue 20870. */
+const V2_LOG_ASSUMPTION = {
+  code: 'SCENARIO_V2_LOG_ASSUMED',
+  message:
+    'The WAL is assumed to hold no v2 write at the upgrade. A real etcd 3.6 that finds one panics with "detected disallowed v2 WAL", even if the key was deleted.',
+  hint: 'Before a real upgrade, stop all v2 clients, and let every member take a snapshot.',
+}
+
 /** Matches the version in `ETCD_IMAGE_TAG=v3.5.16` or `quay.io/coreos/etcd:v3.5.16`. */
 const IMAGE_TAG = /(?:ETCD_IMAGE_TAG\W+|\/etcd:)(v?[\d.]+)/g
 
@@ -99,9 +107,20 @@ export function findAssumptions(file: string, { machines, steps }: Scenario): re
       ? []
       : [{ code: 'SCENARIO_OTHER_RELEASE', message, hint: OTHER_RELEASE_HINT }],
   )
-  return [...ASSUMPTIONS.filter(({ setting }) => setting.test(settings)), ...releases].map(
-    ({ code, message, hint }) => ({ severity: 'warning', code, file, message, hint }),
-  )
+  const dropsV2Api = steps
+    .flatMap(({ actions }) => actions.map(withoutTrigger))
+    .some(
+      (action) =>
+        (action.kind === 'upgrade' || action.kind === 'start') &&
+        action.etcdVersion !== undefined &&
+        !capabilitiesOf(action.etcdVersion).hasV2Api,
+    )
+  const v2Log = dropsV2Api && /enable.v2/i.test(settings) ? [V2_LOG_ASSUMPTION] : []
+  return [
+    ...ASSUMPTIONS.filter(({ setting }) => setting.test(settings)),
+    ...v2Log,
+    ...releases,
+  ].map(({ code, message, hint }) => ({ severity: 'warning', code, file, message, hint }))
 }
 
 /** Matches a discovery URL in user-data, given as an option, a flag or an environment variable. */

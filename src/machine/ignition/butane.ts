@@ -55,6 +55,12 @@ export function findTranslator(variant: string, version: string): ButaneTranslat
   return TRANSLATORS.get(`${variant} ${version}`)
 }
 
+/** Returns the newest stable version of a variant that is supported. */
+export const findNewestVersion = (variant: string): string | undefined =>
+  [...TRANSLATORS.keys()]
+    .findLast((key) => key.startsWith(`${variant} `) && !key.endsWith('-experimental'))
+    ?.slice(variant.length + 1)
+
 export interface ButaneTranslation {
   /** The parsed YAML that `entries` refer to, if available. */
   readonly document: GoYamlDocument | undefined

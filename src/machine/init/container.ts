@@ -54,10 +54,16 @@ export function unwrapEtcdContainer(
   const { options, rest } = parseOptions(args.slice(1))
   const image = ETCD_IMAGE.exec(rest[0] ?? '')
   if (image === null) return undefined
+  // The image also has etcdctl and, in older releases, a shell.
+  const entrypoint = options.find(([option]) => option === '--entrypoint')?.[1] ?? rest[1] ?? ''
+  if (/(?:^|\/)(?:\w*sh|etcd[cu]tl)$/.test(entrypoint)) return undefined
   const environment = new Map<string, string>()
   for (const [option, value] of options) {
     if (option === '--env-file') addFile(environment, files.get(value))
-    if (option === '-e' || option === '--env') addVariable(environment, value)
+    if (option !== '-e' && option !== '--env') continue
+    // A name without a value passes on the variable of the unit.
+    const inherited = command.environment.get(value)
+    addVariable(environment, inherited === undefined ? value : `${value}=${inherited}`)
   }
   return toEtcdCommand(
     { path, image, words: rest.slice(1), environment },

@@ -15,6 +15,7 @@ import { stringField, type TypedStruct } from '../cloudinit/decode.ts'
 import {
   type ButaneTranslator,
   documentSchema,
+  findNewestVersion,
   findTranslator,
   runValidationStages,
 } from '../ignition/butane.ts'
@@ -83,7 +84,8 @@ function lintDocument(context: ButaneLintContext): void {
   if (decoded.kind === 'failed' && unmarshalErrors.length === 0) {
     reportAt(context, TOP, yamlIssue(decoded.message))
   }
-  for (const error of unmarshalErrors) reportAt(context, error.at, unmarshalErrorToIssue(error))
+  for (const error of unmarshalErrors)
+    reportAt(context, error.at, unmarshalErrorToIssue(error, context.parsed))
   const { stages, config } = runValidationStages(translator, document, decoded.value)
   const schema = documentSchema(translator)
   const entries = stages.flatMap(({ found }) => found)
@@ -127,9 +129,11 @@ function selectTranslator(
     severity: 'error',
     code: isVariant ? 'VERSION' : 'VARIANT',
     message: isVariant
-      ? `Unknown Butane version "${version}" for variant "${variant}".`
+      ? `etcdsim does not know the Butane version "${version}" of the variant "${variant}".`
       : `The Butane variant ${given}. Flatcar uses the variant "flatcar".`,
-    hint: isVariant ? 'Write "version: 1.0.0" or "version: 1.1.0".' : 'Write "variant: flatcar".',
+    hint: isVariant
+      ? `The newest that it knows is ${findNewestVersion(variant)}. Write "version: ${findNewestVersion(variant)}" if the config needs nothing newer.`
+      : 'Write "variant: flatcar".',
   })
   return FALLBACK
 }
@@ -141,7 +145,11 @@ const yamlIssue = (message: string): IssueText => ({
   hint: 'Correct the YAML anchor, alias, merge key or tag that causes the error.',
 })
 
-function unmarshalErrorToIssue({ problem }: UnmarshalError): IssueText {
+function unmarshalErrorToIssue({ problem, at }: UnmarshalError, { text }: SourceText): IssueText {
+  if (text.startsWith('{{', at.index)) {
+    const message = 'This is a template placeholder, which YAML reads as a map.'
+    return { severity: 'error', code: 'WRONG_TYPE', message, hint: 'Render the template first.' }
+  }
   const [, name, line] = /^mapping key (".*") already defined at line (\d+)$/.exec(problem) ?? []
   if (name !== undefined) {
     const message = `Duplicate key ${name}, first defined on line ${line}. Butane rejects the config.`
@@ -150,7 +158,9 @@ function unmarshalErrorToIssue({ problem }: UnmarshalError): IssueText {
   }
   const [, tag = '', value = '', into = ''] =
     /^cannot unmarshal (\S+)( `.*`)? into (.*)$/s.exec(problem) ?? []
-  const expected = /^\[\]|Headers$/.test(into) ? LIST : (EXPECTED_TYPES.get(into) ?? MAP)
+  const expected = /^\[\]|Headers$/.test(into)
+    ? LIST
+    : (EXPECTED_TYPES.get(into.replace(/^\w+\./, '')) ?? MAP)
   return {
     severity: 'error',
     code: 'WRONG_TYPE',
@@ -167,8 +177,15 @@ const MAP: ExpectedType = [
   'Put its keys on the following lines, indented by two more spaces.',
 ]
 const TEXT: ExpectedType = ['a string', 'Write the value after the colon.']
+const TEXT_ITEM: ExpectedType = [
+  'a string',
+  'Write only the value after the dash, as in "- docker".',
+]
 const EXPECTED_TYPES: ReadonlyMap<string, ExpectedType> = new Map([
   ['string', TEXT],
+  ...['Device', 'Group', 'KernelArgument', 'LuksOption', 'RaidOption', 'SSHAuthorizedKey'].map(
+    (name) => [name, TEXT_ITEM] as const,
+  ),
   ['int', ['an integer', 'Write it without quotes, such as 0644.']],
   ['bool', ['true or false', 'Write true or false, without quotes.']],
 ])

@@ -57,7 +57,10 @@ export const toRunFacts = (
   addresses: new Map(
     [...context.addresses].map(([machine, own]) => {
       const moved = builder.moved.get(machine)
-      return [machine, moved === undefined ? own : [...moved, ...own.filter(isIpAddress)]]
+      return [
+        machine,
+        moved === undefined ? own : [...moved, ...own.filter((host) => !isIpAddress(host))],
+      ]
     }),
   ),
   events,

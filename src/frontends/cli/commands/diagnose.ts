@@ -5,6 +5,7 @@ import { throwIssue } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { createSourceText, formatCodeFrame, lineText } from '../../../base/text/source.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../../base/version.ts'
+import type { Position } from '../../../harness/deployment/deployment.ts'
 import {
   type DeploymentReport,
   diagnoseFiles,
@@ -13,10 +14,12 @@ import {
 } from '../../../harness/deployment/diagnose.ts'
 import { formatPosition } from '../../../harness/deployment/fix-style.ts'
 import { detectFormat } from '../../../harness/deployment/formats.ts'
+import type { Limit } from '../../../harness/deployment/limits.ts'
 import { redactText } from '../../../harness/deployment/redact.ts'
-import type { RestartResult } from '../../../harness/deployment/restarts.ts'
+import type { RestartReport } from '../../../harness/deployment/restarts.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize.ts'
+import { findAssumptions } from '../../../harness/scenario/warnings.ts'
 import { readDocument } from '../../../load-scenario.ts'
 import { builtinScenarios } from '../../../package.ts'
 import { quotePath } from '../../../platform.ts'
@@ -68,7 +71,7 @@ async function createReport(
     const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(first))
     return diagnoseScenario(
       scenario,
-      warnings.map(({ message }) => message),
+      [...warnings, ...findAssumptions(first, scenario)].map(({ message }) => message),
     )
   }
   const { sources, skipped } = readDeploymentFiles(paths)
@@ -95,23 +98,28 @@ function saveScenario(scenario: Scenario, path: string): void {
 }
 
 function formatReport(
-  { scenario, assumptions, health, findings }: DeploymentReport,
-  restarts: readonly RestartResult[],
+  { scenario, assumptions, limits, health, findings }: DeploymentReport,
+  restarts: RestartReport | null,
 ): readonly string[] {
   const versions = scenario.machines.map(
     ({ etcdVersion = scenario.etcdVersion }) => capabilitiesOf(etcdVersion).release,
   )
   return [
     `Simulated ${formatNameList(scenario.machines.map(({ name }) => name))} on etcd ${formatNameList([...new Set(versions)])}.`,
-    ...(assumptions.length === 0
-      ? []
-      : ['', 'Assumptions:', ...assumptions.map((text) => `  - ${text}`)]),
+    ...formatList('Assumptions:', assumptions),
+    ...formatList(
+      'Not simulated:',
+      limits.map(({ at, subject }) => `${formatPosition(at)}: ${subject}`),
+    ),
     '',
     health,
     ...findings.flatMap(formatFinding),
-    ...formatRestarts(restarts),
+    ...(restarts === null ? [] : formatRestarts(restarts, limits, scenario.machines.length)),
   ]
 }
+
+const formatList = (heading: string, items: readonly string[]): readonly string[] =>
+  items.length === 0 ? [] : ['', heading, ...items.map((item) => `  - ${item}`)]
 
 function formatFinding(finding: Finding): readonly string[] {
   const { name, at } = finding
@@ -126,29 +134,41 @@ function formatFinding(finding: Finding): readonly string[] {
   ]
 }
 
-function formatRestarts(restarts: readonly RestartResult[]): readonly string[] {
-  if (restarts.length === 0) return []
-  const warnings = restarts.flatMap(({ members, problem }) =>
-    problem === null
-      ? []
-      : `Warning: the cluster does not survive a restart of ${members.length > 1 ? 'all members' : members[0]}. ${problem}`,
-  )
-  if (warnings.length > 0) return warnings
+function formatRestarts(
+  { survives, warnings }: RestartReport,
+  limits: readonly Limit[],
+  memberCount: number,
+): readonly string[] {
+  if (survives === true) {
+    return [
+      `It survives a restart${memberCount === 1 ? '' : ' of each member, and of all of them at once'}.`,
+    ]
+  }
+  const reasons = limits
+    .filter(({ affectsRestarts }) => affectsRestarts)
+    .map(({ subject }) => subject)
   return [
-    restarts.length === 1
-      ? 'It survives a restart.'
-      : 'It survives a restart of each member, and of all of them at once.',
+    ...(survives === null
+      ? [`Restarts were not checked, because they depend on ${reasons.join('; ')}.`]
+      : []),
+    ...warnings.map(
+      ({ at, text }) => `${at === null ? '' : `${formatPosition(at)}: `}Warning: ${text}`,
+    ),
   ]
 }
 
+const toLocation = (at: Position | null) => ({
+  file: at?.source.file ?? null,
+  line: at?.line ?? null,
+})
+
 function toJson(
-  { isHealthy, health, assumptions, findings }: DeploymentReport,
-  restarts: readonly RestartResult[],
+  { isHealthy, health, assumptions, limits, findings }: DeploymentReport,
+  restarts: RestartReport | null,
 ): string {
   const located = findings.map(({ name, at, cause, effects, fix, commands, verification }) => ({
     name,
-    file: at?.source.file ?? null,
-    line: at?.line ?? null,
+    ...toLocation(at),
     cause,
     effects,
     fix,
@@ -156,7 +176,21 @@ function toJson(
     verification,
   }))
   return JSON.stringify(
-    { healthy: isHealthy, health, assumptions, findings: located, restarts },
+    {
+      healthy: isHealthy,
+      health,
+      assumptions,
+      notSimulated: limits.map(({ at, subject, affectsRestarts }) => ({
+        ...toLocation(at),
+        subject,
+        affectsRestarts,
+      })),
+      findings: located,
+      restarts: restarts && {
+        survives: restarts.survives,
+        warnings: restarts.warnings.map(({ at, text }) => ({ ...toLocation(at), text })),
+      },
+    },
     null,
     2,
   )

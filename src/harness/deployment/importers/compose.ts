@@ -12,6 +12,14 @@ import {
   type Word,
 } from '../deployment.ts'
 import {
+  createCommandLimit,
+  createDnsLimit,
+  createLimit,
+  createRestartLimit,
+  createSetupLimit,
+  type Limit,
+} from '../limits.ts'
+import {
   findConfigPath,
   findVolume,
   getSetting,
@@ -19,15 +27,20 @@ import {
   listInitialCluster,
   listUrls,
   needsPeers,
+  resolveDataDir,
 } from '../settings.ts'
 import { listPublishedUrls } from '../topology.ts'
 import {
   ALLOWS_NO_PASSWORD,
   applyImageDefaults,
   baseName,
-  findEtcdArgs,
   findImageObstacles,
   findImageTag,
+  findImageWorkingDir,
+  isEtcdImage,
+  readLaunch,
+  runsClient,
+  runsEtcd,
 } from './command.ts'
 import { readVariables } from './environment.ts'
 import { type Field, parseDocuments } from './yaml.ts'
@@ -41,6 +54,8 @@ interface ComposeFile extends ImportOptions {
   readonly assumptions: string[]
   /** Grows as services are imported. */
   readonly holds: Hold[]
+  /** Grows as services are imported. */
+  readonly limits: Limit[]
 }
 
 /** Imports the services of a Compose file that run the etcd server. Source: compose-spec.io. */
@@ -52,8 +67,11 @@ export function importCompose(source: SourceText, options: ImportOptions): Deplo
     variables: dotEnv === undefined ? new Map() : readVariables(dotEnv),
     assumptions: [],
     holds: [],
+    limits: [],
   }
   const [root] = parseDocuments(source)
+  const include = root?.get('include')
+  if (include?.isList === true) throwUnmerged(include, 'include')
   const services =
     (root?.get('services').exists === true ? root.get('services') : root)?.entries ?? []
   const members = services.flatMap(([name, service]) => importService(file, name, service) ?? [])
@@ -62,7 +80,9 @@ export function importCompose(source: SourceText, options: ImportOptions): Deplo
     : [
         ...file.holds,
         ...members.flatMap(findHostListeners),
-        ...services.flatMap(([name, service]) => findDeadlocks(members, name, service)),
+        ...services.flatMap(([name, service]) =>
+          findDeadlocks(members, new Map(services), name, service),
+        ),
         ...findConflicts(file, members, new Map(services)),
         ...findSeparateNetworks(members, new Map(services)),
       ]
@@ -73,6 +93,7 @@ export function importCompose(source: SourceText, options: ImportOptions): Deplo
         isHeldBack: holds.some(({ waiter }) => waiter === member.name),
       })),
       assumptions: file.assumptions,
+      limits: file.limits,
       obstacles: holds.filter(
         (hold, index) => holds.findIndex(({ cause }) => cause === hold.cause) === index,
       ),
@@ -81,21 +102,19 @@ export function importCompose(source: SourceText, options: ImportOptions): Deplo
 }
 
 function importService(file: ComposeFile, name: string, service: Field): Member | undefined {
-  if (service.get('extends').exists) {
-    throwNotUnderstood(
-      service.get('extends').at,
-      '"extends" is not supported.',
-      'Pass the output of `docker compose config`.',
-    )
-  }
-  // Another service's variables need not be set, so they are expanded only once this one is etcd.
+  if (service.get('extends').exists) throwUnmerged(service.get('extends'), 'extends')
+  // Variables may be unset in services that do not run etcd, so the command is not yet expanded.
   const rawCommand = ['entrypoint', 'command'].flatMap((key) => splitCommand(service.get(key)))
   const image = service.get('image').word
   const lenientImage = image.text.replace(
     VARIABLE,
     (match, ...groups) => lookUp(file, match, groups) ?? 'latest',
   )
-  if (findEtcdArgs(rawCommand, lenientImage) === undefined) return undefined
+  if (!runsEtcd(rawCommand, lenientImage)) {
+    if (isEtcdImage(lenientImage) || rawCommand.some(({ text }) => /etcd[cu]tl/.test(text)))
+      file.limits.push(createSetupLimit(service.at, `the service ${name}`))
+    return undefined
+  }
   const replicas = [service.get('deploy', 'replicas'), service.get('scale')].find(
     ({ text = '1' }) => text !== '1',
   )
@@ -109,15 +128,19 @@ function importService(file: ComposeFile, name: string, service: Field): Member 
   const command = ['entrypoint', 'command'].flatMap((key) =>
     splitCommand(service.get(key), (word) => interpolate(file, word)),
   )
-  const { env, assumptions } = applyImageDefaults(
+  const defaults = applyImageDefaults(
     { ...image, text: lenientImage },
     command,
     readEnvironment(file, service),
   )
-  file.assumptions.push(...assumptions)
+  const { args, env } = readLaunch(command, defaults.env, (variable) =>
+    variable === 'HOSTNAME'
+      ? service.get('hostname').text
+      : readEnvironment(file, service, (other) => other === variable).get(variable)?.text,
+  )
+  file.limits.push(...defaults.limits, ...findServiceLimits(service))
   const obstacles = findImageObstacles({ ...image, text: lenientImage }, command, env)
   file.holds.push(...obstacles.map((obstacle) => ({ ...obstacle, waiter: name })))
-  const args = findEtcdArgs(command, lenientImage) ?? []
   const mounts = service.get('volumes').items.map((volume) => readMount(file, volume))
   return {
     name,
@@ -131,11 +154,48 @@ function importService(file: ComposeFile, name: string, service: Field): Member 
     env,
     configFile: findMountedConfig(file, { args, env }, mounts),
     imageTag: findImageTag(lenientImage),
+    workingDir: service.get('working_dir').text ?? findImageWorkingDir(lenientImage),
     volumes: mounts
       .filter(({ host }) => host !== '')
       .map(({ host, inside }) => ({ inside, host: toHostPath(file.source, host) })),
   }
 }
+
+function throwUnmerged({ at }: Field, key: string): never {
+  return throwNotUnderstood(
+    at,
+    `"${key}" is not supported.`,
+    'Pass the output of `docker compose config`.',
+  )
+}
+
+/** The keys of a service that are not simulated and could matter. */
+const IGNORED_KEYS = {
+  healthcheck: createLimit,
+  mem_limit: createLimit,
+  read_only: createLimit,
+  user: createLimit,
+  volumes_from: createRestartLimit,
+  dns: createDnsLimit,
+  dns_search: createDnsLimit,
+  domainname: createDnsLimit,
+  external_links: createDnsLimit,
+  extra_hosts: createDnsLimit,
+  links: createDnsLimit,
+}
+
+const findServiceLimits = (service: Field): readonly Limit[] => [
+  ...Object.entries(IGNORED_KEYS).flatMap(([key, create]) =>
+    service.get(key).exists ? create(service.get(key).at, `"${key}"`) : [],
+  ),
+  ...['pre_start', 'post_start', 'pre_stop'].flatMap((key) =>
+    service
+      .get(key)
+      .items.map((hook) =>
+        createCommandLimit(hook.at, `the ${key} hook`, hook.get('command').words),
+      ),
+  ),
+]
 
 /** Compose substitutes variables first, and then splits a string as a shell would. */
 function splitCommand(field: Field, expand = ({ text }: Word): string => text): readonly Word[] {
@@ -183,8 +243,12 @@ function interpolate(file: ComposeFile, { text, at }: Word): string {
   })
 }
 
-/** Only the variables that etcd or its start script reads; the others may be secret or unset. */
-function readEnvironment(file: ComposeFile, service: Field): ReadonlyMap<string, Word> {
+/** By default, expands only the variables that etcd or its start script reads: others may be unset. */
+function readEnvironment(
+  file: ComposeFile,
+  service: Field,
+  isNeeded = (name: string) => isReadByEtcd(name) || name === ALLOWS_NO_PASSWORD,
+): ReadonlyMap<string, Word> {
   const fromFiles = service.get('env_file').items.flatMap((item) => {
     const path = interpolate(file, item.text === undefined ? item.get('path').word : item.word)
     const source = file.readRelative(file.source, path)
@@ -208,7 +272,7 @@ function readEnvironment(file: ComposeFile, service: Field): ReadonlyMap<string,
           [name, value.exists ? value.word : { text: `\${${name}-}`, at: value.at }] as const,
       )
   const expanded = written
-    .filter(([name]) => isReadByEtcd(name) || name === ALLOWS_NO_PASSWORD)
+    .filter(([name]) => isNeeded(name))
     .map(([name, word]) => [name, { ...word, text: interpolate(file, word) }] as const)
   return new Map([...fromFiles, ...expanded])
 }
@@ -264,7 +328,7 @@ interface Mount {
 }
 
 function readMount(file: ComposeFile, volume: Field): Mount {
-  // The host's side usually matters only in that it exists.
+  // An unset variable in the host path is tolerated, because the data persists wherever it is.
   const expand = (text = '') =>
     text.replace(VARIABLE, (match, ...groups) => lookUp(file, match, groups) ?? '.')
   if (volume.text === undefined)
@@ -320,9 +384,10 @@ function findHostListeners(member: Member): readonly Hold[] {
   })
 }
 
-/** A member that waits for another one to be healthy keeps that one from having a quorum. */
+/** Finds members that wait for a peer to be healthy, although the peer needs them for its quorum. */
 function findDeadlocks(
   members: readonly Member[],
+  services: ReadonlyMap<string, Field>,
   waiter: string,
   service: Field,
 ): readonly Hold[] {
@@ -332,6 +397,8 @@ function findDeadlocks(
     const condition = dependency.get('condition')
     if (member === undefined || condition.text !== 'service_healthy' || !needsPeers(member))
       return []
+    const check = services.get(name)?.get('healthcheck', 'test')
+    if (check?.exists === true && !runsClient(check.words)) return []
     return {
       waiter,
       name: 'ordered-start',
@@ -391,7 +458,7 @@ function listClaims(file: ComposeFile, member: Member, service: Field): readonly
       ? []
       : ({ name: 'host-port-conflict', resource: `port ${published}`, at: port.at } as const)
   })
-  const dataDir = getSetting(member, 'data-dir')?.text ?? ''
+  const dataDir = resolveDataDir(member) ?? ''
   const [innermost] = service
     .get('volumes')
     .items.map((volume) => ({ volume, ...readMount(file, volume) }))
@@ -405,7 +472,7 @@ function listClaims(file: ComposeFile, member: Member, service: Field): readonly
   return [...ports, { name: 'shared-data-dir', resource: `data directory ${path}`, at: volume.at }]
 }
 
-/** Finds members that cannot run beside an earlier one. Separate simulated machines would hide it. */
+/** Finds members that share a port or directory of the host. The simulation gives each its own machine. */
 function findConflicts(
   file: ComposeFile,
   members: readonly Member[],

@@ -1,7 +1,7 @@
 // The files of an etcd that runs directly on a host: a systemd unit with its drop-ins, an
 // environment file, and etcd's own configuration file. Each can also describe a member on its own.
 
-import { createSourceText, type SourceText } from '../../../base/text/source.ts'
+import { createSourceText, locationAt, type SourceText } from '../../../base/text/source.ts'
 import { unwrapEtcdContainer } from '../../../machine/init/container.ts'
 import { type Command, expandCommand } from '../../../machine/systemd/commands.ts'
 import { loadUnit, type UnitDefinition } from '../../../machine/systemd/unit.ts'
@@ -14,8 +14,9 @@ import {
   throwNotUnderstood,
   type Word,
 } from '../deployment.ts'
+import { createCommandLimit, createLimit, createRestartLimit, type Limit } from '../limits.ts'
 import { findConfigPath, getSetting, listInitialCluster, listUrls } from '../settings.ts'
-import { baseName, findEtcdArgs } from './command.ts'
+import { baseName, readLaunch, runsEtcd } from './command.ts'
 import { findLine, readVariables } from './environment.ts'
 
 export interface HostFiles {
@@ -43,7 +44,7 @@ export function importHostFiles(files: HostFiles): Deployment {
   return mergeDeployments([...units, { members: [...environments, ...configs] }])
 }
 
-/** Returns the given files that may be the one at `path` on the host. */
+/** Returns the given files that may be copies of the host's file at `path`. */
 type FindFiles = (
   kind: 'environments' | 'configs',
   path: string,
@@ -150,11 +151,41 @@ function importUnit(sources: UnitFiles, findFiles: FindFiles): Deployment {
       assumptions: [`%H, the host's name, is ${hostname}.`],
     }
   })
-  return mergeDeployments([{ assumptions }, ...named])
+  const limits = members.length === 0 ? [] : sources.flatMap(findUnitLimits)
+  return mergeDeployments([{ assumptions, limits }, ...named])
 }
+
+/** A setting of a unit, in a unit file, in YAML or in a JSON string. */
+const UNIT_SETTING = /(?:^[ \t]*|\\n)([A-Z]\w+)=[-@+!:]*((?:\\\n|\\[^n]|[^\\\n])+)/gm
+
+/** Returns the limits of the systemd units in a unit file or in user-data. */
+export const findUnitLimits = (source: SourceText): readonly Limit[] =>
+  [...source.text.matchAll(UNIT_SETTING)].flatMap(({ 1: key = '', 2: text = '', index }) => {
+    const at = { source, line: locationAt(source, index).line }
+    const subject = `${key}=`
+    if (/^Exec(Condition|StartPre|StartPost|Stop|StopPost)$/.test(key))
+      return createCommandLimit(at, subject, [{ text, at }])
+    if (key === 'ExecStart' && /\b(docker|podman|rkt) run\b[\s\S]*\/etcd\b/.test(text))
+      return createRestartLimit(at, "the container's volumes and network")
+    if (key === 'ExecStart' && /etcd[cu]tl|\.sh\b/.test(text))
+      return createCommandLimit(at, 'the script or etcdctl command of ExecStart=', [{ text, at }])
+    if (/^(WatchdogSec|RuntimeMaxSec|RuntimeDirectory|TemporaryFileSystem)$/.test(key))
+      return createRestartLimit(at, subject)
+    return /^(PrivateNetwork|IPAddressDeny|ProtectSystem|MemoryMax|Condition\w+)$/.test(key)
+      ? createLimit(at, subject)
+      : []
+  })
 
 function buildUnitMembers(sources: UnitFiles, findFiles: FindFiles, hostname: string) {
   const [first] = sources
+  const quadlet = findLine(first, (line) => line.trim() === '[Container]')
+  if (quadlet !== undefined) {
+    throwNotUnderstood(
+      quadlet,
+      'Quadlet files are not supported.',
+      'Pass the unit that Podman generates, which `systemctl cat` prints.',
+    )
+  }
   const name = /([\w@.-]+\.service)(?:\.d[/\\].*)?$/.exec(first.file)?.[1] ?? 'etcd.service'
   const locate = (text: string): Position | undefined =>
     sources
@@ -201,7 +232,7 @@ function buildUnitMembers(sources: UnitFiles, findFiles: FindFiles, hostname: st
     )
     if (launch === undefined) return []
     const isIncomplete =
-      launch.args.length === 0 || commandLine.words.some((word) => word.includes('$'))
+      launch.args.length === 0 || commandLine.words.some((word) => /\$[{\w]/.test(word))
     if (missing !== undefined && (isIncomplete || !missing.startsWith('-'))) {
       throwMissingFile(locate(missing) ?? start, missing.replace(/^-/, ''))
     }
@@ -261,9 +292,8 @@ function toLaunch(
   const words = [program, ...command.args].map(
     (text): Word => ({ text, at: locate(text.replace(/=.*/s, '=')) }),
   )
-  const args = findEtcdArgs(words, 'etcd')
   const env = new Map(
     [...command.environment].map(([name, text]) => [name, { text, at: locate(name) }]),
   )
-  return args && { args, env }
+  return runsEtcd(words, 'etcd') ? readLaunch(words, env, (name) => env.get(name)?.text) : undefined
 }

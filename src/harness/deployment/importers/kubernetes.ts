@@ -1,4 +1,4 @@
-import { hostOf } from '../../../base/address.ts'
+import { hostOf, portOf } from '../../../base/address.ts'
 import { createSourceText, type SourceText } from '../../../base/text/source.ts'
 import {
   type Deployment,
@@ -10,6 +10,14 @@ import {
   type Volume,
   type Word,
 } from '../deployment.ts'
+import {
+  createCommandLimit,
+  createDnsLimit,
+  createLimit,
+  createRestartLimit,
+  createSetupLimit,
+  type Limit,
+} from '../limits.ts'
 import { REDACTED } from '../redact.ts'
 import {
   findConfigPath,
@@ -21,9 +29,13 @@ import {
 import {
   applyImageDefaults,
   baseName,
-  findEtcdArgs,
   findImageObstacles,
   findImageTag,
+  findImageWorkingDir,
+  isEtcdImage,
+  readLaunch,
+  runsClient,
+  runsEtcd,
 } from './command.ts'
 import { type Field, parseDocuments } from './yaml.ts'
 
@@ -55,25 +67,83 @@ export function importKubernetes(
     .flatMap(parseDocuments)
     .flatMap((root) => (root.get('items').isList ? root.get('items').items : root))
   const workloads = objects.flatMap((object) => {
+    if (isTask(object)) return []
     const pod = object.get('kind').text === 'Pod' ? object : object.get('spec', 'template')
     const container = pod
       .get('spec', 'containers')
-      .items.find(
-        (candidate) =>
-          findEtcdArgs(readCommand(candidate), candidate.get('image').word.text) !== undefined,
-      )
+      .items.find((candidate) => runsEtcd(readCommand(candidate), candidate.get('image').word.text))
     const namespace = object.get('metadata', 'namespace').text ?? 'default'
     return container === undefined
       ? []
       : { objects, object, pod, container, namespace, isCorrected }
   })
-  return mergeDeployments(
-    workloads.map((workload, number) => importWorkload({ ...workload, number })),
-  )
+  return mergeDeployments([
+    ...workloads.map((workload, number) => importWorkload({ ...workload, number })),
+    { limits: objects.flatMap(findObjectLimits) },
+  ])
+}
+
+/** Whether an object runs to completion, such as a backup job or a Helm test. */
+const isTask = (object: Field): boolean =>
+  /Job$/.test(object.get('kind').word.text) ||
+  object.get('metadata', 'annotations', 'helm.sh/hook').exists
+
+const usesEtcdTools = (container: Field): boolean =>
+  isEtcdImage(container.get('image').word.text) ||
+  readCommand(container).some(({ text }) => /etcd(?:[cu]tl|brctl)/.test(text))
+
+function findObjectLimits(object: Field): readonly Limit[] {
+  const kind = object.get('kind')
+  const subject = `the ${kind.text} ${object.get('metadata', 'name').text}`
+  if (kind.text === 'NetworkPolicy') return [createLimit(kind.at, subject)]
+  const job = kind.text === 'CronJob' ? object.get('spec', 'jobTemplate') : object
+  const containers = job.get('spec', 'template', 'spec', 'containers').items
+  if (!isTask(object) || !containers.some(usesEtcdTools)) return []
+  return [(kind.text === 'Job' ? createSetupLimit : createLimit)(kind.at, subject)]
+}
+
+function findPodLimits({ pod, container }: Workload): readonly Limit[] {
+  const spec = pod.get('spec')
+  const ifPresent = (field: Field, create: typeof createLimit, subject: string) =>
+    field.exists ? [create(field.at, subject)] : []
+  const nameOf = (other: Field) => other.get('name').text
+  return [
+    ...spec
+      .get('initContainers')
+      .items.map((init) =>
+        createCommandLimit(init.at, `the init container ${nameOf(init)}`, readCommand(init)),
+      ),
+    ...spec
+      .get('containers')
+      .items.filter((other) => nameOf(other) !== nameOf(container))
+      .map((other) =>
+        (usesEtcdTools(other) ? createSetupLimit : createLimit)(
+          other.at,
+          `the container ${nameOf(other)}`,
+        ),
+      ),
+    ...container
+      .get('lifecycle')
+      .entries.map(([name, hook]) =>
+        createCommandLimit(hook.at, `the ${name} hook`, hook.get('exec', 'command').words),
+      ),
+    ...container
+      .get('envFrom')
+      .items.flatMap((from) =>
+        ifPresent(from.get('secretRef'), createSetupLimit, 'the variables from a Secret'),
+      ),
+    // The kubelet restarts a container that fails one of these two probes.
+    ...ifPresent(container.get('livenessProbe'), createRestartLimit, 'the liveness probe'),
+    ...ifPresent(container.get('startupProbe'), createRestartLimit, 'the startup probe'),
+    ...ifPresent(container.get('readinessProbe'), createLimit, 'the readiness probe'),
+    ...ifPresent(container.get('resources', 'limits'), createLimit, 'the resource limits'),
+    ...ifPresent(spec.get('hostAliases'), createDnsLimit, '"hostAliases"'),
+    ...ifPresent(spec.get('dnsConfig'), createDnsLimit, '"dnsConfig"'),
+  ]
 }
 
 const readCommand = (container: Field): readonly Word[] =>
-  ['command', 'args'].flatMap((key) => container.get(key).items.map(({ word }) => word))
+  ['command', 'args'].flatMap((key) => container.get(key).words)
 
 const isStatefulSet = ({ object }: Workload): boolean => object.get('kind').text === 'StatefulSet'
 
@@ -108,7 +178,7 @@ function importWorkload(workload: Workload): Deployment {
     names.map((pod, index) => importPod({ ...workload, assumedService }, pod, index)),
   )
   const isStuck =
-    !isCorrected && first !== undefined && needsPeers(first) && hasServingProbe(workload)
+    !isCorrected && first !== undefined && needsPeers(first) && hasServingProbe(workload, first)
   const ordered = isStuck ? findOrderedStart(workload, names) : []
   const hidden = isStuck ? findUnpublishedAddresses(workload) : []
   const members = pods.members.map((member, index) => ({
@@ -125,8 +195,9 @@ function importWorkload(workload: Workload): Deployment {
     ...(missingService === undefined ? [] : [describeMissingService(workload, missingService)]),
     ...ordered,
     ...hidden,
+    ...(first === undefined ? [] : findClosedProbePorts(workload, first)),
   ]
-  return { ...pods, members, obstacles }
+  return { ...pods, members, obstacles, limits: [...pods.limits, ...findPodLimits(workload)] }
 }
 
 const describeReplicas = ({ at }: Field, count: number, needed: number): Obstacle => ({
@@ -136,7 +207,7 @@ const describeReplicas = ({ at }: Field, count: number, needed: number): Obstacl
   fix: `Set replicas: ${needed}.${count < needed ? '' : ' A running cluster grows only through "etcdctl member add".'}`,
 })
 
-/** Returns the Service in a pod's peer URL (`POD.SERVICE`), if it gives the pod no such name. */
+/** If a pod's peer URL has the form `POD.SERVICE` but does not resolve, returns that Service's name. */
 function findMissingService(workload: Workload, member: Member): string | undefined {
   const [url = ''] = listUrls(member, 'initial-advertise-peer-urls')
   const [pod, service] = hostOf(url).split('.')
@@ -158,11 +229,18 @@ function importPod(workload: Workload, name: string, index: number): Deployment 
   const usesHostNetwork = pod.get('spec', 'hostNetwork').text === 'true'
   const address = `10.244.${number}.${index + 10}`
   const fields = new Map([
+    ...['labels', 'annotations'].flatMap((map) =>
+      pod
+        .get('metadata', map)
+        .entries.map(([key, { word }]) => [`metadata.${map}['${key}']`, word.text] as const),
+    ),
     ['metadata.name', name],
     ['metadata.namespace', namespace],
     ["metadata.labels['apps.kubernetes.io/pod-index']", String(index)],
     ["metadata.labels['statefulset.kubernetes.io/pod-name']", name],
-    ...(usesHostNetwork ? [] : [['status.podIP', address] as const]),
+    ...(usesHostNetwork
+      ? []
+      : ['status.podIP', 'status.podIPs'].map((path) => [path, address] as const)),
   ])
   const variables = readEnvironment(workload, fields)
   const command = readCommand(container).map((word) => expand(word, variables, isCorrected))
@@ -170,8 +248,13 @@ function importPod(workload: Workload, name: string, index: number): Deployment 
   const known = [...variables]
     .filter(([variable]) => isReadByEtcd(variable))
     .map(([variable, word]) => [variable, requireValue(variable, word)] as const)
-  const { env, assumptions } = applyImageDefaults(image, command, new Map(known))
-  const args = findEtcdArgs(command, image.text) ?? []
+  const defaults = applyImageDefaults(image, command, new Map(known))
+  const hostname = usesHostNetwork ? undefined : findPodHostname(workload, name)
+  const { args, env } = readLaunch(
+    command,
+    defaults.env,
+    (variable) => variables.get(variable)?.text ?? (variable === 'HOSTNAME' ? hostname : undefined),
+  )
   const dns = findHostnames(workload, name, index, findClusterDomain([...args, ...env.values()]))
   const isStaticPod = usesHostNetwork && workload.object === pod
   // A Secret under envFrom may hold any variable.
@@ -191,17 +274,26 @@ function importPod(workload: Workload, name: string, index: number): Deployment 
     configFile: findConfigMapFile(workload, { args, env }),
     imageTag: findImageTag(image.text),
     volumes: listPersistentMounts(workload),
+    workingDir: container.get('workingDir').text ?? findImageWorkingDir(image.text),
     isHeldBack: !isCorrected && refusals.length > 0,
   }
   return {
     members: [member],
-    assumptions: [...assumptions, ...dns.assumptions],
+    assumptions: dns.assumptions,
+    limits: defaults.limits,
     obstacles: [
       ...refusals,
       ...findShellVariables([...args, ...env.values()], variables),
       ...findUndefinedHostname([...args, ...env.values()]),
     ],
   }
+}
+
+/** Returns undefined for the pod of a Deployment, whose name has a random suffix. */
+function findPodHostname(workload: Workload, name: string): string | undefined {
+  if (isStatefulSet(workload)) return name
+  const { object, pod } = workload
+  return pod.get('spec', 'hostname').text ?? (object === pod ? name : undefined)
 }
 
 /** A variable of a container. Its text is null if the files do not contain its value. */
@@ -215,10 +307,10 @@ function readEnvironment(workload: Workload, fields: ReadonlyMap<string, string>
     variables.set('HOSTNAME', { text: fields.get('metadata.name') ?? null, at: container.at })
   for (const from of container.get('envFrom').items) {
     const reference = from.get('configMapRef', 'name')
-    if (!reference.exists) continue
-    const data =
-      findObject(workload, 'ConfigMap', reference.text)?.get('data') ??
-      throwMissingConfigMap(reference)
+    const map = findObject(workload, 'ConfigMap', reference.text)
+    const isOptional = from.get('configMapRef', 'optional').text === 'true'
+    if (!reference.exists || (map === undefined && isOptional)) continue
+    const data = map?.get('data') ?? throwMissingConfigMap(reference)
     for (const [name, value] of data.entries)
       variables.set(`${from.get('prefix').text ?? ''}${name}`, value.word)
   }
@@ -233,7 +325,9 @@ function readEnvironment(workload: Workload, fields: ReadonlyMap<string, string>
         'data',
         reference.get('key').word.text,
       )
-      variables.set(name, value?.exists === true ? value.word : { text: null, at: entry.at })
+      if (value?.exists === true) variables.set(name, value.word)
+      else if (reference.get('optional').text !== 'true')
+        variables.set(name, { text: null, at: entry.at })
     } else {
       // A secret's value does not matter, as long as all members have the same one.
       const isOpaque = from.get('secretKeyRef').exists && /PASS|TOKEN|SECRET/i.test(name)
@@ -251,7 +345,7 @@ function requireValue(name: string, { text, at }: Variable): Word {
   return throwNotUnderstood(
     at,
     `The value of ${name} is not in the given files.`,
-    'Pass the ConfigMap that defines it, or write the value into the manifest.',
+    'If a ConfigMap defines it, pass that too. If it comes from a Secret or from the node, write a value into a copy of the manifest.',
   )
 }
 
@@ -342,7 +436,7 @@ function listServices({ objects, pod }: Workload): readonly Field[] {
 
 const DEFAULT_CLUSTER_DOMAIN = 'cluster.local'
 
-/** A manifest does not declare the cluster's DNS domain. If its URLs agree on one, that is assumed. */
+/** Returns the DNS domain on which the URLs agree, or else the default. No manifest declares the domain. */
 function findClusterDomain(settings: readonly Word[]): string {
   const [domain, ...others] = new Set(
     settings.flatMap(({ text }) => text.match(/(?<=\.svc\.)[\w.-]+(?=:\d)/g) ?? []),
@@ -354,7 +448,10 @@ function findHostnames(workload: Workload, name: string, index: number, domain: 
   const { object, objects, namespace } = workload
   const services = listServices(workload)
   const serviceNames = services.map((service) => service.get('metadata', 'name').word.text)
-  const governing = workload.assumedService ?? object.get('spec', 'serviceName').text
+  const governing =
+    workload.assumedService ??
+    object.get('spec', 'serviceName').text ??
+    workload.pod.get('spec', 'subdomain').text
   const isAssumed =
     governing !== undefined && !objects.some((other) => other.get('kind').text === 'Service')
   const isHeadless = services.some(
@@ -365,7 +462,7 @@ function findHostnames(workload: Workload, name: string, index: number, domain: 
   // Departure: a Service always leads to the first of its pods.
   const names = [
     ...(isAssumed || isHeadless || workload.assumedService !== undefined
-      ? [`${name}.${governing}`]
+      ? [`${findPodHostname(workload, name) ?? name}.${governing}`]
       : []),
     ...(index === 0 ? serviceNames : []),
   ]
@@ -386,15 +483,55 @@ function findHostnames(workload: Workload, name: string, index: number, domain: 
   }
 }
 
-/** Whether readiness needs an answer from etcd, which it gives only once it has had a quorum. */
-const hasServingProbe = ({ container }: Workload): boolean =>
+/** Returns the number of the port that a probe connects to, or undefined if it runs a command. */
+function findProbePort(container: Field, probe: Field): string | undefined {
+  const [port] = ['httpGet', 'tcpSocket', 'grpc'].flatMap(
+    (kind) => probe.get(kind, 'port').text ?? [],
+  )
+  const named = container.get('ports').items.find((item) => item.get('name').text === port)
+  return port === undefined ? undefined : (named?.get('containerPort').text ?? port)
+}
+
+/** Whether readiness needs a response that etcd gives only once it has had a quorum. */
+const hasServingProbe = ({ container }: Workload, member: Member): boolean =>
   ['readinessProbe', 'startupProbe'].some((key) => {
     const probe = container.get(key)
-    const runsClient = probe
-      .get('exec', 'command')
-      .items.some(({ word }) => /etcdctl|curl|wget|health/.test(word.text))
-    return runsClient || probe.get('httpGet').exists || probe.get('grpc').exists
+    const port = findProbePort(container, probe)
+    // The metrics port responds from the start, and these paths do not involve the other members.
+    const isLocal =
+      listUrls(member, 'listen-metrics-urls').some((url) => portOf(url) === port) &&
+      /^\/(livez|metrics)|serializable=true/.test(probe.get('httpGet', 'path').word.text)
+    const isRequest = probe.get('httpGet').exists || probe.get('grpc').exists
+    return runsClient(probe.get('exec', 'command').words) || (isRequest && !isLocal)
   })
+
+/** Finds liveness and startup probes that can never succeed, because nothing listens on their port. */
+function findClosedProbePorts({ pod, container }: Workload, member: Member): readonly Obstacle[] {
+  // Another container may serve the port.
+  if (pod.get('spec', 'containers').items.length > 1 || pod.get('spec', 'initContainers').exists)
+    return []
+  const listPorts = (kind: string, ...defaults: readonly string[]) => {
+    const urls = listUrls(member, `listen-${kind}-urls`)
+    return urls.length === 0 ? defaults : urls.map(portOf)
+  }
+  const open = [
+    ...listPorts('client', '2379'),
+    ...listPorts('peer', '2380'),
+    ...listPorts('client-http'),
+    ...listPorts('metrics'),
+  ]
+  return ['livenessProbe', 'startupProbe'].flatMap((key) => {
+    const port = findProbePort(container, container.get(key))
+    if (port === undefined || open.includes(port)) return []
+    return {
+      name: 'probe-port-closed',
+      at: container.get(key).at,
+      cause: `The ${key} uses port ${port}, on which etcd does not listen, so the kubelet keeps restarting the container.`,
+      fix: `Add --listen-metrics-urls=http://0.0.0.0:${port}, or probe the client port.`,
+      isFatal: true,
+    }
+  })
+}
 
 function findOrderedStart(
   workload: Workload,

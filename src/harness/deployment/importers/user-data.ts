@@ -1,8 +1,12 @@
 import { variableOf } from '../../../analysis/diagnosis/facts/flags.ts'
 import type { SourceText } from '../../../base/text/source.ts'
 import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
-import type { Deployment, Member, Word } from '../deployment.ts'
+import { lintButane } from '../../../machine/lint/butane.ts'
+import { type Deployment, type Member, throwNotUnderstood, type Word } from '../deployment.ts'
+import { detectFormat } from '../formats.ts'
+import { createSetupLimit, type Limit } from '../limits.ts'
 import { findLine } from './environment.ts'
+import { findUnitLimits } from './host.ts'
 
 /** The settings that determine a machine's address and which other members exist. */
 const TOPOLOGY_FLAGS = [
@@ -30,6 +34,7 @@ const DISCOVERY_SIZE = 3
  * @param isOnlyFile A file with variables for its addresses is then used on several machines.
  */
 export function importUserData(source: SourceText, isOnlyFile: boolean): Deployment {
+  if (detectFormat(source.text) === 'butane') validateButane(source)
   const settings = TOPOLOGY_FLAGS.flatMap((flag) => findSetting(source, flag) ?? [])
   const args = settings
     .filter(({ isVariable }) => !isVariable)
@@ -56,7 +61,32 @@ export function importUserData(source: SourceText, isOnlyFile: boolean): Deploym
       : [member],
     assumptions: isShared ? [`${DISCOVERY_SIZE} machines boot with ${source.file}.`] : [],
     obstacles: [],
+    limits: [...findUnitLimits(source), ...findExternalContent(source)],
   }
+}
+
+/** Rejects a Butane config that may be valid, but that etcdsim cannot translate. */
+function validateButane(source: SourceText): void {
+  const declaresVersion = /^variant: *\S/m.test(source.text) && /^version: *\S/m.test(source.text)
+  const issue = lintButane(source.file, source.text).find(
+    ({ code }) =>
+      /_(LOCAL_FILE|CONTAINER_LINUX_CONFIG)$/.test(code) ||
+      (declaresVersion && /_(VARIANT|VERSION)$/.test(code)),
+  )
+  if (issue !== undefined)
+    throwNotUnderstood({ source, line: issue.line ?? 1 }, issue.message, issue.hint)
+}
+
+/** Finds downloads and Quadlet files, either of which may provide etcd or its settings. */
+function findExternalContent(source: SourceText): readonly Limit[] {
+  return source.text.split('\n').flatMap((text, index) => {
+    const at = { source, line: index + 1 }
+    if (/^[^#]*\bsource"?: *["']?(https?|s3|gs|tftp|arn):/.test(text))
+      return createSetupLimit(at, 'the download')
+    return /^[^#]*\/containers\/systemd\//.test(text)
+      ? createSetupLimit(at, 'the Quadlet file')
+      : []
+  })
 }
 
 /** Finds `--flag=value`, `--flag value`, `ETCD_FLAG=value` or, under `coreos.etcd`, `flag: value`. */

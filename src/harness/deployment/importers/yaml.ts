@@ -3,7 +3,7 @@ import { createSourceText, locationAt, type SourceText } from '../../../base/tex
 import { findYamlEntry, parseYaml, type YamlNode } from '../../../base/text/yaml.ts'
 import type { Position, Word } from '../deployment.ts'
 
-/** A place in a YAML document that may be absent, so that optional fields need no checks. */
+/** A node of a YAML document that may be absent, so that optional fields need no checks. */
 export class Field {
   readonly source: SourceText
   readonly line: number
@@ -43,6 +43,10 @@ export class Field {
     if (this.node?.kind === 'scalar') return [this]
     const items = this.node?.kind === 'list' ? this.node.items : []
     return items.map((item) => new Field(this.source, item, item.at.line))
+  }
+
+  get words(): readonly Word[] {
+    return this.items.map(({ word }) => word)
   }
 
   get entries(): readonly (readonly [key: string, value: Field])[] {

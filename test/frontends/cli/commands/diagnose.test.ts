@@ -383,13 +383,18 @@ describe('restarts', () => {
     ],
     [
       'the only member without a volume',
-      fixture('compose-single-healthy.yml'),
+      'services:\n  a:\n    image: quay.io/coreos/etcd:v3.5.9\n',
       'All keys are lost',
+    ],
+    [
+      'a member without a volume whose start script is not simulated',
+      fixture('compose-single-healthy.yml'),
+      'on no persistent volume',
     ],
     [
       'pods whose data directory is not the volume',
       fixture('statefulset-healthy.yaml').replace('mountPath: /data', 'mountPath: /dat'),
-      'a restart of all members. All keys are lost',
+      'or of all members. All keys are lost',
     ],
   ])('warns about %s', async (_, text, warning) => {
     expect(await diagnose({ 'a.yaml': text })).toMatchObject({

@@ -1,0 +1,98 @@
+// The limits of a verdict: whatever the files contain that is not simulated and could matter.
+
+import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
+import type { Deployment, Member, Position, Word } from './deployment.ts'
+import { getSetting, keepsData } from './settings.ts'
+
+/** A part of the files that is not simulated. */
+export interface Limit {
+  readonly at: Position
+  /** A noun phrase, such as "the preStop hook". It quotes no command, which may hold a password. */
+  readonly subject: string
+  /** True if it could change what happens when a member restarts. */
+  readonly affectsRestarts: boolean
+  /** The names of the diagnoses that could be false alarms because it is not simulated. */
+  readonly mayPrevent: readonly string[]
+}
+
+/** Returns a limit that can change neither the first start nor a restart. */
+export const createLimit = (at: Position, subject: string): Limit => ({
+  at,
+  subject,
+  affectsRestarts: false,
+  mayPrevent: [],
+})
+
+export const createRestartLimit = (at: Position, subject: string): Limit => ({
+  ...createLimit(at, subject),
+  affectsRestarts: true,
+})
+
+/** Returns the limit for a setting that makes additional host names resolve. */
+export const createDnsLimit = (at: Position, subject: string): Limit => ({
+  ...createLimit(at, subject),
+  mayPrevent: ['dns-failure', 'quorum-lost', 'unexplained'],
+})
+
+/** Returns the limit for something that may add members, restore data or provide files and settings. */
+export const createSetupLimit = (at: Position, subject: string): Limit => ({
+  ...createRestartLimit(at, subject),
+  mayPrevent: [
+    'exec-start-pre-failed',
+    'member-not-added',
+    'member-not-started',
+    'missing-environment-file',
+    'missing-program',
+    'no-bootstrap-member',
+    'no-certificate',
+    'no-config-file',
+    'unexplained',
+  ],
+})
+
+/** Commands that change neither etcd's data nor its settings nor its member list. */
+const HARMLESS_COMMAND =
+  /^(?:\S*\/)?(?:(?:mkdir|chown|chmod|chcon|restorecon|sleep|echo|true|test|ulimit|umask|set|sysctl|nslookup|getent|ping)\b|(?:docker|podman) (?:pull|stop|kill|rm(?!.* -\w*v))\b)[^>|`]*$/
+
+export const isHarmlessCommand = (command: string): boolean =>
+  HARMLESS_COMMAND.test(command) && !command.includes('$(')
+
+/** Returns the limit for a hook or an init container. An empty `command` is an image's entrypoint. */
+export function createCommandLimit(at: Position, subject: string, command: readonly Word[]): Limit {
+  const isHarmless = command
+    .map(({ text }) => text)
+    .join(' ')
+    .replace(/^\S*sh -\w*c ["']?/, '')
+    .trim()
+    .split(/\s*(?:[;\n]|&&)\s*/)
+    .every(isHarmlessCommand)
+  return (isHarmless ? createLimit : createSetupLimit)(at, subject)
+}
+
+/** The flags that the simulated etcd accepts without effect, and that can keep a real one from working. */
+const IGNORED_FLAGS =
+  /^wal-dir$|-allowed-(cn|hostname)$|crl-file$|^cipher-suites$|^tls-m..-version$|^raft-\w+-timeout$|memory-mlock$|^auth-token$|^discovery-(user|password|proxy)$/
+
+const findFlagLimits = (member: Member): readonly Limit[] =>
+  [...ALL_FLAGS.values()].flatMap(({ name, defaultValue }) => {
+    const setting = IGNORED_FLAGS.test(name) ? getSetting(member, name) : undefined
+    if (setting === undefined || setting.text === defaultValue) return []
+    return (name === 'wal-dir' ? createRestartLimit : createLimit)(setting.at, setting.spelling)
+  })
+
+/** Returns a limit if it is not known whether a member's data directory survives a restart. */
+function findDataDirLimits(member: Member): readonly Limit[] {
+  const setting = getSetting(member, 'data-dir')
+  const { at } = setting ?? member
+  if (member.volumes === null && /^(\/var)?\/(tmp|run|dev\/shm)(\/|$)/.test(setting?.text ?? ''))
+    return [createRestartLimit(at, 'the removal of temporary directories at a reboot')]
+  const subject = "the image's working directory, to which the data directory is relative"
+  return keepsData(member) === undefined ? [createRestartLimit(at, subject)] : []
+}
+
+/** Returns the limits of the importers and of the members' settings, one for each subject. */
+export function listLimits({ limits, members }: Deployment): readonly Limit[] {
+  const all = [...limits, ...members.flatMap(findFlagLimits), ...members.flatMap(findDataDirLimits)]
+  const keyOf = ({ subject, affectsRestarts }: Limit) => `${subject} ${affectsRestarts}`
+  return all.filter((limit) => all.find((other) => keyOf(other) === keyOf(limit)) === limit)
+}
