@@ -1,5 +1,5 @@
 // The simulated etcd releases, and what the rest of the simulator needs to know about each. Code
-// tests a capability, never a version number. The switches that only the server reads are in
+// tests a capability, never a version number. The differences that only the server reads are in
 // `etcd/server/profile.ts`.
 
 import { throwIssue } from './errors.ts'
@@ -13,7 +13,7 @@ export type EtcdVersion = '0.4' | '3.4' | '3.5' | '3.6' | '3.7'
 /** The version that is simulated unless another one is chosen. */
 export const DEFAULT_ETCD_VERSION: EtcdVersion = '3.6'
 
-/** What one release of etcd can do. */
+/** The capabilities and defaults of one etcd release. */
 export interface EtcdCapabilities {
   /** The patch release that is simulated, such as `3.5.30`. */
   readonly release: string
@@ -34,7 +34,10 @@ export interface EtcdCapabilities {
   readonly hasJsonLogs: boolean
   /** Whether `snapshot restore` belongs to etcdutl instead of etcdctl. */
   readonly hasEtcdutl: boolean
-  /** Whether SRV discovery uses the `_etcd-server` records, besides `_etcd-server-ssl`. */
+  /**
+   * Whether SRV discovery uses the plain-text `_etcd-server` records in addition to
+   * `_etcd-server-ssl`.
+   */
   readonly usesPlainSrvRecords: boolean
   /**
    * The voters that must be connected for `member add` to succeed: all of them, or as many as the

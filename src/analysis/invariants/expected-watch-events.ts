@@ -21,7 +21,10 @@ export interface StoreChange {
 /** A v2 watch and the events that it should receive. */
 export interface TrackedWatch
   extends Pick<V2WatchStartedEvent, 'key' | 'isRecursive' | 'isStream' | 'from'> {
-  /** Whether the key exists now. Undefined after a snapshot, which may have created or removed it. */
+  /**
+   * Whether the watched key exists now. Undefined after a snapshot, which may have created or
+   * removed the key.
+   */
   keyExists: boolean | undefined
   /**
    * The index of a change that may or may not be delivered, because it is not known whether the key

@@ -7,13 +7,15 @@ export interface Observation {
 }
 
 /**
- * The values that responses show for each index. They identify which request with an
+ * The values that responses report for each store index. They identify which request with an
  * unknown outcome made a change, which prunes the search.
  */
 export class ObservedValues {
   /** Values written, by index and then by key. */
   private readonly seen = new Map<number, Map<string, string | null>>()
-  /** Index by key and value, for values that only one request writes. */
+  /**
+   * For each value that only one request writes, the store index of that write, by key and value.
+   */
   private readonly uniqueWrites = new Map<string, number>()
 
   /**

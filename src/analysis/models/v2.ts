@@ -51,7 +51,7 @@ export interface V2Request {
   readonly prevExist: boolean | undefined
 }
 
-/** A node in a response, with a flag in place of its expiration time. Listings are sorted. */
+/** A node in a response. `expires` replaces the expiration time, and `nodes` is sorted. */
 export interface V2Node {
   readonly key: string
   readonly value?: string | undefined

@@ -3,7 +3,10 @@ import type { Message, MessageInit } from '../../etcd/api/schema.ts'
 
 export type KeyValue = Message<'KeyValue'>
 
-/** A single key if `rangeEnd` is empty, otherwise [key, rangeEnd). A zero byte means no end. */
+/**
+ * A single key if `rangeEnd` is empty, and otherwise the range [key, rangeEnd). A `rangeEnd` of
+ * `\0` means that the range has no upper bound.
+ */
 export interface KeyRange {
   readonly key: string
   readonly rangeEnd: string
@@ -21,7 +24,7 @@ export interface KeyEvent {
 /** The v3 key space with its history. */
 export interface KvModel {
   revision: number
-  /** The revision of the last compaction; -1 if there was none. */
+  /** The revision of the last compaction, or -1 if the store has never been compacted. */
   compacted: number
   /** The last event of each key. */
   latest: Map<string, KeyEvent>

@@ -30,7 +30,9 @@ interface Lease {
   readonly ttlSeconds: number
   /** The remaining TTL at the last checkpoint; 0 if there is none. */
   readonly checkpointSeconds: number
-  /** Every key that was ever put with this lease. It only grows, so copies of a model share it. */
+  /**
+   * Every key that was ever put with this lease. The set only grows, so copies of a model share it.
+   */
   readonly usedBy: Set<string>
 }
 

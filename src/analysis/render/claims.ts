@@ -1,5 +1,6 @@
-// The claims of the two cluster discovery guides that the built-in scenarios follow, paraphrased,
-// with what etcd actually does. A narration step cites a claim by ID, and `--explain` prints it.
+// The claims made by the two cluster discovery guides (CoreOS and Flatcar) on which the built-in
+// scenarios are based. Each claim is paraphrased, and listed with what etcd actually does. A
+// narration step cites a claim by ID, and `--explain` prints it.
 //
 // `scripts/claims/` tests each claim on every etcd version, fails if a verdict here is wrong, and
 // writes docs/claims.md.
@@ -18,7 +19,7 @@ export const GUIDES: Readonly<
 
 export type ClaimVerdict = 'yes' | 'partly' | 'no'
 
-/** A claim as one guide makes it. */
+/** One claim of one guide, with its verdict. */
 export interface Claim {
   /** `GUIDE/TOPIC`, such as `coreos/ttl`. */
   readonly id: string

@@ -58,7 +58,7 @@ export function describeEtcdctlCall({
   }
   const verb = VERBS[name]
   if (verb === undefined) {
-    // "$m4" stands for the ID of m4.
+    // Drop the `$` of an ID variable, so that the member ID `$m4` is shown as the machine name.
     const words = args.map((arg) => arg.replace(/^\$/, ''))
     return { name, target, description: `etcdctl ${words.join(' ')}`, value: '' }
   }

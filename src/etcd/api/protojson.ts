@@ -14,7 +14,7 @@ import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'
 import { literalOf, parseMarked } from './read-json.ts'
 import { MAX_MESSAGE_DEPTH, type MessageName } from './schema.ts'
 
-/** The fields of which at most one may be set. */
+/** For each message with a protobuf `oneof`, the fields of which at most one may be set. */
 const ONE_OFS: Partial<Record<MessageName, readonly string[]>> = {
   RequestOp: ['requestRange', 'requestPut', 'requestDeleteRange', 'requestTxn'],
   WatchRequest: ['createRequest', 'cancelRequest', 'progressRequest'],
@@ -116,7 +116,12 @@ function rewriteItem(rewriter: Rewriter, field: FieldDescriptor, value: unknown)
   )
 }
 
-/** @param text - The value, if it is a JSON string. */
+/**
+ * Converts a scalar to the spelling that `read-json.ts` accepts. Returns undefined if the value is
+ * invalid for the field's type.
+ *
+ * @param text - The value if it is a JSON string, and otherwise undefined.
+ */
 function rewriteScalar(
   { type, values }: FieldDescriptor,
   value: unknown,

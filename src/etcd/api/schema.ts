@@ -292,7 +292,10 @@ export const MESSAGES = {
   ProclaimRequest: { leader: [1, 'LeaderKey'], value: [2, 'bytes'] },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, Field>>>>
 
-/** The fields of which a message has at most one. In protobuf, the last one sent wins. */
+/**
+ * For each message with a protobuf `oneof`, the fields of which at most one may be set. In
+ * protobuf, the last one sent wins.
+ */
 export const ONEOFS: Readonly<Partial<Record<MessageName, readonly string[]>>> = {
   RequestOp: Object.keys(MESSAGES.RequestOp),
   WatchRequest: Object.keys(MESSAGES.WatchRequest),

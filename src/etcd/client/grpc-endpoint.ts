@@ -6,7 +6,11 @@ import type { Endpoint } from '../../sim/network/http.ts'
  */
 export type TlsFlags = 'none' | 'anonymous' | 'certificate'
 
-/** @param get - Returns the value of a flag, named as in etcdctl, or '' if it is not set. */
+/**
+ * Derives the TLS mode from a client's flags.
+ *
+ * @param get - Returns the value of a flag, named as in etcdctl, or '' if it is not set.
+ */
 export function readTlsFlags(get: (flag: string) => string): TlsFlags {
   if (get('cert') !== '' && get('key') !== '') return 'certificate'
   const hasFile = ['cacert', 'cert', 'key'].some((flag) => get(flag) !== '')

@@ -32,7 +32,7 @@ export interface PendingRpc {
 const DIAL_TIMEOUT_US = seconds(2)
 
 /**
- * The dial timeout while there is an endpoint that has not been tried.
+ * The short dial timeout that applies as long as another endpoint remains to be tried.
  *
  * Departure: real etcdctl dials all endpoints at once and uses any that completes the HTTP/2
  * handshake, so a dead one costs no time. Here they are tried in order, and a paused member, whose
@@ -92,7 +92,7 @@ export const parseRpcResponse = ({
   body,
 }: PendingRpc): ReturnType<typeof parseV3Response> => parseV3Response(method, body)
 
-/** Returns the messages buffered on a stream, and the stream without them. */
+/** Returns the messages buffered on a stream, and a copy of the stream with an empty buffer. */
 export function takeMessages(stream: PendingRpc) {
   const { messages } = parseRpcResponse(stream)
   return { messages, rest: { ...stream, body: stream.body && { ...stream.body, messages: [] } } }
@@ -120,8 +120,9 @@ export const isRetryable = ({ method }: PendingRpc, { code }: RpcStatus): boolea
   code === UNAVAILABLE && RETRYABLE_METHODS.has(method)
 
 /**
- * Returns true if a finished response came from a server that does not speak gRPC, such as a v2 proxy or a
- * peer port. Real etcdctl never connects to one, and retries until it times out.
+ * Returns true if a finished response came from a server that does not speak gRPC, such as a v2
+ * proxy or a peer port. Real etcdctl never completes a connection to such a server, and retries
+ * until it times out.
  */
 export const isNonGrpcResponse = ({ body }: PendingRpc): boolean => body === undefined
 

@@ -92,7 +92,10 @@ type ApiEventDetails =
       readonly kind: 'raft.messages-sent'
       readonly messages: readonly Message[]
       readonly last: { readonly index: number; readonly term: number }
-      /** Whether the member has waited for an fsync since Raft returned these messages. */
+      /**
+       * Whether the member waited for an fsync between receiving these messages from Raft and
+       * sending them.
+       */
       readonly isAfterSync: boolean
     }
   /** The member requested a read index from Raft. Not emitted for a retry of the same request. */

@@ -39,8 +39,8 @@ const ZAP_LEVELS: Readonly<Record<LogLevel, ZapLevel>> = {
 }
 
 /**
- * Creates the log event for a line of which only the text of etcd 3.4 is known, not the JSON form
- * of later versions.
+ * Creates a log event from a line in the text format of etcd 3.4, for messages whose JSON form in
+ * later versions is not known.
  *
  * Departure: later versions omit such a line if it is informational, and otherwise print its text
  * as `msg`.
@@ -52,7 +52,9 @@ export function createLogLine(level: LogLevel, source: string, text: string): Lo
   return isInformational ? { level: zapLevel, capnslog } : { level: zapLevel, msg: text, capnslog }
 }
 
-/** Logs a line of which only the text of etcd 3.4 is known. See `createLogLine`. */
+/**
+ * Logs a line in the text format of etcd 3.4. See `createLogLine` for what later versions print.
+ */
 export function logLine(system: System, level: LogLevel, source: string, text: string): void {
   logEvent(system, createLogLine(level, source, text))
 }

@@ -16,14 +16,19 @@ export interface ServerProfile extends EtcdCapabilities, Startup, Replication, C
 
 interface Startup {
   readonly goVersion: string
-  /** Whether the error about a positional argument puts it in double quotes. */
+  /**
+   * Whether the error for an unexpected positional argument shows the argument in double quotes.
+   */
   readonly doubleQuotesArguments: boolean
   /**
    * Whether start-up has the structure and log lines of upstream's `etcdserver/bootstrap.go`. Such
    * a release also reads the cluster version from the backend before it replays the log.
    */
   readonly hasBootstrapPhase: boolean
-  /** Whether `ETCD_VERSION` is dropped with a warning, instead of setting `--version`. */
+  /**
+   * Whether the `ETCD_VERSION` variable is ignored with a warning, instead of being read as the
+   * `--version` flag.
+   */
   readonly ignoresVersionVariable: boolean
   /** Whether a URL that a flag lists twice counts once. */
   readonly dropsRepeatedUrls: boolean
@@ -55,7 +60,7 @@ interface Replication {
   readonly proposesClusterRequests: boolean
   /** Whether the leader lowers the cluster version once a downgrade is enabled. */
   readonly canDowngrade: boolean
-  /** Whether promoting an unknown member fails before it is proposed. */
+  /** Whether MemberPromote rejects an unknown member before proposing the change. */
   readonly checksPromotedMember: boolean
 }
 
@@ -75,7 +80,10 @@ interface ClientApi {
    */
   readonly hasHealthProbes: boolean
   readonly hasLinearizableMemberList: boolean
-  /** Whether alarm responses have a header, and activating the alarm NONE does nothing. */
+  /**
+   * Whether Alarm responses have a header. Such a release also ignores a request to activate the
+   * alarm type NONE.
+   */
   readonly hasAlarmHeader: boolean
   /** Whether permissions and the quota are still checked after an alarm has been raised. */
   readonly keepsChecksUnderAlarm: boolean

@@ -62,7 +62,8 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   }
   flushRaftEvents(server, system)
   if (exitIfDowngraded(server, system)) return server
-  // A restored data directory has a cluster version only in its snapshot.
+  // A data directory from `snapshot restore` has no version record yet, so record the cluster
+  // version from its snapshot.
   if (server.versions.cluster === null) recordClusterVersion(server, system)
   const members = plan.kind === 'restart' ? [...membership.members.values()] : plan.members
   for (const { id, peerUrls: urls } of members) {

@@ -160,7 +160,10 @@ export type EtcdEvent =
       readonly from: number
     }
   | RaftApplied
-  /** etcd 0.4: this member has accepted the offer of a snapshot. */
+  /**
+   * etcd 0.4: this member has accepted the leader's SnapshotRequest, and is waiting for the
+   * snapshot itself.
+   */
   | { readonly kind: 'raft.snapshot-awaited'; readonly name: string }
   /** The leader sends a snapshot to the member with the ID `to`. */
   | {

@@ -17,7 +17,7 @@ export interface InternalLimits {
   readonly inflightMessages?: number
   /** Revisions in one response to a watcher that is catching up. Default: 1000. */
   readonly watchBatchRevisions?: number
-  /** Watchers that catch up in one round. Default: 512. */
+  /** The maximum number of unsynced watchers that are served in one sync round. Default: 512. */
   readonly watchersPerSync?: number
   /** Expired leases that the leader revokes in one scan. Default: 500. */
   readonly revokesPerScan?: number

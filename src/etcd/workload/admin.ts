@@ -29,7 +29,10 @@ export const MAINTENANCE_CALLS = oneOf(
 export const ALARM_ACTION = { GET: 0, ACTIVATE: 1, DEACTIVATE: 2 } as const
 const NOSPACE = 1
 
-/** etcd does not check the member ID of an alarm, and any alarm affects the whole cluster. */
+/**
+ * Returns an Alarm call for NOSPACE. Any member ID will do, because etcd does not check it and an
+ * alarm affects the whole cluster.
+ */
 const alarm = (action: number, options?: CallOptions, memberId = '1'): Call =>
   rpc('etcdserverpb.Maintenance/Alarm', { action, memberId, alarm: NOSPACE }, options)
 
@@ -39,7 +42,8 @@ export const listAlarms = (options: CallOptions): Call => alarm(ALARM_ACTION.GET
 
 /**
  * Returns the calls that clear a NOSPACE alarm: compact, defragment, and disarm. They use the
- * revision and the alarms learned from earlier responses, so it can take several rounds.
+ * revision and the alarms learned from earlier responses, so clearing the alarm can take several
+ * attempts.
  */
 export function reclaimSpace({ known }: CallContext, { endpoint }: Call): readonly Call[] {
   const options = { endpoint, isImmediate: true }
@@ -193,8 +197,8 @@ export const AUTH_SETUP: readonly Call[] = [
 ]
 
 /**
- * Returns a generator that sends `revoke` (such as revoking a permission), then two KV calls, and
- * then the `restore` calls that undo `revoke`.
+ * Returns a generator that sends the `revoke` call, then two KV calls, and then the `restore` calls
+ * that undo the revocation.
  */
 const revokeAndRestore =
   (revoke: Call, ...restore: readonly Call[]): CallGenerator =>

@@ -14,7 +14,10 @@ export interface CallOptions {
   readonly isBackground?: boolean
   /** If true, the client does not pause before this call. */
   readonly isImmediate?: boolean
-  /** The client's next calls, if this one succeeds or runs in the background. */
+  /**
+   * The calls that the client makes after this one. They are skipped if this call fails, unless it
+   * runs in the background.
+   */
   readonly next?: readonly Call[]
 }
 
@@ -45,8 +48,9 @@ export function rpc<M extends MethodName>(
 }
 
 /**
- * What the clients of a workload have learned from responses. It is often out of date, as a real
- * client's knowledge would be. Fields are replaced and never modified, so a copy can be shallow.
+ * The facts that the clients of a workload have learned from responses. They are often out of date,
+ * as they would be for a real client. Fields are replaced and never modified, so a copy can be
+ * shallow.
  */
 export interface Knowledge {
   /** The highest revision seen in any response. */
@@ -62,7 +66,7 @@ export interface Knowledge {
   /** A watch that has ended, with the revision at which to resume it. */
   endedWatch: MessageInit<'WatchCreateRequest'> | undefined
   members: readonly Message<'Member'>[]
-  /** IDs of the members for which an alarm was last listed. */
+  /** The member IDs in the most recent list of alarms. */
   alarmed: readonly string[]
   /** The number of joiners that a client has tried to add. */
   added: number

@@ -170,7 +170,7 @@ const randomTxn: CallGenerator = (context) => {
   return rpc('etcdserverpb.KV/Txn', drawTxn(context, [...keys], 2), readBackOptions(context))
 }
 
-/** The optimistic update that Kubernetes uses. */
+/** Generates the compare-and-swap txn that Kubernetes uses for optimistic updates. */
 const compareAndSwap: CallGenerator = (context) => {
   const key = drawKey(context)
   const modRevision = context.known.keys[key]?.modRevision ?? 0

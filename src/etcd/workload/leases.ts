@@ -41,7 +41,10 @@ const revoke = (id: string): Call => rpc('etcdserverpb.Lease/LeaseRevoke', { id 
 const timeToLive = (id: string): Call =>
   rpc('etcdserverpb.Lease/LeaseTimeToLive', { id, keys: true })
 
-/** Leases with an even ID are never renewed, so that they expire while they are in use. */
+/**
+ * Returns a keep-alive for a lease with an odd ID, and a TimeToLive call otherwise. Leases with an
+ * even ID are never renewed, so that they expire while they are in use.
+ */
 const renewOrInspect = (id: string): Call => (Number(id) % 2 === 0 ? timeToLive(id) : keepAlive(id))
 
 export const LEASE_CALLS = oneOf(

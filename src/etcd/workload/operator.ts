@@ -83,14 +83,18 @@ export function listSettledMembers(
     const view = host?.member
     if (host === undefined || view?.leader !== leader.name || view.term !== leader.term)
       return undefined
-    // A learner cannot serve the audit, but must catch up like every other member.
+    // Wait until this member has published its client URL and caught up. That includes learners,
+    // although they are not audited.
     if (clientUrl === '' || view.appliedIndex < leader.commitIndex - MAX_LAG) return undefined
     settled.push({ clientUrl, hasV3Api: host.hasV3Api, view })
   }
   return settled
 }
 
-/** Followers learn of a commit after the leader, so they can be an entry behind at any moment. */
+/**
+ * The number of entries by which a settled member may lag. Followers learn of a commit after the
+ * leader, so they can be one entry behind at any moment.
+ */
 const MAX_LAG = 1
 
 /** Returns the calls that a voting member must serve at the end: a write, then reads of all state. */

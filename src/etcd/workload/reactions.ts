@@ -100,7 +100,10 @@ export function reactToResponse(
   )
 }
 
-/** Like etcd's own client, identifies an error by its text. */
+/**
+ * Returns true if a failure is one of the named errors. Like etcd's own client, it identifies
+ * errors by their text.
+ */
 export const isError = (failure: RpcStatus, ...names: readonly RpcErrorName[]): boolean =>
   names.some((name) => toRpcStatus(name).text === failure.text)
 

@@ -49,7 +49,10 @@ const set: CallGenerator = (context) => {
   return keysCall('PUT', `/${drawKey(context)}`, newValue(context), { next })
 }
 
-/** These paths are sometimes keys, sometimes directories, and sometimes hidden or missing. */
+/**
+ * Paths for testing the key tree. At different times, each may be a key, a directory or missing.
+ * One of them is hidden.
+ */
 const TREE_PATHS = ['/k/d', '/k/d/x', '/k/d/x/y', '/k/d/_hidden', '/k/d/z']
 
 const useTree: CallGenerator = (context) => {

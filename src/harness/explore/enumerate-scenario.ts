@@ -53,7 +53,10 @@ export const DEFAULT_FAULT_DURATION_US = seconds(10)
 export const RECOVERY_US = seconds(60)
 const POLL_US = ms(500)
 
-/** Events that mark a step: a change in a member's role, vote, log or state, or its bootstrap. */
+/**
+ * The event kinds that count as a step: changes in a member's role, vote, log or applied state,
+ * HTTP requests and responses, and the start of listening.
+ */
 const STEP_KINDS: ReadonlySet<string> = new Set([
   'raft.became-follower',
   'raft.became-candidate',
@@ -128,7 +131,7 @@ class ScenarioSubject implements EnumerationSubject {
    * it never has to be rewound.
    */
   private readonly start: Simulation
-  /** The latest runs with one fault and with two. */
+  /** The most recent paused runs: at most one with one fault, and one with two faults. */
   private readonly prefixes: Prefix[] = []
   /**
    * The outcome of the run without faults, against which the other runs are compared. Undefined
@@ -137,7 +140,7 @@ class ScenarioSubject implements EnumerationSubject {
   private goal:
     | { readonly clusters: number; readonly members: number; readonly endsAt: SimTime }
     | undefined
-  /** The machines that are on at each step. */
+  /** For each step, the machines that are powered on and so can be the target of a fault. */
   private readonly targets = new WeakMap<RunStep, readonly string[]>()
 
   constructor(scenario: Scenario, options: ScenarioEnumerationOptions) {

@@ -115,7 +115,7 @@ export interface Enumeration<F = StepFault> {
   readonly runs: number
   /** The number of steps in the run without faults. */
   readonly steps: number
-  /** The number of first faults in this shard, and how many of them have been tried. */
+  /** The number of single faults to try in this shard, and the number that have been tried. */
   readonly singleFaults: number
   readonly singleFaultsTried: number
   /** False if the search was stopped, or if the subject does not pass without faults. */

@@ -230,7 +230,10 @@ export function drawQuickCluster(random: Random, etcdVersion: EtcdVersion, spare
   return createStaticCluster(options, { ...tuning, network: DEFAULT_NETWORK, limits })
 }
 
-/** Slow links and disks widen the windows in which a message or a write is in flight. */
+/**
+ * Draws the network and fsync latencies. Slow links and disks widen the windows in which a message
+ * or a write is in flight.
+ */
 function drawNetwork(random: Random, electionUs: Micros): NetworkConfig {
   const slow = () => ({ from: ms(1), to: random.duration(ms(2), electionUs / 8) })
   return {

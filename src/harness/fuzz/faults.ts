@@ -39,7 +39,7 @@ export function isolate(
 ): Action {
   const others = [...cluster.members, ...(random.chance(60) ? cluster.spares : [])]
   const groups = [[machine], others.filter((name) => name !== machine)]
-  // A partition needs two sides.
+  // A partition needs two sides, so a single member is cut off from the operator's host instead.
   if (others.length === 1) groups[1] = ['operator']
   return { kind: 'partition', groups, ...(id === undefined ? {} : { id }), durationUs }
 }

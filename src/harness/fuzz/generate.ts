@@ -163,7 +163,7 @@ function generateTraffic(
     isReconfigured: spares.length > 0,
   })
   const healedAt = Math.max(until, endOf(faults)) + ms(1)
-  // Overlapping faults can leave a member stopped.
+  // Restart every stopped member at the end, because overlapping faults can leave a member stopped.
   const respawns = (isBare ? members : []).map(
     (machine): ScheduledStep => ({ at: healedAt, action: { kind: 'respawn', machine } }),
   )

@@ -147,7 +147,7 @@ function generateSequences(
   random: Random,
   { cluster, from, until }: FaultScheduleOptions,
 ): readonly ScheduledStep[] {
-  // The other sequences need followers.
+  // A single member can only be crashed. All other sequences need followers.
   const kinds = cluster.members.length + cluster.spares.length === 1 ? [crashAllMembers] : SEQUENCES
   // With only one kind of sequence, a stuck leader may never be deposed, so that the final audit
   // detects it.
@@ -173,7 +173,7 @@ function generateInterruptions(
   return starts.flatMap((at) => delayBy(at, interruptReconfiguration({ random, cluster }, '')))
 }
 
-/** Events right after which a member may not know how far behind it is. */
+/** The events right after which a member may not know that its state is stale. */
 const STALE_READ_EVENTS = [
   'raft.became-leader',
   'machine.resumed',

@@ -93,9 +93,9 @@ const killAndDropPackets = (context: FaultContext): readonly ScheduledStep[] => 
 ]
 
 /**
- * Deposes several leaders in a row, each just after its election or its first commit, and brings
- * its predecessor back at that moment. This leaves uncommitted entries of different terms in the
- * logs, and followers that lag behind a new leader.
+ * Deposes several leaders in a row, each just after its election or its first commit, and at that
+ * moment brings back the previously deposed leader. This leaves uncommitted entries of different
+ * terms in the logs, and followers that lag behind a new leader.
  *
  * Source: Raft paper, figures 7 and 8.
  */
@@ -113,7 +113,8 @@ const deposeLeaders: Sequence = (context, alias) => {
   const laggard = `${alias}-follower`
   const lagUs = random.chance(35) ? random.between(electionUs / 2, 2 * electionUs) : 0
   const lag = lagUs === 0 ? [] : [select('follower', laggard), ...remove(laggard)]
-  // The first leader has an entry that no follower has, or a commit that no follower knows of.
+  // Remove the first leader just after it appends an entry that no follower has, or commits an
+  // entry without the followers knowing.
   const start = { when: [lagUs > 0 ? APPLIED : APPENDED], nth: 1, withinUs: 2 * electionUs }
   const first = onEvent(start, [select('leader', alias), ...returns, ...remove(alias)])
   const rounds = Array.from({ length: random.between(2, 4) }, (_, round) => {
@@ -179,7 +180,10 @@ const freezeLeader: Sequence = (context, machine) => {
   ]
 }
 
-/** Leaves a follower behind until it needs a snapshot, and may disturb the transfer. */
+/**
+ * Disconnects a follower until it needs a snapshot, and sometimes injects another fault during the
+ * snapshot transfer.
+ */
 const leaveFollowerBehind: Sequence = (context, machine) => {
   const { random, cluster } = context
   const { electionUs } = cluster
@@ -308,7 +312,7 @@ export const SEQUENCES: readonly Sequence[] = [
   strandWrites,
 ]
 
-/** The sequences that end with a snapshot if the logs are short. */
+/** The sequences for clusters with short logs, each of which makes a member need a snapshot. */
 export const SNAPSHOT_SEQUENCES: readonly Sequence[] = [
   leaveFollowerBehind,
   leaveFollowerBehind,

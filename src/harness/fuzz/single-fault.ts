@@ -75,7 +75,7 @@ function loseMember(random: Random, cluster: Cluster): FuzzPlan {
 
 /**
  * All members are cut off from each other. The leader must step down within two election timeouts,
- * and after four more every member must have ended the streams that require a leader.
+ * and after four more timeouts every member must have ended the streams that require a leader.
  */
 function isolateAll(cluster: Cluster): FuzzPlan {
   const { members, electionUs, etcdVersion } = cluster

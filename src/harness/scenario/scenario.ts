@@ -59,8 +59,8 @@ export interface Scenario {
   /** Virtual time at which the run ends, in microseconds. */
   readonly endsAt: SimTime
   /**
-   * If true, the run ends before `endsAt` once all its workloads have finished, and the pending
-   * expectations are decided then.
+   * If true, the run ends before `endsAt` as soon as all its workloads have finished. Pending
+   * expectations are decided at that time.
    */
   readonly endsWithWorkload?: boolean
   /** Smaller values for internal constants of etcd. Default: the real values. */

@@ -9,7 +9,9 @@ export interface CommandContext {
   readonly environmentFiles: readonly string[]
 }
 
-/** An etcd container, as the equivalent plain command. */
+/**
+ * A command that runs etcd in a container, converted to the equivalent command without a container.
+ */
 interface EtcdContainer {
   readonly command: Command
   /** The version in the image tag, such as `3.5.16`. Empty if the image has no version tag. */

@@ -12,7 +12,7 @@ export const ETCD_SERVICE_UNIT = '/etc/systemd/system/etcd.service'
 
 /**
  * Returns the files of a machine on which `service` is installed and enabled, by path. The restart
- * policy is that of the unit which CoreOS and Flatcar ship.
+ * policy is the same as in the etcd unit that CoreOS and Flatcar ship.
  */
 export function installEtcdService({ args, env, files }: EtcdService): Map<string, string> {
   const unit = [

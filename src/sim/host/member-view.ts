@@ -100,7 +100,10 @@ export interface MemberView {
 /** An entry of the member list of etcd 3. */
 export interface StoredMember {
   readonly id: string
-  /** Empty until a member that was added at run time has started. */
+  /**
+   * The member's name. For a member that was added at run time, it is empty until the member
+   * starts.
+   */
   readonly name: string
   readonly peerUrl: string
   readonly isLearner: boolean

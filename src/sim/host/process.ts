@@ -10,7 +10,10 @@ export interface StartOptions {
   readonly args: readonly string[]
   /** Text files that the process can read, by absolute path. Default: none. */
   readonly files?: ReadonlyMap<string, string>
-  /** True if user-data provisioned the machine, so that `files` is complete. Default: false. */
+  /**
+   * True if the machine was provisioned from user-data, so that `files` lists every file on it.
+   * Default: false.
+   */
   readonly hasAllFiles?: boolean
 }
 

@@ -12,11 +12,12 @@ export interface RaftEntryView {
   readonly index: number
   readonly term: number
   /**
-   * `data` is a client's request and `config` a membership change. The others are etcd's own:
-   * `periodic` entries recur in an idle cluster, and `internal` ones do not.
+   * The kind of entry. `data` is a client's request and `config` a membership change. etcd itself
+   * appends the other two: `periodic` entries recur in an idle cluster, and `internal` entries do
+   * not.
    */
   readonly kind: 'data' | 'config' | 'internal' | 'periodic'
-  /** A word or two, such as the value that is written. */
+  /** A label of one or two words, such as the value that is written. */
   readonly label: string
   /** The whole command, such as `put /colour green`. */
   readonly command: string
@@ -52,7 +53,7 @@ export interface RaftStatus {
 export interface RaftView {
   /** The member's ID, in the form that a `MachineResolver` accepts. */
   readonly id: string
-  /** The timer (with key 0) whose expiry starts an election, unless the member is the leader. */
+  /** The name of the timer (with key 0) whose expiry makes a non-leader start an election. */
   readonly electionTimer: TimerName
   readonly lastIndex: number
   readonly status: (machineOf: MachineResolver) => RaftStatus
@@ -69,7 +70,10 @@ export interface RaftMessageView {
   readonly name: string
   /** The outcome that a response reports. Null if the message is a request. */
   readonly response: 'accepted' | 'rejected' | null
-  /** The last index that a response to an append reports; null in other messages. */
+  /**
+   * In a response to an append, the last log index that the follower reports. Null in other
+   * messages.
+   */
   readonly acknowledged: number | null
   /** The message fields that this type of message uses, named as in the Raft library. */
   readonly fields: Readonly<Record<string, number | boolean>>

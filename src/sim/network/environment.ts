@@ -46,7 +46,10 @@ export interface RejectedHandshake {
   readonly failure: HandshakeFailure
 }
 
-/** The process behind a listening socket. Without `tls`, it accepts any client. */
+/**
+ * The process that owns a listening socket, and the socket's TLS mode. If `tls` is undefined,
+ * clients with and without TLS are accepted.
+ */
 export interface SocketOwner {
   readonly process: number
   readonly tls: ListenerTls | undefined

@@ -15,7 +15,7 @@ import { sendToServer } from './transmit.ts'
  * the exchange has finished.
  *
  * An empty chunk may follow any request and acts as a keep-alive probe: a host that does not know
- * the connection resets it. Flow control may follow any request too.
+ * the connection resets it. A `FlowControl` chunk may also follow any request.
  */
 export function writeRequestChunk(
   network: Network,

@@ -64,7 +64,7 @@ export interface Connection {
   exchange: ExchangeId
   /** The exchange that the server is still responding to; 0 for none. */
   serving: ExchangeId
-  /** A request arrived while the server's host was hanging. */
+  /** True if a request arrived on this connection while the server's host was `hanging`. */
   hasUnreadRequest: boolean
   idleSince: number
   sentToServer: number

@@ -134,8 +134,8 @@ export interface MachineChange {
   /** The configuration of the machine's etcd service from this boot on. */
   readonly etcd?: EtcdService
   /**
-   * Provisions the machine's files and units again, which Ignition otherwise does only on the first
-   * boot. Data directories stay. Applies to this boot only. Default: false.
+   * If true, provisions the machine's files and units again, which Ignition otherwise does only on
+   * the first boot. Data directories are kept. Applies to this boot only. Default: false.
    */
   readonly rerunsIgnition?: boolean
 }
@@ -146,9 +146,12 @@ export interface MachineChange {
  */
 export interface Trigger {
   readonly kind: 'trigger'
-  /** The event to wait for. Several patterns must be matched by different events, in order. */
+  /**
+   * The events to wait for. If there are several patterns, each must be matched by a different
+   * event, in order.
+   */
   readonly when: readonly EventPattern[]
-  /** Fires when `when` has been matched this many times. At least 1. */
+  /** The trigger fires when `when` has been matched this many times. At least 1. */
   readonly nth: number
   /** Microseconds from the event to the action. 0 means the start of the next microsecond. */
   readonly afterUs: Micros

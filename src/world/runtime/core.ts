@@ -275,7 +275,7 @@ export class Core implements NetworkEnv {
     if (this.messageDrops.length === 0) return packet
     const counting = this.messageDrops.filter((drop) => isCountedBy(drop, packet))
     if (counting.length === 0) return packet
-    // Fast-forwarding would skip messages without counting them.
+    // Prevent fast-forwarding, which would skip messages without counting them.
     this.hasNewActivity = true
     this.messageDrops = this.messageDrops.map((drop) =>
       counting.includes(drop) ? { ...drop, remaining: drop.remaining - 1 } : drop,

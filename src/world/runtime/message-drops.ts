@@ -12,7 +12,10 @@ export interface MessageDrop {
   readonly remaining: number
 }
 
-/** Returns the Raft message that a packet carries, if any. A stream's keep-alive is not one. */
+/**
+ * Returns the Raft message that a packet carries, if any. The keep-alive of a stream does not count
+ * as a Raft message.
+ */
 export function raftMessageIn({ request, body }: Packet) {
   const call = peerMessageOf(request?.body ?? body ?? '')
   return call !== undefined && (isRaftMessage(call) || isGoRaftMessage(call)) ? call : undefined
@@ -24,7 +27,8 @@ export const isCountedBy = ({ from, to, remaining }: MessageDrop, packet: Packet
 
 /**
  * Removes the Raft message from a packet. The packet itself still arrives, because TCP would
- * retransmit it otherwise. A stream ignores the empty chunk, and a POST fails.
+ * retransmit it otherwise. On a Raft stream the receiver ignores the empty chunk, and a POST with
+ * an empty body fails.
  */
 export function withoutMessage(packet: Packet): Packet {
   const { request } = packet

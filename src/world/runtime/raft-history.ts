@@ -15,7 +15,7 @@ export interface RaftHistory {
   readonly until: SimTime
 }
 
-/** A log entry, or consecutive periodic entries of one term, from `index` to `last`. */
+/** One log entry, or a run of consecutive periodic entries of one term, from `index` to `last`. */
 export interface LogItem extends RaftEntryView {
   readonly last: number
 }
@@ -23,7 +23,7 @@ export interface LogItem extends RaftEntryView {
 /** The state of a member from a given moment on. */
 export interface ObservedMember extends RaftStatus {
   readonly t: SimTime
-  /** The sequence number of the last trace event at that moment. */
+  /** The sequence number of the last trace event at time `t`. */
   readonly seq: number
   /** If false, the other fields describe the member as it was when it stopped. */
   readonly isRunning: boolean
@@ -31,7 +31,10 @@ export interface ObservedMember extends RaftStatus {
   readonly timer: { readonly from: SimTime; readonly to: SimTime } | null
   /** The most recent entries of the member's log. */
   readonly log: readonly LogItem[]
-  /** Uncommitted entries that a leader has made this process discard. */
+  /**
+   * The uncommitted entries that this process has discarded because they conflicted with a leader's
+   * log.
+   */
   readonly overwritten: readonly RaftEntryView[]
 }
 

@@ -23,7 +23,7 @@ import { raftMessageIn } from './message-drops.ts'
 import type { Process } from './processes.ts'
 import type { LogItem, ObservedMember, ObservedMessage, RaftHistory } from './raft-history.ts'
 
-/** How many items are kept from the end of a log. */
+/** The number of `LogItem`s that are kept from the end of each log. */
 const LOG_WINDOW = 24
 /**
  * The maximum number of log entries read in one observation. Fast-forwarding can append thousands
@@ -42,9 +42,12 @@ export class RaftObserver implements CoreObserver {
    * its peer URL.
    */
   private readonly machines = new Map<string, string>()
-  /** By machine: the process last seen there, and its status as JSON. */
+  /** For each machine, the process last seen on it and that process's Raft status as JSON. */
   private readonly seen = new Map<string, { readonly process: number; readonly status: string }>()
-  /** By link: the time of the latest arrival of a Raft message, and how many arrived then. */
+  /**
+   * For each link, the time at which a Raft message last arrived, and the number that arrived at
+   * that time.
+   */
   private readonly arrivals = new Map<string, { readonly at: SimTime; readonly count: number }>()
   private records = 0
   private until: SimTime = Number.MAX_SAFE_INTEGER
@@ -92,7 +95,8 @@ export class RaftObserver implements CoreObserver {
     if (core.now > this.until) return
     const isStep = eventClassOf(rank) === STEP_EVENT
     const host = isStep ? undefined : (packet?.to ?? core.processes.get(entityOf(rank))?.machine)
-    // A step, the end of a fault or a fast-forward can change any member.
+    // Observe all machines after a step, the end of a fault or a fast-forward, since those can
+    // change any member.
     if (host === undefined || core.skipped !== this.skipped) {
       for (const machine of core.machines) this.observe(machine)
     } else this.observe(core.machine(host))
@@ -194,7 +198,10 @@ function joinItems(left: readonly LogItem[], right: readonly LogItem[]): readonl
   return [...left.slice(0, -1), { ...end, last: start.last }, ...right.slice(1)]
 }
 
-/** Returns the uncommitted entries that the member once had and no longer has. */
+/**
+ * Returns the uncommitted entries that were in the member's log earlier and have since been
+ * overwritten.
+ */
 function findOverwritten(view: RaftView, before?: ObservedMember): readonly RaftEntryView[] {
   if (before === undefined) return []
   const { overwritten, log, commitIndex } = before

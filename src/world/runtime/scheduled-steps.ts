@@ -4,7 +4,7 @@ import type { Action } from './action.ts'
 
 interface PendingStep {
   readonly at: SimTime
-  /** Null for a step that only wakes the workloads. */
+  /** The action to apply. Null for a step that only calls `Workloads.wake`. */
   readonly action: Action | null
 }
 

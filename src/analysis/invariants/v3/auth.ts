@@ -38,7 +38,7 @@ const deleteAccesses = (range: Message<'DeleteRangeRequest'>): readonly Access[]
 /**
  * Returns the accesses that a txn's compares and the given operations need.
  *
- * @param ofPut Returns the accesses that a put needs.
+ * @param accessesOfPut Returns the accesses that a put needs.
  */
 function txnAccesses(
   { compare }: Message<'TxnRequest'>,
@@ -220,7 +220,8 @@ export function checkAuthOutcome(context: Context, call: Call, outcome: Outcome)
   if (call.isForbidden && error === undefined) {
     context.report('auth-enforced', `user "${call.user}" was allowed a forbidden ${nameOf(call)}`)
   }
-  // A read resolves its token when it is served, by which time authentication may be disabled.
+  // Check again that authentication is enabled. A read's token is resolved when the read is served,
+  // and authentication may have been disabled since it arrived.
   const isRevoked = call.isTokenRevoked && context.history.model.auth.isEnabled
   if (isRevoked && error === undefined && call.method.startsWith('etcdserverpb.KV/')) {
     context.report('auth-enforced', `a revoked token of user "${call.user}" was accepted`)

@@ -99,7 +99,7 @@ function checkWrite(call: Call, outcome: Outcome): string | undefined {
   if (operation.kind === 'txn' && hasRefusedOverlap(operation.request)) {
     return 'was committed, although it writes a key twice'
   }
-  // The member chooses the ID of a lease if the client does not.
+  // If the client gave no lease ID, the member chose one, so the ID is ignored in the comparison.
   const grant = requestOf(call, 'etcdserverpb.Lease/LeaseGrant')
   const logged = 'request' in operation ? operation.request : {}
   const changed = grant?.id === '0' ? { ...logged, id: '0' } : logged
@@ -112,7 +112,7 @@ function checkWrite(call: Call, outcome: Outcome): string | undefined {
 export const allOperations = (txn: Message<'TxnRequest'>): readonly Message<'RequestOp'>[] =>
   operationsOf(txn).flatMap((op) => (op.requestTxn ? [op, ...allOperations(op.requestTxn)] : op))
 
-/** Whether one branch of a transaction puts a key that it also puts or deletes elsewhere. */
+/** Returns true if a branch of a transaction puts a key twice, or both puts and deletes it. */
 function hasOverlap(txn: Message<'TxnRequest'>): boolean {
   return [txn.success, txn.failure].some((success) => {
     const operations = allOperations({ compare: [], success, failure: [] })

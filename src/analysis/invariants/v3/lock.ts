@@ -134,7 +134,10 @@ function checkLeader(
   return undefined
 }
 
-/** Returns the key with which a waiting call should be answered now, if any. */
+/**
+ * Returns the key that a waiting Lock, Campaign or Observe call should now receive in its response,
+ * or undefined if the call must keep waiting.
+ */
 function findAnswer(call: Call, holderOf: (name: string) => KeyValue | undefined) {
   const observed = requestOf(call, OBSERVE)
   if (observed !== undefined) {

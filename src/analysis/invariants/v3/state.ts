@@ -33,11 +33,11 @@ export interface SeenRevision {
   readonly seq: number
 }
 
-/** The log entry with which a member executed a call. */
+/** The log entry that a member applied for a call, and the model's result for it. */
 export interface CallEntry {
   /** The request in the entry. Undefined for a membership change. */
   readonly operation: V3Request | undefined
-  /** The model's result. */
+  /** The result of executing the entry on the model. */
   readonly expected: RpcResult | undefined
   readonly index: number
   /** For a lock or election call: the state of its key before and after the entry was applied. */
@@ -162,7 +162,7 @@ export interface RaftTrack {
    * peers. They must survive a restart.
    */
   promised: { readonly term: number; readonly vote: number; readonly index: number }
-  /** The IDs of the voters, for each configuration since the last `Ready`. */
+  /** The voter IDs of each configuration that has been in effect since the last `Ready`. */
   voterSets: readonly (readonly string[])[]
   term: number
   vote: number
@@ -211,7 +211,10 @@ export interface Shadow {
   fullScanUs: Micros
   /** False if no call in `calls` is `due`, which lets `checkHandOver` return early. */
   isWaiterDue: boolean
-  /** The times of the last event, the last check of deadlines and the end of the last pause. */
+  /**
+   * The times of the member's last event, of the last deadline check, and of the end of its
+   * machine's last pause.
+   */
   activeAt: SimTime
   deadlinesCheckedAt: SimTime
   resumedAt: SimTime

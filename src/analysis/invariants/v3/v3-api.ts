@@ -365,7 +365,7 @@ function restore(context: Context, history: History | undefined): void {
   if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv.compacted)
   // Calls that arrived while the member had no model cannot be checked against the new model.
   if (shadow.history === undefined) shadow.calls.clear()
-  // Tokens are in memory, and a snapshot does not revoke them.
+  // Keep the token revocations: tokens are held in memory, so a snapshot does not affect them.
   const { tokensRevokedAt } = shadow.history ?? history ?? NO_HISTORY
   shadow.history = history && { ...history, tokensRevokedAt }
   shadow.activeAt = context.now

@@ -24,7 +24,10 @@ export interface ClientOperation {
 
 export interface OperationState {
   readonly seq: number
-  /** A long-running command, such as a watch, stays pending while it prints. */
+  /**
+   * The state of the operation. A long-running command, such as a watch, stays `pending` while it
+   * prints output.
+   */
   readonly kind: 'pending' | 'succeeded' | 'failed'
   readonly text: string
 }

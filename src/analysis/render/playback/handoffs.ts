@@ -63,7 +63,8 @@ function traceHandoff(
   const { index, term, change, command } = entry
   if (change === undefined) return undefined
   const { kind, machine } = change
-  // A restarted 0.4 member joins again, which changes nothing.
+  // A restarted etcd 0.4 member sends a join again although it is already listed. That entry is not
+  // a membership change.
   if (kind === 'add' && listOf(before).includes(machine)) return undefined
   const names = Object.keys(members)
   const first = (machines: readonly string[], holds: (state: ObservedMember) => boolean) =>

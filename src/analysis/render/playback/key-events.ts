@@ -198,7 +198,10 @@ function handleAction(state: ScanState, action: AppliedAction): string | undefin
   return describeAction(withoutId(action))
 }
 
-/** A caption describes a fault by its effect, because the playground generates the IDs. */
+/**
+ * Removes a fault's ID, so that a caption describes the fault by its effect. The playground
+ * generates the IDs, so they mean nothing to the user.
+ */
 const withoutId = ({ id: _, ...fault }: Fault): Fault => fault
 
 function describeHealing(fault: Fault): string {

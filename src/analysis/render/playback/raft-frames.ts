@@ -11,9 +11,9 @@ import { isInFlight, isPeriodic, memberAt } from './raft-state.ts'
 /** A time at which a frame is added, and the reason for the frame. */
 type Instant = Pick<Frame, 't' | 'source'>
 
-/** Limits on the frames that are added between two trace frames, and to a whole run. */
+/** The maximum number of frames added between two trace frames, and in a whole run. */
 const [MAX_BETWEEN, MAX_ADDED] = [48, 8000]
-/** The fractions of an election timeout that are shown before it expires. */
+/** The points at which a frame shows an election timer running out, as fractions of the timeout. */
 const COUNTDOWN = [0.5, 0.75, 1]
 
 export function addRaftFrames(

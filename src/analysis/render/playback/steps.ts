@@ -55,7 +55,7 @@ export function createSteps(source: StepSource) {
     const view = views[position] ?? 'cluster'
     const isLast = position === captions.length - 1
     const end = (starts[position] ?? 0) + (isLast ? range.length : countOwnFrames(range))
-    // A step without a frame of its own shares the previous step's last one.
+    // A step that has no frames of its own shows the last frame of the previous step.
     const first = end > taken ? frames.length : Math.max(0, frames.length - 1)
     for (const frame of all.slice(taken, end)) frames.push(frame)
     taken = Math.max(taken, end)

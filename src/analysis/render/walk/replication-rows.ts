@@ -21,7 +21,7 @@ const CONFIGURATION_COMMAND = /^(etcd:(join|remove)|\w+ member)$/
 
 /** Follows a trace and derives replication rows. `next` must see every event, in order. */
 export class ReplicationRows {
-  /** Ranges that have no row yet, by `rangeKey`. */
+  /** The index ranges that have not been turned into rows yet, by `rangeKey`. */
   private readonly ranges = new Map<string, IndexRange>()
   /** Machine names, by peer URL. */
   private readonly machines = new Map<string, string>()
@@ -91,7 +91,8 @@ export class ReplicationRows {
       case 'member.removed':
         return this.changeRows(recorded, machine, { member: event.member, host: null })
       case 'store.changed':
-        // etcd 0.4 emits `member.added` only for its peers, but stores itself under this key too.
+        // etcd 0.4 emits `member.added` only for its peers. A member's own addition is visible only
+        // as the creation of its key under `/_etcd/machines`.
         if (event.key !== `/_etcd/machines/${event.name}` || event.action !== 'create') return []
         return this.changeRows(recorded, machine, { member: event.name, host: machine })
       default:

@@ -59,7 +59,10 @@ export function handleHealth(server: ApiMember, routed: RoutedRequest, system: S
   else awaitLinearizableRead(server, pending, system)
 }
 
-/** @param reason - Empty if the member is healthy. */
+/**
+ * Sends the `/health` response. `reason` explains why the member is unhealthy, and is empty if it
+ * is healthy.
+ */
 function sendHealth(exchange: ExchangeId, reason: string, system: System): void {
   const health = String(reason === '')
   const body = JSON.stringify(profileOf(system).hasHealthProbes ? { health, reason } : { health })

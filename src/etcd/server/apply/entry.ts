@@ -43,7 +43,8 @@ export const decodeEntry = memoize(decodeEntryUncached, { maxEntries: 256 })
 function decodeEntryUncached({ term, data, change }: Entry): DecodedEntry {
   if (change !== undefined) {
     const { id, change: memberChange } = decodeConfChangeContext(change)
-    // Members may disagree about the names of the initial members, as they do after SRV discovery.
+    // The digest of an initial member's entry omits the name, because members may disagree about
+    // those names, as they do after SRV discovery.
     const { id: memberId, peerUrls } = memberChange.member
     const content = id === '' ? `${memberChange.kind} ${memberId} ${peerUrls}` : change.context
     const digest = hashText(content, term)

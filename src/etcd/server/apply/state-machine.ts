@@ -32,7 +32,7 @@ export interface Replica {
   /** Index and term of the last applied entry. */
   applied: { readonly index: number; readonly term: number }
   versions: VersionRecord
-  /** The storage is not migrated before this time, on the monotonic clock. */
+  /** The earliest time at which the storage version may be migrated, on the monotonic clock. */
   migrationDueUs: Micros
   /** True if a snapshot must be taken next, regardless of `--snapshot-count`. */
   needsSnapshot: boolean

@@ -541,7 +541,7 @@ function handleDiscoveryOutcome(
 
 /**
  * Bootstraps the cluster that discovery found. The member keeps the ID that it registered under,
- * even if a duplicate name has merged its entry with another.
+ * even if another member registered the same name, which merges their entries in the member list.
  */
 function bootstrapDiscovered(boot: Boot, cluster: string, system: System): undefined {
   const { config } = boot

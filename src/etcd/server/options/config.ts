@@ -62,7 +62,10 @@ export interface Config {
   readonly compactionRetention: string
   readonly peerListen: readonly ListenAddress[]
   readonly clientListen: readonly ListenAddress[]
-  /** `--listen-client-http-urls`. If there are any, `clientListen` serves only gRPC. */
+  /**
+   * The addresses in `--listen-client-http-urls`. If there are any, the `clientListen` addresses
+   * serve only gRPC.
+   */
   readonly httpListen: readonly ListenAddress[]
   readonly metricsListen: readonly ListenAddress[]
   readonly advertisePeerUrls: readonly string[]

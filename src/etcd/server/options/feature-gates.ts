@@ -51,8 +51,8 @@ export function validateFeatureGates(text: string): string | undefined {
 }
 
 /**
- * Copies each gate and renamed flag to its original name. Returns an error message if both
- * spellings are set.
+ * Copies the value of each feature gate and renamed flag to the original `experimental-*` name.
+ * Returns an error message if both spellings are set.
  */
 export function applyNewSpellings(settings: Map<string, string>): string | undefined {
   for (const [gate, text = ''] of new Map(splitGates(settings.get('feature-gates') ?? ''))) {

@@ -26,7 +26,10 @@ export function createPeerDialer(
   }
 }
 
-/** Returns the endpoint that is dialled to reach a peer: the peer itself, or an HTTP proxy. */
+/**
+ * Returns the endpoint that is dialled to reach a peer: the HTTP proxy if one applies, and
+ * otherwise the peer itself.
+ */
 export function routeToPeer(dialer: PeerDialer, peer: Endpoint): Endpoint {
   const isAnonymous = peer.tls === 'certificate' && !dialer.hasCertificate
   return findHttpProxy(dialer, peer) ?? (isAnonymous ? { ...peer, tls: 'anonymous' } : peer)

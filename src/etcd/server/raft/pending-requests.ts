@@ -97,8 +97,8 @@ export function clonePendingRequests(requests: PendingRequests): PendingRequests
 }
 
 /**
- * Completes and returns the local request for an applied entry, if there is one. Its response is
- * sent after the Raft loop has finished.
+ * Completes and returns the pending request that proposed an applied entry, if this member proposed
+ * it. Its response is sent after the Raft loop has finished.
  */
 export function completeRequest(
   requests: PendingRequests,

@@ -114,7 +114,10 @@ export function createDatabase(config: Config, system: System): void {
   system.disk.flush()
 }
 
-/** The backend state that is needed before WAL replay, which rebuilds the rest. */
+/**
+ * The part of the backend's state that is stored in its database file. WAL replay rebuilds the
+ * rest.
+ */
 interface DatabaseFile {
   readonly compacted: number
   /** Index of the last v3 request that was applied. */
@@ -158,7 +161,8 @@ export function closeDatabase(server: RaftMember, disk: Disk): void {
 /**
  * Returns the content of a member's backend database, or undefined if there is no such file.
  *
- * Departure: the content is unavailable (`in-use`) between a change and the member's exit.
+ * Departure: the content is stored only when the member exits. Once the member has applied another
+ * v3 request, this returns `in-use` until it exits again.
  */
 export function readDatabaseContent(
   path: string,
@@ -315,7 +319,8 @@ export function snapshotCountOf({ snapshotCount }: Config): number {
 export function snapshotIfDue(server: RaftMember, system: System): void {
   const { applied, config, driver, raft } = server
   const { snapshotIndex, storage } = driver
-  // While a snapshot from the leader is pending, Raft's configuration is ahead of the applied state.
+  // Take no snapshot while one from the leader is pending, because Raft's configuration is then
+  // ahead of the applied state.
   if (raft.log.pendingSnapshot !== undefined) return
   const count = applied.index - snapshotIndex
   if (count <= snapshotCountOf(config) && !server.needsSnapshot) {

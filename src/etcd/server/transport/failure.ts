@@ -79,8 +79,8 @@ const FIRST_PORT = 32_768
 const PORT_COUNT = 28_232
 
 /**
- * The simulated network has no client ports, so derive one in Linux's ephemeral range from the
- * ID of the exchange or connection.
+ * Returns a source port for log lines. The simulated network has no client ports, so the port is
+ * derived from the ID of the exchange or connection, within Linux's ephemeral range.
  */
 export function localPort(id: number): number {
   return FIRST_PORT + (id % PORT_COUNT)

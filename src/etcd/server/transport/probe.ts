@@ -98,7 +98,6 @@ function probe(
   transport.calls.set(exchange, { kind: 'probe', link: link.number, prober: kind })
 }
 
-/** Handles a network input for a probe. */
 export function handleProbeInput(
   transport: Transport,
   call: Extract<TransportCall, { kind: 'probe' }>,

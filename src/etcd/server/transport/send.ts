@@ -128,7 +128,8 @@ function sendSnapshot(
 }
 
 /**
- * A POST has no timeout, but a TCP keep-alive probe ends it if the peer has lost power meanwhile.
+ * The TCP keep-alive interval. A POST to a peer has no timeout, but a keep-alive probe ends it if
+ * the peer has lost power.
  * Departure: a snapshot also fails after this time if the peer is only paused.
  *
  * Source: etcd v3.4.23, pkg/transport/timeout_transport.go, NewTimeoutTransport.

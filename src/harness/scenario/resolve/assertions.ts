@@ -91,7 +91,8 @@ function validateKeys(context: ResolveContext, path: DocumentPath, shape: Assert
     context.errors.push(createIssue('SCENARIO_UNUSED_KEY', [...path, key], data, 'key'))
   }
   if (shape.on === undefined) return
-  // The members of the discovery service cannot be inspected.
+  // `store` and `members` need one of the scenario's machines, because the members of the discovery
+  // service cannot be inspected.
   const needsMachine = shape.store !== undefined || shape.members !== undefined
   const validateName = needsMachine ? validateMachineName : validateHostName
   validateName(context, [...path, 'on'], shape.on)

@@ -183,7 +183,7 @@ function reportUnknownMachine(
   context.errors.push(createIssue('SCENARIO_UNKNOWN_MACHINE', path, { name, known }))
 }
 
-/** Warns if `text` names a patch release that is simulated by a different patch release. */
+/** Warns if `text` names a patch release, such as 3.5.16, other than the one that is simulated. */
 export function warnIfOtherRelease(
   { warnings }: ResolveContext,
   path: DocumentPath,

@@ -17,7 +17,7 @@ interface ResolvedExpectation {
   readonly steps: readonly ResolvedStep[]
 }
 
-/** @param path - Location of the expectation. */
+/** Reports the unsound combinations in one expectation, which is at `path` in the scenario. */
 export function validateSoundness(
   context: ResolveContext,
   path: DocumentPath,
@@ -78,7 +78,9 @@ function validateWindow(
   }
 }
 
-/** Assertions that become true at some point, and so cannot hold throughout a window. */
+/**
+ * The assertion keys that describe a one-off occurrence, and so cannot hold throughout a window.
+ */
 const ONE_OFF_KEYS = ['response', 'journal', 'exit-code', 'event', 'violated', 'diagnosis'] as const
 
 function validateAlways(

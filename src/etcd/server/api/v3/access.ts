@@ -1,5 +1,5 @@
-// The access checks that recent patch releases added to calls that used to be open to anyone. They
-// run on the member that receives the call, before anything is proposed.
+// The access checks that recent patch releases added to calls that previously needed no
+// authentication. They run on the member that receives the call, before anything is proposed.
 //
 // Source: etcd v3.5.30 and v3.6.14, etcdserver/api/v3rpc and etcdserver/v3_server.go.
 

@@ -40,7 +40,8 @@ export function renewLeaseLocally(
   if (lease.expiryUs <= system.monotonic()) return undefined
   const { expiryUs: beforeUs } = lease
   renewLease(lease, system.monotonic())
-  // A renewal drops the extra time that a new leader granted, so it can bring the expiry forward.
+  // A renewal discards the extension that a new leader gave the lease, so the lease may now expire
+  // earlier than before.
   if (lease.expiryUs < beforeUs) scheduleScan(server, system)
   // The renewal makes the checkpointed TTL obsolete, so clear it.
   if (lease.checkpoint.seconds > 0) proposeCheckpoints(server, [{ id, remainingTtl: 0 }], system)
@@ -73,7 +74,8 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
     calls.revoking.clear()
     if (leases.isPrimary) demoteLessor(leases)
   }
-  // If a renewal moves the next expiry later, the next scan detects that.
+  // A renewal that postpones the next expiry needs no new timer. The scan that is already scheduled
+  // detects the later expiry.
   if (isCounting && leases.isTimerStale) scheduleScan(server, system)
 }
 
