@@ -50,6 +50,10 @@ describe.each(builtinScenarios())('%s', (name) => {
     }
   })
 
+  test('survives being sent to a worker process as JSON', () => {
+    expect(JSON.parse(JSON.stringify(scenario))).toEqual(scenario)
+  })
+
   test('provides the command that reproduces the run', () => {
     expect(run.reproCommand).toBe(`etcdsim run ${name} --seed ${scenario.seed}`)
   })

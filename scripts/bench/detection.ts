@@ -1,4 +1,4 @@
-import { detectBugs } from '../../src/harness/explore/bug-detection.ts'
+import { detectBug } from '../../src/harness/explore/bug-detection.ts'
 import { formatCheckId } from '../../src/harness/explore/failure.ts'
 import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
 import type { Benchmark } from './main.ts'
@@ -21,11 +21,8 @@ function measure(name: string, flags: readonly string[]): Detection {
   const firstSeed = flags.includes('--from') ? Number(flags[flags.indexOf('--from') + 1]) : 1
   const start = cpuSeconds()
   const shouldStop = () => cpuSeconds() - start > BUDGET_SECONDS
-  const [result] = detectBugs(findBugs([name]), {
-    maxRuns: Number.POSITIVE_INFINITY,
-    firstSeed,
-    shouldStop,
-  })
+  const options = { maxRuns: Number.POSITIVE_INFINITY, firstSeed, shouldStop }
+  const [result] = findBugs([name]).map((bug) => detectBug(bug, options))
   const check = result?.found ? formatCheckId(result.found.violation.check) : null
   return { seconds: cpuSeconds() - start, runs: result?.runs ?? 0, check }
 }

@@ -2,8 +2,8 @@ import { build, type Metafile } from 'esbuild'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
 
 /**
- * Bundles the four library entry points and the CLI into `outdir`. Shared code goes into chunks, so
- * that a command loads only what it uses. Dependencies stay external.
+ * Bundles the four library entry points, the CLI and its worker into `outdir`. Shared code goes into
+ * chunks, so that a command loads only what it uses. Dependencies stay external.
  */
 export async function bundlePackage(outdir: string): Promise<Metafile> {
   const { metafile } = await build({
@@ -14,6 +14,7 @@ export async function bundlePackage(outdir: string): Promise<Metafile> {
       testing: 'src/frontends/testing/testing.ts',
       'fast-check': 'src/frontends/testing/fast-check.ts',
       etcdsim: 'src/frontends/cli/main.ts',
+      worker: 'src/frontends/cli/worker.ts',
     },
     outdir,
     bundle: true,

@@ -127,7 +127,6 @@ function defineEnumerate({ program, terminal, setExitCode }: CommandContext): vo
     )
     .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
     .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
-    .addOption(new Option('--worker').hideHelp())
     .addOption(seedOption())
     .addOption(bugOption())
     .action(async (file: string, options) => {
@@ -165,7 +164,6 @@ function addJobOptions(command: Command): Command {
         'resume',
       ),
     )
-    .addOption(new Option('--worker').hideHelp())
     .addOption(bugOption())
 }
 
@@ -481,7 +479,6 @@ function defineBugs({ program, terminal, setExitCode }: CommandContext): void {
     .option('--max-runs <N>', 'maximum fuzz runs per bug (default: 1000)', parsePositiveInteger)
     .option('--max-time <TIME>', 'stop after this much real time, e.g. 10m', parseTime)
     .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
-    .addOption(new Option('--worker').hideHelp())
     .action(async (names: string[], options) => {
       const { bugsCommand } = await import('./commands/bugs.ts')
       setExitCode(await bugsCommand(names, options, terminal))

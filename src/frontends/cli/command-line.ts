@@ -4,7 +4,7 @@
 // pass a fake. program.ts sets up Commander, and command-definitions.ts declares every command
 // and option. The implementations are in run/ (`run` and `fuzz`), walk/ and commands/, and are
 // imported on demand so that `--help` does not load the simulator. reporters/ formats the results
-// of `run` and `fuzz`.
+// of `run` and `fuzz`, and worker-pool.ts implements `--jobs`.
 //
 // A command returns an `ExitCode` and throws `SimError` for invalid input, which error-handler.ts
 // prints.

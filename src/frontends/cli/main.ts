@@ -1,5 +1,7 @@
 #!/usr/bin/env node
+import { fork } from 'node:child_process'
 import { availableParallelism } from 'node:os'
+import { extname } from 'node:path'
 import { runCommandLine } from './command-line.ts'
 import { detectProgramName } from './program-name.ts'
 import { tuneV8 } from './v8-flags.ts'
@@ -16,6 +18,8 @@ process.stderr.on('error', () => process.exit(2))
 
 tuneV8()
 
+// The worker is next to this file: worker.ts in the sources, and worker.js in a bundle.
+const workerUrl = new URL(`worker${extname(import.meta.url)}`, import.meta.url)
 const { stdin, stdout } = process
 const isInteractive = stdin.isTTY === true && stdout.isTTY === true && process.env.TERM !== 'dumb'
 
@@ -38,5 +42,5 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
       for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => resolve())
     }),
   cores: availableParallelism(),
-  selfCommand: [process.execPath, ...process.execArgv, process.argv[1] ?? ''],
+  forkWorker: () => fork(workerUrl, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] }),
 })

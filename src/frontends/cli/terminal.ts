@@ -1,3 +1,4 @@
+import type { ChildProcess } from 'node:child_process'
 import { escapeOutput } from '../../base/text/escape.ts'
 
 /** 0: success. 1: a run failed or was interrupted. 2: invalid input. 3: internal error. */
@@ -30,10 +31,10 @@ export interface ProcessIo {
   /** Number of CPU cores available to worker processes. Default: 1. */
   readonly cores?: number
   /**
-   * The argv that starts another instance of this program: Node, its options and the script.
-   * Undefined if worker processes cannot be started.
+   * Starts a process that runs worker.ts, with an IPC channel and a pipe for stderr. If it is
+   * undefined, every task runs in this process.
    */
-  readonly selfCommand?: readonly string[] | undefined
+  readonly forkWorker?: (() => ChildProcess) | undefined
 }
 
 /**

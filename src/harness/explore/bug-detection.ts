@@ -22,7 +22,7 @@ export interface BugDetection {
 }
 
 export interface DetectionOptions {
-  /** Maximum number of fuzz runs per bug. */
+  /** Maximum number of fuzz runs. */
   readonly maxRuns: number
   /** The first of the consecutive seeds to try. Default: 1. */
   readonly firstSeed?: number
@@ -31,26 +31,22 @@ export interface DetectionOptions {
 }
 
 /**
- * Fuzzes for each injected bug with consecutive seeds, round-robin, until every bug is detected or
- * the search is stopped. A seed counts only if it fails with the bug and passes without it.
+ * Fuzzes for an injected bug with consecutive seeds, until the bug is detected or the search is
+ * stopped. A seed counts only if it fails with the bug and passes without it.
  */
-export function* detectBugs(
-  bugs: readonly InjectedBug[],
+export function detectBug(
+  bug: InjectedBug,
   { maxRuns, firstSeed = 1, shouldStop = () => false }: DetectionOptions,
-): Generator<BugDetection> {
-  const runsByBug = new Map(bugs.map((bug) => [bug, 0]))
-  for (let runs = 1; runsByBug.size > 0 && runs <= maxRuns && !shouldStop(); runs += 1) {
-    const seed = `${firstSeed + runs - 1}`
-    for (const bug of [...runsByBug.keys()]) {
-      if (shouldStop()) break
-      runsByBug.set(bug, runs)
-      const violation = fuzzWithBug(bug, seed)
-      if (violation === undefined) continue
-      runsByBug.delete(bug)
-      yield { bug, found: { target: formatFuzzName(fuzzOptionsFor(bug)), seed, violation }, runs }
-    }
+): BugDetection {
+  let runs = 0
+  while (runs < maxRuns && !shouldStop()) {
+    const seed = `${firstSeed + runs}`
+    runs += 1
+    const violation = fuzzWithBug(bug, seed)
+    if (violation === undefined) continue
+    return { bug, found: { target: formatFuzzName(fuzzOptionsFor(bug)), seed, violation }, runs }
   }
-  for (const [bug, runs] of runsByBug) yield { bug, found: null, runs }
+  return { bug, found: null, runs }
 }
 
 /** Shrinks the fuzz run that detected a bug to a minimal scenario. */

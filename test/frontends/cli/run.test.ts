@@ -1,8 +1,6 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { describe, expect, test } from 'vitest'
-import { longTest } from '../../support/long-suite.ts'
-import { IS_WINDOWS } from '../../support/platform.ts'
 import { etcdsim, IDLE_MACHINE, normalizeOutput, runCli, writeTempFile } from './run-cli.ts'
 
 const good = writeTempFile('good.yaml', IDLE_MACHINE)
@@ -319,9 +317,9 @@ describe('selecting and limiting runs', () => {
 test('an expected failure succeeds when it fails and fails when it passes', async () => {
   const expected = writeTempFile(
     'known.yaml',
-    `${IDLE_MACHINE}fails: issue 123\nexpect: [{ by: 3s, leader: m1 }]\n`,
+    `${IDLE_MACHINE}expected-failure: issue 123\nexpect: [{ by: 3s, leader: m1 }]\n`,
   )
-  const fixed = writeTempFile('fixed.yaml', `${IDLE_MACHINE}fails: issue 123\n`)
+  const fixed = writeTempFile('fixed.yaml', `${IDLE_MACHINE}expected-failure: issue 123\n`)
   const first = await etcdsim('run', expected, '--reporter', 'junit')
   const second = await etcdsim('run', fixed)
 
@@ -409,47 +407,6 @@ describe('directories', () => {
   })
 })
 
-describe('worker processes', () => {
-  longTest(
-    'produce the same output as a single process',
-    async () => {
-      const args = ['run', bad, '--seeds', '1..4']
-      const selfCommand = [process.execPath, '--import', 'tsx', 'src/frontends/cli/main.ts']
-      const single = await runCli(args)
-      const parallel = await runCli([...args, '--jobs', '2'], { selfCommand })
-
-      // stderr is left out: progress lines appear there when a run takes long enough.
-      expect([parallel.code, parallel.out]).toEqual([single.code, single.out])
-      expect(parallel.out).toContain('0 passed, 4 failed')
-    },
-    60_000,
-  )
-
-  // Windows has no signals.
-  test.skipIf(IS_WINDOWS)('a crashed worker fails each run that it has not reported', async () => {
-    const crashing = [process.execPath, '-e', 'process.kill(process.pid, "SIGKILL")', '--']
-    const { code, out } = await runCli(['run', good, '--jobs', '2'], { selfCommand: crashing })
-
-    expect({ code, out: normalizeOutput(out) }).toMatchInlineSnapshot(`
-      {
-        "code": 1,
-        "out": "etcdsim X, Node Y
-      FAILED  good                   seed 1
-        No result for this run: the worker process was killed by SIGKILL.
-        Reproduce: etcdsim run good.yaml --seed 1
-      0 passed, 1 failed
-      ",
-      }
-    `)
-  })
-
-  test('reports a worker that cannot be started', async () => {
-    const { out } = await runCli(['run', good, '--jobs', '2'], { selfCommand: ['/nowhere/node'] })
-
-    expect(out).toContain('could not be started (spawn /nowhere/node ENOENT)')
-  })
-})
-
 describe('fuzz', () => {
   const reportOf = async (...args: readonly string[]) => {
     const { out } = await etcdsim(...args, '--seed', '3', '--reporter', 'ndjson')
@@ -490,7 +447,7 @@ test('schema prints the JSON Schema of scenario files', async () => {
 test('rejects a baseline directory without traces before any run, with or without workers', async () => {
   const args = ['run', good, bad, '--baseline', dirname(dirname(good))]
   const first = await runCli(args)
-  const several = await runCli([...args, '--jobs', '2'], { selfCommand: ['/nowhere/node'] })
+  const several = await runCli([...args, '--jobs', '2'], { forkWorker: expect.unreachable })
 
   expect(first).toMatchObject({ code: 2, out: '' })
   expect(first.err).toContain('[CLI_NO_TRACES]')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { detectBugs } from '../../../src/harness/explore/bug-detection.ts'
+import { detectBug } from '../../../src/harness/explore/bug-detection.ts'
 import type { InjectedBug } from '../../../src/index.ts'
 import { findBugs } from '../../../src/world/bugs/registry.ts'
 
@@ -11,12 +11,14 @@ test('a seed that also fails without the bug is not a find', () => {
     inject: (hooks) => hooks,
   }
   // Seed 1000 is a canary.
-  expect([...detectBugs([harmless], { firstSeed: 1000, maxRuns: 1 })]).toEqual([
-    { bug: harmless, found: null, runs: 1 },
-  ])
+  expect(detectBug(harmless, { firstSeed: 1000, maxRuns: 1 })).toEqual({
+    bug: harmless,
+    found: null,
+    runs: 1,
+  })
 })
 
 test('finds a bug that changes behaviour', () => {
-  const [result] = detectBugs(findBugs(['half-is-a-majority']), { maxRuns: 20 })
+  const [result] = findBugs(['half-is-a-majority']).map((bug) => detectBug(bug, { maxRuns: 20 }))
   expect(result?.found).toMatchObject({ target: 'fuzz:3.4' })
 })

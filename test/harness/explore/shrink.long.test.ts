@@ -1,6 +1,6 @@
 import { assert, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { detectBugs, shrinkDetectedBug } from '../../../src/harness/explore/bug-detection.ts'
+import { detectBug, shrinkDetectedBug } from '../../../src/harness/explore/bug-detection.ts'
 import {
   type CheckId,
   listFailures,
@@ -50,7 +50,7 @@ function smallerByOne(scenario: Scenario): readonly Scenario[] {
 test.each(['half-is-a-majority', 'watch-gap', 'lease-not-refreshed-on-promote'])(
   'shrinks a fuzz run that detects %s to a minimal scenario of size 8 or less',
   (name) => {
-    const [detection] = detectBugs(findBugs([name]), { maxRuns: 50 })
+    const [detection] = findBugs([name]).map((bug) => detectBug(bug, { maxRuns: 50 }))
     assert(detection?.found)
 
     const { scenario, failure, size, isMinimal } = shrinkDetectedBug(

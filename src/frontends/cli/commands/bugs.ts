@@ -1,11 +1,10 @@
-import { spawn } from 'node:child_process'
-import { createInterface } from 'node:readline'
+import { assertDefined } from '../../../base/assert.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
-import { detectBugs, shrinkDetectedBug } from '../../../harness/explore/bug-detection.ts'
+import { detectBug, shrinkDetectedBug } from '../../../harness/explore/bug-detection.ts'
 import { formatCheckId } from '../../../harness/explore/failure.ts'
 import { BUGS, findBugs } from '../../../world/bugs/registry.ts'
-import type { InjectedBug } from '../../../world/runtime/bug-hooks.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
+import { openTaskPool, type TaskKind, type TaskPool } from '../worker-pool.ts'
 
 export interface BugsOptions {
   readonly score?: boolean
@@ -14,16 +13,38 @@ export interface BugsOptions {
   readonly maxTime?: number
   /** Number of worker processes. Default: one per CPU core. */
   readonly jobs?: number
-  /** Set for the child processes of `--jobs`, which print each result as a line of JSON. */
-  readonly worker?: boolean
 }
 
-interface BugResult {
-  readonly isFound: boolean
+interface BugSettings {
+  /** The `Date.now()` after which no run starts. Null without a time limit. */
+  readonly deadline: number | null
+}
+
+interface BugTask {
+  /** The name of the injected bug. */
+  readonly bug: string
+  readonly seed: number
+}
+
+/** A fuzz run that detected a bug. */
+interface Detection {
+  readonly kind: 'found'
+  /** The name of the fuzz scenario. */
+  readonly target: string
+  /** The check that failed. */
+  readonly check: string
   /** Size of the shrunk scenario, or null if shrinking did not reach a minimum. */
   readonly decisions: number | null
-  /** The line to print. */
-  readonly line: string
+}
+
+type BugTaskResult = Detection | { readonly kind: 'not-found' } | { readonly kind: 'out-of-time' }
+
+interface BugScore {
+  readonly bug: string
+  /** The number of runs. Seeds start at 1, so this is also the last seed. */
+  readonly runs: number
+  /** Null if the bug was missed. */
+  readonly found: Detection | null
 }
 
 /** Time limit for shrinking one failure. Equal to the default of the `shrink` command. */
@@ -38,7 +59,7 @@ export async function bugsCommand(
   options: BugsOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { out, name: program, selfCommand, cores = 1 } = terminal
+  const { out, name: program, cores = 1 } = terminal
   const targets = names.length === 0 ? BUGS : findBugs(names)
   if (options.score !== true) {
     for (const { name, replaces, description } of targets) {
@@ -46,21 +67,17 @@ export async function bugsCommand(
     }
     return 0
   }
-  if (options.worker === true) {
-    for (const result of scoreInProcess(targets, options, terminal))
-      out(`${JSON.stringify(result)}\n`)
-    return 0
+  const { maxRuns = 1000, maxTime, jobs = cores } = options
+  const deadline = maxTime === undefined ? null : Date.now() + maxTime / 1000
+  const pool = openTaskPool(BUG_TASKS, { deadline }, Math.min(jobs, targets.length), terminal)
+  // All searches start at once. The pool's queue makes them take turns, so they share a time limit.
+  const searches = targets.map(({ name }) => scoreBug(pool, name, maxRuns))
+  const printInOrder = async (): Promise<void> => {
+    for (const search of searches) out(`${formatScore(await search, program)}\n`)
   }
-  const jobs = selfCommand === undefined ? 1 : Math.min(options.jobs ?? cores, targets.length)
-  const results: BugResult[] = []
-  const report = (result: BugResult): void => {
-    results.push(result)
-    out(`${result.line}\n`)
-  }
-  if (jobs > 1) await scoreInWorkers(targets, jobs, options, terminal, report)
-  else for (const result of scoreInProcess(targets, options, terminal)) report(result)
-  const count = results.filter(({ isFound }) => isFound).length
-  const sizes = results.flatMap(({ decisions }) => decisions ?? [])
+  const [scores] = await Promise.all([Promise.all(searches), printInOrder()]).finally(pool.close)
+  const count = scores.filter(({ found }) => found !== null).length
+  const sizes = scores.flatMap(({ found }) => found?.decisions ?? [])
   const median = [...sizes].sort((a, b) => a - b)[Math.floor(sizes.length / 2)]
   const medianText =
     median === undefined
@@ -70,52 +87,47 @@ export async function bugsCommand(
   return count === targets.length ? 0 : 1
 }
 
-function* scoreInProcess(
-  targets: readonly InjectedBug[],
-  { maxRuns = 1000, maxTime: maxTimeUs = Number.POSITIVE_INFINITY }: BugsOptions,
-  { name: program }: Terminal,
-): Generator<BugResult> {
-  const deadline = Date.now() + maxTimeUs / 1000
-  const shouldStop = (): boolean => Date.now() > deadline
-  for (const { bug, found, runs } of detectBugs(targets, { maxRuns, shouldStop })) {
-    const name = bug.name.padEnd(26)
-    if (found === null) {
-      yield {
-        isFound: false,
-        decisions: null,
-        line: `missed  ${name} after ${formatCount(runs, 'run')}`,
-      }
-      continue
-    }
-    const until = Math.min(deadline, Date.now() + SHRINK_TIMEOUT_MS)
-    const shrunk = shrinkDetectedBug(bug, found.seed, { shouldStop: () => Date.now() > until })
-    const decisions = shrunk.isMinimal ? shrunk.size : null
-    const size = decisions === null ? 'not fully shrunk' : formatCount(decisions, 'decision')
-    const reproCommand = `${program} run ${found.target} --seed ${found.seed} --bug ${bug.name}`
-    const rule = formatCheckId(found.violation.check)
-    const line = `found   ${name} after ${formatCount(runs, 'run')}, by ${rule}, ${size}: ${reproCommand}`
-    yield { isFound: true, decisions, line }
+async function scoreBug(
+  pool: TaskPool<BugTask, BugTaskResult>,
+  bug: string,
+  maxRuns: number,
+): Promise<BugScore> {
+  for (let seed = 1; seed <= maxRuns; seed += 1) {
+    const result = await pool.run({ bug, seed })
+    if (result.kind === 'found') return { bug, runs: seed, found: result }
+    if (result.kind === 'out-of-time') return { bug, runs: seed - 1, found: null }
   }
+  return { bug, runs: maxRuns, found: null }
 }
 
-/** Splits the bugs among `jobs` worker processes, each of which runs `scoreInProcess`. */
-async function scoreInWorkers(
-  targets: readonly InjectedBug[],
-  jobs: number,
-  { maxRuns = 1000, maxTime: maxTimeUs }: BugsOptions,
-  { selfCommand: [program = '', ...nodeArgs] = [] }: Terminal,
-  report: (result: BugResult) => void,
-): Promise<void> {
-  const limits = [
-    '--max-runs',
-    `${maxRuns}`,
-    ...(maxTimeUs === undefined ? [] : ['--max-time', `${maxTimeUs}us`]),
-  ]
-  const workers = Array.from({ length: jobs }, async (_, job) => {
-    const names = targets.filter((_, index) => index % jobs === job).map(({ name }) => name)
-    const args = [...nodeArgs, 'bugs', ...names, '--score', '--worker', ...limits]
-    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-    for await (const line of createInterface({ input: child.stdout })) report(JSON.parse(line))
-  })
-  await Promise.all(workers)
+function formatScore({ bug, runs, found }: BugScore, program: string): string {
+  const effort = `${bug.padEnd(26)} after ${formatCount(runs, 'run')}`
+  if (found === null) return `missed  ${effort}`
+  const { target, check, decisions } = found
+  const size = decisions === null ? 'not fully shrunk' : formatCount(decisions, 'decision')
+  return `found   ${effort}, by ${check}, ${size}: ${program} run ${target} --seed ${runs} --bug ${bug}`
+}
+
+/** Each task fuzzes one bug with one seed, and shrinks the run if it detects the bug. */
+export const BUG_TASKS: TaskKind<BugSettings, BugTask, BugTaskResult> = {
+  name: 'bugs',
+  createHandler:
+    ({ deadline }) =>
+    (task) =>
+      trySeed(task, deadline ?? Number.POSITIVE_INFINITY),
+}
+
+function trySeed({ bug: name, seed }: BugTask, deadline: number): BugTaskResult {
+  if (Date.now() > deadline) return { kind: 'out-of-time' }
+  const bug = assertDefined(findBugs([name])[0], 'the bug exists')
+  const { found } = detectBug(bug, { firstSeed: seed, maxRuns: 1 })
+  if (found === null) return { kind: 'not-found' }
+  const until = Math.min(deadline, Date.now() + SHRINK_TIMEOUT_MS)
+  const shrunk = shrinkDetectedBug(bug, found.seed, { shouldStop: () => Date.now() > until })
+  return {
+    kind: 'found',
+    target: found.target,
+    check: formatCheckId(found.violation.check),
+    decisions: shrunk.isMinimal ? shrunk.size : null,
+  }
 }

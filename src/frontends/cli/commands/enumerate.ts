@@ -6,11 +6,11 @@ import {
   type EnumerationFinding,
   formatEnumeration,
   type InjectedFault,
+  type StepFaultKind,
 } from '../../../harness/explore/enumerate.ts'
 import {
   DEFAULT_FAULT_DURATION_US,
   DEFAULT_FAULT_KINDS,
-  enumerateScenario,
   RECOVERY_US,
   SECOND_CLUSTER,
 } from '../../../harness/explore/enumerate-scenario.ts'
@@ -18,13 +18,32 @@ import { CompanionFiles } from '../../../harness/scenario/companion-files.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { serializeStep } from '../../../harness/scenario/serialize-step.ts'
 import { openScenario } from '../open-scenario.ts'
-import {
-  type EnumerateOptions,
-  enumerateInWorkers,
-  type Progress,
-} from '../run/enumerate-workers.ts'
+import type { Shard } from '../run/plan.ts'
 import { ProgressLogger } from '../run/progress-logger.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
+import { openTaskPool } from '../worker-pool.ts'
+import {
+  ENUMERATE_TASKS,
+  type EnumerateSettings,
+  enumerateInPool,
+  type Progress,
+} from './enumerate-task.ts'
+
+export interface EnumerateOptions {
+  readonly faults: '1' | '2'
+  readonly kind?: readonly StepFaultKind[]
+  /** Virtual times, in microseconds. */
+  readonly duration?: number
+  readonly from?: number
+  readonly to?: number
+  readonly shard?: Shard
+  /** Time limit, in microseconds of real time. */
+  readonly maxTime?: number
+  /** Number of worker processes; 1 runs everything in this process. Default: one per CPU core. */
+  readonly jobs?: number
+  readonly seed?: string
+  readonly bug?: readonly string[]
+}
 
 /** Maximum number of fault combinations that are listed for one problem. */
 const MAX_LISTED = 12
@@ -45,46 +64,26 @@ export async function enumerateCommand(
     bug: bugs = [],
     maxTime,
     jobs = terminal.cores ?? 1,
-    worker: isWorker = false,
+    shard,
     ...bounds
   } = options
-  const scenario = await openScenario(arg, isWorker ? undefined : terminal)
-  const deadline = Date.now() + (maxTime ?? Number.POSITIVE_INFINITY) / 1000
-  const search = (onProgress: (progress: Progress) => void) =>
-    enumerateScenario(scenario, {
-      ...bounds,
-      kinds,
-      durationUs,
-      bugs,
-      maxFaults: faults === '2' ? 2 : 1,
-      shouldStop: () => Date.now() > deadline,
-      onProgress,
-    })
-  if (isWorker) {
-    const print = (message: Progress) => terminal.outRaw(`${JSON.stringify(message)}\n`)
-    print(
-      await search(({ runs, singleFaults, singleFaultsTried }) =>
-        print({ runs, singleFaults, singleFaultsTried }),
-      ),
-    )
-    return 0
+  const scenario = await openScenario(arg, terminal)
+  const deadline = maxTime === undefined ? null : Date.now() + maxTime / 1000
+  const settings: EnumerateSettings = {
+    scenario,
+    options: { ...bounds, kinds, durationUs, bugs, maxFaults: faults === '2' ? 2 : 1 },
+    deadline,
   }
-  const onProgress = createProgressReporter(terminal, deadline)
-  const { selfCommand } = terminal
-  const result =
-    jobs > 1 && selfCommand !== undefined
-      ? await enumerateInWorkers(
-          [...selfCommand, 'enumerate', arg],
-          { ...options, jobs },
-          onProgress,
-        )
-      : await search(onProgress)
-  if (typeof result === 'string') {
-    terminal.err(result)
-    return 2
-  }
+  const pool = openTaskPool(ENUMERATE_TASKS, settings, jobs, terminal)
+  const onProgress = createProgressReporter(terminal, deadline ?? Number.POSITIVE_INFINITY)
+  const result = await enumerateInPool(
+    pool,
+    shard ?? { index: 1, total: 1 },
+    jobs,
+    onProgress,
+  ).finally(pool.close)
   terminal.status('')
-  const { shard, seed = scenario.seed } = options
+  const { seed = scenario.seed } = options
   const part = shard === undefined ? '' : `, shard ${shard.index}/${shard.total}`
   const lines = [
     `${scenario.name}, seed ${seed}${part}: ${formatEnumeration(result)}.`,

@@ -1,33 +1,31 @@
 // `etcdsim run` and `etcdsim fuzz`.
 //
-// A job is all the runs of one command. plan.ts expands scenarios and seeds into chunks of runs.
-// Chunks run either in this process (in-process.ts) or in workers (worker-pool.ts), which are child
-// `etcdsim run` processes that print NDJSON. report-results.ts passes the results to the reporters
-// in plan order, so the output does not depend on `--jobs`. The remaining files implement
-// individual options, such as `--watch` and `--resume`.
+// A job is all the runs of one command. plan.ts expands scenarios and seeds into runs, and
+// execute-plan.ts submits each run as a task (run-task.ts) to the worker pool. report-results.ts
+// passes the results to the reporters in plan order, so the output does not depend on `--jobs`. The
+// remaining files implement individual options, such as `--watch` and `--resume`.
 
 import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { formatFuzzName } from '../../../harness/fuzz/names.ts'
-import type { Run } from '../../../harness/run/run.ts'
 import type { FuzzOptions } from '../../../harness/scenario/scenario.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { formatWarnings, renderIssues } from '../error-handler.ts'
 import { type LoadedScenarios, openScenarios } from '../open-scenario.ts'
 import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
-import { hasExpectedOutcome } from '../reporters/run-report.ts'
 import { builtinScenarioFiles } from '../scenario-files.ts'
 import type { SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
+import { openTaskPool } from '../worker-pool.ts'
+import { executePlan } from './execute-plan.ts'
 import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
-import { type RunSettings, runChunkInProcess } from './in-process.ts'
 import { JobLimits } from './limits.ts'
 import { planRuns, type RunPlan, type ScenarioRequest, type Shard } from './plan.ts'
 import { ProgressLogger } from './progress-logger.ts'
-import { type FinishedRun, reportRuns } from './report-results.ts'
-import type { ResumeFile } from './resume-file.ts'
-import { mapConcurrently, runChunkInWorker } from './worker-pool.ts'
+import { reportRuns } from './report-results.ts'
+import { ResumeFile } from './resume-file.ts'
+import { RUN_TASKS, type RunSettings } from './run-task.ts'
 
 export interface RunCommandOptions {
   readonly seed?: string
@@ -58,8 +56,6 @@ export interface RunCommandOptions {
   readonly watch?: boolean
   /** Rewrite failed expectations with the actual values. */
   readonly update?: boolean
-  /** Set by the parent of a worker process, which prints warnings and progress itself. */
-  readonly worker?: boolean
 }
 
 /** Implements `etcdsim run`: runs scenarios and reports whether each met its expectations. */
@@ -98,53 +94,42 @@ async function runOnce(
     updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
   }
   const { requests, loaded, bugs } = await loadInputs(args, options)
-  const isParent = options.worker !== true
   if (loaded.invalidFiles.length > 0) {
     terminal.err(renderIssues(loaded.invalidFiles.flatMap(({ issues }) => issues)))
   }
-  if (isParent) terminal.err(formatWarnings(loaded.warnings))
+  terminal.err(formatWarnings(loaded.warnings))
   const { seed, seeds, shard, bail } = options
-  const jobs = chooseJobCount(requests, options, terminal)
-  const plan = planRuns(requests, {
-    seed,
-    seeds,
-    jobs,
-    shard,
-    inRounds: options.maxTime !== undefined,
-  })
+  const plan = planRuns(requests, { seed, seeds, shard, inRounds: options.maxTime !== undefined })
   const limits = new JobLimits({
     ...(options.maxTime === undefined ? {} : { maxTimeMs: options.maxTime / 1000 }),
     ...(bail === undefined ? {} : { bail }),
   })
-  const jobOptions = { ...options, bug: bugs }
-  const useWorkers = jobs > 1 && (options.jobs !== undefined || plan.count >= MIN_RUNS_FOR_WORKERS)
-  // Create the settings even if workers do the runs, so that invalid directories are rejected up
-  // front.
-  const settings = await createRunSettings(jobOptions, limits)
-  if (isParent)
-    settings.resumeFile?.addPlan(
-      plan,
-      loaded.invalidFiles.map(({ file }) => file),
-    )
-  const logsProgress = isParent && !terminal.isErrTerminal
-  const write = logsProgress ? terminal.err : () => undefined
+  const settings = createRunSettings(loaded, bugs, options)
+  const resumeFile = options.resume === undefined ? null : new ResumeFile(options.resume, settings)
+  const jobs = chooseJobCount(plan, settings, options.jobs, terminal)
+  const pool = openTaskPool(RUN_TASKS, settings, jobs, terminal)
+  resumeFile?.addPlan(
+    plan,
+    loaded.invalidFiles.map(({ file }) => file),
+  )
   const progress = new ProgressLogger({
     total: plan.count,
-    write,
+    write: terminal.isErrTerminal ? () => undefined : terminal.err,
     now: Date.now,
     remainingMs: () => limits.remainingMs,
   })
-  const reports = useWorkers
-    ? runAllInWorkers(plan, jobs, jobOptions, { terminal, limits, progress })
-    : runAllInProcess(plan, settings, progress)
   const reporter = openReporters(options.reporter ?? [], terminal, {
     count: plan.count,
     invalidFiles: loaded.invalidFiles,
     versions: { etcdsim: packageVersion(), node: process.versions.node },
     bugs,
   })
-  void terminal.interrupted?.().then(() => limits.interrupt())
-  const succeeded = await reportRuns(plan, reports, { reporter, limits })
+  void terminal.interrupted?.().then(() => {
+    limits.interrupt()
+    return pool.close()
+  })
+  const reports = executePlan(plan, { pool, jobs, settings, limits, progress, resumeFile })
+  const succeeded = await reportRuns(plan, reports, { reporter, limits }).finally(pool.close)
   if (loaded.invalidFiles.length > 0) return 2
   return succeeded && !limits.isInterrupted ? 0 : 1
 }
@@ -207,107 +192,31 @@ function throwNoScenarios(): never {
  * must be traced by a single process, which can give their trace files distinct names.
  */
 function chooseJobCount(
-  requests: readonly ScenarioRequest[],
-  { jobs, trace }: RunCommandOptions,
-  { selfCommand, cores = 1 }: Terminal,
+  { count }: RunPlan,
+  { scenarios, trace }: RunSettings,
+  requested: number | undefined,
+  { cores = 1 }: Terminal,
 ): number {
-  const files = new Map(requests.map(({ scenario }) => [scenario.file, scenario.name]))
+  const files = new Map(scenarios.map(({ file, name }) => [file, name]))
   const hasNameClash = trace !== undefined && new Set(files.values()).size < files.size
-  return selfCommand === undefined || hasNameClash ? 1 : (jobs ?? cores)
+  if (hasNameClash) return 1
+  return requested ?? (count < MIN_RUNS_FOR_WORKERS ? 1 : cores)
 }
 
-async function createRunSettings(
+function createRunSettings(
+  { scenarios }: LoadedScenarios,
+  bugs: readonly string[],
   options: RunCommandOptions,
-  limits: JobLimits,
-): Promise<RunSettings> {
-  const { bug: bugs = [], checkDeterminism = false, reporter = [] } = options
+): RunSettings {
+  const { checkDeterminism = false, reporter = [], trace, traceOn = 'all', baseline } = options
   return {
+    scenarios,
     bugs,
     checkDeterminism,
-    limits,
     needsTraceHash: reporter.some(({ name }) => /json|junit/.test(name)),
-    resumeFile: await openResumeFile(options, bugs),
-    writeTrace: await createTraceWriter(options),
-    compare: await createComparer(options.baseline),
+    needsCoverage: options.resume !== undefined,
+    trace,
+    traceOn,
+    baseline,
   }
-}
-
-async function* runAllInProcess(
-  { chunks }: RunPlan,
-  settings: RunSettings,
-  progress: ProgressLogger,
-): AsyncGenerator<readonly FinishedRun[]> {
-  for (const chunk of chunks) {
-    for await (const run of runChunkInProcess(chunk, settings)) {
-      progress.recordRun()
-      yield [run]
-    }
-  }
-}
-
-interface JobContext {
-  readonly terminal: Terminal
-  readonly limits: JobLimits
-  readonly progress: ProgressLogger
-}
-
-function runAllInWorkers(
-  { chunks }: RunPlan,
-  jobs: number,
-  options: RunCommandOptions,
-  { terminal, limits, progress }: JobContext,
-): AsyncIterable<readonly FinishedRun[]> {
-  const { bug: bugs = [], checkDeterminism = false, trace, traceOn, baseline, resume } = options
-  const { selfCommand = [], err } = terminal
-  const sharedArgs = [
-    ...bugs.flatMap((bug) => ['--bug', bug]),
-    ...(checkDeterminism ? ['--check-determinism'] : []),
-    ...(trace === undefined ? [] : ['--trace', trace]),
-    ...(traceOn === undefined ? [] : ['--trace-on', traceOn]),
-    ...(baseline === undefined ? [] : ['--baseline', baseline]),
-    ...(resume === undefined ? [] : ['--resume', resume]),
-  ]
-  return mapConcurrently(chunks, jobs, async (chunk) => {
-    const reports = await runChunkInWorker(chunk, {
-      selfCommand,
-      sharedArgs,
-      bugs,
-      err,
-      limits,
-      progress,
-    })
-    // A worker reports its runs in order, but may stop before the last ones.
-    return [...chunk.runs()].flatMap(({ group }, index) => {
-      const report = reports[index]
-      return report === undefined ? [] : [{ group, report }]
-    })
-  })
-}
-
-async function openResumeFile(
-  { resume, checkDeterminism = false, worker = false }: RunCommandOptions,
-  bugs: readonly string[],
-): Promise<ResumeFile | null> {
-  if (resume === undefined) return null
-  const { ResumeFile } = await import('./resume-file.ts')
-  return new ResumeFile(resume, { bugs, checkDeterminism, isWorker: worker })
-}
-
-async function createTraceWriter({
-  trace,
-  traceOn = 'all',
-}: RunCommandOptions): Promise<RunSettings['writeTrace']> {
-  if (trace === undefined) return () => undefined
-  const { TraceFolder } = await import('./trace-folder.ts')
-  const traces = new TraceFolder(trace)
-  return (run, report) => {
-    if (traceOn === 'all' || !hasExpectedOutcome(report)) traces.write(run)
-  }
-}
-
-async function createComparer(folder: string | undefined): Promise<RunSettings['compare']> {
-  if (folder === undefined) return () => null
-  const { BaselineTraces } = await import('./baseline-traces.ts')
-  const baseline = new BaselineTraces(folder)
-  return (run: Run) => baseline.compare(run)
 }

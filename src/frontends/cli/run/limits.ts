@@ -4,7 +4,6 @@ export class JobLimits {
   private readonly maxFailures: number
   private failures = 0
   private interrupted = false
-  private readonly listeners = new Set<() => void>()
 
   /**
    * @param maxTimeMs Real time after which no new run starts.
@@ -46,21 +45,9 @@ export class JobLimits {
 
   interrupt(): void {
     this.interrupted = true
-    this.notifyListeners()
   }
 
   countFailure(): void {
     this.failures += 1
-    if (this.isAborted) this.notifyListeners()
-  }
-
-  /** Calls `listener` when the job is aborted. Returns a function that unsubscribes it. */
-  onAbort(listener: () => void): () => void {
-    this.listeners.add(listener)
-    return () => void this.listeners.delete(listener)
-  }
-
-  private notifyListeners(): void {
-    for (const listener of [...this.listeners]) listener()
   }
 }

@@ -1,6 +1,6 @@
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { RunGroup } from '../reporters/reporter.ts'
-import { countSeeds, formatSeedRange, iterateSeeds, type SeedRange } from '../seed-range.ts'
+import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
 
 export interface PlannedRun {
   readonly scenario: Scenario
@@ -9,17 +9,10 @@ export interface PlannedRun {
   readonly group: number
 }
 
-/** Runs that one process executes sequentially. */
-export interface RunChunk {
-  readonly runs: () => Iterable<PlannedRun>
-  /** Arguments of `etcdsim run` that select exactly these runs. */
-  readonly args: readonly string[]
-}
-
 /** All runs of a job, in reporting order. */
 export interface RunPlan {
   readonly groups: readonly RunGroup[]
-  readonly chunks: readonly RunChunk[]
+  readonly runs: () => Iterable<PlannedRun>
   /** Total number of runs. */
   readonly count: number
   /** The shard that this plan is for: 1 of 1 without `--shard`. */
@@ -44,18 +37,13 @@ export interface Shard {
 export interface PlanOptions {
   readonly seed: string | undefined
   readonly seeds: SeedRange | undefined
-  readonly jobs: number
   readonly shard?: Shard | undefined
   /** Run seeds in rounds, so that every scenario gets some runs even if the job stops early. */
   readonly inRounds?: boolean
 }
 
-/** Maximum number of seeds per chunk. */
-const MAX_CHUNK_SIZE = 500
-/** Smaller chunks are not worth starting a process for, unless a worker would otherwise be idle. */
-const MIN_CHUNK_SIZE = 25
-/** Several chunks per worker balance the load. */
-const CHUNKS_PER_WORKER = 4
+/** The number of seeds of each scenario in the first round; see `PlanOptions.inRounds`. */
+const FIRST_ROUND_SIZE = 25
 
 /** The runs of one scenario. */
 export interface Batch {
@@ -64,12 +52,11 @@ export interface Batch {
   readonly note: string | null
 }
 
-/** Expands scenarios and seeds into report groups and chunks of work. */
+/** Expands scenarios and seeds into report groups and runs. */
 export function planRuns(requests: readonly ScenarioRequest[], options: PlanOptions): RunPlan {
   const unsharded = requests.map((request) => toBatch(request, options))
   const all = selectShard(unsharded, options.shard)
-  const batches =
-    options.inRounds === true ? splitIntoRounds(all, MIN_CHUNK_SIZE * options.jobs) : all
+  const batches = options.inRounds === true ? splitIntoRounds(all, FIRST_ROUND_SIZE) : all
   const groups = batches.map(({ scenario, seeds, note }): RunGroup => {
     const { name, file } = scenario
     const isRange = typeof seeds !== 'string'
@@ -78,7 +65,7 @@ export function planRuns(requests: readonly ScenarioRequest[], options: PlanOpti
   })
   return {
     groups,
-    chunks: createChunks(batches, options),
+    runs: () => iterateRuns(batches),
     count: groups.reduce((sum, { count }) => sum + count, 0),
     shard: options.shard ?? { index: 1, total: 1 },
     unsharded,
@@ -145,58 +132,10 @@ function splitDoubling({ from, to, step }: SeedRange, first: number): readonly S
   return ranges
 }
 
-function createChunks(batches: readonly Batch[], { jobs, seed }: PlanOptions): readonly RunChunk[] {
-  const chunks: RunChunk[] = []
-  const size = Math.ceil(batches.length / (jobs * CHUNKS_PER_WORKER))
-  let pending: PlannedRun[] = []
-  const flush = (): void => {
-    const runs = pending
-    if (runs.length > 0) {
-      const chunkSeed = runs.length === 1 ? runs[0]?.seed : seed
-      const files = runs.map(({ scenario }) => scenario.file ?? scenario.name)
-      chunks.push({
-        runs: () => runs,
-        args: [...files, ...(chunkSeed === undefined ? [] : ['--seed', chunkSeed])],
-      })
-    }
-    pending = []
-  }
+function* iterateRuns(batches: readonly Batch[]): Generator<PlannedRun> {
   for (const [group, { scenario, seeds }] of batches.entries()) {
-    if (typeof seeds !== 'string') {
-      flush()
-      chunks.push(...splitSeedRange({ scenario, group }, seeds, jobs))
-      continue
+    for (const seed of typeof seeds === 'string' ? [seeds] : iterateSeeds(seeds)) {
+      yield { scenario, seed, group }
     }
-    const hasDefaultSeed = seeds === (seed ?? scenario.seed)
-    if (!hasDefaultSeed || pending.length >= size) flush()
-    pending.push({ scenario, group, seed: seeds })
-    if (!hasDefaultSeed) flush()
   }
-  flush()
-  return chunks
-}
-
-function splitSeedRange(
-  source: { readonly scenario: Scenario; readonly group: number },
-  { from, to, step }: SeedRange,
-  jobs: number,
-): readonly RunChunk[] {
-  const all = countSeeds({ from, to, step })
-  const minSize = Math.min(MIN_CHUNK_SIZE, Math.ceil(all / jobs))
-  const size = Math.min(
-    MAX_CHUNK_SIZE,
-    Math.max(minSize, Math.ceil(all / (jobs * CHUNKS_PER_WORKER))),
-  )
-  const chunks: RunChunk[] = []
-  for (let first = 0; first < all; first += size) {
-    const last = Math.min(all, first + size) - 1
-    const range = { from: from + first * step, to: from + last * step, step }
-    chunks.push({
-      *runs() {
-        for (const seed of iterateSeeds(range)) yield { ...source, seed }
-      },
-      args: [source.scenario.file ?? source.scenario.name, '--seeds', formatSeedRange(range)],
-    })
-  }
-  return chunks
 }

@@ -15,22 +15,19 @@ export interface FinishedRun {
  */
 export async function reportRuns(
   { groups, count }: RunPlan,
-  finished: AsyncIterable<readonly FinishedRun[]>,
+  finished: AsyncIterable<FinishedRun>,
   { reporter, limits }: { readonly reporter: Reporter; readonly limits: JobLimits },
 ): Promise<boolean> {
   const tracker = new GroupTracker(groups, reporter)
   let completed = 0
   let succeeded = true
-  for await (const runs of finished) {
-    for (const { group, report } of runs) {
-      if (limits.hasBailed) break
-      tracker.switchTo(group)
-      reporter.add(report)
-      completed += 1
-      if (hasExpectedOutcome(report)) continue
-      succeeded = false
-      limits.countFailure()
-    }
+  for await (const { group, report } of finished) {
+    tracker.switchTo(group)
+    reporter.add(report)
+    completed += 1
+    if (hasExpectedOutcome(report)) continue
+    succeeded = false
+    limits.countFailure()
     if (limits.hasBailed) break
   }
   tracker.end()

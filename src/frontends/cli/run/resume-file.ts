@@ -38,14 +38,11 @@ export interface PlannedBatch {
 export interface ResumeOptions {
   readonly bugs: readonly string[]
   readonly checkDeterminism: boolean
-  /** True in a worker process, whose parent has already opened the file. */
-  readonly isWorker: boolean
 }
 
 /**
  * The `--resume` file: a line of JSON for each job and each finished run. A recorded run is skipped
- * unless its input has changed. Several processes may append at once; a killed process leaves at
- * most one partial line.
+ * unless its input has changed. A killed process leaves at most one partial line.
  */
 export class ResumeFile {
   private readonly path: string
@@ -57,7 +54,7 @@ export class ResumeFile {
   constructor(path: string, options: ResumeOptions) {
     this.path = path
     this.options = options
-    this.content = parseResumeFile(openForAppend(path, options))
+    this.content = parseResumeFile(openForAppend(path))
   }
 
   /** Records the runs that the job consists of. */
@@ -121,7 +118,7 @@ export const countRuns = ({ seeds }: PlannedBatch): number =>
   typeof seeds === 'string' ? 1 : countSeeds(seeds)
 
 /** Creates the file if necessary, drops a partial last line, and returns the complete lines. */
-function openForAppend(path: string, { isWorker }: ResumeOptions): string {
+function openForAppend(path: string): string {
   try {
     mkdirSync(dirname(path), { recursive: true })
     appendFileSync(path, '')
@@ -129,7 +126,7 @@ function openForAppend(path: string, { isWorker }: ResumeOptions): string {
     const start = bytes.toString('utf8', 0, PLAN_PREFIX.length)
     if (!PLAN_PREFIX.startsWith(start)) throwNotAResumeFile(path)
     const end = bytes.lastIndexOf('\n') + 1
-    if (!isWorker && end < bytes.length) truncateSync(path, end)
+    if (end < bytes.length) truncateSync(path, end)
     return bytes.toString('utf8', 0, end)
   } catch (thrown) {
     if (thrown instanceof SimError) throw thrown

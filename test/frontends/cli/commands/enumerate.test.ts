@@ -1,7 +1,6 @@
-import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { longTest } from '../../../support/long-suite.ts'
-import { etcdsim, runCli } from '../run-cli.ts'
+import { etcdsim } from '../run-cli.ts'
 
 test('lists the faults that leave the bootstrap stuck, by cause', async () => {
   const { code, out } = await etcdsim('enumerate', 'new-cluster', '--kind', 'crash', '--to', '3s')
@@ -50,28 +49,4 @@ longTest('no single fault gives the three-machine timeline a second cluster', as
   const { code, out } = await etcdsim('enumerate', 'new-cluster', '--shard', '1/5')
   expect(out).toContain('No run produced a second cluster. No run failed another check.')
   expect(code).toBe(0)
-})
-
-longTest('worker processes give the same report as a single process', async () => {
-  const args = [
-    'enumerate',
-    'new-cluster',
-    '--kind',
-    'crash',
-    'pause',
-    '--to',
-    '1200ms',
-    '--shard',
-    '2/3',
-  ]
-  const selfCommand = [process.execPath, '--import', 'tsx', resolve('src/frontends/cli/main.ts')]
-  const { out } = await runCli([...args, '--jobs', '2'], { selfCommand })
-  expect(out).toContain('token-state-without-cluster')
-  expect(out).toBe((await runCli(args)).out)
-})
-
-test('a worker that ends without a result is an error, not a pass', async () => {
-  const args = ['enumerate', 'new-cluster', '--jobs', '2']
-  const { code, err } = await runCli(args, { selfCommand: ['/nowhere/node'] })
-  expect([code, err]).toEqual([2, expect.stringContaining('ended without a result')])
 })

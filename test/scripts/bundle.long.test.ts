@@ -1,25 +1,14 @@
 import { spawnSync } from 'node:child_process'
-import { copyFileSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Metafile } from 'esbuild'
-import { beforeAll, expect, test } from 'vitest'
-import { bundlePackage } from '../../scripts/build/bundle.ts'
+import { expect, test } from 'vitest'
 import { PACKAGE_FOLDER as root } from '../../src/package.ts'
 import { toUserShell } from '../../src/platform.ts'
+import { createBundledPackage } from '../support/bundled-package.ts'
 
-const copy = mkdtempSync(join(tmpdir(), 'etcdsim-build-'))
-const dist = join(copy, 'dist')
-let metafile: Metafile
-
-beforeAll(async () => {
-  for (const name of ['node_modules', 'scenarios']) {
-    symlinkSync(join(root, name), join(copy, name), 'junction')
-  }
-  copyFileSync(join(root, 'package.json'), join(copy, 'package.json'))
-  metafile = await bundlePackage(dist)
-})
+const { dist, metafile } = await createBundledPackage()
 
 /** Source files that are loaded together with an entry point, leaving out dynamic imports. */
 function staticallyLoaded(entry: string): ReadonlySet<string> {

@@ -1,0 +1,168 @@
+// The worker pool behind `--jobs`, for `run`, `fuzz`, `enumerate` and `bugs`.
+//
+// A command defines a `TaskKind` and submits tasks to a `TaskPool`. With one job, the tasks run in
+// this process. Otherwise they run in child processes (worker.ts), which live until the pool is
+// closed, because a new process needs many runs before V8 has optimized the simulator.
+
+import type { ChildProcess } from 'node:child_process'
+import { setImmediate } from 'node:timers/promises'
+import { type Issue, SimError } from '../../base/errors.ts'
+import type { Terminal } from './terminal.ts'
+
+/** Work that can be sent to a worker process. All four type parameters must be plain JSON data. */
+export interface TaskKind<Settings, Task, Result, Progress = never> {
+  /** Identifies this kind to a worker. worker.ts lists all kinds. */
+  readonly name: string
+  /** Called once in each process, with the settings that all tasks of a pool share. */
+  readonly createHandler: (settings: Settings) => TaskHandler<Task, Result, Progress>
+}
+
+export type TaskHandler<Task, Result, Progress = never> = (
+  task: Task,
+  onProgress: (progress: Progress) => void,
+) => Result | Promise<Result>
+
+export interface TaskPool<Task, Result, Progress = never> {
+  /**
+   * Queues a task. Tasks start in the order in which they were queued.
+   * @throws {TaskLostError} if the worker exits or the pool is closed before the task has a result.
+   * @throws {SimError} if the task's handler throws one.
+   */
+  run(task: Task, onProgress?: (progress: Progress) => void): Promise<Result>
+  /** Abandons the unfinished tasks and kills the workers. Resolves when they have exited. */
+  close(): Promise<void>
+}
+
+/** A task has no result. The message says why, as in "the worker process was killed by SIGKILL". */
+export class TaskLostError extends Error {}
+
+/** A message to a worker: first its settings, then one task at a time. */
+export type ParentMessage =
+  | {
+      readonly kind: 'start'
+      readonly taskKind: string
+      readonly settings: unknown
+      readonly parentPid: number
+    }
+  | { readonly kind: 'task'; readonly task: unknown }
+
+/** A message from a worker about its current task. */
+export type WorkerMessage<Result = unknown, Progress = unknown> =
+  | { readonly kind: 'progress'; readonly progress: Progress }
+  | { readonly kind: 'result'; readonly result: Result }
+  | { readonly kind: 'invalid-input'; readonly issues: readonly Issue[] }
+
+/**
+ * Opens a pool that runs up to `jobs` tasks at once. The caller must close it.
+ * @throws {SimError} if `createHandler` rejects the settings. No worker has been started then.
+ */
+export function openTaskPool<Settings, Task, Result, Progress>(
+  { name, createHandler }: TaskKind<Settings, Task, Result, Progress>,
+  settings: Settings,
+  jobs: number,
+  { forkWorker, err }: Pick<Terminal, 'forkWorker' | 'err'>,
+): TaskPool<Task, Result, Progress> {
+  const handler = createHandler(settings)
+  if (jobs === 1 || forkWorker === undefined) return createQueue([createLocalExecutor(handler)])
+  const startWorker = (): ChildProcess => {
+    const child = forkWorker()
+    child.stderr?.setEncoding('utf8').on('data', err)
+    send(child, { kind: 'start', taskKind: name, settings, parentPid: process.pid })
+    return child
+  }
+  return createQueue(Array.from({ length: jobs }, () => createWorkerExecutor(startWorker)))
+}
+
+/** A pool that can run only one task at a time. */
+type Executor<Task, Result, Progress> = TaskPool<Task, Result, Progress>
+
+/** Gives each task to the next executor that is idle. */
+function createQueue<Task, Result, Progress>(
+  executors: readonly Executor<Task, Result, Progress>[],
+): TaskPool<Task, Result, Progress> {
+  const idle = [...executors]
+  const waiting: ((executor: Executor<Task, Result, Progress>) => void)[] = []
+  let isClosed = false
+  return {
+    async run(task, onProgress) {
+      const executor =
+        idle.pop() ?? (await new Promise<(typeof idle)[number]>((resolve) => waiting.push(resolve)))
+      try {
+        // Yield to the event loop between tasks, so that signals and a closed stdout are noticed.
+        await setImmediate()
+        if (isClosed) throw new TaskLostError('the worker pool was closed')
+        return await executor.run(task, onProgress)
+      } finally {
+        const next = waiting.shift()
+        if (next === undefined) idle.push(executor)
+        else next(executor)
+      }
+    },
+    async close() {
+      isClosed = true
+      await Promise.all(executors.map((executor) => executor.close()))
+    },
+  }
+}
+
+function createLocalExecutor<Task, Result, Progress>(
+  handler: TaskHandler<Task, Result, Progress>,
+): Executor<Task, Result, Progress> {
+  return {
+    run: async (task, onProgress = () => undefined) => handler(task, onProgress),
+    close: async () => undefined,
+  }
+}
+
+/** Starts a worker for the first task, and another one for the next task if that worker exits. */
+function createWorkerExecutor<Task, Result, Progress>(
+  startWorker: () => ChildProcess,
+): Executor<Task, Result, Progress> {
+  let worker: { readonly child: ChildProcess; readonly exited: Promise<void> } | undefined
+  let onMessage: (message: WorkerMessage<Result, Progress>) => void
+  let onExit: (reason: string) => void
+
+  const start = () => {
+    const child = startWorker()
+    // The cast is safe because the worker is this same program.
+    child.on('message', (message) => onMessage(message as WorkerMessage<Result, Progress>))
+    const exited = waitForExit(child).then((reason) => {
+      worker = undefined
+      onExit(reason)
+    })
+    return { child, exited }
+  }
+
+  return {
+    run: (task, onProgress) =>
+      new Promise((resolve, reject) => {
+        onMessage = (message) => {
+          if (message.kind === 'progress') onProgress?.(message.progress)
+          else if (message.kind === 'result') resolve(message.result)
+          else reject(new SimError(message.issues))
+        }
+        onExit = (reason) => reject(new TaskLostError(`the worker process ${reason}`))
+        worker ??= start()
+        send(worker.child, { kind: 'task', task })
+      }),
+    async close() {
+      worker?.child.kill('SIGKILL')
+      await worker?.exited
+    },
+  }
+}
+
+/** Sending fails only if the worker is gone, which `waitForExit` reports with a better reason. */
+function send(child: ChildProcess, message: ParentMessage): void {
+  if (child.connected) child.send(message, () => undefined)
+}
+
+/** Resolves to how the process ended, once all of its messages and output have been received. */
+function waitForExit(child: ChildProcess): Promise<string> {
+  return new Promise((resolve) => {
+    child.on('error', (error) => resolve(`could not be started (${error.message})`))
+    child.on('close', (code, signal) =>
+      resolve(signal === null ? `exited with code ${code}` : `was killed by ${signal}`),
+    )
+  })
+}

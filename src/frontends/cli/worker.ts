@@ -1,0 +1,68 @@
+// The entry point of a worker process. worker-pool.ts is the other end of its IPC channel.
+
+import { on } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import { assert, assertDefined } from '../../base/assert.ts'
+import { SimError } from '../../base/errors.ts'
+import { BUG_TASKS } from './commands/bugs.ts'
+import { ENUMERATE_TASKS } from './commands/enumerate-task.ts'
+import { handleCommandError } from './error-handler.ts'
+import { RUN_TASKS } from './run/run-task.ts'
+import { tuneV8 } from './v8-flags.ts'
+import type { ParentMessage, TaskHandler, TaskKind, WorkerMessage } from './worker-pool.ts'
+
+const TASK_KINDS: readonly TaskKind<never, never, unknown, unknown>[] = [
+  RUN_TASKS,
+  ENUMERATE_TASKS,
+  BUG_TASKS,
+]
+
+const PARENT_POLL_INTERVAL_MS = 200
+
+/**
+ * Kills this process once its parent is gone. A task can block the event loop for hours, so a
+ * separate thread polls. Windows does not change `ppid`, but ends a child together with its parent.
+ */
+function exitWithParent(parentPid: number): void {
+  const poll = `setInterval(() => {
+    if (process.ppid !== ${parentPid}) process.kill(process.pid, 'SIGKILL')
+  }, ${PARENT_POLL_INTERVAL_MS})`
+  new Worker(poll, { eval: true, execArgv: [] }).unref()
+}
+
+/** Sending fails only if the parent is gone. */
+function send(message: WorkerMessage): void {
+  process.send?.(message, undefined, undefined, () => undefined)
+}
+
+async function serveTasks(): Promise<void> {
+  let handler: TaskHandler<never, unknown, unknown> | undefined
+  for await (const [received] of on(process, 'message')) {
+    // The casts are safe because the parent is this same program.
+    const message = received as ParentMessage
+    if (message.kind === 'start') {
+      exitWithParent(message.parentPid)
+      const kind = TASK_KINDS.find(({ name }) => name === message.taskKind)
+      handler = assertDefined(kind, 'the kind of task is listed').createHandler(
+        message.settings as never,
+      )
+      continue
+    }
+    assert(handler !== undefined, 'the settings arrive before the first task')
+    try {
+      const result = await handler(message.task as never, (progress) =>
+        send({ kind: 'progress', progress }),
+      )
+      send({ kind: 'result', result })
+    } catch (thrown) {
+      if (!(thrown instanceof SimError)) throw thrown
+      send({ kind: 'invalid-input', issues: thrown.issues })
+    }
+  }
+}
+
+tuneV8()
+serveTasks().catch((thrown) => {
+  process.exitCode = handleCommandError(thrown, { err: (text) => process.stderr.write(text) })
+  process.disconnect?.()
+})
