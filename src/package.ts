@@ -1,11 +1,17 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /**
  * Root directory of the package. It contains `scenarios/` both in a checkout and when installed.
  */
-export const PACKAGE_FOLDER: string = fileURLToPath(new URL('..', import.meta.url))
+export const PACKAGE_FOLDER: string = findPackageFolder(dirname(fileURLToPath(import.meta.url)))
+
+/** Searches upwards, because this code runs from src/, from dist/ and from other bundles. */
+function findPackageFolder(folder: string): string {
+  const isFound = existsSync(join(folder, 'package.json')) || dirname(folder) === folder
+  return isFound ? folder : findPackageFolder(dirname(folder))
+}
 
 /** Returns the version of etcdsim, from its package.json. */
 export function packageVersion(): string {

@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
 
-// One level below the root, like dist/, because PACKAGE_FOLDER is relative to the running file.
 const program = join(PACKAGE_FOLDER, '.bench', 'bench.js')
 await build({
   entryPoints: [join(import.meta.dirname, 'main.ts')],

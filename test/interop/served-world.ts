@@ -17,9 +17,9 @@ export interface ServedWorld extends ServeInfo {
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
-/** Runs the `etcdsim` command from its sources. */
+/** Runs the `etcdsim` command as `npm start` does. */
 export function startCli(...args: string[]): Child {
-  return new Child([process.execPath, '--import', 'tsx', 'src/frontends/cli/main.ts', ...args], {
+  return new Child([process.execPath, 'scripts/start.js', ...args], {
     cwd: ROOT,
   })
 }

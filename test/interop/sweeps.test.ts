@@ -50,12 +50,11 @@ const jobOf = (file: string) => readManifests(file).find(({ kind }) => kind === 
 function createProject(): { readonly cwd: string; readonly env: NodeJS.ProcessEnv } {
   const cwd = createFolder()
   const bin = join(cwd, 'bin')
-  const tsx = join(PACKAGE_FOLDER, 'node_modules/tsx/dist/loader.mjs')
-  const main = join(PACKAGE_FOLDER, 'src/frontends/cli/main.ts')
+  const start = join(PACKAGE_FOLDER, 'scripts/start.js')
   const writeScript = (name: string, command: string): void =>
     writeFileSync(join(bin, name), `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 })
   mkdirSync(bin)
-  writeScript('etcdsim', `'${process.execPath}' --import '${tsx}' '${main}'`)
+  writeScript('etcdsim', `'${process.execPath}' '${start}'`)
   writeScript('npx', '')
   return { cwd, env: { PATH: bin + delimiter + process.env.PATH } }
 }
