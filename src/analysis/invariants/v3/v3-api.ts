@@ -479,8 +479,8 @@ function checkResponse(context: Context, call: Call, event: ApiEventOf<'api.sent
 }
 
 /**
- * Checks the real-time order of revisions. Between two clusters, or across a new bootstrap, a
- * decrease is no fault of etcd, but it still makes the clients' history non-linearizable.
+ * Checks the real-time order of revisions. A decrease between two clusters, or after a new
+ * bootstrap, is not a violation by etcd, but it still makes the clients' history non-linearizable.
  */
 function checkOrder(
   context: Context,

@@ -69,7 +69,7 @@ const MAX_ROWS = 2000
 /** A request that takes longer than this gets a "pending" row before its result. */
 const SLOW_THRESHOLD_US = seconds(1)
 
-/** Events that the replication rows cover. */
+/** The event kinds that are already shown by the replication rows. */
 const ENTRY_KINDS: ReadonlySet<string> = new Set(['raft.appended', 'store.changed'])
 
 /**
