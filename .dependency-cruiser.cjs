@@ -78,10 +78,13 @@ module.exports = {
       { path: '^src/(world/trace|analysis/(diagnosis|render))/' },
       {
         path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
-        // The wording of user-data warnings, which the trace records as a code and data, and
-        // pure functions of a record: event patterns, the properties of actions, the roles of hosts.
-        pathNot:
-          '^src/(machine/lint/messages|world/runtime/(pattern|action-properties|host-roles))\\.ts$',
+        pathNot: [
+          // The wording of user-data warnings, which the trace records as a code and data.
+          '^src/machine/lint/messages\\.ts$',
+          // Pure functions of a record or of the members' views.
+          '^src/world/runtime/(pattern|action-properties|host-roles)\\.ts$',
+          '^src/sim/host/cluster-status\\.ts$',
+        ],
         dependencyTypesNot: ['type-only'],
       },
     ),

@@ -1,6 +1,7 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { seconds } from '../../base/time.ts'
+import { findLeader } from '../../sim/host/cluster-status.ts'
 import type { MemberRole } from '../../sim/host/member-view.ts'
 import type { Style } from './ansi.ts'
 import { displayWidth } from './display-width.ts'
@@ -66,7 +67,7 @@ function createRows(
   if (own.length === 0) return [[{ text: name }, up, exitCell(machine)]]
   return own.map((member) => {
     const label = own.length === 1 ? name : `${name} ${member.name}`
-    return [{ text: label }, up, ...memberCells(member, findLeader(member, members))]
+    return [{ text: label }, up, ...memberCells(member, findClusterLeader(member, members))]
   })
 }
 
@@ -101,14 +102,12 @@ function memberCells(member: MemberState, leader: MemberState | undefined): read
  * Returns the leader with the highest term in a member's cluster, or undefined if there is none or
  * more than one.
  */
-function findLeader(
+function findClusterLeader(
   { clusterId }: MemberState,
   members: readonly MemberState[],
 ): MemberState | undefined {
-  const leaders = members.filter((one) => one.role === 'leader' && one.clusterId === clusterId)
-  const latest = Math.max(...leaders.map(({ term }) => term))
-  const [first, second] = leaders.filter(({ term }) => term === latest)
-  return second === undefined ? first : undefined
+  const cluster = members.filter((member) => member.clusterId === clusterId)
+  return findLeader(cluster.map((view) => ({ view })))?.view
 }
 
 function tableLines(rows: readonly (readonly Cell[])[], layout: LineLayout): readonly string[] {
@@ -165,7 +164,7 @@ function divergenceNotes(raft: readonly MemberState[]): readonly Note[] {
   const clusters = groupBy(raft, ({ clusterId }) => `${clusterId}`)
   return clusters.flatMap((cluster): readonly Note[] => {
     const [first] = cluster
-    const leader = first === undefined ? undefined : findLeader(first, cluster)
+    const leader = first === undefined ? undefined : findClusterLeader(first, cluster)
     if (leader === undefined) {
       const leading = cluster.filter(({ role }) => role === 'leader')
       const fault =
@@ -204,7 +203,7 @@ const formatMemberList = ({ members }: MemberState): string =>
 function memberListNotes(raft: readonly MemberState[]): readonly Note[] {
   return groupBy(raft, formatMemberList).map((group) => {
     const isDivergent = group.some(
-      (one) => formatMemberList(findLeader(one, raft) ?? one) !== formatMemberList(one),
+      (one) => formatMemberList(findClusterLeader(one, raft) ?? one) !== formatMemberList(one),
     )
     const list = group[0] === undefined ? '' : formatMemberList(group[0])
     return flagNote(
@@ -218,7 +217,7 @@ function keyNotes(raft: readonly MemberState[]): readonly Note[] {
   const holders = new Map<string, string>()
   return groupBy(raft, ({ keys }) => `${keys.digest}`).map((group) => {
     const isDivergent = group.some(
-      (one) => (findLeader(one, raft) ?? one).keys.digest !== one.keys.digest,
+      (one) => (findClusterLeader(one, raft) ?? one).keys.digest !== one.keys.digest,
     )
     const held = group[0] === undefined ? '' : formatKeys(group[0])
     const others = holders.get(held)

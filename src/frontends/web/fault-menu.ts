@@ -1,4 +1,5 @@
 import type { Frame } from '../../analysis/render/playback/frames.ts'
+import { findLeader } from '../../sim/host/cluster-status.ts'
 import type { Fault } from './fault.ts'
 import type { PlaygroundRun } from './play.ts'
 
@@ -16,7 +17,9 @@ export function suggestFaults(
   const stateOf = (name: string): string => actors[name]?.state ?? 'off'
   const running = names.filter((name) => stateOf(name) !== 'off')
   const free = running.filter((name) => !isolatedGroups.flat().includes(name))
-  const leader = free.find((name) => stateOf(name) === 'leader')
+  const leader = findLeader(
+    free.map((name) => ({ name, view: { role: stateOf(name), term: actors[name]?.term ?? 0 } })),
+  )?.name
   const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
   const choices: readonly (Choice | undefined)[] = [

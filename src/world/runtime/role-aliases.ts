@@ -1,11 +1,12 @@
 import type { SimTime } from '../../base/time.ts'
 import type { MemberChange } from '../../etcd/client/member-change.ts'
 import { renameIdVariables } from '../../etcd/etcdctl/id-variables.ts'
+import { findLeader } from '../../sim/host/cluster-status.ts'
 import type { Action } from './action.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
 import { FIRST_MACHINE } from './hosts.ts'
-import { findLeaderMachine, listRunningMembers } from './view.ts'
+import { listRunningMembers } from './view.ts'
 
 type SelectAction = Extract<Action, { readonly kind: 'select' }>
 
@@ -81,7 +82,7 @@ function hostRefOf(core: Core, number: number): HostRef {
 /** Returns the machines with a role, in machine order. `follower` selects only the first. */
 function findMachinesWithRole(core: Core, role: SelectAction['role']): readonly string[] {
   const members = listRunningMembers(core)
-  if (role === 'leader') return [findLeaderMachine(members) ?? []].flat()
+  if (role === 'leader') return [findLeader(members)?.machine ?? []].flat()
   const followers = members.filter(({ view }) => view.role === 'follower' && view.leader !== '')
   const machines = [...new Set(followers.map(({ machine }) => machine))]
   return role === 'follower' ? machines.slice(0, 1) : machines

@@ -131,17 +131,6 @@ export function listRunningMembers(core: Core): readonly RunningMember[] {
     )
 }
 
-/**
- * Returns the machine of the leader with the highest term, or null if there is no leader or that
- * term has two.
- */
-export function findLeaderMachine(members: readonly RunningMember[]): string | null {
-  const leaders = members.filter(({ view }) => view.role === 'leader')
-  const latest = Math.max(...leaders.map(({ view }) => view.term))
-  const [first, second] = leaders.filter(({ view }) => view.term === latest)
-  return first === undefined || second !== undefined ? null : first.machine
-}
-
 /** Returns the members running on one host, oldest first. */
 export function membersOn(core: Core, host: number): readonly MemberView[] {
   return inspectMembers(core, host).map(({ view }) => view)

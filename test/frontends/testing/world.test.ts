@@ -253,3 +253,20 @@ test('random v2 workloads are linearizable for any boot times and faults', async
 
   await fc.assert(property, { numRuns: 3 })
 })
+
+test('a crash of the leader hits the new leader, not a paused one that was deposed', async () => {
+  const { leaders, off } = await simulate(3, { seed: 7 }, (world) => {
+    world.inject({ kind: 'pause', machine: 'leader' })
+    world.advance('10s')
+    const leaders = world.simulation
+      .members()
+      .filter(({ view }) => view.role === 'leader')
+      .toSorted((a, b) => a.view.term - b.view.term)
+    world.inject(CRASH)
+    world.advance('1ms')
+    const off = world.simulation.machines().filter(({ power }) => power === 'off')
+    return { leaders: leaders.map(({ machine }) => machine), off: off.map(({ name }) => name) }
+  })
+
+  expect({ leaders, off }).toEqual({ leaders: ['m1', 'm3'], off: ['m3'] })
+})

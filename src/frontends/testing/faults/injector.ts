@@ -2,6 +2,7 @@ import { formatAction, formatHealedFault } from '../../../analysis/render/format
 import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
+import { findLeader } from '../../../sim/host/cluster-status.ts'
 import {
   hasProperty,
   isFault,
@@ -233,16 +234,19 @@ export class FaultInjector {
     let isUnresolved = false
     const text = JSON.stringify(action, (_, value: unknown) => {
       if (!ROLES.has(value)) return value
-      const host =
-        value === 'caller' || value === 'callee'
-          ? call?.[value]
-          : this.runtime.scheduler.simulation.members().find(({ view }) => view.role === value)
-              ?.machine
+      const host = this.findHost(value, call)
       isUnresolved ||= host === undefined
       return host
     })
     // Only strings were replaced, so the type is unchanged.
     return isUnresolved ? undefined : (JSON.parse(text) as FaultAction)
+  }
+
+  private findHost(role: unknown, call: Call | undefined): string | undefined {
+    if (role === 'caller' || role === 'callee') return call?.[role]
+    const members = this.runtime.scheduler.simulation.members()
+    if (role === 'leader') return findLeader(members)?.machine
+    return members.find(({ view }) => view.role === 'follower')?.machine
   }
 
   private expandWildcard(groups: readonly (readonly string[])[]): readonly (readonly string[])[] {

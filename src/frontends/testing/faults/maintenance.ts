@@ -4,7 +4,8 @@ import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { type MemberChange, toEtcdctlArgs } from '../../../etcd/client/member-change.ts'
 import { v3Call } from '../../../etcd/client/v3-call.ts'
 import { initialClusterFlag, staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
-import { findLeaderMachine, type RunningMember } from '../../../world/runtime/view.ts'
+import { findLeader } from '../../../sim/host/cluster-status.ts'
+import type { RunningMember } from '../../../world/runtime/view.ts'
 import { clientUrl } from '../cluster.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
@@ -151,9 +152,7 @@ export class Maintenance {
   }
 
   private findLeader(): RunningMember | undefined {
-    const members = this.scheduler.simulation.members()
-    const machine = findLeaderMachine(members)
-    return members.find((member) => member.machine === machine)
+    return findLeader(this.scheduler.simulation.members())
   }
 
   private findListed({ view }: RunningMember, machine: string) {

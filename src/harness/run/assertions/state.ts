@@ -5,9 +5,10 @@
 // histories. For a failed assertion, actual.ts describes what happened and failure-data.ts names the
 // machines, keys and requests involved.
 
+import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
-import { findLeaderMachine, type RunningMember } from '../../../world/runtime/view.ts'
+import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { RunView } from '../run-view.ts'
 import { describeEtcdFailures, type Observation } from './actual.ts'
@@ -120,7 +121,8 @@ function describeState(
   }
 }
 
-export const leaderOf = (view: RunView): string | null => findLeaderMachine(view.members())
+export const leaderOf = (view: RunView): string | null =>
+  findLeader(view.members())?.machine ?? null
 
 const isLeader = (member: RunningMember): boolean => member.view.role === 'leader'
 
