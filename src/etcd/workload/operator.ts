@@ -3,6 +3,7 @@
 
 import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import { initialClusterFlag } from '../shared/member-flags.ts'
 import { listAlarms } from './admin.ts'
@@ -71,7 +72,8 @@ export function listSettledMembers(
   config: WorkloadConfig,
   hosts: readonly Host[],
 ): readonly SettledMember[] | undefined {
-  const leader = findMostAdvancedMember(hosts.filter(({ member }) => member?.role === 'leader'))
+  const status = clusterStatus(hosts.flatMap(({ member }) => (member ? { view: member } : [])))
+  const leader = status.leader?.view
   if (leader === undefined || leader.members.length < config.minMembers) return undefined
   const settled: SettledMember[] = []
   for (const { name, peerUrl, clientUrl } of leader.members) {
@@ -80,9 +82,8 @@ export function listSettledMembers(
       (joiner) => joiner.peerUrl === peerUrl && joiner.args === null,
     )
     if (host?.isOn === false || isAbsent) continue
-    const view = host?.member
-    if (host === undefined || view?.leader !== leader.name || view.term !== leader.term)
-      return undefined
+    const view = status.following.find(({ view }) => view === host?.member)?.view
+    if (host === undefined || view === undefined) return undefined
     // Wait until this member has published its client URL and caught up. That includes learners,
     // although they are not audited.
     if (clientUrl === '' || view.appliedIndex < leader.commitIndex - MAX_LAG) return undefined

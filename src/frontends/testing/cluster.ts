@@ -12,6 +12,7 @@ import type { Simulation } from '../../harness/run/simulation.ts'
 import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { PACKAGE_FOLDER } from '../../package.ts'
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/runtime/host-roles.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
@@ -145,15 +146,6 @@ export function clientUrl({ machines, etcdVersion }: Scenario, name: string): st
   })
 }
 
-const VOTER_ROLES: ReadonlySet<string> = new Set([
-  'follower',
-  'candidate',
-  'pre-candidate',
-  'leader',
-  'snapshotting',
-])
-const STARTUP_ROLES: ReadonlySet<string> = new Set(['discovering', 'joining', 'initialized'])
-
 /**
  * Returns true if all machines are powered on and form one cluster whose members all run and follow
  * the same leader. With `minMembers` 0, also true if no etcd is running.
@@ -163,15 +155,7 @@ export function isClusterUp(run: Simulation, minMembers: number): boolean {
     return false
   const members = run.members()
   if (members.length < minMembers) return false
-  if (members.length === 0) return true
-  const voters = members.filter(({ view }) => VOTER_ROLES.has(view.role))
-  const [leader, second] = voters.filter(({ view }) => view.role === 'leader')
-  if (leader === undefined || second !== undefined) return false
-  return (
-    members.every(({ view }) => !STARTUP_ROLES.has(view.role)) &&
-    voters.length === leader.view.members.length &&
-    voters.every(({ view }) => view.leader === leader.view.leader && view.leader !== '')
-  )
+  return members.length === 0 || clusterStatus(members).hasConverged
 }
 
 const isNeverOn = ({ scenario, now }: Simulation, name: string): boolean =>

@@ -1,6 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
 import { withSeed } from '../fuzz/generate.ts'
@@ -233,19 +234,8 @@ function countClusters(run: Simulation): number {
   return ids.size
 }
 
-/** Returns the size of the largest group of a leader and the members that follow it. */
-function countFollowing(run: Simulation): number {
-  const views = run.members().map(({ view }) => view)
-  const sizes = views
-    .filter(({ role }) => role === 'leader')
-    .map(
-      ({ name }) =>
-        views.filter(
-          ({ role, leader }) => leader === name && (role === 'leader' || role === 'follower'),
-        ).length,
-    )
-  return Math.max(0, ...sizes)
-}
+/** Counts the leader and the members that follow it. */
+const countFollowing = (run: Simulation): number => clusterStatus(run.members()).following.length
 
 function classifyOutcome(run: Simulation, clusters: number, members: number): Trial['outcome'] {
   const created = countClusters(run)
