@@ -77,7 +77,10 @@ function defineRun({ program, terminal, setExitCode }: CommandContext): void {
     })
 }
 
-/** Also accepts a patch release, with a notice if another one is simulated. */
+/**
+ * Creates the `--etcd-version` option. It also accepts a patch release such as 3.5.9, and prints a
+ * notice if a different patch release is simulated.
+ */
 const etcdVersionOption = (terminal: Terminal, description = 'etcd version to simulate'): Option =>
   new Option('--etcd-version <VERSION>', description).choices(ETCD_VERSIONS).argParser((text) => {
     const version = parseEtcdVersion(text)

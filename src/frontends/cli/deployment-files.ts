@@ -16,15 +16,15 @@ export const readSource = (file: string): SourceText =>
   )
 
 /**
- * Reads a file that a deployment file refers to, such as Compose's `.env`. Only etcd's own settings
- * are taken from it, so it may be hidden or in another directory.
+ * Reads a file that a deployment file refers to, such as Compose's `.env`. The file may be hidden
+ * or in another directory, which is safe because only etcd's own settings are read from it.
  */
 export function readRelative(from: SourceText, path: string): SourceText | undefined {
   const file = join(dirname(from.file), path)
   return pathKind(file) === 'file' ? readSource(file) : undefined
 }
 
-/** The files of a directory that may describe a deployment. */
+/** Matches the names of files that may describe a deployment. */
 const CANDIDATE =
   /^[^.].*(\.(ya?ml|json|service|conf|env|bu|ign)|etcd[\w-]*)$|^(etcd[\w-]*|user-data)$/
 

@@ -114,7 +114,10 @@ export function parseSeedRange(text: string): SeedRange {
   )
 }
 
-/** A page is of no use on standard output. */
+/**
+ * The HTML reporter writes to this file by default, because a web page is of no use on standard
+ * output.
+ */
 const DEFAULT_HTML_REPORT = 'etcdsim-report.html'
 
 /** Parses one value of the repeatable `--reporter` option: `junit` or `junit=out/junit.xml`. */

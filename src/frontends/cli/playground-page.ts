@@ -27,7 +27,7 @@ export function readPage(): string {
 
 /**
  * Reads a scenario and the files that it references, and returns them with the scenario's seed.
- * Parsing it here reports errors before a browser opens.
+ * Parsing the scenario here reports errors before a browser opens.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
 export function readCustomScenario(arg: string): { custom: CustomScenario; seed: string } {
@@ -52,7 +52,10 @@ export function readCustomScenario(arg: string): { custom: CustomScenario; seed:
   return { custom: { name, title, file, edits }, seed }
 }
 
-/** Returns the page with `content` in it. No text in the content can end its script element. */
+/**
+ * Returns the page with `content` embedded as JSON. `<` is escaped, so that the content cannot
+ * close its script element.
+ */
 export function embedInPage(page: string, content: EmbeddedContent): string {
   const json = JSON.stringify(content).replaceAll('<', '\\u003c')
   // Use a replacer function, because `$&` is special in a replacement string.

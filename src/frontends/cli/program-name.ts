@@ -1,7 +1,10 @@
 import { basename, relative } from 'node:path'
 import { quotePath, toUserShell } from '../../platform.ts'
 
-/** The link that npm creates or, on Windows, the file that npm's wrapper script starts. */
+/**
+ * Matches the path of the installed program: the link that npm creates or, on Windows, the file
+ * that npm's wrapper script starts.
+ */
 const INSTALLED_SCRIPT = /[\\/](etcdsim|node_modules\\etcdsim\\dist\\etcdsim\.js)$/
 
 /**

@@ -42,9 +42,14 @@ export interface ProcessIo {
  * control characters and CI workflow commands.
  */
 export interface Terminal extends ProcessIo {
-  /** Like `out`, but keeps colors. For rendered lines, whose text has no control characters. */
+  /**
+   * Like `out`, but keeps color sequences. Use it for rendered lines, which contain no other
+   * control characters.
+   */
   readonly outStyled: (text: string) => unknown
-  /** Writes to stdout without escaping. The caller must escape what comes from a scenario. */
+  /**
+   * Writes to stdout without escaping. The caller must escape any text that comes from a scenario.
+   */
   readonly outRaw: (text: string) => unknown
   /** Replaces the progress line, or clears it for ''. Does nothing unless stderr is a TTY. */
   readonly status: (text: string) => void

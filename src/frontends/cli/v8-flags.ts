@@ -28,6 +28,7 @@ export function tuneV8(): void {
 /** Tunes V8 for a server that has finished starting. */
 export function tuneV8ForServer(): void {
   setFlagsFromString(`--heap-growing-percent=${MAX_GARBAGE_PERCENT}`)
-  // With the larger budget, much of a request's code is still unoptimized after 20,000 requests.
+  // Restore the default budget. With the larger one, much of the request-handling code is still
+  // unoptimized after 20,000 requests.
   if (IS_NODE_20) setFlagsFromString(`--interrupt-budget=${DEFAULT_INTERRUPT_BUDGET}`)
 }

@@ -39,15 +39,15 @@ const MAX_FORKS = 1000
 type RequestNames = ReadonlySet<string>
 
 /**
- * The commands behind both `ServedCluster` and the control API. They run in the order of their
- * calls, except that a reset aborts the advances before it.
+ * Implements the commands of both `ServedCluster` and the control API. Commands run in the order in
+ * which they are called, except that a reset aborts all earlier advances.
  */
 export class Controller {
   readonly gateway: ControlTarget
   private readonly queue = new SerialQueue()
   private names: RequestNames = new Set()
   private readonly forks = new Map<number, RequestNames>()
-  /** An advance is aborted when this changes. */
+  /** Incremented by `reset` and `close`, to abort the pending advances. */
   private aborts = 0
   private isClosed = false
 
@@ -92,15 +92,15 @@ export class Controller {
     })
   }
 
-  /** Aborts the advances, and makes all later commands fail with GATEWAY_CLOSED. */
+  /** Aborts the pending advances, and makes all later commands fail with GATEWAY_CLOSED. */
   close(): void {
     this.aborts += 1
     this.isClosed = true
   }
 
   /**
-   * Applies all of the steps in a JSON or YAML text, or none.
-   * @param file The name of the text in error messages.
+   * Applies the steps in a JSON or YAML text. If any step is invalid, none is applied.
+   * @param file The file name to use in error messages.
    */
   applySteps(text: string, file: string): Promise<readonly Action[]> {
     return this.enqueue(async () => {
@@ -173,7 +173,9 @@ export class Controller {
   }
 }
 
-/** Rejects names of the form `outside-N`, which route responses to external clients. */
+/**
+ * Rejects names of the form `outside-N`, which are reserved for the requests of external clients.
+ */
 function validateRequestName(name: string): void {
   if (!/^outside-\d+$/.test(name)) return
   throwIssue({

@@ -28,7 +28,7 @@ export interface BridgeContext {
    * submitted.
    */
   readonly catchUp: (input: 'new' | 'more') => void
-  /** Replaces the simulated client URLs in a text that the host `sender` wrote. */
+  /** Replaces the simulated client URLs in a response from the host `sender` with real URLs. */
   readonly translateUrls: (sender: string, text: string) => string
   /** Called after an action was scheduled for the request: its start, a chunk or a disconnect. */
   readonly onScheduled: (request: ExternalRequest) => void
@@ -36,7 +36,7 @@ export interface BridgeContext {
   readonly onComplete: (request: ExternalRequest) => void
 }
 
-/** Returns the upstream of a simulated port. */
+/** Creates the `Upstream` that submits requests to a simulated port. */
 export function createUpstream(context: BridgeContext, endpoint: SimulatedPort): Upstream {
   const translate = (text: string): string => context.translateUrls(endpoint.host, text)
   return {

@@ -4,9 +4,9 @@
 // `Controller` for faults, which the control API (control.ts) offers over HTTP. The gateway listens
 // (listeners.ts) on the real ports that a `Router` assigns to simulated ones, terminates TLS
 // (tls.ts), and turns the requests that ../wire/ decodes into actions (external-request.ts) on a
-// `Session`, which owns the simulation. Since all input is actions, a session can be saved as a
-// scenario and replayed (recording.ts). Virtual time follows real time at some speed, or advances
-// only on demand (speed.ts).
+// `Session`, which owns the simulation. Since every input becomes an action, a session can be saved
+// as a scenario and replayed (recording.ts). Virtual time follows real time at a configurable
+// speed, or advances only on demand (speed.ts).
 
 import type { Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -39,18 +39,31 @@ export interface GatewayOptions {
 }
 
 const PEER_PORT = 2380
-/** The distance between the hosts' real ports. It leaves etcd's peer port free. */
+/**
+ * The difference between the real ports of consecutive hosts. The gap leaves etcd's peer port,
+ * 2380, free.
+ */
 const PORT_STEP = 10
-/** A port that no machine has, held to keep other gateways out of an IP prefix. */
+/**
+ * An address and port that no machine uses. A gateway listens there to keep other gateways from
+ * using the same IP prefix.
+ */
 const PREFIX_LOCK = { octet: 7, port: 7378 }
-/** Minimum real time between two looks for opened and closed ports while time is running. */
+/**
+ * Minimum real time between two checks for opened and closed ports while virtual time is running.
+ */
 const SYNC_INTERVAL_MS = 20
 
 /** At manual speed, the maximum virtual time that one external request advances. */
 const MAX_REQUEST_US = 10_000_000
-/** At manual speed, the time that a request on a stream advances: enough to answer it. */
+/**
+ * At manual speed, each request on a stream advances virtual time by this much, which is enough for
+ * a response.
+ */
 const STREAM_REQUEST_US = 20_000
-/** A v3 watch needs longer, because members send past events only every 100 ms. */
+/**
+ * A request on a v3 watch stream needs longer, because members send past events only every 100 ms.
+ */
 const V3_WATCH_REQUEST_US = 120_000
 /**
  * At manual speed, extra time for the effects of a request to reach other clients, such as
@@ -95,7 +108,8 @@ export class Gateway {
 
   /**
    * Runs a scenario to the time at which serving starts, and opens its real ports.
-   * @throws {SimError} GATEWAY_BAD_TLS, or the codes of `listen`. No port is left open then.
+   * @throws {SimError} GATEWAY_BAD_TLS, or the codes of `listen`. No port is left open after an
+   *   error.
    */
   static async open(scenario: Scenario, options: GatewayOptions): Promise<Gateway> {
     const failures: Error[] = []
@@ -121,7 +135,8 @@ export class Gateway {
   /** Stops virtual time and closes all ports and connections. */
   close(): Promise<void> {
     this.ticker.stop()
-    // The simulation is not told of the disconnects, so a recording ends with the session.
+    // Mark the open requests as complete, so that closing them adds no `disconnect` actions to a
+    // recording.
     for (const request of this.open) request.received = 'all'
     return this.listeners.close()
   }

@@ -51,8 +51,8 @@ const isSameRoute = (a: Route, b: Route | undefined): boolean =>
  * The real listening sockets. A port is open for as long as it has a route, and its connections are
  * reset when the route ends, as when a process exits.
  *
- * A reserved port stays open without a route, so that no other program can take it. It then resets
- * new connections, because TCP cannot both hold a port and refuse them.
+ * A reserved port stays open without a route, so that no other program can take it. Such a port
+ * resets new connections, because TCP cannot both hold a port and refuse them.
  */
 export class Listeners {
   private readonly options: ListenersOptions
@@ -66,13 +66,13 @@ export class Listeners {
     this.options = options
   }
 
-  /** The ports (`address:port`) of routes that could not be opened. */
+  /** The ports (`address:port`) that a route needs but that could not be opened. */
   get portsInUse(): ReadonlySet<string> {
     return new Set(this.retries.keys())
   }
 
   /**
-   * Opens a port until `close`. Port 0 selects a free one.
+   * Opens a port and keeps it open until `close`. Port 0 selects a free port.
    * @throws {SimError} See `listen`.
    */
   async reserve(wanted: RealPort): Promise<RealPort> {
@@ -82,7 +82,10 @@ export class Listeners {
     return real
   }
 
-  /** Replaces the routes. Resolves when all of them accept connections or have failed. */
+  /**
+   * Replaces the routes. Resolves when every route accepts connections or has failed to open its
+   * port.
+   */
   async sync(routes: readonly Route[]): Promise<void> {
     if (this.isClosed) return
     const wanted = new Map(routes.map((route) => [keyOf(route.from), route]))
@@ -91,7 +94,8 @@ export class Listeners {
       if (active === undefined || isSameRoute(active.route, wanted.get(key))) continue
       listener.active = undefined
       for (const socket of listener.sockets) {
-        // Under TLS a socket does not know whether it is shutting down, so a reset is not safe.
+        // Under TLS, the TCP socket does not know whether it is shutting down, so a reset is not
+        // safe (see `resetSocket`).
         if (active.route.tls !== 'off') socket.destroy()
         else resetSocket(socket)
       }
@@ -108,7 +112,7 @@ export class Listeners {
     await Promise.all(this.opening)
   }
 
-  /** Closes all ports and connections for good. */
+  /** Closes all ports and connections permanently. */
   async close(): Promise<void> {
     this.isClosed = true
     await Promise.all(this.opening)

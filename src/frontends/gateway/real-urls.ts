@@ -2,13 +2,16 @@ import type { MessageInit } from '../../etcd/api/schema.ts'
 import { type GrpcBody, type Headers, isGrpcBody } from '../../sim/network/http.ts'
 import type { UpstreamRequest } from '../wire/upstream.ts'
 
-/** The paths whose responses list members, and the one that issues discovery URLs. */
+/**
+ * Matches the paths whose responses contain URLs: member lists, and `/new` on the discovery
+ * service.
+ */
 const LISTS_URLS = /^\/(?:v3(?:beta)?\/cluster\/|v[12]\/(?:admin\/)?(?:members|machines)\b|new\b)/
 
 /**
- * Makes the URLs that a response tells the client to connect to reachable: those in member lists
- * and redirects. Stored values are never changed.
- * @param translate Replaces the simulated client URLs in a text.
+ * Wraps a request so that the simulated URLs in its response's member list or redirect are replaced
+ * with real ones. Stored values are never changed.
+ * @param translate Replaces the simulated client URLs in a string.
  */
 export function withRealUrls(
   submitted: UpstreamRequest,
@@ -36,7 +39,8 @@ export function withRealUrls(
   }
   return {
     ...submitted,
-    // The length of the body changes, so the response is held back until it is complete.
+    // Translation changes the length of the body, so the response is held back until it is
+    // complete.
     onEvent(event) {
       if (event.kind === 'client.head' || event.kind === 'client.chunk') return 'head'
       if (event.kind !== 'client.responded') return onEvent(event)

@@ -10,8 +10,8 @@ import { SERVICE_PORT } from './loopback-addresses.ts'
 /** How simulated hosts appear to real clients. */
 export type Addressing =
   /**
-   * One real port for each host, which leads to its client port. Simulated addresses are not
-   * reachable, so the URLs that members advertise have to be translated.
+   * Each host has one real port, which is routed to the host's client port. Simulated addresses are
+   * not reachable, so the URLs that members advertise have to be translated.
    */
   | {
       readonly kind: 'ports'
@@ -25,7 +25,7 @@ export type Addressing =
 const CLIENT_PORTS = [2379, 4001]
 const ORIGIN = /\bhttps?:\/\/([\w.-]+)(?::(\d+))?/g
 
-/** Decides which real port leads to which simulated one, and which URLs clients are told. */
+/** Maps real ports to simulated ports, and simulated client URLs to real URLs. */
 export class Router {
   private readonly addressing: Addressing
   private readonly isTlsForced: boolean
@@ -81,8 +81,8 @@ export class Router {
   }
 
   /**
-   * Replaces the client URLs in a text with real ones. Peer URLs are left alone.
-   * @param sender The host that wrote the text.
+   * Replaces the simulated client URLs in a string with real ones. Peer URLs are not changed.
+   * @param sender The host that sent the string, which `localhost` refers to.
    */
   translateUrls(run: Simulation, sender: string, text: string): string {
     if (this.addressing.kind === 'loopback' && !this.isTlsForced) return text
@@ -97,7 +97,10 @@ export class Router {
     })
   }
 
-  /** A port that is closed, or that accepts both schemes, follows the member's advertised URL. */
+  /**
+   * Returns the TLS mode of a route. If the simulated port is closed or accepts both schemes, the
+   * scheme of the member's advertised URL decides.
+   */
   private tlsOf(
     run: Simulation,
     host: string,
@@ -134,7 +137,10 @@ function advertisedUrl(run: Simulation, machine: string): string | undefined {
   return [...run.servers()].findLast(([name]) => run.machineOf(name) === machine)?.[1].clientUrl
 }
 
-/** Returns the port on which a host serves clients, or will most likely do so once it runs. */
+/**
+ * Returns the port on which a host serves clients or, if it is not running, the port that it will
+ * most likely use.
+ */
 function findClientPort(run: Simulation, open: readonly OpenPort[], host: string): number {
   const { discovery, etcdVersion } = run.scenario
   if (host === DISCOVERY_HOST)

@@ -8,7 +8,7 @@ import type { ServedCluster, ServeOptions } from './served-cluster.ts'
  * `execFileSync`, blocks it.
  *
  * @throws {SimError} GATEWAY_ADDRESS_IN_USE, GATEWAY_BAD_OPTION, GATEWAY_BAD_TLS or another
- *   `GATEWAY_*` code. No port is left open then.
+ *   `GATEWAY_*` code. No port is left open after an error.
  * @example
  * ```ts
  * import { serve } from 'etcdsim/node'

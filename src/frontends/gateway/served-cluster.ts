@@ -11,7 +11,10 @@ import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
 export interface ServeOptions {
   /** The scenario to serve. Default: a healthy cluster of three members, m1 to m3. */
   readonly scenario?: Scenario | undefined
-  /** The version of the default cluster. Excludes `scenario`, which names its own. Default: 3.6. */
+  /**
+   * The etcd version of the default cluster. Cannot be combined with `scenario`, which sets its own
+   * version. Default: 3.6.
+   */
   readonly etcdVersion?: EtcdVersion | undefined
   /**
    * Virtual seconds per real second, or `manual`: time then advances only to serve a request and
@@ -20,32 +23,38 @@ export interface ServeOptions {
   readonly speed?: number | 'manual' | undefined
   /** Virtual time at which serving starts. Default: shortly after the last machine has booted. */
   readonly at?: SimTime | undefined
-  /** The first machine's port. Each further one is 10 higher. Default: 0, for any free ports. */
+  /**
+   * The first machine's port. Each following machine's port is 10 higher. Default: 0, for any free
+   * ports.
+   */
   readonly port?: number | undefined
   /** The address that client ports listen on, such as 0.0.0.0. Default: 127.0.0.1. */
   readonly listenHost?: string | undefined
   /**
-   * The host in the URLs that clients are told. Default: `listenHost`, or 127.0.0.1 if that is a
-   * wildcard.
+   * The host in the URLs that are advertised to clients. Default: `listenHost`, or 127.0.0.1 if
+   * that is a wildcard.
    */
   readonly advertiseHost?: string | undefined
   /**
-   * Gives each machine a loopback address of its own instead of a port, with all its ports open:
-   * with "127.0.4", machine n is at 127.0.4.(10+n). Excludes `port`, `listenHost` and
-   * `advertiseHost`, and needs a system that has such addresses, as Linux does.
+   * Gives each machine its own loopback address instead of a port, with all its ports open: with
+   * "127.0.4", machine n is at 127.0.4.(10+n). Cannot be combined with `port`, `listenHost` or
+   * `advertiseHost`. Requires a system that routes all of 127.0.0.0/8 to loopback, as Linux does.
    */
   readonly ipPrefix?: string | undefined
   /** The port of the control API. Default: 0, for any free port. */
   readonly controlPort?: number | undefined
   /** The address of the control API, which has no authentication. Default: 127.0.0.1. */
   readonly controlHost?: string | undefined
-  /** Serves all client ports with TLS. Default: only those that the scenario gives an https URL. */
+  /**
+   * Serves all client ports with TLS. Default: a port uses TLS only if the scenario gives it an
+   * https URL.
+   */
   readonly tls?: TlsOptions | undefined
   /** Retains every request and fault for {@link ServedCluster.recording}. Default: false. */
   readonly record?: boolean | undefined
   /**
-   * Called for an error after startup, such as a defect in the simulation. Default: `close` rejects
-   * with the first one.
+   * Called for each error after startup, such as a defect in the simulation. By default, `close`
+   * rejects with the first such error.
    */
   readonly onError?: ((error: Error) => void) | undefined
 }
@@ -56,23 +65,26 @@ export interface TlsOptions {
   readonly cert?: string | undefined
   /** The private key of `cert`. */
   readonly key?: string | undefined
-  /** Makes clients present a certificate that one of these authorities has signed. */
+  /** Requires clients to present a certificate signed by one of these certificate authorities. */
   readonly trustedCa?: string | undefined
 }
 
 /** A machine of a {@link ServedCluster}. */
 export interface ServedMachine {
-  /** The name by which faults refer to it. */
+  /** The machine's name, as used in steps. */
   readonly name: string
-  /** Its private address inside the simulation. */
+  /** The machine's private IP address inside the simulation. */
   readonly ip: string
-  /** The real URL of its client port. */
+  /** The real URL of the machine's client port. */
   readonly client: string
-  /** Whether that port was open when serving started. */
+  /** Whether the client port was open when serving started. */
   readonly isListening: boolean
 }
 
-/** What a scenario step does, such as `{ kill: 'leader' }`: the value of `do` in a scenario. */
+/**
+ * The action of a scenario step, such as `{ kill: 'leader' }`: the value of `do` in a scenario
+ * file.
+ */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number]['do']
 
 /** Options for {@link ServedCluster.apply}. */
@@ -99,7 +111,7 @@ export interface ServedCluster extends AsyncDisposable {
   readonly simulation: Simulation
   /**
    * Injects a fault or applies any other scenario step. Resolves once it has taken effect.
-   * @throws {SimError} if the step is invalid. Nothing is applied then.
+   * @throws {SimError} if the step is invalid. An invalid step has no effect.
    */
   apply(step: StepInput, options?: StepOptions): Promise<void>
   /**

@@ -9,7 +9,10 @@ import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 export type ResponseListener = (record: TraceRecord) => void
 
 export interface SessionOptions {
-  /** Virtual time to run to before the session starts. Default: no event is run. */
+  /**
+   * Virtual time to run to before the session starts. By default, the session starts before the
+   * first event.
+   */
   readonly from?: SimTime
   /** Whether to retain all external actions, so that the session can be saved as a scenario. */
   readonly isRecording: boolean
@@ -23,7 +26,9 @@ const MAX_ERRORS = 100
 interface SavedFork {
   readonly run: Simulation
   readonly requestCount: number
-  /** The external requests that were in flight. Their clients do not survive a reset. */
+  /**
+   * The IDs of the external requests that were in flight. A reset to this state disconnects them.
+   */
   readonly openRequests: readonly string[]
 }
 

@@ -31,7 +31,7 @@ export class Ticker {
   /** Called after each tick. */
   private readonly onTick: () => void
   private timer: NodeJS.Timeout | undefined
-  /** True from a `kick` until the tick that it schedules. */
+  /** True after `kick` has scheduled a tick, until that tick runs. */
   isTickScheduled = false
   private isStopped = false
   /** The virtual time that corresponds to `performance.now() === 0`. */

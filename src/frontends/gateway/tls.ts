@@ -6,8 +6,8 @@ import { createSelfSignedCertificate, type KeyPair } from './certificate.ts'
 import type { TlsOptions } from './served-cluster.ts'
 
 /**
- * HTTP/2 carries only gRPC here, and gRPC clients offer nothing else. Others, such as curl, offer
- * both protocols and must get HTTP/1.1.
+ * The ALPN protocols, in order of preference. HTTP/2 carries only gRPC here, and gRPC clients offer
+ * only h2. Other clients, such as curl, offer both protocols and must get HTTP/1.1.
  */
 const PROTOCOLS = ['http/1.1', 'h2']
 
@@ -18,7 +18,8 @@ export class TlsTerminator {
   private keyPair: KeyPair | undefined
 
   /**
-   * @param hosts The names for a self-signed certificate, if the options have none.
+   * @param hosts The host names for the self-signed certificate that is used if the options have no
+   *   `cert`.
    * @throws {SimError} GATEWAY_BAD_TLS.
    */
   constructor({ cert, key, trustedCa }: TlsOptions, hosts: readonly string[]) {
@@ -40,9 +41,11 @@ export class TlsTerminator {
   }
 
   /**
-   * Returns a connection handler that completes the handshake and passes the result to `inner`.
-   * @param needsCertificate Whether clients need a certificate even if there is no trusted CA. Any
-   *   certificate is accepted then, as the simulation assumes that certificates are valid.
+   * Returns a connection handler that completes the handshake and passes the decrypted socket to
+   * `inner`.
+   * @param needsCertificate Whether clients need a certificate even if there is no trusted CA.
+   *   Without a trusted CA any certificate is accepted, because the simulation assumes that
+   *   certificates are valid.
    */
   wrap(inner: Server, needsCertificate: boolean): (socket: Socket) => void {
     const { trustedCa: ca } = this

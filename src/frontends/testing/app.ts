@@ -22,28 +22,31 @@ export interface AppContext {
   now(): number
   /** Returns a pseudorandom number in [0, 1), like `Math.random()`. */
   random(): number
-  /** Aborted when the process ends, for whatever reason. */
+  /** Aborted when the application's process exits or is killed. */
   readonly signal: AbortSignal
 }
 
 /**
  * Application code: a function, or the path or file URL of an entry module (CommonJS, ESM or
- * TypeScript). A relative path starts at the working directory.
+ * TypeScript). A relative path is resolved against the working directory.
  *
- * Every process evaluates an entry module, and all that it imports, itself. A function shares its
- * variables and imports with the test.
+ * Each process gets its own instance of an entry module and of everything that the module imports.
+ * A function instead shares its variables and imports with the test.
  */
 export type App = ((host: string, context: AppContext) => unknown) | string | URL
 
-/** Options of every application. */
+/** Options shared by `World.runApp` and `World.start`. */
 export interface AppOptions {
-  /** Added to the test's own environment variables, of which each process gets a copy. */
+  /**
+   * Additional environment variables. Each process gets a copy of the test's environment with these
+   * added.
+   */
   readonly env?: Readonly<Record<string, string>>
   /** The arguments after the entry module in `process.argv`. Default: none. */
   readonly args?: readonly string[]
   /**
-   * Whether the application starts again after a fault has killed it. Promises from before never
-   * settle. Default: true.
+   * Whether the application starts again after a fault has killed it. The killed process's pending
+   * promises never settle. Default: true.
    */
   readonly restarts?: boolean
 }
@@ -75,20 +78,24 @@ export const SERVICE_OPTIONS: OptionNames<ServiceOptions> = { ...APP_OPTIONS, re
 
 /** An application that `World.start` has started. */
 export interface Service<Exports = Record<string, unknown>> {
-  /** The name of its host, which other hosts can resolve. */
+  /** The name of the host that the application runs on. Other hosts can resolve this name. */
   readonly host: string
-  /** The lines that its processes have written to standard output and standard error. */
+  /**
+   * The lines that the application has written to standard output and standard error, across
+   * restarts.
+   */
   readonly output: readonly string[]
-  /** True while it has a process, even a paused one. */
+  /** True while the application has a process, even a paused one. */
   readonly isRunning: boolean
   /**
-   * The exports of the entry module, or the result of the function, in the current process.
-   * Undefined until then, and after the process has ended.
+   * The entry module's exports, or the function's return value, in the current process. Undefined
+   * until the module has been evaluated or the function has returned, and after the process has
+   * exited.
    */
   readonly exports: Exports | undefined
-  /** Sends a signal to its process, if it has one. Default: SIGTERM. */
+  /** Sends a signal to the application's process, if one is running. Default: SIGTERM. */
   kill(signal?: NodeJS.Signals): void
-  /** Kills it for good. */
+  /** Kills the application permanently: it does not restart. */
   stop(): void
 }
 
@@ -100,7 +107,7 @@ export function toAppSpec(
   finishes: AppSpec['finishes'],
 ): AppSpec {
   const { env = {}, args = [], restarts = true, restartsOnExit = false } = options
-  // As in Node, the values become text.
+  // Like Node, convert environment values to strings.
   const variables = Object.entries(env).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, String(value)] as const],
   )

@@ -22,24 +22,28 @@ import type { World } from './world.ts'
 export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
   /** The number of runs with generated faults. Default: fast-check's `numRuns`, which is 100. */
   readonly runs?: number
-  /** Determines the faults and the seed of every run. Default: fast-check's, which is random. */
+  /**
+   * The seed from which each run's faults and world seed are generated. Default: fast-check's seed,
+   * which is random.
+   */
   readonly seed?: number
   /**
-   * Options for `faults`, or an arbitrary of your own. By default, faults start during the time in
-   * which the applications make calls, and at most 30 s in.
+   * Options for the `faults` arbitrary, or a custom arbitrary. By default, faults start while the
+   * applications are making calls, and within the first 30 s.
    */
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Fault[]>
   /**
-   * If true, nothing is generated and `runs` is ignored. Instead, there is one run for each call of
-   * the run without faults and each kind of fault that can be injected at a call. With
-   * `pairs`, each of those runs is repeated with a second fault at each later call. Default: false.
+   * If true, faults are enumerated instead of generated, and `runs` is ignored: there is one run
+   * for each combination of a call of the fault-free run and a kind of fault that can be injected
+   * at a call. With `pairs`, each of those runs is repeated with a second fault at each later call.
+   * Default: false.
    */
   readonly everyStep?: boolean | 'pairs'
 }
 
-/** What a `check` that passed has done. */
+/** The result of a `check` that passed. */
 export interface CheckResult {
-  /** The number of runs with faults. 1 for a replay. */
+  /** The number of runs with faults, or 1 for a replay. */
   readonly runs: number
   /** The value of `CheckOptions.seed` that repeats the same runs. */
   readonly seed: number
@@ -50,7 +54,7 @@ type Run = (faults: readonly Fault[], seed: number) => Promise<Outcome<unknown>>
 interface Counterexample {
   readonly outcome: Outcome<unknown>
   readonly runs: number
-  /** Set if the run is not deterministic. */
+  /** A note for the error message if repeating the run gave a different result. */
   readonly note: string | undefined
 }
 
@@ -162,7 +166,10 @@ function createArbitrary(
   })
 }
 
-/** Returns the number of runs if all of them pass. */
+/**
+ * Runs the test with generated faults. Returns the number of runs if all of them pass, or else the
+ * shrunk counterexample.
+ */
 async function tryGeneratedFaults(
   run: Run,
   arbitrary: fc.Arbitrary<readonly Fault[]>,
@@ -193,8 +200,9 @@ async function tryGeneratedFaults(
 }
 
 /**
- * Tries to cause the same failure with simpler faults. A fault may matter only because it shifts the
- * timing of a race, which another seed does too, so a shorter list gets several attempts.
+ * Tries to reproduce a known failure with a simpler list of faults. A removed fault may have
+ * mattered only because it shifted the timing of a race. Changing the seed shifts the timing too,
+ * so a shorter list is tried with several seeds.
  */
 async function reproduce(
   run: Run,

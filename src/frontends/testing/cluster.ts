@@ -18,8 +18,8 @@ import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/runtime/host-roles.
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 
 /**
- * For each server: the discovery token, the bundled user-data file and the
- * delay between boots.
+ * For the etcd 0.4 and 3.x servers: the discovery token, the bundled user-data file and the delay
+ * between boots.
  */
 const BOOTSTRAPS = {
   '0.4': {
@@ -73,13 +73,14 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
       hint: `Use an integer from 1 to ${MAX_CLUSTER_SIZE}, such as 3, or pass a scenario.`,
     })
   }
-  // The bundled user-data enables the v2 API, so later versions bootstrap statically.
+  // The bundled user-data needs the v2 API, so versions without that API bootstrap statically.
   if (!capabilitiesOf(etcdVersion).hasV2Api) {
     return scenario({
       title: `A cluster of ${size}`,
       'etcd-version': etcdVersion,
       seed: '0',
-      // As in the bundled user-data, so that an application reaches its own machine's member at localhost.
+      // Listen on all interfaces, as the bundled user-data does, so that an application can reach
+      // its own machine's member at localhost.
       cluster: { size, flags: ['--listen-client-urls=http://0.0.0.0:2379'] },
       duration: '1h',
     })

@@ -3,14 +3,14 @@ import { formatDuration, parseDuration } from '../../base/text/duration.ts'
 import * as time from '../../base/time.ts'
 
 /**
- * A length of virtual time with its unit: `'250ms'`, `'1.5s'`, `'1m30s'` or `'7d'`. `seconds(30)`
- * and the like compute one. The only number allowed is 0.
+ * A length of virtual time with its unit: `'250ms'`, `'1.5s'`, `'1m30s'` or `'7d'`. Helpers such as
+ * `seconds(30)` create one from a number. The only plain number allowed is 0.
  */
 export type Duration = `${string}${'s' | 'm' | 'h' | 'd'}` | 0
 
 /**
  * Converts a duration to microseconds.
- * @param name What the caller calls the value, for the error message.
+ * @param name The name of the option or parameter, for the error message.
  * @throws {SimError} TESTING_BAD_DURATION.
  */
 export function toMicros(duration: Duration, name: string): time.Micros {

@@ -39,14 +39,17 @@ export interface FailedRun {
 
 /** The failure of a run, before a report has been attached to it. */
 export interface Failure {
-  /** Equal for failures that have the same origin, even if their messages differ. */
+  /**
+   * Identifies where the failure came from. Two failures can have the same signature and different
+   * messages.
+   */
   readonly signature: string
   /** Returns the error, with a note and the report appended to its message. */
   annotate(note?: string): Error
 }
 
 export function createFailure(failed: FailedRun, thrown: unknown): Failure {
-  // Not `instanceof`: under Jest, errors come from two realms.
+  // `instanceof` alone is not enough: under Jest, errors come from two realms.
   const error =
     isNativeError(thrown) || thrown instanceof Error ? thrown : new Error(String(thrown))
   const frames = error.stack?.match(/^ {4}at .*/gm) ?? []
@@ -214,7 +217,7 @@ function writeTrace(failed: FailedRun, options: SaveOptions, error: TestError | 
   const scenario = usesCustomCode(run)
     ? { ...run.scenario, title, narration: { ...run.scenario.narration, description } }
     : toScenario(failed, options)
-  // A test ends when it likes, so the scenario's own pending assertions and steps do not count.
+  // A test can end at any time, so the scenario's pending assertions and steps are not failures.
   const failures = [
     ...result.failures.filter(
       ({ kind, name }) => kind === 'invariant' && !allowViolations.includes(name),
@@ -223,7 +226,7 @@ function writeTrace(failed: FailedRun, options: SaveOptions, error: TestError | 
       ? []
       : addLeadingEvents([{ kind: 'test', name: test.name, at: run.now, ...error }], run)),
   ]
-  // Spreading the result would compute its diagnoses.
+  // Use `Object.assign`: spreading `result` would run the getter that computes its diagnoses.
   const saved = Object.assign(result, { scenario, failures })
   const lines = serializeTrace(saved, { version: packageVersion(), applicationLog: timeline.rows })
   return write(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)

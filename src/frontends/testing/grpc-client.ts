@@ -2,16 +2,22 @@ import http2, { type ClientHttp2Session, type IncomingHttpHeaders } from 'node:h
 import type { RpcStatus } from '../../etcd/api/errors.ts'
 import { encodeGrpcFrames, GrpcFrameDecoder } from '../wire/grpc/framing.ts'
 
-/** Receives the response of a call. Messages are protobuf. */
+/** Receives the response of a call. Each message is encoded as protobuf. */
 export interface RpcHandler {
   message(bytes: Buffer): void
-  /** Code 0 means success. May be called again, with a consequence of the first status. */
+  /**
+   * Reports the status of the call; code 0 means success. May be called again with a secondary
+   * error that the first one caused.
+   */
   end(status: RpcStatus): void
 }
 
 const UNAVAILABLE = 14
 
-/** A minimal gRPC client: one connection to one server, opened again when it has closed. */
+/**
+ * A minimal gRPC client with one connection to one server. It reconnects if the connection has
+ * closed.
+ */
 export class GrpcClient {
   private readonly url: string
   private session: ClientHttp2Session | undefined
@@ -75,7 +81,7 @@ export class GrpcClient {
 
   private connect(): ClientHttp2Session {
     if (this.session === undefined || this.session.closed || this.session.destroyed) {
-      // Each stream of the session reports the error too.
+      // Ignore session errors, because each of the session's streams reports the same error.
       this.session = http2.connect(this.url).on('error', () => undefined)
     }
     return this.session

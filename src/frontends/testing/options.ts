@@ -5,7 +5,8 @@ import { findClosestName } from '../../base/text/suggest.ts'
 export type OptionNames<Options> = Readonly<Record<keyof Options, true>>
 
 /**
- * Rejects a misspelt option, with which a test in JavaScript would check less than it seems to.
+ * Rejects unknown options. In a JavaScript test, a misspelt option would otherwise be ignored
+ * silently.
  * @param callee The function that takes the options, for the error message.
  * @throws {SimError} TESTING_BAD_OPTION.
  */

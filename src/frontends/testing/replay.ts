@@ -31,7 +31,10 @@ interface MatcherState {
 const toPattern = (title: string): string => shellQuote(title.replace(/[\\^$.*+?()[\]{}|]/g, '.'))
 const toArgument = (file = ''): string => shellQuote(toPortablePath(relative(process.cwd(), file)))
 
-/** Finds out which test is calling. Under `node:test`, the title is known until its first `await`. */
+/**
+ * Identifies the running test. Under `node:test`, the title is available only until the test's
+ * first `await`.
+ */
 export function identifyTest(name: string | undefined): TestIdentity {
   const vitest: MatcherState | undefined =
     '__vitest_worker__' in globalThis

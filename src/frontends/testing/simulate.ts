@@ -81,7 +81,10 @@ export const WORLD_OPTIONS: OptionNames<WorldOptions> = {
   name: true,
 }
 
-/** How `simulate` and `check` run a world, apart from what the user has asked for. */
+/**
+ * Internal settings with which `simulate` and `check` run a world, in addition to the user's
+ * options.
+ */
 export interface RunSettings {
   readonly test: TestIdentity
   /** Added to the default time limit of `runApp`. */
@@ -101,7 +104,8 @@ export interface Outcome<T> {
   readonly calls: readonly Call[]
 }
 
-// Install on import, so that modules loaded later that save a reference to a function get its shim.
+// Install the shims on import, so that a module that is loaded later and saves a reference to a
+// function saves the shim.
 installShims()
 
 /**
@@ -138,7 +142,7 @@ export async function simulate<T>(
   return unwrap(await runWorld(cluster, options, body, { test, extraTimeUs: 0 }))
 }
 
-/** Runs a test in the world of a replay file. */
+/** Runs a test with the seed and the faults from a replay file. */
 export async function replayWorld<T>(
   cluster: number | Scenario,
   options: WorldOptions,
@@ -197,7 +201,8 @@ export async function runWorld<T>(
     for (const fault of faults) parts.faults.schedule(fault)
     value = await enterTest(runtime, () => body(world))
     await world.finishClients()
-    // Generated faults wait for calls that may never come, and can prevent those of others.
+    // Check the triggers of `world.inject` only if the run has no other faults. Generated faults
+    // may wait for calls that never come, and may prevent the calls that other faults wait for.
     if (faults.length === 0) parts.faults.requireTriggersMatched()
     checkInvariants(scheduler.simulation, options)
   } catch (thrown) {

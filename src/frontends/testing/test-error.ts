@@ -6,7 +6,7 @@ import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/so
 import type { RunFailure } from '../../harness/run/failure.ts'
 import { toPortablePath } from '../../platform.ts'
 
-/** The error of a test, in the terms of a failed run. */
+/** A test's error, converted to the fields of a `RunFailure`. */
 export type TestError = Pick<RunFailure, 'message' | 'expected' | 'received' | 'location' | 'hint'>
 
 /**
@@ -28,7 +28,10 @@ export function describeError(error: Error, message: string, frames: string): Te
 
 const formatValue = (value: unknown): string => inspect(value, { depth: 4, breakLength: 48 })
 
-/** Returns the first frame outside of libraries, or null if its file cannot be read. */
+/**
+ * Returns the source location of the first stack frame outside libraries, or null if its file
+ * cannot be read.
+ */
 function locate(frames: string): TestError['location'] {
   const frame = frames
     .split('\n')

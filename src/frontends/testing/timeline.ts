@@ -1,7 +1,9 @@
 import { foldNumber, hashText } from '../../base/hash.ts'
 import type { SimTime } from '../../base/time.ts'
 
-/** Something that happened to an application or around it. */
+/**
+ * An event in the timeline: a fault, a change in the cluster, or something that an application did.
+ */
 export interface TimelineRow {
   readonly at: SimTime
   /** Empty if the row concerns no single host. */
@@ -10,7 +12,7 @@ export interface TimelineRow {
   readonly text: string
 }
 
-/** A report shows every fault, and this many of the last rows of the other kinds. */
+/** The number of most recent rows of each kind that a failure report shows. */
 const SHOWN: Readonly<Record<TimelineRow['kind'], number>> = {
   fault: Number.POSITIVE_INFINITY,
   cluster: 3,
@@ -24,7 +26,7 @@ const MAX_TEXT_LENGTH = 160
 /** Records what the applications of one world saw and did, for failure reports. */
 export class Timeline {
   readonly rows: TimelineRow[] = []
-  /** The time from which rows and faults are measured. */
+  /** The time from which the times of rows and faults are measured. */
   origin: SimTime = 0
   private hash = 0
   private isRecording = false
@@ -39,7 +41,7 @@ export class Timeline {
     return (this.hash >>> 0).toString(16).padStart(8, '0')
   }
 
-  /** Starts to record, and to measure time from now. */
+  /** Starts recording, and makes the current time the origin. */
   start(): void {
     this.origin = this.clock.now
     this.isRecording = true
@@ -52,11 +54,12 @@ export class Timeline {
   add(kind: TimelineRow['kind'], host: string, text: string): void {
     if (!this.isRecording) return
     this.rows.push({ at: this.clock.now, host, kind, text })
-    // Only a log's text is the application's own.
+    // Hash the text of log rows only. The text of other rows is our own wording, which must not
+    // affect the fingerprint.
     this.mark(kind === 'log' ? `${host} ${text}` : host)
   }
 
-  /** Adds the current time on a host to the fingerprint. */
+  /** Adds a host name and the current time to the fingerprint. */
   mark(host: string): void {
     this.hash = foldNumber(hashText(host, this.hash), this.clock.now)
   }

@@ -84,9 +84,9 @@ export class World {
   private readonly parts: WorldParts
   private readonly scheduler: Scheduler
   private readonly requestIds = new Set<string>()
-  /** The calls of `runApp` and `eventually` that are in progress. */
+  /** The pending calls of `runApp` and `eventually`. */
   private readonly clients = new Set<Promise<void>>()
-  /** The services that were started since time last passed. */
+  /** The services that have not run yet, because no virtual time has passed since `start`. */
   private waitingServices: RunningApp[] = []
 
   /** @internal */
@@ -151,7 +151,8 @@ export class World {
     this.requireNoRunningApp('advance')
     const { scheduler } = this
     const by = scheduler.now + toMicros(duration, 'duration')
-    // Invariants are checked between steps. The steps grow fast, because each starts to fast-forward again.
+    // Invariants are checked between steps. The step size grows quickly, because fast-forwarding
+    // has to start over in each step.
     for (let step = seconds(1); scheduler.now < by; step *= 16) {
       scheduler.runWithoutApps(Math.min(by, scheduler.now + step))
     }
@@ -210,10 +211,10 @@ export class World {
   /**
    * Runs an application that must finish, concurrently on each host, and lets virtual time pass. A
    * function has finished when it has returned, and an entry module when its process has exited.
-   * Resolves when all processes have exited. As in Node, a process lives on while it has timers or
-   * sockets; it is stopped when the duration has elapsed.
-   * @throws {Error} If it has not finished by then, with a list of its pending calls. An error that
-   *   it does not catch is passed on.
+   * Resolves when all processes have exited. As in Node, a process stays alive while it has timers
+   * or sockets; such a process is stopped when `options.duration` has elapsed.
+   * @throws {Error} If the application has not finished within `options.duration`; the message
+   *   lists its pending calls. An error that the application does not catch is rethrown.
    */
   runApp(app: App, options: RunAppOptions = {}): Promise<void> {
     validateOptions('runApp', options, RUN_APP_OPTIONS)
@@ -231,7 +232,7 @@ export class World {
     }
     const finishes = typeof app === 'function' ? 'on-return' : 'on-exit'
     const specs = on.map((host) => this.createSpec(host, app, options, finishes))
-    // Created now, so that its stack shows the call in the test.
+    // Create the error now, so that its stack shows the call in the test.
     const error = new Error()
     return this.runClients(specs, limitUs, (unfinished) => {
       const hosts = unfinished.map(({ spec }) => spec.host).join(', ')
@@ -244,8 +245,8 @@ export class World {
   }
 
   /**
-   * Starts an application that keeps running, such as a server. It runs whenever the test awaits
-   * `run`, `runApp` or `eventually`, and restarts after a fault has killed it.
+   * Starts an application that keeps running, such as a server. The application runs whenever the
+   * test awaits `run`, `runApp` or `eventually`, and restarts after a fault has killed it.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE, TESTING_ENTRY_NOT_FOUND.
    */
   start<Exports = Record<string, unknown>>(
@@ -261,8 +262,8 @@ export class World {
   }
 
   /**
-   * Lets virtual time pass until `assertion` stops throwing. It runs as an application on
-   * `operator`, so it may use the network.
+   * Lets virtual time pass until `assertion` stops throwing. The assertion runs as an application
+   * on `operator`, so it may use the network.
    * @param options `within` is the time allowed. Default: 1 minute.
    * @throws The last error of `assertion`, if it has not passed in time.
    */
@@ -296,8 +297,8 @@ export class World {
   }
 
   /**
-   * Checks a synchronous assertion from now on, after everything that an application does. The test
-   * fails as soon as it throws or returns false.
+   * Checks a synchronous assertion now and after every later task of an application. The test fails
+   * as soon as the assertion throws or returns false.
    */
   always(assertion: () => unknown): void {
     const error = new Error('The condition of always() is false.')
@@ -311,12 +312,12 @@ export class World {
   }
 
   /**
-   * Waits for the calls of `runApp` and the like that the test has not awaited.
+   * Waits for the calls of `runApp`, `run` and `eventually` that the test has not awaited.
    * @internal
    */
   async finishClients(): Promise<void> {
     while (this.clients.size > 0) await Promise.all(this.clients)
-    // The application may have caught the error of a failed `check`.
+    // Rethrow the test's failure, in case the error was caught where it was first thrown.
     if (this.scheduler.failure !== undefined) throw this.scheduler.failure.value
     const unused = this.waitingServices.find(({ isStopped }) => !isStopped)
     if (unused === undefined) return
@@ -427,7 +428,8 @@ export class World {
     const forget = () => this.clients.delete(client)
     this.clients.add(client)
     this.waitingServices = []
-    // If the test does not await it, `finishClients` reports the failure.
+    // Ignore a rejection here. If the test does not await the promise, `finishClients` reports the
+    // failure.
     client.then(forget, forget)
     return client
   }

@@ -20,7 +20,10 @@ import { completeMemberChange } from './sandbox-members.ts'
 /** A run continues for at least this long after a fault, so that its effects are visible. */
 const MIN_RUN_AFTER_FAULT_US = seconds(30)
 
-/** Every request of the page carries the text of the open trace, which is slow to parse. */
+/**
+ * The most recently parsed trace. Every request from the page includes the text of the open trace,
+ * which is slow to parse.
+ */
 let lastTrace: { readonly text: string; readonly saved: SavedRun } | undefined
 
 /**
@@ -79,7 +82,8 @@ function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
   }
   const file = spec.file ?? spec.scenarioName
   const scenario = parseScenario(scenarioTextOf(spec, library), { file, read, readBytes })
-  // Only a fuzz run can be excused by a known upstream bug.
+  // Restore the fuzz options of a saved fuzz run. Only in a fuzz run can a known upstream bug make
+  // a failure expected.
   const fuzz = parseFuzzName(saved?.scenario.file ?? '')
   return fuzz === undefined ? scenario : { ...scenario, fuzz }
 }

@@ -30,7 +30,8 @@ export function commandOf(
   position: number,
   version: EtcdVersion,
 ): ShellCommand | undefined {
-  // The time keeps the ID apart from those of a saved run that has been opened again.
+  // Include the time, so that the ID does not collide with the IDs in a saved run that has been
+  // reopened.
   const id = `typed-${Math.ceil(fault.at / seconds(1))}s-${position + 1}`
   if (fault.action === 'command') {
     const [machine = '', ...words] = fault.target.split(' ')

@@ -4,7 +4,7 @@ import { parseSandboxName } from './sandbox.ts'
 /** The key of the scenario file in `RunSpec.edits`. All other keys are paths of user-data files. */
 export const SCENARIO_FILE = 'scenario'
 
-/** Whether the name alone determines the scenario, as `fuzz:3.6` and `sandbox` do. */
+/** Returns true if the scenario is generated from its name alone, like `fuzz:3.6` and `sandbox`. */
 export const isGeneratedScenario = (name: string): boolean =>
   (parseFuzzName(name) ?? parseSandboxName(name)) !== undefined
 

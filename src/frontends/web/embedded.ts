@@ -8,7 +8,7 @@ export const EMBEDDED_ID = 'embedded-content'
 
 export interface EmbeddedContent {
   readonly scenarios: readonly CustomScenario[]
-  /** The URL fragment to open if the address has none. */
+  /** The URL fragment to open if the page's own URL has none. */
   readonly start: string
   readonly report?: Report
 }
@@ -19,7 +19,7 @@ export interface CustomScenario extends Pick<RunSpec, 'file' | 'edits' | 'trace'
   readonly title: string
 }
 
-/** The results of `--reporter html`. */
+/** The data of the report that `--reporter html` writes. */
 export interface Report {
   readonly subtitle: string
   /** Full sentences about invalid files and missing runs. */
@@ -30,15 +30,14 @@ export interface Report {
 
 export interface ReportedScenario {
   readonly file: string
-  /** Numbers of runs. */
+  /** The number of runs with each outcome. */
   readonly passed: number
   readonly expectedFailures: number
   readonly failed: number
-  /** The first of the failed runs. */
+  /** The first few failed runs. */
   readonly failures: readonly ReportedFailure[]
 }
 
-/** A failed run. */
 export interface ReportedFailure {
   readonly seed: string
   /** The earliest failure. Null if the run failed only for a reason in `remarks`. */

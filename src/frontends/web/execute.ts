@@ -13,7 +13,7 @@ export interface Execution {
   readonly run: Run
   /** Null for a trace that this version of etcdsim cannot reproduce. */
   readonly simulation: Simulation | null
-  /** The contents of the trace file, unless the user has changed the run. */
+  /** The parsed trace file. Null if there is none, or if the user has changed the run. */
   readonly saved: SavedRun | null
   /** Whether the run hit the event limit before the end of the scenario. */
   readonly isTruncated: boolean
@@ -21,8 +21,8 @@ export interface Execution {
 
 /**
  * Runs a scenario with the user's changes. A trace is replayed from the scenario in its header,
- * which makes it possible to inject faults and to verify fixes. If that gives other events, the
- * recorded ones are used.
+ * which makes it possible to inject faults and to verify fixes. If the replay produces different
+ * events, the recorded events are used instead.
  *
  * @param observesRaft - Whether to record what the Raft view needs. Default: false.
  * @throws {SimError} all codes of `buildScenario` and `readSavedRun`.
@@ -35,7 +35,8 @@ export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = 
   if (saved === undefined) return run()
   const replayed = tryReplay(saved, run)
   if (replayed === undefined) return { run: saved, simulation: null, saved, isTruncated: false }
-  // The recorded failures refer to the original files, and include those of an application test.
+  // Keep the recorded failures: they refer to the original files, and include the errors of an
+  // application test.
   const { failures, verdict } = saved
   return { ...replayed, run: Object.assign(replayed.run, { failures, verdict }), saved }
 }
@@ -43,7 +44,8 @@ export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = 
 function tryReplay(saved: SavedRun, run: () => Execution): Execution | undefined {
   try {
     const replayed = run()
-    // A test can fail between two events of the same microsecond, so the replay may be longer.
+    // A test can fail between two events of the same microsecond, so the replay may have extra
+    // events at the end.
     const differing = firstDivergence(saved.trace, replayed.run.trace)?.left ?? null
     return differing === null ? replayed : undefined
   } catch (thrown) {
@@ -52,7 +54,10 @@ function tryReplay(saved: SavedRun, run: () => Execution): Execution | undefined
   }
 }
 
-/** The Raft view has a row for each machine, so larger scenarios go without it. */
+/**
+ * The Raft view has a row for each machine, so it is not available for scenarios with more machines
+ * than this.
+ */
 const MAX_OBSERVED_MACHINES = 9
 
 function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean): Execution {
@@ -93,12 +98,15 @@ function runInSlices(simulation: Simulation, { faults }: RunSpec): StopReason {
   return end
 }
 
-/** Narration that a fault has made untrue is dropped instead of failing the run. */
+/**
+ * Removes the narration if an injected fault has made it untrue, so that the narration does not
+ * fail the run.
+ */
 function withoutBrokenNarration(run: Run): Run {
   const failures = run.failures.filter(({ kind }) => kind !== 'narration')
   if (failures.length === run.failures.length) return run
   const narration = { ...run.scenario.narration, steps: [], takeaway: '' }
   const scenario = { ...run.scenario, narration }
-  // Spreading the run would compute its diagnoses.
+  // Use `Object.assign`: spreading `run` would call the getter that computes its diagnoses.
   return Object.assign(run, { scenario, failures, verdict: toVerdict(failures) })
 }

@@ -12,7 +12,7 @@ import {
   sandbox,
 } from './state.ts'
 
-/** The failure that the user has chosen last. It may belong to an earlier run. */
+/** The failure that the user selected most recently. It may belong to an earlier run. */
 export const selectedFailure = signal<ShownFailure | null>(null)
 
 /** The failure that occurs in the current frame, if any. */
@@ -30,7 +30,10 @@ export function showFailure(failure: ShownFailure): void {
   activeTab.value = 'checks'
 }
 
-/** Shows what a newly opened run is about: the controls of a sandbox, or the first failure. */
+/**
+ * Sets the initial view of a newly opened run: the controls of a sandbox, or else the first
+ * failure.
+ */
 export function showStart(): void {
   const [first] = highlightedFailures.value
   if (sandbox.value !== undefined) {

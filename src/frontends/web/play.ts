@@ -52,13 +52,13 @@ export interface PlaygroundRun {
   readonly checks: readonly { readonly name: string; readonly description: string }[]
   readonly result: RunResult
   /**
-   * Whether this is a built-in scenario with its own assertions. A fault or another seed is meant
-   * to break those, so its failures are listed without being highlighted.
+   * Whether this is an unedited built-in scenario. Users inject faults or change the seed in order
+   * to break its assertions, so its failures are listed but not highlighted.
    */
   readonly isLesson: boolean
   /**
-   * False for a trace that can only be viewed: one that cannot be reproduced, or one of an
-   * application, which would not react to a change.
+   * False for a trace that can only be viewed: either it cannot be reproduced, or it comes from an
+   * application test, whose application would not react to a change.
    */
   readonly canRerun: boolean
   /** Empty unless the run is the trace of an application test. */
@@ -111,7 +111,8 @@ function toPlaygroundRun(
     !(SCENARIO_FILE in edits) &&
     Object.entries(edits).some(([file, text]) => text !== library.files[file])
   const { rows, responseSeqs } = collectCommands(run, faults)
-  // The simulation still has the narration that a fault made untrue, whose start applies.
+  // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
+  // has dropped that narration because of a fault.
   const source = { scenario: (simulation ?? run).scenario, trace: run.trace }
   const playback = createRunPlayback(
     { ...source, violations: run.violations, raft: simulation?.raftHistory },

@@ -40,7 +40,7 @@ import type { WorkerRequest, WorkerResponse } from './worker.ts'
 const [FRAME_MS, MAX_STEP_MS, REST_MS] = [450, 8000, 2500]
 
 let timer = 0
-/** How often the user has asked for the next step while a scenario was loading. */
+/** The number of times that the user has pressed "next step" while a scenario was loading. */
 let queuedSteps = 0
 
 /** Stops playback and shows the frame at an index, clamped to the valid range. */
@@ -56,8 +56,8 @@ export function seek(to: number): void {
 }
 
 /**
- * Plays to the end of the current step, or of the next step if already there. If playback is
- * running, jumps there.
+ * Plays to the end of the current step, or of the next step if the current one has ended. If
+ * playback is already running, jumps to that end instead.
  */
 export function nextStep(): void {
   if (loadingScenario.value !== null) queuedSteps += 1
@@ -82,7 +82,7 @@ export function togglePlayback(): void {
   }
 }
 
-/** Moves to the next frame at which playback rests, and then calls `onRest`. */
+/** Moves to the next frame at which playback pauses, and then calls `onRest`. */
 function advance(mayAnimate: boolean, onRest: () => void): void {
   // Continuing skips an unanswered quiz question.
   if (isQuizPending.value) quiz.value = null
@@ -106,7 +106,10 @@ function advance(mayAnimate: boolean, onRest: () => void): void {
   show(0)
 }
 
-/** Returns the indexes of the frames to animate. The cluster view does not show Raft's own. */
+/**
+ * Returns the indexes of the frames to animate. The cluster view skips the frames that only the
+ * Raft view needs.
+ */
 function framesUpTo(end: number, showsRaft: boolean): readonly number[] {
   const { frames } = playback.value
   return Array.from(
@@ -202,7 +205,10 @@ export async function saveRun(as: ExportFormat): Promise<void> {
   }
 }
 
-/** Diagnoses a run and verifies the fixes, which can take seconds. Null if that failed. */
+/**
+ * Diagnoses a run and verifies the fixes, which can take seconds. Resolves to null if the worker
+ * reports an error.
+ */
 export async function diagnose(spec: RunSpec): Promise<readonly DiagnosisText[] | null> {
   const response = await callWorker({ kind: 'diagnose', runSpec: spec })
   return response.kind === 'diagnoses' ? response.diagnoses : null
@@ -273,7 +279,7 @@ export async function load(
  */
 function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
   if (sandboxOf(spec) !== undefined) return undefined
-  // Another fuzz seed is another scenario.
+  // A generated scenario has no baseline, because each fuzz seed generates a different scenario.
   if (spec.faults.length === 0 && isGeneratedScenario(spec.scenarioName)) return undefined
   if (spec.faults.length === 0 && seed === undefined) {
     const unmodified = defaultRunSpec(spec.scenarioName)

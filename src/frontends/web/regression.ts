@@ -15,9 +15,9 @@ import { decodeUtf8 } from '../../sim/network/http.ts'
 import { isRequestAction } from '../../world/runtime/action-properties.ts'
 
 /**
- * Adds assertions that describe what happens in a scenario, so that it passes now and fails if
- * that changes: the result of every request, the leader and the member list before each step, and
- * the keys of every running member at the end.
+ * Adds assertions that record a scenario's current behaviour, so that the scenario fails if the
+ * behaviour changes. They cover the result of every request, the leader and the member list before
+ * each step, and the keys of every running member at the end.
  */
 export function withObservedAssertions(scenario: Scenario): Scenario {
   const { steps, endsAt, etcdVersion } = scenario
@@ -66,7 +66,7 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
   }
 }
 
-/** Rounds up. */
+/** Rounds a time up to a whole second. */
 const toWholeSeconds = (at: SimTime): SimTime => seconds(Math.ceil(at / seconds(1)))
 
 function observeCluster(simulation: Simulation): readonly Assertion[] {
@@ -81,7 +81,10 @@ function observeCluster(simulation: Simulation): readonly Assertion[] {
     : [leader]
 }
 
-/** The text of an error is left out, because it contains timestamps. */
+/**
+ * Creates an assertion of a request's result. Error output is not asserted, because it contains
+ * timestamps.
+ */
 function observeResponse(outcome: RequestOutcome): Assertion {
   const { action, exitCode, status, failure } = outcome
   const text = hasSucceeded(outcome) ? readOutput(outcome).replace(/\n$/, '') : null
@@ -90,7 +93,7 @@ function observeResponse(outcome: RequestOutcome): Assertion {
     : { kind: 'response', id: action.id, status, body: text, failure }
 }
 
-/** Lists the v3 keys that any member has ever had, and the top-level v2 keys. */
+/** Lists the v3 keys that any member has ever stored, and the top-level v2 keys. */
 function listKeys(simulation: Simulation): readonly string[] {
   const keys = simulation
     .members()

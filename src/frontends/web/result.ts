@@ -13,11 +13,13 @@ export interface RunResult {
   readonly outcome: Classification['outcome'] | 'incomplete'
   /** Full sentences about the run as a whole, including its warnings. */
   readonly remarks: readonly string[]
-  /** In the order in which they occur. */
+  /** The failures, in time order. */
   readonly failures: readonly ShownFailure[]
   /** The assertions that hold, as written in the scenario. */
   readonly passed: readonly string[]
-  /** Null if no command reproduces the run without a saved file. */
+  /**
+   * The command that reproduces the run, or null if the run would first have to be saved to a file.
+   */
   readonly reproCommand: string | null
 }
 
@@ -28,7 +30,8 @@ export interface ShownFailure extends RunFailure {
 
 export function createRunResult(execution: Execution, spec: RunSpec): RunResult {
   const { run, isTruncated } = execution
-  // At the event limit, whatever is still pending counts as failed.
+  // A run that hit the event limit reports its pending assertions and steps as failed. Ignore those
+  // failures.
   const decided = run.failures.filter(({ at }) => !isTruncated || at < run.end.at)
   const isIncomplete = isTruncated && decided.length === 0
   const { outcome, remarks } = isIncomplete ? INCOMPLETE : classifyRun(run)

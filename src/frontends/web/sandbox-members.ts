@@ -13,15 +13,15 @@ import { machineIdOf } from '../../world/runtime/machine-id.ts'
 import type { Fault } from './fault.ts'
 import { parseMemberTarget, peerUrlOf, sandboxAddressOf } from './sandbox.ts'
 
-/** Longer than the timeout of a command. */
+/** How long to simulate after a membership command. This exceeds the command's timeout. */
 const RESPONSE_WAIT_US = seconds(6)
 
 /**
- * Does what an operator does after a membership command, if it succeeded: boots the added machine
- * with the current member list, or powers off the removed one. To learn the result, it simulates
- * the scenario up to the response.
+ * Completes a successful membership command as an operator would: boots the added machine with the
+ * current member list, or powers off the removed machine. Simulates the scenario up to the response
+ * to find out whether the command succeeded.
  *
- * @param scenario - Contains the command already.
+ * @param scenario - A scenario that already contains the command.
  * @param requestId - Undefined if the change needs no command.
  */
 export function completeMemberChange(
@@ -49,7 +49,7 @@ export function completeMemberChange(
       listed.some(({ peerUrl }) => peerUrl === peerUrlOf(name, scenario.etcdVersion)),
     )
   const machine = createJoiningMachine(scenario, peers, Math.max(next, at + 1))
-  // A link that was edited by hand may name another machine.
+  // A hand-edited URL may name a machine other than the next one in the cluster.
   return machine?.name === member
     ? { ...scenario, machines: [...scenario.machines, machine] }
     : scenario

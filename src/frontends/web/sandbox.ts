@@ -1,6 +1,7 @@
 // The sandbox is a scenario that is generated from its name, such as `sandbox:3.6:5`. Everything
-// that the user does in it is a `Fault`, so a link holds the whole session. This file has the names
-// and command lines; `sandbox-members.ts` changes the membership and `regression.ts` saves it.
+// that the user does in it is a `Fault`, so the page's URL encodes the whole session. This file
+// builds the sandbox's names and command lines. `sandbox-members.ts` completes membership changes,
+// and `regression.ts` adds assertions when a session is saved.
 
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import {
@@ -33,11 +34,17 @@ export function parseSandboxName(name: string): Sandbox | undefined {
   return version === undefined || !SANDBOX_SIZES.includes(size) ? undefined : { version, size }
 }
 
-/** Returns undefined unless the run is a sandbox. A file of the same name is not one. */
+/**
+ * Returns the sandbox that a run specifies, or undefined for any other run, including a file that
+ * is named like a sandbox.
+ */
 export const sandboxOf = ({ scenarioName, file }: RunSpec): Sandbox | undefined =>
   file === undefined ? parseSandboxName(scenarioName) : undefined
 
-/** It lasts until etcd accepts membership changes, five seconds after the members have connected. */
+/**
+ * Returns the sandbox's scenario file. The scenario runs until etcd accepts membership changes,
+ * which is five seconds after the members have connected.
+ */
 export const formatSandboxScenario = ({ version, size }: Sandbox): string => `title: Sandbox
 description: A cluster of your own. Write keys, change the membership and inject faults.
 cluster: { size: ${size}, version: "${version}" }
@@ -75,13 +82,19 @@ export function formatKeyCommand(
   return `curl -L ${shellQuote(url)}${flags}`
 }
 
-/** Splits the target of a membership change: the machine that it is about, and the one it asks. */
+/**
+ * Splits the target of a membership change into the machine to add or remove (`member`) and the
+ * machine that receives the request (`via`).
+ */
 export function parseMemberTarget(target: string): { member: string; via: string } {
   const [member = '', via = ''] = target.split('~')
   return { member, via }
 }
 
-/** Returns the command line of a membership change. Undefined if etcd 0.4 joins by itself. */
+/**
+ * Returns the command line of a membership change. Returns undefined for adding an etcd 0.4 member,
+ * which joins without a command.
+ */
 export function formatMemberCommand(
   { action, target }: Fault,
   version: EtcdVersion,

@@ -13,7 +13,7 @@ export type ExportFormat = 'yaml' | 'ndjson' | 'cast'
 
 export interface ExportedRun {
   readonly text: string
-  /** Files that a scenario needs beside it, by name. */
+  /** The files that must be saved next to the scenario file, by name. */
   readonly files: SerializedScenario['files']
 }
 

@@ -31,7 +31,7 @@ export type Tab =
 
 declare const PAGE_DATA: PageData
 
-/** What `etcdsim playground` or the HTML reporter has added to the page. */
+/** The content that `etcdsim playground` or the HTML reporter has embedded in the page. */
 export const embedded: EmbeddedContent = JSON.parse(
   document.getElementById(EMBEDDED_ID)?.textContent ?? '{"scenarios":[],"start":""}',
 )
@@ -73,7 +73,7 @@ export const isBusy = signal(false)
 export const loadingScenario = signal<string | null>(null)
 /** The open modal dialog, or null. */
 export const openDialog = signal<'scenarios' | 'save' | 'help' | 'more' | 'message' | null>(null)
-/** The factor by which playback is faster than usual. */
+/** The playback speed, as a multiple of normal speed. */
 export const speed = signal(1)
 /** True during playback. */
 export const isPlaying = signal(false)
@@ -159,8 +159,9 @@ export const frameIndexAt = (frames: readonly Frame[], t: number): number =>
   frames.findLastIndex((frame) => frame.t <= t)
 
 /**
- * The time of a fault that is injected now. At the end of a sandbox session that is the end of the
- * run, which leaves the cluster time to settle after the last visible change.
+ * The virtual time at which a new fault is injected: normally the time of the current frame. In the
+ * last frame of a sandbox it is the end of the run, so that the cluster has had time to settle
+ * after the last visible change.
  */
 export const injectionTime = computed(() =>
   sandbox.value !== undefined && cursor.value === playback.value.frames.length - 1

@@ -19,7 +19,7 @@ export interface UrlState {
   readonly runSpec: RunSpec
   /** Sequence number of the event to seek to. */
   readonly seq: number
-  /** How many frames after that event's first one. */
+  /** The number of frames to advance from that event's first frame. */
   readonly offset: number
   /** The view that the user chose for the stage, or null. */
   readonly view: StageView | null

@@ -66,7 +66,10 @@ function handleRequest(request: WorkerRequest): WorkerResult {
   }
 }
 
-/** A trace can be damaged in ways that only show when it is used, so every request is answered. */
+/**
+ * Handles a request and converts any exception to an error result. A damaged trace can throw long
+ * after it was parsed, and the page must always get a response.
+ */
 function tryRequest(request: WorkerRequest): WorkerResult {
   try {
     return handleRequest(request)

@@ -1,7 +1,7 @@
 import type { Writable } from 'node:stream'
 import type { Exchange } from './upstream.ts'
 
-/** The output that may wait for a slow client before the member is told to hold back. */
+/** The amount of output to buffer for a slow client before the member's response is paused. */
 const MAX_BUFFERED_BYTES = 4 * 1024 * 1024
 
 /** Pauses a streamed response in the simulation for as long as its client falls behind. */
@@ -9,7 +9,8 @@ export class Backpressure {
   private isPaused = false
 
   /**
-   * Call this after writing to `output`, but not from within an event of the simulation.
+   * Pauses the response if `output` has buffered too much. Call this after writing to `output`, but
+   * not from a listener of simulation events.
    * @returns True if the response is paused.
    */
   check(output: Writable, exchange: Exchange): boolean {

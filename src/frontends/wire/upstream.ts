@@ -2,7 +2,10 @@ import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 
-/** One simulated port, as the translation sees it. Each front end has its own implementation. */
+/**
+ * A simulated port to which the wire server forwards requests. The gateway and the test library
+ * each implement this interface.
+ */
 export interface Upstream {
   /** Sends a request into the simulation. */
   submit(request: UpstreamRequest): Exchange
@@ -10,7 +13,7 @@ export interface Upstream {
   maxMessageBytes(): number
 }
 
-/** The limit that follows from the default of `--max-request-bytes`. */
+/** The gRPC message limit of a member with the default `--max-request-bytes`. */
 const DEFAULT_MAX_MESSAGE_BYTES = 2 * 1024 * 1024
 
 /** Implements `Upstream.maxMessageBytes` for the member on a machine. */
@@ -42,8 +45,11 @@ export interface UpstreamRequest {
 
 /** A request in flight. Both methods do nothing once the response is complete. */
 export interface Exchange {
-  /** Sends flow control, or the next chunk of a request that has `isOpen`. Null ends the request. */
+  /**
+   * Sends a flow-control signal, or the next chunk of a request that has `isOpen` set. Null ends
+   * the request.
+   */
   send(body: RequestChunk): void
-  /** Reports that the client has gone. */
+  /** Reports that the client has disconnected. */
   cancel(): void
 }

@@ -30,7 +30,7 @@ import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
 export interface DiagnoseCommandOptions {
-  /** Overrides the version that the files name. */
+  /** Overrides the etcd version that the deployment files specify. */
   readonly etcdVersion?: EtcdVersion
   /** The scenario file to write. */
   readonly save?: string
@@ -92,7 +92,7 @@ function saveScenario(scenario: Scenario, path: string): void {
   const { yaml, files } = serializeScenario(scenario)
   const example = '--save cluster.yaml'
   writeOutputFile({ path, example }, yaml)
-  // The name of a companion file is derived from its content.
+  // Overwriting a companion file is safe, because its name is derived from its content.
   for (const [name, bytes] of files)
     writeOutputFile({ path: join(dirname(path), name), example }, Buffer.from(bytes, 'latin1'))
 }

@@ -50,7 +50,8 @@ const MAX_LISTED = 12
 
 /**
  * Implements `etcdsim enumerate`: injects a fault at every step of a scenario. Returns 1 if a run
- * fails or the search is incomplete. Stuck runs are reported, but real etcd has them too.
+ * fails or the search is incomplete. A stuck run is reported but is not a failure, because real
+ * etcd gets stuck in the same cases.
  */
 export async function enumerateCommand(
   arg: string,
@@ -144,7 +145,10 @@ function formatVerdict({ findings, runs, isComplete }: Enumeration): readonly st
   ]
 }
 
-/** Orders findings in a way that does not depend on how the search was split. */
+/**
+ * Orders findings by their first fault, so that the order does not depend on how the search was
+ * split among workers.
+ */
 function compareFirstFaults(
   { faults: [a] }: EnumerationFinding,
   { faults: [b] }: EnumerationFinding,
@@ -167,7 +171,10 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (
 const formatFaults = (faults: readonly InjectedFault[]): string =>
   faults.map(({ kind, machine }) => `${kind} ${machine}`).join(', then ')
 
-/** Lists the faults that cause one problem, and the steps that reproduce its first run. */
+/**
+ * Formats one problem: the faults that cause it, and the steps that reproduce the first run that
+ * had it.
+ */
 function formatProblem(
   { etcdVersion, machines }: Scenario,
   findings: readonly EnumerationFinding[],

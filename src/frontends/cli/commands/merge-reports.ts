@@ -78,7 +78,10 @@ function renderHtml(
   return html.render(`Merged by etcdsim ${packageVersion()}`, problems)
 }
 
-/** A directory may hold other NDJSON files, such as traces. A file that is named must have a plan. */
+/**
+ * Reads the resume files at a path. In a directory, other NDJSON files such as traces are skipped.
+ * A file that is named directly must contain a plan.
+ */
 function readParts(path: string): readonly ResumeContent[] {
   const parts = findResultFiles(path)
     .map((file) => parseResumeFile(readFileSync(file, 'utf8')))
@@ -108,7 +111,7 @@ const isInBatch = ({ input, seeds }: PlannedBatch, run: RunRecord): boolean =>
   input === run.input &&
   (typeof seeds === 'string' ? seeds === run.seed : includesSeed(seeds, run.seed))
 
-/** Describes the runs of a job that have no result. Returns no line if it is complete. */
+/** Describes the runs of a job that have no result. Returns no lines if the job is complete. */
 function formatGap({ plan, shards, runs }: MergedJob): readonly string[] {
   // A scenario that was named twice has two batches, but one result for each seed.
   const batches = [...new Map(plan.batches.map((batch) => [JSON.stringify(batch), batch])).values()]

@@ -27,7 +27,7 @@ const V2_WRITE = {
   outcome: 'status: 201',
 }
 
-/** Returns a short scenario around a declaration of its machines. */
+/** Returns the text of a short scenario that contains the given declaration of machines. */
 function formatTemplate(machines: string, etcdVersion: EtcdVersion): string {
   const { step, outcome } = hasV3Api(etcdVersion) ? V3_WRITE : V2_WRITE
   return `title: My first scenario
@@ -61,7 +61,9 @@ const formatMachine = (number: number): string => `
         - --advertise-client-urls=http://10.10.10.${number}:2379
         - --listen-client-urls=http://10.10.10.${number}:2379`
 
-/** The cluster template with each member's flags listed, so that they can be edited. */
+/**
+ * A declaration of three machines that lists each member's flags, so that the user can edit them.
+ */
 const STATIC_MACHINES = `machines:${[1, 2, 3].map(formatMachine).join('')}`
 
 export interface NewCommandOptions {

@@ -55,7 +55,7 @@ export async function playgroundCommand(
     return 0
   }
   const server = createServer(({ url, headers }, response) => {
-    // With any other Host, a web site could read the scenario through DNS rebinding.
+    // Reject any Host but loopback, or a web site could read the scenario through DNS rebinding.
     const status = !isLoopbackAddress(headers.host ?? '') ? 403 : url === '/' ? 200 : 404
     response.writeHead(status, { 'Content-Type': 'text/html; charset=utf-8' })
     response.end(status === 200 ? html : '')
@@ -71,7 +71,10 @@ export async function playgroundCommand(
   return 0
 }
 
-/** Reads a trace or a scenario file. Returns undefined for a name that the page knows itself. */
+/**
+ * Reads a trace or a scenario file. Returns undefined for a built-in or generated scenario, which
+ * the page already has.
+ */
 function readArgument(name: string, overrides: RunOverrides): CustomScenario | undefined {
   if (builtinScenarios().includes(name) || isGeneratedScenario(name)) return undefined
   const saved = loadTraceFile(name, overrides)
@@ -88,7 +91,7 @@ function readArgument(name: string, overrides: RunOverrides): CustomScenario | u
 
 const OPENERS: Readonly<Record<string, readonly string[]>> = {
   darwin: ['open'],
-  // Not `explorer` or `start`, which split a URL at `=` or `&`.
+  // `explorer` and `start` cannot be used, because they split a URL at `=` or `&`.
   win32: ['rundll32', 'url.dll,FileProtocolHandler'],
 }
 

@@ -88,7 +88,8 @@ export async function serveCommand(
   tuneV8ForServer()
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted
-  // A second signal must not cost the recording: npm forwards the Ctrl-C that we also receive.
+  // Keep handling signals until the recording is saved. One Ctrl-C can arrive twice, because npm
+  // forwards it.
   void terminal.interrupted?.()
   await cluster.close()
   if (record !== undefined) saveRecording(cluster, record, terminal)

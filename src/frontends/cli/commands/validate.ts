@@ -88,7 +88,10 @@ function validateFile(
   return errors > 0 || (options.strict === true && warnings > 0) ? 2 : 0
 }
 
-/** For each format without a linter, the formats of the files that it may refer to. */
+/**
+ * The formats that have no linter and are checked by simulation. Each maps to the formats of the
+ * files that it may refer to.
+ */
 const DEPLOYMENT_FORMATS: ReadonlyMap<FileFormat, readonly FileFormat[]> = new Map([
   ['compose', []],
   ['kubernetes', []],
@@ -97,7 +100,10 @@ const DEPLOYMENT_FORMATS: ReadonlyMap<FileFormat, readonly FileFormat[]> = new M
   ['etcd configuration', []],
 ])
 
-/** Boots the cluster of one file, as `diagnose` does, and returns the causes of its problems. */
+/**
+ * Simulates the cluster that one file describes, as `diagnose` does, and returns the causes of any
+ * problems.
+ */
 function checkDeployment(file: string, all: readonly string[]): readonly Issue[] {
   const source = readSource(file)
   const companions = DEPLOYMENT_FORMATS.get(detectFormat(source.text)) ?? []

@@ -11,14 +11,16 @@ import {
 } from './reporter.ts'
 import { hasExpectedOutcome, type RunReport } from './run-report.ts'
 
-/** Further failures of a scenario are only counted. */
+/**
+ * The maximum number of failed runs to list for one scenario. Additional failures are only counted.
+ */
 const MAX_FAILURES = 50
 
-/** A scenario as the page can run it. */
+/** The data that the page needs to rerun a scenario. */
 interface Source {
   /** Undefined for a fuzz scenario, which the page generates itself. */
   readonly custom?: CustomScenario
-  /** The seed that it runs with by default. */
+  /** The scenario's default seed. */
   readonly seed?: string
 }
 
@@ -30,8 +32,8 @@ interface ScenarioResults {
 }
 
 /**
- * Collects results into one HTML file: the playground, with a list of results in front. It holds
- * the scenarios of the failed runs instead of their traces, and the page runs them again.
+ * Collects results into one HTML file: the playground, opening on a list of results. The file
+ * contains the scenarios of the failed runs instead of their traces, and the page reruns them.
  */
 export class HtmlReport {
   private readonly page = readPage()
@@ -88,7 +90,8 @@ function readSource(file: string): Source | null {
   if (parseFuzzName(file) !== undefined) return {}
   try {
     const { custom, seed } = readCustomScenario(file)
-    // Scenarios in different directories can have the same name.
+    // Use the file path as the name, because scenarios in different directories can have the same
+    // name.
     return { custom: { ...custom, name: file }, seed }
   } catch (thrown) {
     if (thrown instanceof SimError) return null

@@ -132,7 +132,7 @@ export const formatReasons = ({
     return failure === undefined ? [reason] : [reason, ...formatFailureDetails(failure)]
   })
 
-/** Sums up what runs have checked. */
+/** Accumulates the assertions, operations and invariants that a job's runs have checked. */
 export class CheckTally {
   private assertions = 0
   private operations = 0
@@ -201,7 +201,9 @@ export const hasExpectedOutcome = ({ verdict }: RunReport): boolean =>
 
 const MAX_KNOWN_BUG_SEEDS = 10
 
-/** Returns one line for each known upstream bug that some of the runs met, with their seeds. */
+/**
+ * Returns one line for each known upstream bug that occurred, with the seeds of the affected runs.
+ */
 export function formatKnownBugs(
   reports: readonly Pick<RunReport, 'knownBug' | 'seed'>[],
 ): readonly string[] {

@@ -8,13 +8,15 @@ import type { RunReport } from '../reporters/run-report.ts'
 import { countSeeds, type SeedRange } from '../seed-range.ts'
 import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
 
-/** The line of a finished run. */
+/** The line in a resume file that records a finished run. */
 export interface RunRecord extends RunReport {
-  /** A hash of everything but the seed that the result depends on. */
+  /** A hash of all the inputs that determine the result, except the seed. */
   readonly input: string
 }
 
-/** The line that a job writes before its first run, so that a merge can tell what is missing. */
+/**
+ * The line that a job writes before its first run, so that `merge-reports` can detect missing runs.
+ */
 export interface PlanRecord {
   /** Identifies the job. It is the same for all shards. */
   readonly job: string
@@ -23,14 +25,17 @@ export interface PlanRecord {
   readonly batches: readonly PlannedBatch[]
   /** The scenario files that could not be loaded. */
   readonly invalidFiles: readonly string[]
-  /** Earlier jobs in the same file whose input has changed since. */
+  /**
+   * The IDs of earlier jobs in the same file that this job supersedes, because their input has
+   * changed.
+   */
   readonly replaces: readonly string[]
 }
 
 export interface PlannedBatch {
   readonly file: string
   readonly bugs: readonly string[]
-  /** See `RunRecord`. */
+  /** See `RunRecord.input`. */
   readonly input: string
   readonly seeds: SeedRange | string
 }
@@ -57,7 +62,7 @@ export class ResumeFile {
     this.content = parseResumeFile(openForAppend(path))
   }
 
-  /** Records the runs that the job consists of. */
+  /** Appends a `PlanRecord` that lists all the runs of the job. */
   addPlan(plan: RunPlan, invalidFiles: readonly string[]): void {
     const batches = plan.unsharded.map((batch) => this.toPlannedBatch(batch))
     const job = hash([batches, invalidFiles])
@@ -96,7 +101,10 @@ export class ResumeFile {
     return { file: scenario.file ?? scenario.name, bugs, input: this.inputOf(scenario), seeds }
   }
 
-  /** A loaded scenario contains the content of the files that it includes. */
+  /**
+   * Returns the hash for `RunRecord.input`. It covers included files, because a loaded scenario
+   * contains their content.
+   */
   private inputOf(scenario: Scenario): string {
     const { bugs, checkDeterminism } = this.options
     const input =
@@ -151,9 +159,9 @@ function throwNotAResumeFile(path: string): never {
 }
 
 export interface ResumeContent {
-  /** Excludes the jobs that a later one replaced. */
+  /** The recorded plans, except those that a later job has replaced. */
   readonly plans: readonly PlanRecord[]
-  /** By `runKey`. */
+  /** The recorded runs, by `runKey`. */
   readonly runs: ReadonlyMap<string, RunRecord>
 }
 

@@ -60,12 +60,16 @@ interface Difference {
   readonly node: Node | undefined
 }
 
-/** Roles are left out, because they depend on the seed. */
+/**
+ * The assertion keys that `--update` may rewrite. Roles such as `leader` are omitted, because they
+ * depend on the seed.
+ */
 const UPDATABLE_KEYS = ['status', 'body', 'exit-code', 'output', 'store', 'members', 'registry']
 
 /**
- * Returns the scenario source with the actual values in place of failed expectations, the number of
- * changes, and a note for each change or refusal that starts with its line number.
+ * Replaces the values of failed expectations in a scenario's source with the actual values. Returns
+ * the new source, the number of changes, and one note for each change or skipped expectation. Each
+ * note starts with a line number.
  */
 function applyActualValues(
   text: string,
@@ -102,8 +106,9 @@ function applyActualValues(
 }
 
 /**
- * Explains why a new value would weaken an assertion. A failure or an empty result is what a broken
- * cluster produces too, so accepting it would hide the regression that the scenario is there to find.
+ * Returns the reason why a new value would weaken an assertion, or undefined if it would not. A
+ * broken cluster also produces failures and empty results, so accepting such a value would hide the
+ * regression that the scenario should find.
  */
 function explainWeakening({ path, value, node }: Difference): string | undefined {
   const key = path.at(-1)

@@ -22,10 +22,13 @@ export function errorResponse(status: number, issues: readonly Issue[]): Control
   return jsonResponse({ issues: issues.map(({ excerpt: _, ...issue }) => issue) }, status)
 }
 
-/** The errors of a valid request that conflicts with the state of the server. */
+/** The codes of errors that mean a valid request conflicts with the server's state (HTTP 409). */
 const CONFLICTS = ['CONTROL_SPEED_NOT_MANUAL', 'CONTROL_ADVANCE_ABORTED']
 
-/** Converts an exception to a response: 400 or 409 for the client's errors, 500 for our own. */
+/**
+ * Converts an exception to a response: 400 or 409 for a client error, and 500 for an internal
+ * error.
+ */
 export function exceptionToResponse(thrown: unknown): ControlResponse {
   if (thrown instanceof SimError) {
     const isConflict = thrown.issues.some(({ code }) => CONFLICTS.includes(code))

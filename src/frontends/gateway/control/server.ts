@@ -150,7 +150,10 @@ function tooLarge(): ControlResponse {
   return errorResponse(413, [issue])
 }
 
-/** DNS rebinding needs a name that the attacker controls, so any IP address is safe. */
+/**
+ * Returns true if a Host header names this server. DNS rebinding needs a name that the attacker
+ * controls, so any IP address is safe.
+ */
 function isOwnHost(host: string, remoteNames: ServerOptions['remoteNames']): boolean {
   if (isLoopbackAddress(host)) return true
   const name = withoutBrackets(hostOf(host)).toLowerCase()

@@ -1,7 +1,10 @@
 import fc from 'fast-check'
 import type { FaultTrigger } from './fault.ts'
 
-/** What a fault waits for after its start time, by `EncodedFault.trigger`. */
+/**
+ * The triggers that a generated fault can wait for. `EncodedFault.trigger` is an index into this
+ * list.
+ */
 export const TRIGGERS: readonly (FaultTrigger | undefined)[] = [
   undefined,
   { step: 'request' },
@@ -9,7 +12,7 @@ export const TRIGGERS: readonly (FaultTrigger | undefined)[] = [
   { step: 'response', of: 'stream' },
 ]
 const ON_STREAM = 3
-/** A triggered fault waits for at most this many calls. */
+/** The maximum `nth` of a generated trigger. */
 const MAX_NTH = 8
 
 /** A generated fault, encoded as numbers so that it can shrink. */
@@ -53,9 +56,14 @@ const EARLY_FRACTION = 1 / 6
 export interface FaultArbitraryOptions {
   /** Indexes into the list of choices, each repeated according to its weight. */
   readonly weightedChoices: readonly number[]
-  /** The choices that make an application reconnect, each repeated according to its weight. */
+  /**
+   * Indexes of the choices that make an application reconnect, each repeated according to its
+   * weight.
+   */
   readonly breakingChoices: readonly number[]
-  /** The choices for a fault that is injected while an application recovers from another. */
+  /**
+   * Indexes of the choices that may be injected while an application recovers from another fault.
+   */
   readonly followUpChoices: readonly number[]
   readonly max: number
   /** Latest start time in milliseconds. */
@@ -91,8 +99,8 @@ export class FaultListArbitrary extends fc.Arbitrary<readonly EncodedFault[]> {
     })
     // Long lists find more bugs, and shrinking removes the irrelevant faults cheaply.
     const some = fc.array(fault, { minLength: Math.ceil(max / 2), maxLength: max, size: 'max' })
-    // Recovery code is the least tested. So in a third of the lists, one fault breaks a connection
-    // and the next waits for the first stream that is opened afterwards.
+    // Recovery code is the least tested code. In a third of the lists, one fault therefore breaks a
+    // connection, and the next fault is triggered by the first stream that is opened afterwards.
     const withFollowUp = fc.tuple(some, fc.nat()).map(([list, random]) => {
       const first = list.at(-2)
       const breaks = breakingChoices[random % breakingChoices.length]

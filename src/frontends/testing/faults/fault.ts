@@ -1,6 +1,6 @@
-// The faults of a test. A `Fault` is an action with a time or a trigger. injector.ts applies it,
-// to the simulation or to the applications. kinds.ts lists what can be generated, and arbitrary.ts
-// generates and shrinks it.
+// The faults of a test. A `Fault` is an action with a start time or a trigger. injector.ts applies
+// faults to the simulation or to the applications. kinds.ts lists the kinds that can be generated,
+// and arbitrary.ts generates and shrinks lists of faults.
 
 import type { Action } from '../../../world/runtime/action.ts'
 import type { Duration } from '../duration.ts'
@@ -14,9 +14,11 @@ import type { Duration } from '../duration.ts'
  * `*` stands for all other hosts, and `peers` for the other machines that run etcd.
  */
 export interface Fault {
-  /** Start time, from when the cluster is up or from power-on (see `WorldOptions.from`). */
+  /**
+   * Start time, measured from when the cluster is up or from power-on (see `WorldOptions.from`).
+   */
   readonly at: Duration
-  /** Makes the fault wait, from `at`, for a call of an application. */
+  /** Delays the fault until an application makes a matching call, at or after `at`. */
   readonly on?: FaultTrigger
   /** Time until the fault is healed. Default: it lasts until `World.heal`. */
   readonly duration?: Duration
@@ -24,11 +26,14 @@ export interface Fault {
   readonly action: FaultAction
 }
 
-/** Selects one of the calls that applications make from a fault's start time on. */
+/**
+ * Selects the call that triggers a fault, among the calls that applications make after the fault's
+ * start time.
+ */
 export interface FaultTrigger {
   /** Whether the fault is injected as the request reaches the server, or as the response leaves it. */
   readonly step: 'request' | 'response'
-  /** Counted from 1. Default: 1. */
+  /** Which of the matching calls triggers the fault, counted from 1. Default: 1. */
   readonly nth?: number
   /**
    * Counts only streams (`stream`), or only the calls whose path contains this text, such as `Txn`.
@@ -40,17 +45,24 @@ export interface FaultTrigger {
 /** An action of the simulation, or a fault that only exists in tests of applications. */
 export type FaultAction = Action | AppFaultAction
 
-/** A fault of an application, of its connections, or a maintenance operation that it may notice. */
+/**
+ * A fault in an application or its connections, or a maintenance operation that an application may
+ * notice.
+ */
 export type AppFaultAction =
   /** Resets the applications' connections from and to a host. */
   | { readonly kind: 'reset-connections'; readonly host: string }
-  /** The next call from or to a host is executed, but its connection is reset in place of a response. */
+  /**
+   * The server executes the next call from or to a host, but the connection is reset instead of
+   * delivering the response.
+   */
   | { readonly kind: 'lose-response'; readonly host: string }
   /** Closes the server's end of a host's connections. A client finds out only when it next sends. */
   | { readonly kind: 'half-open'; readonly host: string }
   /**
-   * A middlebox forgets those of a host's connections that have been idle for a second. It drops
-   * their packets while the fault lasts, and answers with a reset afterwards.
+   * A middlebox, such as a NAT gateway, forgets the host's connections that have been idle for a
+   * second. The middlebox drops their packets while the fault lasts, and responds with a reset
+   * afterwards.
    */
   | { readonly kind: 'idle-drop'; readonly host: string }
   /** Freezes the applications on a host, but not its etcd. Has no effect on `operator`. */
@@ -60,8 +72,8 @@ export type AppFaultAction =
   /** Compacts the v3 store at its current revision. */
   | { readonly kind: 'compact' }
   /**
-   * Removes a member and erases its disk. When the fault ends, adds it as a new member. Needs etcd
-   * 3.x and at least three members.
+   * Removes a member and erases its disk. When the fault ends, the machine is added back as a new
+   * member. Requires etcd 3.x and at least three members.
    */
   | { readonly kind: 'replace-member'; readonly host: string }
 

@@ -43,9 +43,15 @@ const FAULT_OPTIONS: OptionNames<FaultOptions> = {
 const ROLES: readonly string[] = ['leader', 'follower']
 /** Hosts that are not machines, and so get only network faults. */
 const NON_MACHINE_HOSTS: readonly string[] = [DISCOVERY_HOST, 'operator']
-/** The number of choices for one unit of weight, shared among the hosts. */
+/**
+ * The number of entries in `weightedChoices` per unit of a fault kind's weight. The entries are
+ * divided among the hosts.
+ */
 const CHOICES_PER_WEIGHT = 24
-/** Time for a member to rejoin the cluster after a fault, and for systemd to restart etcd. */
+/**
+ * The time allowed for a member to rejoin the cluster after a fault, and for systemd to restart
+ * etcd.
+ */
 const RECOVERY_US = seconds(5)
 const RESTART_US = seconds(10)
 
@@ -96,7 +102,8 @@ export function faults(
   const kinds = selectKinds(options)
   const choices = kinds.flatMap((kind) => listChoices(kind, names, appHosts))
   if (choices.length === 0) throwNoApplicableFault(names, kinds)
-  // The application hosts together are as likely a target as all the others.
+  // Half of a kind's weight goes to the application hosts and half to the other hosts, if the kind
+  // applies to both groups.
   const weightedChoices = choices.flatMap(({ kind, host, spec }, index) => {
     const rivals = choices.filter((other) => other.kind === kind)
     const alike = rivals.filter(
@@ -185,7 +192,7 @@ function listChoices(
 
 function decode(fault: EncodedFault & Choice, keepQuorum: boolean): Fault {
   const { at, duration, strength, nth, host, spec } = fault
-  // The time of a triggered fault is unknown, so it could overlap any other.
+  // The time of a triggered fault is unknown, so it could overlap any other fault and break quorum.
   const trigger = keepQuorum && !spec.keepsQuorum ? undefined : TRIGGERS[fault.trigger]
   return {
     at: toDuration(ms(at)),

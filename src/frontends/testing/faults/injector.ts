@@ -37,7 +37,10 @@ interface AppFaultContext {
   readonly host: string
 }
 
-/** Each starts a fault, and returns the function that heals it if it needs one. */
+/**
+ * For each kind of application fault, a function that injects the fault. The function returns a
+ * callback that heals the fault, or undefined if there is nothing to heal.
+ */
 const APP_FAULTS: Readonly<
   Record<AppFaultAction['kind'], (context: AppFaultContext) => (() => void) | undefined>
 > = {
@@ -85,7 +88,7 @@ export class FaultInjector {
   /** IDs of injected faults that have to be healed by ID. */
   private readonly faultIds = new Set<string>()
   private readonly healers = new Set<() => void>()
-  /** The `of` of every trigger. */
+  /** The `FaultTrigger.of` values of all scheduled faults. */
   private readonly selectors = new Set<string>()
   /** Incremented to cancel the faults that have not started. */
   private epoch = 0
@@ -160,7 +163,7 @@ export class FaultInjector {
     })
   }
 
-  /** True while a member is being replaced, which goes on after `healAll`. */
+  /** True while a member is being replaced. A replacement continues after `healAll`. */
   get isReplacingMember(): boolean {
     return this.maintenance.replacing !== undefined
   }
@@ -174,7 +177,8 @@ export class FaultInjector {
       left -= 1
       if (left > 0) return
       network.calls.listeners.delete(listener)
-      // A server in an application can respond before the next task.
+      // Inject a request fault immediately, because a server in an application could respond before
+      // the scheduler's next task.
       if (step === 'request') outsideApps(() => inject(call))
       else scheduler.after(0, () => inject(call))
     }
@@ -211,7 +215,7 @@ export class FaultInjector {
   private injectAppFault(action: AppFaultAction, durationUs: Micros): void {
     const { runtime, apps, maintenance } = this
     const host = 'host' in action ? action.host : ''
-    // The test's own clients run there.
+    // Never kill or pause applications on `operator`, where the test's own clients run.
     if (host === 'operator' && (action.kind === 'kill-app' || action.kind === 'pause-app')) return
     const name = `${action.kind} ${host}`.trimEnd()
     const isInstant = ['reset-connections', 'half-open', 'compact'].includes(action.kind)
@@ -229,7 +233,10 @@ export class FaultInjector {
     if (Number.isFinite(durationUs)) runtime.scheduler.after(durationUs, heal)
   }
 
-  /** Replaces the roles in an action with hosts. Returns undefined if no host has one of them. */
+  /**
+   * Replaces the roles in an action, such as `leader`, with host names. Returns undefined if a role
+   * has no host.
+   */
   private resolveRoles(action: FaultAction, call: Call | undefined): FaultAction | undefined {
     let isUnresolved = false
     const text = JSON.stringify(action, (_, value: unknown) => {
@@ -278,7 +285,9 @@ function validateShape(fault: Fault): void {
   })
 }
 
-/** Compares an action with the one that `faults` would generate for its kind. */
+/**
+ * Checks that an action has a known kind, and all the fields of a generated action of that kind.
+ */
 function validateAction(action: FaultAction): void {
   const kind = FAULT_KINDS.find((name) => name === action.kind)
   const example = kind && FAULT_KIND_SPECS[kind].createAction('m1', 0.5)

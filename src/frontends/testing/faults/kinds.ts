@@ -3,9 +3,9 @@ import type { AppFaultAction, FaultAction, FaultTrigger } from './fault.ts'
 
 /**
  * A kind of generated fault. `partition-peers` cuts a member off from the other members, but not
- * from its clients. `restart-etcd` kills the etcd process, which systemd restarts. `wipe`
- * is a crash that also erases the disk. `remove-member` removes the member permanently. See
- * `AppFaultAction` for the kinds of the same name.
+ * from its clients. `restart-etcd` kills the etcd process, which systemd restarts. `wipe` is a
+ * crash that also erases the disk. `remove-member` removes the member permanently. `AppFaultAction`
+ * documents the application faults.
  */
 export type FaultKind =
   | 'delay'
@@ -30,20 +30,26 @@ export type FaultKind =
 
 /** Describes how faults of one kind are created. */
 export interface FaultKindSpec {
-  /** The hosts that it applies to: any, machines, those with an etcd or those with an application. */
+  /**
+   * The hosts that the fault applies to: any host (`network`), any machine, or the machines that
+   * run etcd or an application.
+   */
   readonly on: 'network' | 'machine' | 'etcd' | 'app'
   /**
    * Relative frequency. Partitions and pauses find the most bugs, because the affected process does
    * not notice them.
    */
   readonly weight: number
-  /** True if the fault takes effect once, so that its duration means nothing. */
+  /** True if the fault takes effect once and has no duration. */
   readonly isInstant?: true
-  /** True if it leaves every member reachable by its peers. */
+  /** True if the fault leaves every member reachable by its peers. */
   readonly keepsQuorum?: true
-  /** True if it soon makes a client reconnect. */
+  /** True if the fault soon forces a client to reconnect. */
   readonly breaksConnections?: true
-  /** When "a fault at every step" injects it, relative to each call. Absent if it does not. */
+  /**
+   * The step of a call at which `CheckOptions.everyStep` injects the fault. Absent if `everyStep`
+   * skips this kind.
+   */
   readonly step?: FaultTrigger['step']
   /** @param strength Severity in (0, 1]. Most kinds ignore it. */
   readonly createAction: (host: string, strength: number) => FaultAction
@@ -173,11 +179,11 @@ export const FAULT_KIND_SPECS: Readonly<Record<FaultKind, FaultKindSpec>> = {
 
 export const FAULT_KINDS = Object.keys(FAULT_KIND_SPECS) as readonly FaultKind[]
 
-/** Leaves out the faults that etcd or its clients are not designed to survive. */
+/** All kinds except those that etcd or its clients are not designed to survive. */
 export const DEFAULT_FAULT_KINDS = FAULT_KINDS.filter(
   (kind) => kind !== 'clock-skew' && kind !== 'wipe' && kind !== 'remove-member',
 )
 
-/** The end of a call at which a triggered fault of this kind is injected. */
+/** Returns which side of the triggering call is the target of a fault of this kind. */
 export const roleOf = ({ on }: FaultKindSpec): 'caller' | 'callee' =>
   on === 'etcd' ? 'callee' : 'caller'

@@ -24,7 +24,7 @@ export class Maintenance {
     this.scheduler = scheduler
   }
 
-  /** Does nothing without a leader or a v3 API. */
+  /** Compacts the v3 store at the leader's revision. Does nothing without a leader or a v3 API. */
   compact(): void {
     const leader = this.findLeader()
     const revision = leader?.view.keys().v3?.revision
@@ -40,7 +40,10 @@ export class Maintenance {
     )
   }
 
-  /** Sends a membership change to the leader, from its own machine. Does nothing without one. */
+  /**
+   * Sends a membership change to the leader, from the leader's machine. Does nothing if there is no
+   * leader.
+   */
   changeMembership(change: MemberChange, timeoutUs: Micros): void {
     const leader = this.findLeader()
     if (leader === undefined) return
@@ -78,9 +81,10 @@ export class Maintenance {
   }
 
   /**
-   * Replaces a member in the documented order, which never reduces the copies of committed data
-   * below a quorum: remove it, erase its disk, add it, start it. Each step is retried until it has
-   * taken effect. Returns a function that lets the last two proceed.
+   * Replaces a member in the order that etcd documents, which keeps committed data on a quorum:
+   * remove the member, erase its disk, add it, start it. Each step is retried until it has taken
+   * effect. Returns a function that allows the add and the start to proceed, or undefined if the
+   * member cannot be replaced.
    */
   replaceMember(machine: string): (() => void) | undefined {
     const leader = this.findLeader()
@@ -142,7 +146,8 @@ export class Maintenance {
       initialClusterFlag(cluster),
       '--initial-cluster-state=existing',
     ]
-    // Another fault may have ended, and booted the machine with its old configuration.
+    // Wipe the machine again: another fault may have ended and booted it with its old
+    // configuration.
     this.scheduler.apply({ kind: 'crash', machine, disk: 'wiped' })
     this.scheduler.apply({
       kind: 'boot',
@@ -163,7 +168,7 @@ export class Maintenance {
     return new URL(clientUrl(this.scheduler.lagging.scenario, machine)).hostname
   }
 
-  /** The client URL that a machine's member advertises, or else the default one. */
+  /** Returns the client URL that a machine's member advertises, or else the default URL. */
   private endpointOf(machine: string): string {
     const { simulation } = this.scheduler
     const member = simulation.members().find((running) => running.machine === machine)

@@ -3,13 +3,16 @@ import { matchesRequestPath } from '../../../sim/network/deliver.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
-/** A request of an application that has reached its server. */
+/** An application's request that has reached its server. */
 export interface Call {
   readonly caller: string
   readonly callee: string
-  /** The HTTP method, or an empty string for another protocol. */
+  /** The HTTP method, or an empty string if the protocol is not HTTP. */
   readonly method: string
-  /** Such as `/etcdserverpb.KV/Put`, or an empty string for another protocol. */
+  /**
+   * The request path, such as `/etcdserverpb.KV/Put`, or an empty string if the protocol is not
+   * HTTP.
+   */
   readonly path: string
   /** True for a watch or another stream. */
   readonly isStream: boolean
@@ -21,15 +24,18 @@ export type CallListener = (step: 'request' | 'response', call: Call) => void
 
 type Tampering = Extract<Action, { readonly kind: 'tamper-response' }>
 
-/** Decides the fate of a response: `lost`, a delay, or undefined if the fault does not apply. */
+/**
+ * Returns the fault's effect on a call's response: `lost`, a delay, or undefined if the fault does
+ * not apply to the call.
+ */
 type ResponseFault = (call: Call) => 'lost' | Micros | undefined
 
 /** Records the calls of applications, and applies the faults that affect single responses. */
 export class Calls {
-  /** In order of arrival. */
+  /** The calls so far, in order of arrival. */
   readonly all: Call[] = []
   readonly listeners = new Set<CallListener>()
-  /** Each applies to one response. */
+  /** Pending faults. Each is removed once it has affected one response. */
   readonly responseFaults = new Set<ResponseFault>()
   private readonly scheduler: Scheduler
   private readonly answered = new WeakSet<Call>()
@@ -48,7 +54,10 @@ export class Calls {
     return call
   }
 
-  /** Reports that a server sends a response or a part of it. Returns `lost` or its delay. */
+  /**
+   * Records that a server is sending a response or a chunk of one. Returns `lost` if a fault drops
+   * the response, or else its delay.
+   */
   respond(call: Call): 'lost' | Micros {
     let fate: ReturnType<ResponseFault>
     for (const fault of this.responseFaults) {
@@ -64,8 +73,8 @@ export class Calls {
   }
 
   /**
-   * The simulation sees an application's request come from the server's own host, so it applies a
-   * `tamper-response` action only if that is the caller's host too.
+   * Applies a `tamper-response` action to an application's calls to other hosts. The simulation
+   * cannot do so, because it sees each such request as coming from the server's own host.
    */
   private tamper({ from, method, path, nth, effect, durationUs = Infinity }: Tampering): void {
     const until = this.scheduler.now + durationUs

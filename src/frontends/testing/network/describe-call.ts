@@ -21,7 +21,7 @@ export function describeCall(call: Call, body: string | GrpcBody): string {
   return [call.callee, rpc.replace(/^\w+\./, ''), ...messages].join(' ')
 }
 
-/** Describes a response, or one chunk of it, and says whether it is bad news for the caller. */
+/** Describes a response or one chunk of it, and reports whether the call failed. */
 export function describeResponse(
   call: Call,
   status: number,

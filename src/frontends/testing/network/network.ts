@@ -1,10 +1,10 @@
 // TCP for applications.
 //
 // The simulation's own network carries whole HTTP messages between programs. Applications exchange
-// bytes, so their connections (tcp.ts) run on the scheduler instead. They use the same hosts, names,
-// latencies, firewalls and link faults, which they read from the simulation. A connection to a
-// simulated program ends at simulated-ports.ts, on the server's host. calls.ts follows requests and
-// responses, for the faults that are triggered by them.
+// bytes, so their connections (tcp.ts) run on the scheduler instead. The connections read hosts,
+// names, latencies, firewalls and link faults from the simulation. A connection to a simulated
+// program ends at simulated-ports.ts, on the server's host. calls.ts records requests and
+// responses, which can trigger faults.
 
 import seedrandom from 'seedrandom'
 import { isLoopbackAddress, isWildcardHost } from '../../../base/address.ts'
@@ -58,7 +58,10 @@ export class AppNetwork {
     return this.state.hosts[this.numberOf(host)]?.addresses ?? []
   }
 
-  /** Resolves `localhost`, a host's name or one of its DNS names. Undefined for other names. */
+  /**
+   * Resolves `localhost`, a host's name or one of its DNS names to an IP address. Returns undefined
+   * for any other name.
+   */
   lookup(name: string): string | undefined {
     const bare = name.toLowerCase().replace(/\.$/, '')
     if (bare === 'localhost') return '127.0.0.1'
@@ -66,7 +69,7 @@ export class AppNetwork {
     return hosts[names.get(bare) ?? this.numberOf(name.replace(/\.$/, ''))]?.addresses[0]
   }
 
-  /** The server ends of the open connections from or to a host. */
+  /** Returns the server-side sockets of the open connections from or to a host. */
   connectionsOf(host: string): readonly TcpSocket[] {
     return [...this.sockets].filter(
       ({ isServer, isClosed, local, remote }) =>
@@ -97,7 +100,7 @@ export class AppNetwork {
     this.listeners.delete(bound)
   }
 
-  /** Starts to connect to an IP address. The outcome goes to the socket's listener. */
+  /** Starts connecting to an IP address. The socket's listener is notified of the outcome. */
   connect(host: string, address: string, port: number): TcpSocket {
     const { state } = this
     const from = this.numberOf(host)
@@ -136,7 +139,7 @@ export class AppNetwork {
     })
   }
 
-  /** Accepts or refuses a connection. Returns false if the client gets no answer. */
+  /** Accepts or refuses a connection. Returns false if the client gets no response. */
   private answerSyn(client: TcpSocket): boolean {
     const { local, remote } = client
     const target = { host: remote.address, port: remote.port }
@@ -179,7 +182,10 @@ export class AppNetwork {
     return path
   }
 
-  /** A path has its own PRNG, so that the simulation replays the same way without applications. */
+  /**
+   * Creates a path with its own PRNG. Drawing from the simulation's PRNG would make a replay
+   * without the applications diverge.
+   */
   private createPath(fromName: string, toName: string, key: string): Path {
     const { state } = this
     const [from, to] = [this.numberOf(fromName), this.numberOf(toName)]

@@ -11,7 +11,7 @@ import type { Call } from './calls.ts'
 import { describeCall, describeResponse } from './describe-call.ts'
 import type { TcpSocket } from './tcp.ts'
 
-/** One accepted connection, and the process that translates its bytes. */
+/** An accepted connection, with the simulated process that parses its bytes into requests. */
 interface Connection {
   readonly socket: TcpSocket
   readonly process: AppProcess
@@ -24,9 +24,12 @@ interface OpenRequest {
   readonly connection: Connection
   readonly upstream: UpstreamRequest
   readonly call: Call
-  /** Chunks that wait for the request to start in the simulation. Undefined once it has. */
+  /**
+   * Request chunks that are queued until the request starts in the simulation. Undefined once it
+   * has started.
+   */
   unsent: Parameters<Exchange['send']>[0][] | undefined
-  /** Events that wait for the connection's process. */
+  /** Response events that have not yet been delivered to the connection's process. */
   readonly events: TraceEvent[]
   status: number
   /** True while the first of `events` is held back by a fault. */
@@ -36,9 +39,9 @@ interface OpenRequest {
 /**
  * Connects applications to the ports of simulated programs, such as etcd.
  *
- * A connection's bytes cross the network first, and are translated on the server's host. Each
- * request then becomes an action from that host to itself, so the run can be replayed without the
- * application.
+ * A connection's bytes cross the network first, and are parsed into requests on the server's host.
+ * Each request then becomes a `raw-request` action from that host to itself, so the run can be
+ * replayed without the application.
  */
 export class SimulatedPorts {
   private readonly runtime: Runtime
@@ -103,7 +106,7 @@ export class SimulatedPorts {
   private close(connection: Connection): void {
     this.connections.delete(connection)
     connection.socket.reset()
-    // Lets Node free the HTTP/2 session.
+    // Destroy the stream, so that Node can free the HTTP/2 session.
     connection.process.enter(() => connection.stream.destroy())
     connection.process.end({ kind: 'killed', reason: 'the end of its connection' })
     for (const request of this.requests.values()) {
@@ -111,7 +114,7 @@ export class SimulatedPorts {
     }
   }
 
-  /** Resets the connections to the ports of a host that are no longer open. */
+  /** After a process has exited on a host, resets the connections to the ports that it closed. */
   private handleExit(host: string | null): void {
     const affected = [...this.connections].filter(({ socket }) => socket.local.host === host)
     if (affected.length === 0) return
@@ -207,7 +210,10 @@ export class SimulatedPorts {
     }
   }
 
-  /** Adds a part of a response to the timeline. Returns `lost` or its delay. */
+  /**
+   * Adds a response chunk to the timeline. Returns `lost` if a fault drops the chunk, or else its
+   * delay.
+   */
   private record(request: OpenRequest, event: TraceEvent): 'lost' | SimTime {
     const { network, timeline } = this.runtime
     const { call, upstream } = request

@@ -3,11 +3,11 @@ import { seconds } from '../../../base/time.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
-/** One direction between two hosts. */
+/** The network path from one host to another, in one direction. */
 export interface Path {
   /** Draws the transit time of a packet. */
   drawTransit(): Micros
-  /** Decides whether a packet that is due now arrives. */
+  /** Returns false if a packet that is due to arrive now is dropped. */
   delivers(): boolean
 }
 
@@ -19,7 +19,10 @@ export interface TcpAddress {
 
 export type TcpError = 'ECONNREFUSED' | 'ECONNRESET' | 'EHOSTUNREACH' | 'ETIMEDOUT'
 
-/** What the kernel tells the owner of a socket. Called from tasks that must run no user code. */
+/**
+ * Receives the events of a socket. The callbacks run in scheduler tasks that must not run
+ * application code.
+ */
 export interface TcpListener {
   connected(): void
   data(bytes: Buffer): void
@@ -53,8 +56,8 @@ export class TcpSocket {
   isClosed = false
   lastActiveAt: SimTime
   /**
-   * Set if a middlebox has forgotten the connection. It drops the packets from this end until then,
-   * and answers later ones with a reset.
+   * Set if a middlebox has forgotten the connection. The middlebox drops this socket's packets
+   * until this time, and responds to later ones with a reset.
    */
   forgottenUntil: SimTime | undefined
   private readonly scheduler: Scheduler
@@ -100,7 +103,7 @@ export class TcpSocket {
     this.send('fin')
   }
 
-  /** Sends a FIN after the pending data, and answers any further data with a reset. */
+  /** Sends a FIN after the pending data. Any data that arrives later gets a reset. */
   close(): void {
     this.end()
     this.markClosed()
@@ -112,13 +115,16 @@ export class TcpSocket {
     this.markClosed()
   }
 
-  /** Closes the socket without telling the peer, as a power loss does. */
+  /** Closes the socket without notifying the peer, as a power loss does. */
   vanish(): void {
     this.outbox = []
     this.markClosed()
   }
 
-  /** Reports an error to the owner and closes the socket. The peer learns of it only if `resets`. */
+  /**
+   * Closes the socket and reports an error to its listener. The peer is sent a reset only if
+   * `resets` is true.
+   */
   fail(code: TcpError, resets = false): void {
     const { listener } = this
     if (resets) this.reset()

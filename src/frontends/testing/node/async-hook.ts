@@ -5,10 +5,10 @@ import type { RealWork } from '../runtime/event-loop.ts'
 import { type AppProcess, currentProcess, type Handle } from '../runtime/process.ts'
 import type { Callback } from './shim.ts'
 
-// Bound now, because fake timers replace these exports.
+// Save the real functions at load time, because a test's fake timers replace these exports.
 const { clearImmediate, clearTimeout } = timers
 
-/** The fields of Node's `Timeout` that adopting one relies on. */
+/** The internal fields of Node's `Timeout` that `adoptTimer` uses. */
 interface NodeTimeout extends NodeJS.Timeout {
   _idleTimeout: number
   /** Null once the timer has been cleared. */
@@ -24,12 +24,15 @@ interface Resource {
 }
 
 const MAX_DELAY_MS = 2 ** 31 - 1
-/** Resources that run on the thread pool: files, hashing and key generation. */
+/** The async resource types that run on the thread pool: file I/O, hashing and key generation. */
 const THREAD_POOL_TYPES = /^FSREQ|CLOSEREQ$|(?<!CLIENT)REQUEST$/
-/** The immediates that a process may still set after it has ended, for Node to clean up with. */
+/**
+ * The number of immediates that a process may still schedule after it has exited. Node's own
+ * cleanup code needs some.
+ */
 const IMMEDIATES_AFTER_EXIT = 1000
 
-/** Called when the async resource with this ID has run its callback. */
+/** Callbacks to call when an async resource has run its own callback, by async ID. */
 const completions = new Map<number, () => void>()
 
 const hook = createHook({
@@ -44,7 +47,8 @@ const hook = createHook({
     process.runtime.scheduler.eventLoop.activity += 1
     const description = `${type} on ${process.host}`
     if (type === 'Immediate') trackImmediate(process, id, resource as NodeJS.Immediate)
-    // One zlib handle is reused for many chunks.
+    // One zlib handle is reused for many chunks, so check its buffer instead of waiting for a
+    // callback.
     else if (type === 'ZLIB')
       trackWork(process, { description, isDone: () => resource.buffer == null })
     else if (THREAD_POOL_TYPES.test(type)) {
@@ -65,7 +69,10 @@ export const captureContext = (): AsyncResource => new AsyncResource(CONTEXT_TYP
 
 let users = 0
 
-/** Starts to observe what applications do. Returns a function that undoes it. Calls can overlap. */
+/**
+ * Enables the async hook that tracks applications' timers and I/O. Returns a function that disables
+ * it. The hook stays enabled until every caller has disabled it.
+ */
 export function enableAsyncHook(): () => void {
   users += 1
   hook.enable()
@@ -102,7 +109,10 @@ function untilCallback(process: AppProcess, id: number, onDone: () => void, onEx
   process.handles.add(handle)
 }
 
-/** An immediate stays real and takes no virtual time, but does not outlive its process. */
+/**
+ * Tracks an immediate, so that it is cancelled when its process exits. An immediate runs on the
+ * real event loop and takes no virtual time.
+ */
 function trackImmediate(process: AppProcess, id: number, immediate: NodeJS.Immediate): void {
   const clear = () => clearImmediate(immediate)
   untilCallback(process, id, () => undefined, clear)
@@ -118,7 +128,8 @@ function trackImmediate(process: AppProcess, id: number, immediate: NodeJS.Immed
  * code that saved a reference to the function.
  */
 function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
-  // Node's cache of the Date header is shared by the whole real process.
+  // Leave this timer real: it resets Node's cached Date header, which the whole real process
+  // shares.
   if (timer._onTimeout.name === 'resetCache') return
   const delayUs = ms(Math.trunc(timer._idleTimeout))
   timer._idleTimeout = MAX_DELAY_MS
@@ -150,7 +161,7 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
     else {
       process.handles.delete(handle)
       clearTimeout(timer)
-      // `refresh` can reactivate a timer that has fired.
+      // Restore the callback, because `refresh` can reactivate a timer that has fired.
       timer._onTimeout = callback
     }
     context.runInAsyncScope(callback, timer, ...(timer._timerArgs ?? []))

@@ -7,9 +7,15 @@ import { throwIssue } from '../../../base/errors.ts'
 import { type ModuleRequest, rewriteEsModule, rewriteScript } from './es-module.ts'
 import type { Callback } from './shim.ts'
 
-/** A source file as a function, which every process calls to get its own instance of the module. */
+/**
+ * A source file compiled to a function. Each process calls the function to get its own instance of
+ * the module.
+ */
 export interface CompiledModule {
-  /** Takes `PARAMETERS`. For an ES module, returns a generator: see es-module.ts. */
+  /**
+   * The module's code, with the parameters listed in `PARAMETERS`. For an ES module it returns a
+   * generator: see es-module.ts.
+   */
   readonly evaluate: Callback
   /** The static imports of an ES module. Undefined for CommonJS. */
   readonly imports: readonly ModuleRequest[] | undefined
@@ -21,7 +27,10 @@ export const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
 
 const compiled = new Map<string, CompiledModule>()
 
-/** Compiles a JSON, CommonJS, ES or TypeScript module, once. Line numbers are preserved. */
+/**
+ * Compiles a JSON, CommonJS, ES or TypeScript module and caches the result. Line numbers are
+ * preserved.
+ */
 export function compileModule(file: string): CompiledModule {
   const module =
     compiled.get(file) ?? compile(file, fs.readFileSync(file, 'utf8').replace(/^\uFEFF/, ''))
@@ -47,10 +56,10 @@ function compile(file: string, text: string): CompiledModule {
   try {
     if (commonJs !== undefined) return { evaluate: toFunction(commonJs), imports: undefined }
   } catch {
-    // Like Node, try it as an ES module: it may have a top-level `await`.
+    // Like Node, retry the file as an ES module: it may have a top-level `await`.
   }
   const { body, imports } = rewriteEsModule(source, file)
-  // In a scope of its own, so that the module can declare `require` or `__dirname`.
+  // Wrap the body in an inner function, so that the module can declare `require` or `__dirname`.
   const toGenerator = (keyword: string) => toFunction(`return (${keyword}* () {${body}\n})()`)
   try {
     return { evaluate: toGenerator('function'), imports }
@@ -74,7 +83,10 @@ function throwSyntaxError(file: string, error: unknown): never {
   })
 }
 
-/** Node's algorithm, plus TypeScript's habit of importing a file by its compiled name, or without an extension. */
+/**
+ * Creates a resolver that follows Node's algorithm. As in TypeScript, a file may also be imported
+ * by its compiled name or without an extension.
+ */
 const createResolver = (condition: string) =>
   enhancedResolve.create.sync({
     fileSystem: fs,
@@ -99,7 +111,7 @@ export function resolveModule(
   try {
     file = RESOLVERS[how](directory, specifier) || undefined
   } catch {
-    // The caller reports it. Libraries routinely probe for optional dependencies.
+    // The caller reports the missing module. Libraries routinely probe for optional dependencies.
   }
   resolved.set(key, file)
   return file

@@ -4,7 +4,7 @@ import type { AppProcess } from '../runtime/process.ts'
 import { captureContext } from './async-hook.ts'
 import { type Callback, createSystemError, shim } from './shim.ts'
 
-/** Answers a query with the arguments for its callback, or throws. */
+/** Resolves a DNS query. Returns the arguments for the query's callback, or throws its error. */
 type Query = (process: AppProcess, name: string, options: unknown) => readonly unknown[]
 
 const has = (options: unknown, key: string): boolean =>
@@ -20,7 +20,7 @@ const lookup: Query = ({ runtime }, name, options) => {
   return has(options, 'all') ? [[{ address, family }]] : [address, family]
 }
 
-/** Hosts have an A record and no others. */
+/** Creates the query for one record type. A simulated host has an A record and no other records. */
 function resolve(type: string): Query {
   return ({ runtime }, name, options) => {
     const address = runtime.network.lookup(name)
@@ -37,7 +37,7 @@ const notFound: Query = (_, name) => {
   throw createSystemError('ENOTFOUND', 'getHostByAddr', name, { hostname: name })
 }
 
-/** Answers the DNS queries of applications with the names of the simulated hosts. */
+/** Resolves the DNS queries of applications against the names of the simulated hosts. */
 export function shimDns(): void {
   const resolvers = Object.keys(dns).filter((name) => name.startsWith('resolve'))
   const queries: readonly (readonly [string, Query])[] = [

@@ -35,11 +35,17 @@ const EXPORT_DEFAULT = new RegExp(
   String.raw`export${GAP}default\b${GAP}((?:async\s+)?function\b\s*\*?|class\b)?`,
   'y',
 )
-/** What Sucrase adds for `export {}`, which the lexer does not report. */
+/**
+ * Matches the `__esModule` marker that Sucrase adds for `export {}`, a statement that the lexer
+ * does not report.
+ */
 const ES_MODULE_MARKER = /(?<=^"use strict";)Object\.defineProperty\(exports, [^;]*;/
 const DEFAULT_NAME = '__default'
 
-/** Points the `import()` calls of CommonJS at the process's registry. Undefined for an ES module. */
+/**
+ * Rewrites the `import()` calls in a CommonJS file to use the process's module registry. Returns
+ * undefined if the source is an ES module.
+ */
 export function rewriteScript(source: string, file: string): string | undefined {
   if (!/\b(?:import|export)\b/.test(source)) return source
   const [found, , , hasModuleSyntax] = parse(source, file)
@@ -55,7 +61,7 @@ export function rewriteEsModule(source: string, file: string): Rewritten {
       .replace(new RegExp(`${COMMENT}|\\s`, 'g'), ' ')
     return head.startsWith('import') ? `${head}'etcdsim:${index}';` : ''
   })
-  // The names of one statement share its edit.
+  // Key the edits by offset, because all the names that one statement exports share one edit.
   const edits = new Map(found.map(editImport).map((edit) => [edit[0], edit]))
   const getters = exported.flatMap((item) => {
     const edit = edits.get(item.exportStart) ?? editExport(source, item)
@@ -68,7 +74,7 @@ export function rewriteEsModule(source: string, file: string): Rewritten {
     return `${key}: () => __esm.imports[${index}]${member}`
   })
   const link = `${declarations.join('')}__esm.export({${getters.join()}}); yield;`
-  // Sucrase replaces the uses of imported names, which takes an analysis of scopes.
+  // Sucrase rewrites the references to imported names, which requires scope analysis.
   const { code } = transform(link + applyEdits(source, [...edits.values()]), {
     filePath: file,
     transforms: ['imports'],
@@ -94,7 +100,10 @@ function editImport(item: Import): Edit {
   return [item.importStart, item.importEnd, ';']
 }
 
-/** The lexer takes the keyword in `export default class extends Base` for a name. */
+/**
+ * Returns the local name of an export, if it has one. The lexer mistakes `extends` in `export
+ * default class extends Base` for a name.
+ */
 const localNameOf = (item: Export): string | undefined =>
   item.type === 'direct' && item.localName !== 'extends' ? item.localName : undefined
 

@@ -59,8 +59,8 @@ export function shimFetch(): void {
 }
 
 /**
- * Returns a function that undoes any `setGlobalDispatcher` since this call, and gives that
- * dispatcher to one process instead.
+ * Saves the global dispatcher. Returns a function that restores it and, if `setGlobalDispatcher`
+ * has been called in between, assigns the new dispatcher to the given process only.
  */
 export function watchGlobalDispatcher(): (process: AppProcess) => void {
   const shared: Dispatcher = Reflect.get(mainGlobal, GLOBAL_DISPATCHER)
@@ -126,7 +126,7 @@ function forwardResponse(request: ClientRequest, options: DispatchOptions, handl
     if (isDone) return
     finish()
     request.destroy()
-    // `node:http` reports an orderly close as a reset without a system call.
+    // `node:http` reports an orderly close as ECONNRESET without a `syscall` property.
     const isClosed = 'code' in error && error.code === 'ECONNRESET' && !('syscall' in error)
     handler.onError(
       isClosed ? undiciError('SocketError', 'UND_ERR_SOCKET', 'other side closed') : error,

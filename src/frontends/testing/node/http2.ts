@@ -39,7 +39,8 @@ export function shimHttp2(): void {
     trackSession(process, session)
     return session
   })
-  // Node wraps a socket without a native handle in another, which does not pass these on.
+  // Node wraps a socket that has no native handle in a second socket, which does not forward `ref`
+  // and `unref`.
   for (const name of ['ref', 'unref'] as const) {
     shim(
       Object.getPrototypeOf(sessionPrototype) as Http2Session,
@@ -49,7 +50,7 @@ export function shimHttp2(): void {
   }
 }
 
-/** Does for the sessions of a server, if it has any, what `shimHttp2` does for those of clients. */
+/** Ties a server's HTTP/2 sessions and streams to its process, as `shimHttp2` does for clients. */
 export function trackServerSessions(process: AppProcess, server: Server): void {
   server.on('session', (session: Http2Session) => {
     trackSession(process, session)
@@ -57,7 +58,10 @@ export function trackServerSessions(process: AppProcess, server: Server): void {
   })
 }
 
-/** Node does not export the class. */
+/**
+ * Finds the prototype of `ClientHttp2Session` by creating a session, because Node does not export
+ * the class.
+ */
 function findSessionPrototype(): ClientHttp2Session {
   const session = http2.connect('http://localhost', { createConnection: () => new PassThrough() })
   session.on('error', () => undefined).destroy()
@@ -73,11 +77,12 @@ function socketOf(session: Http2Session): Socket | undefined {
 }
 
 function trackSession(process: AppProcess, session: Http2Session): void {
-  // Node's wrapper around the socket would report no addresses.
+  // Copy the address getters to Node's wrapper socket, which would otherwise report no addresses.
   const simulated = socketOf(session)
   for (const name of simulated ? ['_getpeername', '_getsockname'] : [])
     Reflect.set(session.socket, name, Reflect.get(simulated ?? {}, name))
-  // Destroying a session calls back its pending pings.
+  // Destroying a session calls the callbacks of its pending pings, which must not run after the
+  // process has exited.
   const { ping } = session
   const guard = (arg: unknown) =>
     typeof arg === 'function' ? (...results: unknown[]) => process.isAlive && arg(...results) : arg
@@ -105,7 +110,8 @@ function own(
 ): void {
   const release = (): void => {
     resource.emit = () => true
-    // Later, when the rest of the process has been silenced too.
+    // Destroy the resource in a microtask, after the process's other handles have stopped emitting
+    // events too.
     queueMicrotask(() => resource.destroy())
   }
   const handle: Handle = { hasRef: () => false, release, ...extra }

@@ -1,11 +1,14 @@
-// What is known about particular npm packages. None of it is needed for an entry module to work.
+// Special handling of particular npm packages. An entry module works without any of it.
 
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
 import { currentProcess, outsideApps } from '../runtime/process.ts'
 import { compileModule } from './compile.ts'
 
-/** Parsing `.proto` files is most of the startup time of a gRPC client, and the result is constant. */
+/**
+ * Matches @grpc/proto-loader. Parsing `.proto` files takes most of a gRPC client's startup time and
+ * always gives the same result, so processes share the result.
+ */
 const PROTO_LOADER = /[\\/]node_modules[\\/]@grpc[\\/]proto-loader[\\/]build[\\/]src[\\/]index\.js$/
 
 const protoLoaders = new Map<string, object>()
@@ -21,7 +24,7 @@ export function loadSharedLibrary(file: string): object | undefined {
 function memoizeLoadSync(loader: { loadSync(...args: unknown[]): unknown }): object {
   const definitions = new Map<string, unknown>()
   const loadSync = (...args: unknown[]): unknown => {
-    // Options such as `longs: String` are functions.
+    // Options such as `longs: String` are functions, which JSON would omit from the cache key.
     const key = JSON.stringify(args, (_, value) =>
       typeof value === 'function' ? value.name : value,
     )
@@ -45,8 +48,9 @@ const STATEFUL_FILES =
 const inspected = new Set<string>()
 
 /**
- * Inline functions use the libraries that the test file has imported, so all their processes share
- * one instance of each. This gives every process its own instance of the files where that matters.
+ * Gives every process its own instance of each loaded file in `STATEFUL_FILES`. An application that
+ * is a function uses the libraries that the test file imported, so its processes would otherwise
+ * share those files' state.
  */
 export function isolateLoadedLibraries(): void {
   const { cache } = createRequire(import.meta.url)

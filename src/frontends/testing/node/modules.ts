@@ -18,18 +18,18 @@ interface Module {
   readonly isEsModule: boolean
   exports: unknown
   loaded: boolean
-  /** Set while a top-level `await`, in the module or in one that it imports, is pending. */
+  /** Set while a top-level `await` is pending in this module or in one of its imports. */
   pending: Promise<void> | undefined
-  /** Evaluates it. Undefined once that has begun. */
+  /** Evaluates the module. Undefined once evaluation has begun. */
   start: (() => void) | undefined
-  /** Set if its evaluation has thrown. */
+  /** Set if evaluating the module threw an error. */
   failure: { readonly error: unknown } | undefined
 }
 
-/** A module, as one importer sees it. */
+/** An imported module, with the namespace object that one importer sees. */
 interface Dependency {
   readonly module: Module
-  /** For CommonJS, empty until the module has been evaluated. */
+  /** For a CommonJS module, the namespace is empty until the module has been evaluated. */
   readonly namespace: object
 }
 
@@ -86,7 +86,7 @@ class ModuleRegistry {
     })
   }
 
-  /** Creates a module and those that it imports statically, without evaluating any. */
+  /** Creates a module and its static imports, without evaluating any of them. */
   private link(file: string, parent: Module | null): Module {
     const cached = this.cache[file]
     if (cached !== undefined) return cached
@@ -148,7 +148,7 @@ class ModuleRegistry {
     const exports = module.exports as object
     const dependencies = imports.map(({ specifier }) => this.linkImport(specifier, module))
     const context = this.createContext(module, dependencies)
-    // TypeScript that is written for CommonJS has both `import` and `require`.
+    // TypeScript that targets CommonJS may use both `import` and `require`.
     const commonJs = isTypeScript(filename)
       ? [exports, this.createRequire(filename, module), module, filename, path]
       : []
@@ -169,7 +169,8 @@ class ModuleRegistry {
     return () => {
       for (const dependency of dependencies) {
         this.evaluateImport(dependency, module)
-        // The names of CommonJS, and of a module in a cycle, were not all known before.
+        // Repeat `export *`: the export names of a CommonJS module, or of a module in a cycle, are
+        // known only after evaluation.
         if (stars.includes(dependency)) exportStar(dependency)
       }
       const waits = dependencies.flatMap((dependency) => dependency.module.pending ?? [])
@@ -194,7 +195,8 @@ class ModuleRegistry {
       imports: dependencies.map(({ namespace }) => namespace),
       meta: module.isEsModule ? this.createImportMeta(module) : {},
       import: async (specifier) => {
-        // As in Node, the importing code runs to its end first.
+        // As in Node, the code that calls `import()` runs to completion before the module is
+        // evaluated.
         await undefined
         const dependency = this.linkImport(String(specifier), module)
         this.evaluateImport(dependency, module)
@@ -231,7 +233,10 @@ function resolve(specifier: string, parent: string, how: 'import' | 'require'): 
   })
 }
 
-/** Returns the exports of a module that all processes share, or undefined for any other. */
+/**
+ * Returns the exports of a built-in module, native addon or shared library. Returns undefined for
+ * any other file.
+ */
 function loadShared(file: string): unknown {
   if (isBuiltin(file)) return mainGlobal.process.getBuiltinModule(file)
   return file.endsWith('.node') ? createRequire(file)(file) : loadSharedLibrary(file)
@@ -240,7 +245,10 @@ function loadShared(file: string): unknown {
 const createNamespace = (): object =>
   Object.create(null, { __esModule: { value: true }, [Symbol.toStringTag]: { value: 'Module' } })
 
-/** Gives `to` a getter for each of these properties of `from` that it does not have. */
+/**
+ * Defines a getter on `to` for each of `keys` that `to` lacks. The getter reads the property of
+ * `from`.
+ */
 function forward(from: object, to: object, keys: readonly string[]): void {
   for (const key of keys) {
     if (Object.hasOwn(to, key)) continue
@@ -249,14 +257,15 @@ function forward(from: object, to: object, keys: readonly string[]): void {
 }
 
 /**
- * Defines what importing CommonJS yields. In Node, the default export is all of its exports.
- * TypeScript honours an `__esModule` marker instead.
+ * Fills the namespace that an `import` of a CommonJS module returns. In Node, the default export is
+ * the whole `exports` object. In a TypeScript importer, a module with an `__esModule` marker keeps
+ * its own default export.
  */
 function fillNamespace(namespace: object, exports: unknown, importer: string): void {
   const object: object = Object(exports)
   const hasOwnDefault = isTypeScript(importer) && '__esModule' in object && 'default' in object
   if (!hasOwnDefault) Object.assign(namespace, { default: exports })
   forward(object, namespace, Object.getOwnPropertyNames(object))
-  // Members that are inherited, such as `process.on`.
+  // Also expose inherited members, such as `process.on`.
   if (typeof exports === 'object') Object.setPrototypeOf(namespace, Object.getPrototypeOf(object))
 }

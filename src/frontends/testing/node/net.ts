@@ -15,7 +15,7 @@ import { trackServerSessions } from './http2.ts'
 import { type Callback, createSystemError, type Intercepted, replace, shim } from './shim.ts'
 import { backendOf, SocketBackend, toAddressInfo } from './socket.ts'
 
-/** The options of `connect` and `listen` that are simulated or refused. */
+/** The options of `connect` and `listen` that are either simulated or rejected. */
 interface Options {
   readonly host?: string
   readonly port?: number | string
@@ -39,13 +39,14 @@ export function shimNet(): void {
   replace(Socket.prototype, 'connect', (real) => interceptConnect(real as Callback))
   shim(Server.prototype as NodeServer, 'listen', listen)
   shim(Socket.prototype, '_writeGeneric', ({ process, self, real }, ...args) =>
-    // Node's HTTP/2 code wraps a simulated socket in one that has a native handle.
+    // Allow writes to the native-handle socket in which Node's HTTP/2 code wraps a simulated
+    // socket.
     self.remoteAddress === undefined || backendOf(Reflect.get(self, 'stream'))
       ? real(...args)
       : forbidRealConnection(process),
   )
-  // Every TLS socket calls this when it is constructed, before it has a connection.
-  // The package http2-wrapper constructs one around a dummy stream when it is loaded.
+  // Every TLS socket calls `_wrapHandle` when it is constructed, before it has a connection. The
+  // package http2-wrapper constructs a TLS socket around a dummy stream at load time.
   shim(
     tls.TLSSocket.prototype,
     '_wrapHandle',
@@ -81,15 +82,19 @@ const forbidTls = (process: AppProcess): never =>
 const forbidUnixSocket = (process: AppProcess): never =>
   process.forbid('use a Unix socket or an inherited one', 'Use a TCP port.')
 
-/** Splits the arguments of `connect` or `listen`, which `net.connect` passes already split. */
+/**
+ * Splits the arguments of `connect` or `listen` into options and a callback. `net.connect` passes
+ * them already split.
+ */
 function parseArguments(args: readonly unknown[]): readonly [Options, Callback | null] {
   const normalize: Callback = Reflect.get(net, '_normalizeArgs')
   return (Array.isArray(args[0]) ? args[0] : normalize(args)) as [Options, Callback | null]
 }
 
 /**
- * Simulates the connections of applications. The body of a test is on no host and may not connect:
- * a client that was created there by mistake would reach a real etcd at its default address.
+ * Wraps `Socket.connect` to simulate the connections of applications. The body of a test runs on no
+ * simulated host and must not connect: a client created there by mistake would reach a real etcd at
+ * its default address.
  */
 function interceptConnect(real: Callback): Callback {
   return function (this: Socket, ...args: unknown[]): unknown {
@@ -198,7 +203,9 @@ function accept(process: AppProcess, server: NodeServer, tcp: TcpSocket): void {
   backend.notify(() => server.emit('connection', socket))
 }
 
-/** Node takes the Date header from the real clock. */
+/**
+ * Replaces a response's Date header, which Node takes from the real clock, with the virtual date.
+ */
 function storeHeaderWithVirtualDate(
   { self, real }: Intercepted<http.ServerResponse>,
   ...args: unknown[]

@@ -45,7 +45,10 @@ const CPU = {
 }
 const CPU_COUNT = 2
 
-/** Gives each application its own `process`, console and host, and refuses what would escape. */
+/**
+ * Gives each application its own `process` object, console and host information, and rejects the
+ * calls that would escape the simulation.
+ */
 export function shimProcess(): void {
   for (const global of GLOBALS) {
     shimProcessObject(global.process)
@@ -62,7 +65,7 @@ export function shimProcess(): void {
 
 function shimProcessObject(real: NodeJS.Process): void {
   shimProperty(real, 'env', ({ host, options }) => {
-    // A proxy of the real host does not exist in the simulation.
+    // Drop variables such as HTTP_PROXY: the real host's proxy does not exist in the simulation.
     const inherited = outsideApps(() => Object.entries(real.env)).filter(
       ([name]) => !/_proxy$/i.test(name),
     )
@@ -78,7 +81,8 @@ function shimProcessObject(real: NodeJS.Process): void {
   }
   const exit = (process: AppProcess, code: number): never => {
     process.exit(code)
-    // Unwinds the stack, since `exit` must not return. Errors of a process that has ended are ignored.
+    // Throw to unwind the stack, because `exit` must not return. Errors from a process that has
+    // exited are ignored.
     throw new Error('The simulated process has exited.')
   }
   shim(real, 'exit', ({ process }, code?: number) =>
@@ -105,7 +109,10 @@ function shimProcessObject(real: NodeJS.Process): void {
 const zeroed = (figures: unknown): object =>
   Object.fromEntries(Object.keys(figures as object).map((name) => [name, 0]))
 
-/** Metrics and load shedding must not depend on how busy the real process is. */
+/**
+ * Reports constant heap and event loop statistics, so that an application's metrics and load
+ * shedding do not depend on how busy the real process is.
+ */
 function shimLoadMeters(): void {
   shim(v8, 'getHeapStatistics', ({ real }) => ({
     ...zeroed(real()),
@@ -127,7 +134,10 @@ function shimLoadMeters(): void {
   )
 }
 
-/** An uncaught error ends the process that it came from, and never reaches the test runner. */
+/**
+ * Wraps `process.emit`, so that an application's uncaught error goes to its simulated process and
+ * never reaches the test runner.
+ */
 function catchErrorsOfApps(real: Callback): Callback {
   return function (this: unknown, kind, ...args) {
     const process = currentProcess()
@@ -159,7 +169,7 @@ function shimOutput(): void {
       return true
     })
   }
-  // Loggers such as pino write to the file descriptors.
+  // Loggers such as pino write directly to file descriptors 1 and 2.
   for (const name of ['write', 'writeSync']) {
     shim(fs, name, (call, fd: number, data: string | Buffer, ...rest: unknown[]) => {
       if (fd !== 1 && fd !== 2) return call.real(fd, data, ...rest)

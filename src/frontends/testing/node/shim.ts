@@ -4,7 +4,10 @@ import { type AppProcess, currentProcess } from '../runtime/process.ts'
 
 export type Callback = (...args: unknown[]) => unknown
 
-/** Node's own global object. Jest gives a test file another one, with a copy of `process`. */
+/**
+ * Node's own global object. Jest gives each test file a separate global object, with a copy of
+ * `process`.
+ */
 export const mainGlobal: typeof globalThis = runInThisContext('globalThis')
 
 /** The global objects that application code can see. */
@@ -33,13 +36,16 @@ export function shim<This, A extends unknown[]>(
       const real: Callback = (...given) => Reflect.apply(original as Callback, this, given)
       return simulated({ process, self: this, real }, ...args)
     }
-    // Keeps properties such as `hrtime.bigint` and the custom form of `promisify`.
+    // Keep properties such as `hrtime.bigint` and `util.promisify.custom`.
     const { prototype: _, ...properties } = Object.getOwnPropertyDescriptors(original)
     return Object.defineProperties(wrapper, properties)
   })
 }
 
-/** Gives each process its own value of a property, which `create` makes on first use. */
+/**
+ * Gives each process its own value of a property. `create` is called when a process first uses the
+ * property.
+ */
 export function shimProperty(
   holder: object,
   name: string,

@@ -1,11 +1,12 @@
 // Node's built-in modules, as an application sees them.
 //
 // Each shim (shim.ts) looks up the simulated process in the async context, and calls the original
-// function if there is none. Sockets are intercepted at `node:net`, so everything above them is the
-// real code of Node and of the application's libraries. Timers are not replaced but adopted
-// (async-hook.ts). modules.ts loads an entry module separately for every process.
+// function if there is none. Sockets are intercepted at `node:net`, so all higher layers are the
+// real code of Node and of the application's libraries. Timers stay Node's own objects, but fire in
+// virtual time (async-hook.ts). modules.ts loads an entry module separately for every process.
 //
-// This isolates tests. It is not a security boundary: code that wants to can reach the originals.
+// This isolates tests. It is not a security boundary: application code can still reach the original
+// functions deliberately.
 
 import nodeCrypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
@@ -27,7 +28,9 @@ import {
   shimProperty,
 } from './shim.ts'
 
-/** Installs the shims. Functions that were replaced since the last call are wrapped again. */
+/**
+ * Installs the shims. A function that other code has replaced since the last call is wrapped again.
+ */
 export function installShims(): void {
   for (const global of GLOBALS) {
     shimClocks(global)
@@ -48,8 +51,8 @@ export function installShims(): void {
 }
 
 /**
- * Two globals cannot be intercepted: `process.exitCode` and the dispatcher of `fetch`. After each
- * task, this moves a change of either to the process that has run.
+ * Keeps `process.exitCode` and the global dispatcher of `fetch` per process. Neither can be
+ * intercepted, so after each task any change to them is moved to the process that ran the task.
  */
 export function confineGlobals({ scheduler }: Runtime): void {
   scheduler.aroundTask = (process) => {
@@ -92,12 +95,15 @@ function createSimulatedDate(replaced: object): object {
     },
     apply: () => new real(real.now()).toString(),
   })
-  // Libraries recognize a date by its constructor.
+  // Some libraries recognize a date by its `constructor`.
   real.prototype.constructor = simulated
   return simulated
 }
 
-/** Native code that reads the real clock without calling any of the functions above. */
+/**
+ * Shims the native functions that read the real clock directly, bypassing `Date.now` and
+ * `performance.now`.
+ */
 function shimClockReaders({ Intl: { DateTimeFormat }, performance }: typeof globalThis): void {
   const { prototype } = DateTimeFormat
   shim(prototype, 'formatToParts', ({ real }, date = Date.now()) => real(date))
@@ -126,9 +132,9 @@ function shimClockReaders({ Intl: { DateTimeFormat }, performance }: typeof glob
 
 /** The garbage collector runs at unpredictable times, so applications must not observe it. */
 function shimGarbageCollection(global: typeof globalThis): void {
-  // `fetch` would close the connection of a response that is never read.
+  // `fetch` registers a finalizer that closes the connection of a response that is never read.
   shim(global.FinalizationRegistry.prototype, 'register', () => undefined)
-  // Node holds such a signal weakly, and forgets its timer if it is collected.
+  // Node holds a timeout signal weakly, and cancels its timer if the signal is garbage-collected.
   shim(global.AbortSignal, 'timeout', (_, ms: number) => {
     const controller = new AbortController()
     const reason = () =>
@@ -138,7 +144,10 @@ function shimGarbageCollection(global: typeof globalThis): void {
   })
 }
 
-/** Stops virtual time until the promise of a function that runs on another thread settles. */
+/**
+ * Shims an asynchronous function that runs on another thread, so that virtual time stops until its
+ * promise settles.
+ */
 function shimRealWork(holder: object, name: string): void {
   shim(holder, name, ({ process, real }, ...args) => {
     const done = trackWork(process, { description: `WebAssembly.${name}`, isDone: () => false })

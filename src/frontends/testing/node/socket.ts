@@ -38,7 +38,10 @@ export const toAddressInfo = ({ address, port }: TcpAddress) => ({
  * so Node's HTTP modules treat it as a plain stream, and it cannot reach the real network.
  */
 export class SocketBackend implements Handle {
-  /** Whether to report the requests and responses on this socket, for one that a server accepted. */
+  /**
+   * Whether to record this socket's requests and responses as calls. True only for a socket that a
+   * server accepted.
+   */
   reportsCalls = false
   private readonly process: AppProcess
   private readonly socket: NodeSocket
@@ -47,7 +50,7 @@ export class SocketBackend implements Handle {
   private isReferenced = true
   private keepAliveUs = 0
   private bytes = { read: 0, written: 0 }
-  /** The request that the server has not yet started to answer. */
+  /** The request to which the server has not yet started to respond. */
   private call: Call | undefined
 
   constructor(process: AppProcess, socket: Socket) {
@@ -95,10 +98,12 @@ export class SocketBackend implements Handle {
   release(): void {
     const { socket, tcp } = this
     tcp?.close()
-    // An agent that was created outside the process would keep the socket forever.
+    // Remove the socket from its agent. An agent that was created outside the process would keep it
+    // forever.
     socket.emit('agentRemove')
     socket.removeAllListeners().on('error', () => undefined)
-    // Node frees an HTTP parser only when its socket closes, which would run the process's code.
+    // Detach the HTTP parser. Node frees it only when the socket closes, and closing would run
+    // application code.
     const { parser } = socket
     Object.assign(socket, { parser: null })
     parser?.remove()
@@ -164,7 +169,7 @@ export class SocketBackend implements Handle {
     chunks: readonly { chunk: Buffer | string; encoding: BufferEncoding }[],
     done: Done,
   ): void {
-    // A copy, since the caller may reuse its buffers.
+    // Copy the bytes, because the caller may reuse its buffers.
     const bytes = Buffer.concat(
       chunks.map(({ chunk, encoding }) =>
         typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,

@@ -1,23 +1,25 @@
 import { seconds } from '../../../base/time.ts'
 import { AppProcess, type Exit, type Runtime } from './process.ts'
 
-/** An application on one host. Each start of it is a new process. */
+/** An application on one host. Each time the application starts, it gets a new process. */
 export interface AppSpec {
   readonly host: string
-  /** Runs in a new process. */
+  /** The application's code. It is called once in each new process. */
   readonly main: (process: AppProcess) => Promise<{ readonly exports: unknown }>
   readonly env: Readonly<Record<string, string>>
   readonly argv: readonly string[]
   /**
-   * When the application has done its job and is not started again: once `main` has returned, once
-   * its process has exited, or never.
+   * When the application counts as finished and is no longer restarted: once `main` has returned,
+   * once its process has exited, or never.
    */
   readonly finishes: 'on-return' | 'on-exit' | 'never'
-  /** Whether its process stays alive for its timers and sockets once it has finished. */
+  /** Whether timers and sockets keep the process alive after the application has finished. */
   readonly lingers: boolean
-  /** Whether it starts again after a fault has killed it. */
+  /** Whether the application starts again after a fault has killed it. */
   readonly restarts: boolean
-  /** Whether an exit of its own, even with an error, restarts it instead of failing the test. */
+  /**
+   * Whether the application restarts when it exits or throws. Otherwise an error fails the test.
+   */
   readonly restartsOnExit: boolean
 }
 
@@ -27,23 +29,23 @@ const FIRST_PID = 1000
 
 export class RunningApp {
   readonly spec: AppSpec
-  /** The lines that all of its processes have written. */
+  /** The lines that the application has written, across restarts. */
   readonly output: string[] = []
-  /** Undefined while it is not running. */
+  /** Undefined while the application is not running. */
   process: AppProcess | undefined
-  /** What `main` returned in the current process. Undefined until then. */
+  /** The result of `main` in the current process. Undefined until `main` has returned. */
   returned: { readonly exports: unknown } | undefined
   isFinished = false
-  /** True once it will not start again. */
+  /** True once the application has been stopped permanently. */
   isStopped = false
-  /** The number of faults that keep it from starting. */
+  /** The number of active `kill-app` faults that keep the application from starting. */
   holds = 0
 
   constructor(spec: AppSpec) {
     this.spec = spec
   }
 
-  /** Describes what it is waiting for, one line for each call. */
+  /** Describes the application's pending calls, one line each. */
   describePendingCalls(): readonly string[] {
     const { process } = this
     if (process === undefined) return ['it is not running: its host is off, or a fault killed it']
@@ -56,7 +58,10 @@ export class RunningApp {
   }
 }
 
-/** Starts the applications of a world, and stops and restarts them as their hosts do. */
+/**
+ * Starts the applications of a world. Kills them when their host loses power, and restarts them
+ * when it boots.
+ */
 export class Apps {
   private readonly runtime: Runtime
   private readonly apps = new Set<RunningApp>()
@@ -84,7 +89,7 @@ export class Apps {
     return app
   }
 
-  /** Kills an application for good. */
+  /** Kills an application permanently. */
   stop(app: RunningApp, reason: string): void {
     app.isStopped = true
     this.apps.delete(app)
@@ -95,7 +100,10 @@ export class Apps {
     for (const app of this.apps) this.stop(app, 'the end of the test')
   }
 
-  /** Kills the processes on a host. Returns a function that lets them start again. */
+  /**
+   * Kills the applications on a host and keeps them from restarting. Returns a function that lets
+   * them start again.
+   */
   holdDown(host: string): () => void {
     const apps = this.on(host)
     for (const app of apps) {
@@ -154,7 +162,7 @@ export class Apps {
     process.schedule(0, () => void run())
   }
 
-  /** As in Node, a process exits when it has nothing left to wait for. */
+  /** Makes each process exit that has no referenced timer or socket left, as Node does. */
   private reapIdleProcesses(): void {
     if (this.runtime.scheduler.eventLoop.busyUs > 0) return
     for (const { process, returned } of this.apps) {
@@ -190,6 +198,6 @@ export class Apps {
 function formatExit(exit: Exit): string {
   if (exit.kind === 'killed') return `is killed by ${exit.reason}`
   if (exit.kind === 'exited') return `exited with code ${exit.code}`
-  // The first line only, since a failure report is appended to the message later.
+  // Use only the first line, because a failure report is appended to the message later.
   return `throws ${String(exit.value).split('\n', 1)[0]}`
 }

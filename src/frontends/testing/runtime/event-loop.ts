@@ -1,19 +1,25 @@
 import { setImmediate as realSetImmediate, setTimeout as realSetTimeout } from 'node:timers'
 import type { Micros } from '../../../base/time.ts'
 
-// Bound now, because fake timers replace these exports.
+// Save the real functions at load time, because a test's fake timers replace these exports.
 const [nextTurn, afterRealMs] = [realSetImmediate, realSetTimeout]
 
 /**
- * Node's HTTP/2 code defers work to the next turn of the event loop without creating an async
- * resource. After this many turns without a new resource, none of it is left.
+ * The number of event loop turns without a new async resource after which the loop counts as quiet.
+ * One is not enough, because Node's HTTP/2 code defers work to the next turn without creating a
+ * resource.
  */
 const QUIET_TURNS = 2
 /** Code that keeps the event loop busy for more turns than this starts to take virtual time. */
 const FREE_TURNS = 100
-/** Turns to poll for real I/O before sleeping between polls, so that the thread pool gets the CPU. */
+/**
+ * The number of turns to poll for real I/O without sleeping. Later polls sleep, so that the thread
+ * pool gets the CPU.
+ */
 const FAST_POLLS = 50
-/** Polls of at least a millisecond each, after which real I/O is considered stuck. */
+/**
+ * The number of polls, of at least a millisecond each, after which real I/O is considered stuck.
+ */
 const MAX_POLLS = 20_000
 
 /** Work of an application that takes real time but no virtual time, such as reading a file. */
@@ -22,18 +28,24 @@ export interface RealWork {
   readonly isDone: () => boolean
 }
 
-/** Finds out when the applications of one world have nothing left to do at the current time. */
+/**
+ * Detects when the applications of one world have nothing left to do at the current virtual time.
+ */
 export class EventLoopMonitor {
   /** Incremented whenever an application starts something asynchronous. */
   activity = 0
-  /** Reads of a clock since the last turn. Very many of them are a busy-wait. */
+  /**
+   * The number of clock reads since the last event loop turn. A very high number indicates a
+   * busy-wait.
+   */
   clockReads = 0
   readonly work = new Set<RealWork>()
   private busyTurns = 0
 
   /**
-   * The virtual time that the last turn took, or 0 if the event loop is quiet. It grows, so that a
-   * loop that polls with `setImmediate` reaches any deadline in a reasonable number of turns.
+   * The virtual time that the last turn took, or 0 if the event loop is quiet. The value grows
+   * while the loop stays busy, so that code that polls with `setImmediate` reaches any deadline in
+   * a reasonable number of turns.
    */
   get busyUs(): Micros {
     return Math.floor(this.busyTurns / FREE_TURNS)

@@ -1,7 +1,10 @@
 import { MachineClock } from './machine-clock.ts'
 import type { Scheduler } from './scheduler.ts'
 
-/** Follows the pauses and clocks of the simulation's hosts, on behalf of the processes on them. */
+/**
+ * Tracks the clock of each simulated host and whether the host is paused, for the application
+ * processes on it.
+ */
 export class Hosts {
   private readonly scheduler: Scheduler
   private readonly clocks = new Map<string, MachineClock>()
@@ -30,7 +33,7 @@ export class Hosts {
     return clock
   }
 
-  /** Calls `listener` in a task when a host has lost power. */
+  /** Calls `listener` from a scheduler task when a host has lost power. */
   onPowerOff(listener: (host: string) => void): void {
     const { scheduler } = this
     for (const kind of ['machine.crashed', 'machine.powered-off'] as const) {
@@ -38,7 +41,7 @@ export class Hosts {
     }
   }
 
-  /** Calls `listener` in a task when a host may have finished booting. */
+  /** Calls `listener` from a scheduler task when a host may have finished booting. */
   onBoot(listener: (host: string) => void): void {
     const { scheduler } = this
     for (const kind of ['machine.powered-on', 'unit.started'] as const) {

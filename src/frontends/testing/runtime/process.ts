@@ -8,7 +8,7 @@ import type { Timeline } from '../timeline.ts'
 import type { Hosts } from './hosts.ts'
 import type { Scheduler, TaskOwner } from './scheduler.ts'
 
-/** What the processes of one world share. */
+/** The services that all the processes of one world share. */
 export interface Runtime {
   readonly scheduler: Scheduler
   readonly hosts: Hosts
@@ -20,15 +20,18 @@ export interface Runtime {
 
 /** A timer, socket or other resource of a process. */
 export interface Handle {
-  /** True if it keeps the process alive, as in Node. */
+  /** Returns true if the resource keeps the process alive, as in Node. */
   hasRef(): boolean
-  /** Frees it when the process exits, without running any of the process's code. */
+  /** Frees the resource when the process exits, without running any application code. */
   release(): void
-  /** Describes the call that it waits for, if any. */
+  /** Describes the call that is pending on the resource, if any. */
   describeCall?(): string | undefined
 }
 
-/** Why a process ended. `killed` is always the test's doing: a fault, a signal or a time limit. */
+/**
+ * Why a process exited. `killed` is always caused by the test: by a fault, a signal or a time
+ * limit.
+ */
 export type Exit =
   | { readonly kind: 'exited'; readonly code: number }
   | { readonly kind: 'threw'; readonly value: unknown }
@@ -43,10 +46,13 @@ export interface ProcessOptions {
   readonly onOutput?: (line: string) => void
 }
 
-/** Clock reads within one turn of the event loop that indicate a busy-wait. */
+/** More clock reads than this within one turn of the event loop indicate a busy-wait. */
 const MAX_CLOCK_READS = 1_000_000
 
-/** The state that Node and the operating system keep for one process, which the shims consult. */
+/**
+ * A simulated Node process: the per-process state of Node and the operating system, which the shims
+ * read.
+ */
 export class AppProcess implements TaskOwner {
   readonly runtime: Runtime
   readonly options: ProcessOptions
@@ -57,7 +63,10 @@ export class AppProcess implements TaskOwner {
   /** The monotonic clock when the process started. */
   readonly startedAt: SimTime
   isAlive = true
-  /** The number of faults that currently pause this process alone. */
+  /**
+   * The number of active `pause-app` faults on this process. A pause of the whole host is not
+   * counted.
+   */
   pauses = 0
   /** The value of `process.exitCode`. */
   exitCode = 0
@@ -88,7 +97,7 @@ export class AppProcess implements TaskOwner {
     return false
   }
 
-  /** Returns this process's own value for a key, which `create` makes on first use. */
+  /** Returns this process's own value for a key, calling `create` on first use. */
   local<T>(key: unknown, create: () => T): T {
     if (!this.locals.has(key)) this.locals.set(key, create())
     return this.locals.get(key) as T
@@ -99,7 +108,7 @@ export class AppProcess implements TaskOwner {
     return storage.run(this, code)
   }
 
-  /** Runs code as this process, in a task after a delay on its machine's clock. */
+  /** Schedules `code` to run as this process, after a delay measured on its machine's clock. */
   schedule(delay: SimTime, code: () => void, isCancelled: () => boolean = () => false): void {
     const { scheduler, hosts } = this.runtime
     const run = (): void => {
@@ -154,7 +163,7 @@ export class AppProcess implements TaskOwner {
     }
   }
 
-  /** Delivers a signal. One without a listener kills the process. */
+  /** Delivers a signal. A signal that has no listener kills the process. */
   kill(signal: string): void {
     const isHandled = signal !== 'SIGKILL' && this.events.listenerCount(signal) > 0
     if (isHandled) this.schedule(0, () => this.events.emit(signal, signal))
@@ -184,8 +193,8 @@ export class AppProcess implements TaskOwner {
   }
 
   /**
-   * Fails the test because the code tried something that is not simulated, even if it catches the
-   * error.
+   * Fails the test because the application used a feature that is not simulated. The test fails
+   * even if the application catches the error.
    * @throws {SimError} TESTING_NOT_SIMULATED.
    */
   forbid(attempt: string, hint: string): never {
@@ -210,7 +219,10 @@ export class AppProcess implements TaskOwner {
   }
 }
 
-/** Holds the process of application code, and the runtime for the body of a test. */
+/**
+ * The async context: an `AppProcess` in application code, a `Runtime` in the body of a test, and
+ * undefined elsewhere.
+ */
 const storage = new AsyncLocalStorage<AppProcess | Runtime | undefined>()
 
 /** Returns the process that the calling code belongs to, or undefined outside applications. */
@@ -219,7 +231,7 @@ export function currentProcess(): AppProcess | undefined {
   return store instanceof AppProcess ? store : undefined
 }
 
-/** Returns the runtime of the test whose body is calling, or undefined for any other code. */
+/** Returns the test's runtime if called from the body of a test, or else undefined. */
 export function currentTest(): Runtime | undefined {
   const store = storage.getStore()
   return store instanceof AppProcess ? undefined : store

@@ -2,9 +2,9 @@
 //
 // The state of an application is not plain data, so it cannot live in the simulation's event queue.
 // The `Scheduler` keeps a second queue of tasks (timers, packets, faults) and alternates between
-// the two. It runs one task at a time and then lets Node's real event loop go quiet (event-loop.ts),
-// so the order of everything that follows is determined by the seed. process.ts is the state of one
-// simulated Node process, and apps.ts starts and restarts processes.
+// the two. It runs one task at a time and then lets Node's real event loop go quiet
+// (event-loop.ts), so the seed determines the order of all callbacks. process.ts is the state of
+// one simulated Node process, and apps.ts starts and restarts processes.
 
 import { minutes, type SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
@@ -33,11 +33,15 @@ interface Waiter {
   readonly reject: (error: unknown) => void
 }
 
-/** Applications must leave the simulation alone for this long before the scheduler looks ahead. */
+/**
+ * The scheduler looks ahead only after the applications have not used the simulation for this long.
+ */
 const MIN_QUIET_US = minutes(1)
 /** Looking ahead by less than this costs more than it saves. */
 const MIN_LOOKAHEAD_US = minutes(10)
-/** The limit of a lookahead, as a multiple of the quiet time so far. */
+/**
+ * The maximum length of a lookahead, as a multiple of the time since the simulation was last used.
+ */
 const LOOKAHEAD_FACTOR = 2000
 
 export class Scheduler {
@@ -46,11 +50,14 @@ export class Scheduler {
   readonly eventLoop = new EventLoopMonitor()
   /** Called after every task and every advance of time. An exception fails the test. */
   readonly observers = new Set<() => void>()
-  /** Called before a process's task. The function that it returns is called once all is quiet. */
+  /**
+   * Called before each task of a process. The returned function is called once the event loop is
+   * quiet again.
+   */
   aroundTask: (owner: TaskOwner) => () => void = () => () => undefined
   /**
-   * The simulation, which may lag behind `now`. Use it only for state that cannot change without an
-   * event passed to `on`.
+   * The simulation without catching up, so its time may be earlier than `now`. Read from it only
+   * state that cannot change without an event that `on` has subscribed to.
    */
   readonly lagging: Simulation
   /** Sorted by time, then by insertion. */
@@ -64,7 +71,7 @@ export class Scheduler {
   private isStopped = false
   private time: SimTime = 0
   private lastUsedAt: SimTime = 0
-  /** Until this time, the simulation is known to record nothing that has a listener here. */
+  /** A lookahead has shown that the simulation emits no subscribed event until this time. */
   private quietUntil: SimTime = 0
 
   constructor(simulation: Simulation) {
@@ -75,7 +82,7 @@ export class Scheduler {
     return Math.max(this.time, this.lagging.now)
   }
 
-  /** The simulation, at the current time. */
+  /** The simulation, advanced to the scheduler's current time. */
   get simulation(): Simulation {
     this.catchUp()
     this.lastUsedAt = this.now
@@ -90,7 +97,10 @@ export class Scheduler {
     simulation.schedule(simulation.now, action)
   }
 
-  /** Subscribes to events of the simulation. A listener may schedule tasks, but run no user code. */
+  /**
+   * Subscribes to events of the simulation. A listener may schedule tasks, but must not run
+   * application code.
+   */
   on<K extends EventKind>(kind: K, listener: RunListener<K>): void {
     this.kinds.add(kind)
     this.lagging.on(kind, listener)
@@ -124,7 +134,10 @@ export class Scheduler {
     if (!this.isStopped) this.failure ??= { value }
   }
 
-  /** Ends the test. The simulation stays as it is, and `runUntil` calls in progress never settle. */
+  /**
+   * Stops the scheduler at the end of a test. The simulation keeps its state, and pending
+   * `runUntil` calls never settle.
+   */
   stop(): void {
     this.isStopped = true
     this.waiters.clear()
@@ -144,7 +157,10 @@ export class Scheduler {
     })
   }
 
-  /** Like `runUntil`, but holds back the tasks that would need Node's event loop. */
+  /**
+   * Like `runUntil`, but synchronous: tasks that run application code are postponed, because they
+   * need Node's event loop.
+   */
   runWithoutApps(by: SimTime, isDone?: () => boolean): void {
     while (isDone?.() !== true) {
       const task = this.takeDueTask()
@@ -177,7 +193,10 @@ export class Scheduler {
     this.waiters.clear()
   }
 
-  /** Resumes the test or advances time. Returns true if user code may be running. */
+  /**
+   * Resolves a `runUntil` call that is done, or else advances time. Returns true if test or
+   * application code may now be running.
+   */
   private resumeOrAdvance(): boolean {
     let by = Number.POSITIVE_INFINITY
     for (const waiter of this.waiters) {
@@ -208,10 +227,11 @@ export class Scheduler {
   }
 
   /**
-   * Advances time to `to`, or to an event that schedules a task.
+   * Advances time to `to`, or to an earlier event that schedules a task.
    *
    * An idle application still has timers, and the simulation cannot fast-forward in the short gaps
-   * between them. So once it is known to stay quiet, it is left behind and catches up in one step.
+   * between them. So once a lookahead shows that no subscribed event will occur, only the
+   * scheduler's clock advances, and the simulation later catches up in one step.
    */
   private advance(to: SimTime, deadline: SimTime): void {
     const { now } = this
@@ -226,7 +246,10 @@ export class Scheduler {
     else this.runSimulation(to)
   }
 
-  /** Returns the last time, up to `by`, before an event that has a listener. */
+  /**
+   * Runs a fork of the simulation to find the time just before its next subscribed event. Returns
+   * at most `by`.
+   */
   private lookAhead(by: SimTime): SimTime {
     const fork = this.lagging.fork()
     let eventAt: SimTime | undefined

@@ -7,7 +7,7 @@ import { PHONE_WIDTH, type Point } from '../layout.ts'
  */
 export interface RaftLayout {
   readonly width: number
-  /** More than the stage's height if the rows do not fit. */
+  /** Exceeds the height of the stage if the rows do not fit. */
   readonly height: number
   readonly isPhone: boolean
   readonly margin: number
@@ -74,8 +74,8 @@ export function layoutRaft({ width, height, machines, hasClients }: RaftStageInp
 }
 
 /**
- * Chooses the log indexes to show, in ascending order. Each member contributes its newest entries
- * in turn, so that one that lags behind is represented too. Periodic entries are left out.
+ * Chooses the log indexes to show, in ascending order. The members take turns contributing their
+ * newest entries, so that a lagging member is represented too. Periodic entries are omitted.
  */
 export function chooseColumns(
   members: readonly ObservedMember[],
@@ -94,9 +94,9 @@ export function chooseColumns(
 }
 
 /**
- * Routes a message between two rows, to the left of the machines. Requests run above the centre
- * of a row and responses below it. The label is at the receiver of a request and at the sender of
- * a response, which is the end that the messages of a broadcast do not share.
+ * Routes a message between two rows, to the left of the machines. Requests run above the centre of
+ * a row and responses below it. The label is at the receiver of a request and at the sender of a
+ * response, so that the labels of a broadcast do not overlap.
  */
 export function routeBetweenRows(
   { margin, nodeX, box, isPhone }: RaftLayout,

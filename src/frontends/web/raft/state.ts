@@ -6,26 +6,35 @@ import type { ObservedMember, ObservedMessage } from '../../../world/runtime/raf
 import { viewpoint } from '../machine-view.ts'
 import { currentFrame, playback, stepIndex } from '../state.ts'
 
-/** The view that the user chose for all steps. Null shows each step in its own view. */
+/** The view that the user chose for all steps, or null to show each step in its default view. */
 export const chosenView = signal<StageView | null>(null)
 /** The message that the inspector shows. */
 export const inspectedMessage = signal<ObservedMessage | null>(null)
 
 const currentStep = computed(() => playback.value.stops[stepIndex.value])
 
-/** The Raft view shows all members at once, which no single machine can see. */
+/**
+ * Whether the Raft view is available. It shows all members at once, so it is disabled in a single
+ * machine's viewpoint.
+ */
 export const hasRaftView = computed(() => playback.value.raft !== null && viewpoint.value === null)
 
 export const stageView = computed(() =>
   hasRaftView.value ? (chosenView.value ?? currentStep.value?.view ?? 'cluster') : 'cluster',
 )
 
-/** Switches the stage. Choosing the current step's own view returns to following the steps. */
+/**
+ * Switches the stage to a view. Choosing the current step's default view clears the choice, so that
+ * each step uses its default again.
+ */
 export function chooseView(view: StageView): void {
   if (hasRaftView.value) chosenView.value = view === currentStep.value?.view ? null : view
 }
 
-/** The frame before the current step, with which the view compares to highlight what is new. */
+/**
+ * The frame before the current step. The Raft view compares the current frame with this one to
+ * highlight changes.
+ */
 export const frameBeforeStep = computed(() => {
   const step = currentStep.value
   return step === undefined || step.isCollapsed ? undefined : playback.value.frames[step.first - 1]

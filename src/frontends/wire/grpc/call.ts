@@ -1,8 +1,8 @@
 // Serves gRPC to real clients on top of Node's HTTP/2 server.
 //
 // framing.ts splits each call's stream into messages, which protobuf.ts decodes for the upstream,
-// and responses go the opposite way. health.ts answers the gRPC health service. connection.ts and
-// pings.ts reproduce the connection-level behaviour of the upstream counterpart, grpc-go v1.33.3.
+// and responses go the opposite way. health.ts implements the gRPC health service. connection.ts
+// and pings.ts reproduce the connection-level behaviour of grpc-go v1.33.3, which etcd uses.
 
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2'
 import type { RpcStatus } from '../../../etcd/api/errors.ts'
@@ -216,7 +216,7 @@ class ServerCall {
     this.sendHeaders()
     stream.write(encodeGrpcFrames(this.output.splice(0)))
     if (this.exchange === undefined || stream.isPaused()) return
-    // More requests would only cause more responses.
+    // Stop reading while the client is slow, because more requests would only cause more responses.
     if (this.backpressure.check(stream, this.exchange))
       stream.pause().once('drain', () => stream.resume())
   }

@@ -27,9 +27,9 @@ const LAST_BIT = 0x80
  * connection immediately and without a GOAWAY frame, whereas Node sends one and sometimes keeps the
  * connection open.
  *
- * Finally, a client may cancel any number of calls. nghttp2 takes more than 1000 RST_STREAM frames
- * in a burst for an attack and drops the connection, and Node 20 cannot raise that limit. These
- * frames are therefore taken out of the input, and their streams are closed from this side.
+ * Finally, a client may cancel any number of calls. nghttp2 treats a burst of more than 1000
+ * RST_STREAM frames as an attack and drops the connection, and Node 20 cannot raise that limit.
+ * These frames are therefore removed from the input, and their streams are closed from this side.
  *
  * Source: etcd v3.4.23, clientv3/client.go, dial; grpc-go v1.33.3,
  * internal/transport/http2_server.go, HandleStreams.
@@ -38,15 +38,20 @@ export class GrpcConnection extends Duplex {
   /** Number of DATA and HEADERS frames sent. */
   responseFrames = 0
   private readonly socket: Socket
-  /** The start of an incoming frame that cannot be judged until more of it arrives. */
+  /**
+   * The start of an incoming frame, buffered until enough of the frame has arrived to inspect it.
+   */
   private heldInput: Buffer = Buffer.alloc(0)
   /** Incoming bytes to pass on before the next frame starts. */
   private inputRemainder = PREFACE_BYTES
   private readonly streams = new Map<number, ServerHttp2Stream>()
-  /** The ID of the last stream that the client opened, and of the last that Node announced. */
+  /**
+   * The ID of the last stream that the client opened, and of the last stream for which Node emitted
+   * `stream`.
+   */
   private lastOpenedId = 0
   private lastAnnouncedId = 0
-  /** Streams that were cancelled before Node announced them. */
+  /** The IDs of streams that were cancelled before Node emitted `stream` for them. */
   private readonly cancelledEarly = new Set<number>()
 
   /**
@@ -65,7 +70,7 @@ export class GrpcConnection extends Duplex {
     socket.on('close', () => this.destroy())
   }
 
-  /** Follows the streams of the session that runs on this connection. */
+  /** Tracks the streams of the HTTP/2 session that runs on this connection. */
   attach(session: ServerHttp2Session): void {
     session.on('stream', (stream) => {
       const id = stream.id ?? 0

@@ -21,7 +21,8 @@ export class GrpcFrameDecoder {
 
   /**
    * @param encoding The call's `grpc-encoding` header.
-   * @param getMaxBytes Returns the size limit of a message. Called only for large ones.
+   * @param getMaxBytes Returns the size limit of a message. Called only for messages larger than
+   *   `ALWAYS_ACCEPTED_BYTES`.
    */
   constructor(encoding: string | undefined, getMaxBytes = () => Number.POSITIVE_INFINITY) {
     this.getMaxBytes = getMaxBytes

@@ -19,7 +19,7 @@ import {
 
 type Fields = Record<string, unknown>
 
-/** A writer is reused, because growing a new one's buffer costs more than encoding. */
+/** A writer to reuse, because growing a new writer's buffer costs more than encoding a message. */
 let spareWriter: BinaryWriter | undefined
 const MAX_SPARE_BYTES = 1024 * 1024
 
@@ -61,7 +61,10 @@ const encodeUid = memoize((id: string) => new BinaryWriter().uint64(toUint64(id)
 
 const MAX_INT64 = 2n ** 63n - 1n
 
-/** A number cannot hold the highest int64 exactly, and rounds it up to 2^63. */
+/**
+ * Converts an integer to its unsigned 64-bit form. A JavaScript number cannot hold the maximum
+ * int64 and rounds it up to 2^63, so 2^63 stands for that maximum.
+ */
 const toUint64 = (value: number | string): bigint =>
   value === 2 ** 63 ? MAX_INT64 : BigInt.asUintN(64, BigInt(value))
 
@@ -85,7 +88,7 @@ export function decodeMessage<N extends MessageName>(
   }
 }
 
-/** Throws if the input is malformed. */
+/** Decodes protobuf messages. Its methods throw if the input is malformed. */
 class Decoder {
   private readonly bytes: Buffer
   private readonly reader: BinaryReader
@@ -95,7 +98,10 @@ class Decoder {
     this.reader = new BinaryReader(bytes)
   }
 
-  /** Reads up to `end` into `message`, which has the fields of any earlier occurrence. */
+  /**
+   * Reads fields up to the offset `end` and merges them into `message`, which may hold the fields
+   * of an earlier occurrence of the same message.
+   */
   readFields(name: MessageName, message: Fields, end: number, depth: number): Fields {
     if (depth > MAX_MESSAGE_DEPTH) throw new Error('message is nested too deeply')
     const [fields, oneof] = [fieldsOf(name), ONEOFS[name]]
@@ -170,7 +176,9 @@ class Decoder {
     }
   }
 
-  /** Go truncates the field number to 32 bits, where `BinaryReader.tag` would throw. */
+  /**
+   * Reads a tag. Go truncates the field number to 32 bits, whereas `BinaryReader.tag` would throw.
+   */
   private readTag(): readonly [number: number, wireType: WireType] {
     const tag = this.readSmallVarint()
     if (typeof tag === 'number') return [tag >> 3, tag & 7]
@@ -184,13 +192,18 @@ class Decoder {
     return end
   }
 
-  /** Avoids a BigInt for a varint of one byte, as most tags and lengths are. */
+  /**
+   * Reads a varint. A one-byte varint, as most tags and lengths are, is returned as a number to
+   * avoid a BigInt.
+   */
   private readSmallVarint(): number | bigint {
     const { reader } = this
     return (this.bytes[reader.pos] ?? 0) < 0x80 ? reader.uint32() : BigInt(reader.uint64())
   }
 
-  /** Skips an unknown field. A group ends at any end tag, whatever its number. */
+  /**
+   * Skips an unknown field. A group ends at any end-group tag, whatever that tag's field number.
+   */
   private skip(first: WireType, end: number): void {
     const { reader } = this
     let openGroups = 0
