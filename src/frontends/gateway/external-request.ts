@@ -1,7 +1,7 @@
 import {
   maxMessageBytesOn,
-  type Received,
   type RequestChunk,
+  type ResponseProgress,
   type Upstream,
   type UpstreamRequest,
 } from '../wire/upstream.ts'
@@ -15,7 +15,7 @@ export interface ExternalRequest {
   readonly path: string
   /** True for a watch or stream, which is not expected to complete. */
   readonly isWatch: boolean
-  received: Received
+  received: ResponseProgress
   /** Resets the client's connection, for example because the simulation was reset. */
   readonly abort: () => void
 }

@@ -6,7 +6,8 @@ import type { UpstreamRequest } from '../wire/upstream.ts'
  * Matches the paths whose responses contain URLs: member lists, and `/new` on the discovery
  * service.
  */
-const LISTS_URLS = /^\/(?:v3(?:beta)?\/cluster\/|v[12]\/(?:admin\/)?(?:members|machines)\b|new\b)/
+const PATHS_WITH_URLS =
+  /^\/(?:v3(?:beta)?\/cluster\/|v[12]\/(?:admin\/)?(?:members|machines)\b|new\b)/
 
 /**
  * Wraps a request so that the simulated URLs in its response's member list or redirect are replaced
@@ -28,7 +29,7 @@ export function withRealUrls(
       },
     }
   }
-  if (!LISTS_URLS.test(request.path)) {
+  if (!PATHS_WITH_URLS.test(request.path)) {
     return {
       ...submitted,
       onEvent(event) {

@@ -44,7 +44,7 @@ export class Router {
       const { host, addresses, port, mode } = listener
       if (mode === 'refusing' || mode === 'absent') return []
       const isClientPort = port === findClientPort(run, open, host)
-      const tls = this.tlsOf(run, host, listener, isClientPort)
+      const tls = this.chooseTlsMode(run, host, listener, isClientPort)
       if (addressing.kind === 'loopback') {
         return addresses
           .filter(isLoopbackAddress)
@@ -65,7 +65,7 @@ export class Router {
     const listener = open.find(
       (candidate) => candidate.host === host && candidate.port === clientPort,
     )
-    const scheme = this.tlsOf(run, host, listener, true) === 'off' ? 'http' : 'https'
+    const scheme = this.chooseTlsMode(run, host, listener, true) === 'off' ? 'http' : 'https'
     if (addressing.kind === 'ports') {
       const port = addressing.ports.get(host)?.port ?? 0
       return `${scheme}://${joinHostPort(addressing.advertiseHost, port)}`
@@ -101,7 +101,7 @@ export class Router {
    * Returns the TLS mode of a route. If the simulated port is closed or accepts both schemes, the
    * scheme of the member's advertised URL decides.
    */
-  private tlsOf(
+  private chooseTlsMode(
     run: Simulation,
     host: string,
     listener: OpenPort | undefined,

@@ -26,13 +26,13 @@ export class TlsTerminator {
     this.trustedCa = trustedCa
     this.hosts = hosts
     if (cert !== undefined && key !== undefined) {
-      checkPem('The certificate and key', () => createSecureContext({ cert, key }))
-      checkPem('The certificate', () => new X509Certificate(cert))
+      validatePem('The certificate and key', () => createSecureContext({ cert, key }))
+      validatePem('The certificate', () => new X509Certificate(cert))
       this.keyPair = { cert, key }
     } else if (cert !== undefined || key !== undefined) {
       throwBadTls('A certificate and its key must be given together.')
     }
-    if (trustedCa !== undefined) checkPem('The trusted CA', () => new X509Certificate(trustedCa))
+    if (trustedCa !== undefined) validatePem('The trusted CA', () => new X509Certificate(trustedCa))
   }
 
   /** The server certificate in PEM format. */
@@ -68,7 +68,7 @@ export class TlsTerminator {
   }
 }
 
-function checkPem(subject: string, parse: () => unknown): void {
+function validatePem(subject: string, parse: () => unknown): void {
   try {
     parse()
   } catch (thrown) {

@@ -117,7 +117,7 @@ export function toAppSpec(
     finishes,
     restarts,
     restartsOnExit,
-    lingers: true,
+    staysAliveWhenFinished: true,
   }
   if (typeof app !== 'function') {
     const file = findEntry(app)

@@ -27,12 +27,12 @@ const BOOTSTRAPS = {
     file: 'new-cluster.cloud-config.yaml',
     // Boots are staggered: a member that registers while another is still bootstrapping the cluster
     // waits a long time.
-    boots: seconds(4),
+    bootIntervalUs: seconds(4),
   },
   '3.x': {
     token: '6a28e078895c5ec737174db2419bb2f3',
     file: 'new-cluster.butane.yaml',
-    boots: 0,
+    bootIntervalUs: 0,
   },
 } as const
 
@@ -85,7 +85,9 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
       duration: '1h',
     })
   }
-  const { token, file, boots } = hasV3Api(etcdVersion) ? BOOTSTRAPS['3.x'] : BOOTSTRAPS['0.4']
+  const { token, file, bootIntervalUs } = hasV3Api(etcdVersion)
+    ? BOOTSTRAPS['3.x']
+    : BOOTSTRAPS['0.4']
   const userData = readFileSync(join(PACKAGE_FOLDER, 'scenarios/user-data', file), 'utf8')
   return scenario({
     title: `A cluster of ${size}`,
@@ -98,7 +100,7 @@ function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
     machines: Array.from({ length: size }, (_, index) => ({
       name: `m${index + 1}`,
       'private-ipv4': `10.10.10.${index + 1}`,
-      'boot-at': `${index * boots}us`,
+      'boot-at': `${index * bootIntervalUs}us`,
       'user-data': userData,
     })),
     duration: '1h',

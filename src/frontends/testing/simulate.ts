@@ -225,7 +225,7 @@ function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime 
   const hosts = new Hosts(scheduler)
   const timeline = new Timeline(scheduler)
   const network = new AppNetwork(scheduler, hosts, timeline)
-  const runtime = { scheduler, hosts, timeline, network, echoes: echo }
+  const runtime = { scheduler, hosts, timeline, network, echoesOutput: echo }
   confineGlobals(runtime)
   return runtime
 }

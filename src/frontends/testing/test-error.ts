@@ -23,7 +23,11 @@ export function describeError(error: Error, message: string, frames: string): Te
     'actual' in compared
       ? { expected: formatValue(compared.expected), received: formatValue(compared.actual) }
       : {}
-  return { message: stripVTControlCharacters(message).trim(), ...values, location: locate(frames) }
+  return {
+    message: stripVTControlCharacters(message).trim(),
+    ...values,
+    location: findSourceLocation(frames),
+  }
 }
 
 const formatValue = (value: unknown): string => inspect(value, { depth: 4, breakLength: 48 })
@@ -32,7 +36,7 @@ const formatValue = (value: unknown): string => inspect(value, { depth: 4, break
  * Returns the source location of the first stack frame outside libraries, or null if its file
  * cannot be read.
  */
-function locate(frames: string): TestError['location'] {
+function findSourceLocation(frames: string): TestError['location'] {
   const frame = frames
     .split('\n')
     .find((text) => /:\d+:\d+\)?$/.test(text) && !/node_modules|node:/.test(text))

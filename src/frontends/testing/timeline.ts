@@ -13,7 +13,7 @@ export interface TimelineRow {
 }
 
 /** The number of most recent rows of each kind that a failure report shows. */
-const SHOWN: Readonly<Record<TimelineRow['kind'], number>> = {
+const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   fault: Number.POSITIVE_INFINITY,
   cluster: 3,
   process: 6,
@@ -66,7 +66,7 @@ export class Timeline {
 
   /** Formats the rows that best explain a failure or, with `isComplete`, all of them. */
   format(isComplete: boolean): readonly string[] {
-    const left = { ...SHOWN }
+    const left = { ...MAX_SHOWN_ROWS }
     const shown = this.rows
       .toReversed()
       .filter(({ kind }) => {

@@ -286,7 +286,10 @@ export class World {
         await sleep(toDuration(RETRY_INTERVAL_US))
       }
     }
-    const spec = { ...this.createSpec('operator', retry, {}, 'on-return'), lingers: false }
+    const spec = {
+      ...this.createSpec('operator', retry, {}, 'on-return'),
+      staysAliveWhenFinished: false,
+    }
     return this.runClients([spec], withinUs, (unfinished) => {
       const text = `did not hold within ${formatDuration(withinUs)}`
       this.parts.runtime.timeline.add('failed', 'operator', `eventually() ${text}`)

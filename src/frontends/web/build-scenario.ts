@@ -10,7 +10,7 @@ import { parseShellCommand } from '../../harness/scenario/shell-command.ts'
 import { mapTimes } from '../../harness/scenario/timing.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { commandOf } from './commands.ts'
+import { toShellCommand } from './commands.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import { type Fault, faultToAction, isMemberChange, WEEK_US } from './fault.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
@@ -40,7 +40,7 @@ export function readSavedRun({ trace, file, scenarioName }: RunSpec): SavedRun |
 }
 
 /** Returns the text of the scenario file. */
-export function scenarioTextOf(spec: RunSpec, library: ScenarioLibrary): string {
+export function readScenarioText(spec: RunSpec, library: ScenarioLibrary): string {
   const { scenarioName, edits, trace } = spec
   const edited = edits[SCENARIO_FILE]
   if (edited !== undefined) return edited
@@ -81,7 +81,7 @@ function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
     return text === undefined ? undefined : encodeDocument(text)
   }
   const file = spec.file ?? spec.scenarioName
-  const scenario = parseScenario(scenarioTextOf(spec, library), { file, read, readBytes })
+  const scenario = parseScenario(readScenarioText(spec, library), { file, read, readBytes })
   // Restore the fuzz options of a saved fuzz run. Only in a fuzz run can a known upstream bug make
   // a failure expected.
   const fuzz = parseFuzzName(saved?.scenario.file ?? '')
@@ -98,7 +98,7 @@ function withFaults(scenario: Scenario, faults: readonly Fault[]): Scenario {
   const { fuzz: _, ...fixed } = scenario
   let result: Scenario = fixed
   for (const [position, fault] of faults.entries()) {
-    const command = commandOf(fault, position, scenario.etcdVersion)
+    const command = toShellCommand(fault, position, scenario.etcdVersion)
     const actions =
       command === undefined ? toActions(fault, result) : parseShellCommand(command, result)
     result =

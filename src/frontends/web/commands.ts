@@ -25,7 +25,7 @@ const COMMAND_EVENT_KINDS = new Set([
 ])
 
 /** Returns the command that a fault runs, with a request ID. Undefined if it runs none. */
-export function commandOf(
+export function toShellCommand(
   fault: Fault,
   position: number,
   version: EtcdVersion,
@@ -57,7 +57,9 @@ export function collectResults(
   if (faults.length === 0) return []
   const outcomes = collectOutcomes(run.trace.of(REQUEST_EVENT_KINDS))
   return faults.map((fault, position) => {
-    const outcome = outcomes.get(commandOf(fault, position, run.scenario.etcdVersion)?.id ?? '')
+    const outcome = outcomes.get(
+      toShellCommand(fault, position, run.scenario.etcdVersion)?.id ?? '',
+    )
     if (outcome === undefined) return null
     const { failure } = outcome
     const output = failure === null ? readOutput(outcome).trimEnd() : formatNoResponse(failure)
@@ -83,7 +85,7 @@ export function collectCommands(
 ): CommandLog {
   const commands = new Map(
     faults
-      .flatMap((fault, position) => commandOf(fault, position, scenario.etcdVersion) ?? [])
+      .flatMap((fault, position) => toShellCommand(fault, position, scenario.etcdVersion) ?? [])
       .map((command) => [command.id, command]),
   )
   const printed = new Map<string, string>()

@@ -34,7 +34,7 @@ export function showFailure(failure: ShownFailure): void {
  * Sets the initial view of a newly opened run: the controls of a sandbox, or else the first
  * failure.
  */
-export function showStart(): void {
+export function showInitialView(): void {
   const [first] = highlightedFailures.value
   if (sandbox.value !== undefined) {
     seek(lastFrameOf(currentRun.value))

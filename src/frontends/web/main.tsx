@@ -20,7 +20,7 @@ import { Dock, visibleTabs } from './dock/dock.tsx'
 import { JournalText } from './dock/journal-text.tsx'
 import { SandboxOpener } from './dock/sandbox-panel.tsx'
 import { isGeneratedScenario } from './documents.ts'
-import { showStart } from './failures.ts'
+import { showInitialView } from './failures.ts'
 import { Dialogs, Header } from './header.tsx'
 import { installFocusRecovery } from './keep-focus.ts'
 import { viewpoint } from './machine-view.ts'
@@ -130,7 +130,7 @@ function open(hash: string): boolean {
 
 /** Restores the tab, the selected machine and the viewpoint from the URL, ignoring unknown names. */
 async function restoreSelection(urlState: UrlState): Promise<void> {
-  if (urlState.seq === 0) showStart()
+  if (urlState.seq === 0) showInitialView()
   chosenView.value = urlState.view
   const shown = visibleTabs().find((name) => name === urlState.tab)
   if (shown !== undefined) activeTab.value = shown

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { Issue } from '../../base/errors.ts'
 import { SCENARIO_FILE, scenarioNameOf } from './documents.ts'
-import { showStart } from './failures.ts'
+import { showInitialView } from './failures.ts'
 import { load } from './player.ts'
 import type { RunSpec } from './run-spec.ts'
 import { activeTab, defaultRunSpec, issues, openDialog, runSpec } from './state.ts'
@@ -38,7 +38,7 @@ export async function openRun(spec: RunSpec): Promise<boolean> {
   if (!confirmLoaded(spec)) return false
   // Leave the Config tab, whose editor would still show the previous text.
   if (activeTab.value === 'config') activeTab.value = 'journal'
-  showStart()
+  showInitialView()
   return true
 }
 

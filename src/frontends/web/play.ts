@@ -11,7 +11,7 @@ import { lintDocument } from '../../harness/scenario/lint-document.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { SHELL_COMMAND_LABEL } from '../../harness/scenario/shell-command.ts'
 import { isV3Registry } from '../../world/runtime/config.ts'
-import { scenarioTextOf } from './build-scenario.ts'
+import { readScenarioText } from './build-scenario.ts'
 import { type CommandResult, collectCommands, collectResults, withJournalRows } from './commands.ts'
 import { SCENARIO_FILE } from './documents.ts'
 import { type Execution, execute } from './execute.ts'
@@ -97,7 +97,7 @@ function toPlaygroundRun(
 ): PlaygroundRun {
   const { run, simulation, saved, isTruncated } = execution
   const { faults, edits, bugs = [] } = spec
-  const text = scenarioTextOf(spec, library)
+  const text = readScenarioText(spec, library)
   const isLesson =
     text === library.scenarios[spec.scenarioName] && spec.file === undefined && bugs.length === 0
   const applicationLog = saved?.applicationLog ?? []

@@ -68,17 +68,17 @@ export function nextStep(): void {
 export function togglePlayback(): void {
   if (loadingScenario.value !== null) return
   const isOver = (): boolean => cursor.value === playback.value.frames.length - 1
-  const playOn = (): void => {
+  const playNextStep = (): void => {
     const known = violations.value.length
     advance(true, () => {
       if (isOver() || violations.value.length > known) seek(cursor.value)
-      else timer = window.setTimeout(playOn, REST_MS / speed.value)
+      else timer = window.setTimeout(playNextStep, REST_MS / speed.value)
     })
   }
   if (isPlaying.value) seek(cursor.value)
   else {
     if (isOver()) seek(0)
-    playOn()
+    playNextStep()
   }
 }
 

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 import { Backpressure } from './backpressure.ts'
 import { resetSocket } from './reset-socket.ts'
-import type { Received, Upstream } from './upstream.ts'
+import type { ResponseProgress, Upstream } from './upstream.ts'
 
 /**
  * Bytes of a request body beyond this limit are read and discarded. Go's server reads 10 MiB plus
@@ -70,7 +70,7 @@ function toHeaderList({ rawHeaders }: IncomingMessage): HeaderList {
   return headers
 }
 
-function writeResponseEvent(event: TraceEvent, response: ServerResponse): Received {
+function writeResponseEvent(event: TraceEvent, response: ServerResponse): ResponseProgress {
   switch (event.kind) {
     case 'client.head':
       writeHead(response, event.status, event.headers)

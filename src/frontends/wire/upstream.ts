@@ -23,7 +23,7 @@ export function maxMessageBytesOn(run: Simulation, machine: string): number {
 }
 
 /** How much of a response has arrived. `all` is also the state after a failure or disconnect. */
-export type Received = 'none' | 'head' | 'all'
+export type ResponseProgress = 'none' | 'head' | 'all'
 
 type RawRequestAction = Extract<Action, { readonly kind: 'raw-request' }>
 
@@ -38,7 +38,7 @@ export interface UpstreamRequest {
    * Handles a `client.*` event of the request. May throw, because Node rejects some headers that a
    * simulated server can send; the upstream then calls `reset`.
    */
-  readonly onEvent: (event: TraceEvent) => Received
+  readonly onEvent: (event: TraceEvent) => ResponseProgress
   /** Resets the client's connection. */
   readonly reset: () => void
 }

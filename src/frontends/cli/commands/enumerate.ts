@@ -195,7 +195,7 @@ function formatProblem(
     .flatMap(({ at, action }) => serializeStep(context, { at, actions: [action] }))
   return [
     ...head,
-    ...groups.slice(0, MAX_LISTED).map(formatWindow),
+    ...groups.slice(0, MAX_LISTED).map(formatRunGroup),
     ...(groups.length > MAX_LISTED
       ? [`  and ${groups.length - MAX_LISTED} more combinations`]
       : []),
@@ -205,7 +205,7 @@ function formatProblem(
 }
 
 /** Formats runs with the same faults, such as `crash m1: 2 runs, from http.requested on m1 at 1.2s`. */
-function formatWindow(findings: readonly EnumerationFinding[]): string {
+function formatRunGroup(findings: readonly EnumerationFinding[]): string {
   const faults = findings[0]?.faults ?? []
   const [first, last] = [faults[0], findings.at(-1)?.faults[0]].map((fault) => {
     return fault === undefined

@@ -39,12 +39,12 @@ export function mergeReportsCommand(
   { allowIncomplete = false, reporter }: MergeReportsOptions,
   terminal: Terminal,
 ): ExitCode {
-  const parts = paths.flatMap(readParts)
+  const parts = paths.flatMap(readResumeFiles)
   if (parts.length === 0) throwNoResults(paths)
   const jobs = mergeJobs(parts)
   const all = [...new Set(jobs.flatMap(({ runs }) => runs))].sort(byFileAndSeed)
   const invalidFiles = [...new Set(jobs.flatMap(({ plan }) => plan.invalidFiles))]
-  const gaps = jobs.flatMap(formatGap)
+  const gaps = jobs.flatMap(formatMissingRuns)
   const failed = all.filter((run) => !hasExpectedOutcome(run))
   const expectedFailures = all.filter(({ verdict }) => verdict === 'expected-failure').length
   const lines = [
@@ -82,7 +82,7 @@ function renderHtml(
  * Reads the resume files at a path. In a directory, other NDJSON files such as traces are skipped.
  * A file that is named directly must contain a plan.
  */
-function readParts(path: string): readonly ResumeContent[] {
+function readResumeFiles(path: string): readonly ResumeContent[] {
   const parts = findResultFiles(path)
     .map((file) => parseResumeFile(readFileSync(file, 'utf8')))
     .filter(({ plans }) => plans.length > 0)
@@ -112,7 +112,7 @@ const isInBatch = ({ input, seeds }: PlannedBatch, run: RunRecord): boolean =>
   (typeof seeds === 'string' ? seeds === run.seed : includesSeed(seeds, run.seed))
 
 /** Describes the runs of a job that have no result. Returns no lines if the job is complete. */
-function formatGap({ plan, shards, runs }: MergedJob): readonly string[] {
+function formatMissingRuns({ plan, shards, runs }: MergedJob): readonly string[] {
   // A scenario that was named twice has two batches, but one result for each seed.
   const batches = [...new Map(plan.batches.map((batch) => [JSON.stringify(batch), batch])).values()]
   const planned = batches.reduce((sum, batch) => sum + countRuns(batch), 0)

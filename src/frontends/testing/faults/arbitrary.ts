@@ -103,12 +103,13 @@ export class FaultListArbitrary extends fc.Arbitrary<readonly EncodedFault[]> {
     // connection, and the next fault is triggered by the first stream that is opened afterwards.
     const withFollowUp = fc.tuple(some, fc.nat()).map(([list, random]) => {
       const first = list.at(-2)
-      const breaks = breakingChoices[random % breakingChoices.length]
-      const follows = followUpChoices[random % followUpChoices.length]
-      if (first === undefined || breaks === undefined || follows === undefined) return list
+      const breakingChoice = breakingChoices[random % breakingChoices.length]
+      const followUpChoice = followUpChoices[random % followUpChoices.length]
+      if (first === undefined || breakingChoice === undefined || followUpChoice === undefined)
+        return list
       return list
-        .with(-2, { ...first, choice: breaks, trigger: 0 })
-        .with(-1, { ...first, choice: follows, trigger: ON_STREAM, nth: 1 })
+        .with(-2, { ...first, choice: breakingChoice, trigger: 0 })
+        .with(-1, { ...first, choice: followUpChoice, trigger: ON_STREAM, nth: 1 })
     })
     this.lists = fc.oneof(some, some, withFollowUp)
   }

@@ -12,7 +12,7 @@ import {
   FAULT_KINDS,
   type FaultKind,
   type FaultKindSpec,
-  roleOf,
+  targetRoleOf,
 } from './kinds.ts'
 
 /** Options of `faults`. */
@@ -105,17 +105,17 @@ export function faults(
   // Half of a kind's weight goes to the application hosts and half to the other hosts, if the kind
   // applies to both groups.
   const weightedChoices = choices.flatMap(({ kind, host, spec }, index) => {
-    const rivals = choices.filter((other) => other.kind === kind)
-    const alike = rivals.filter(
+    const sameKind = choices.filter((other) => other.kind === kind)
+    const sameGroup = sameKind.filter(
       (other) => appHosts.includes(other.host) === appHosts.includes(host),
     )
-    const sides = alike.length === rivals.length ? 1 : 2
-    return Array<number>(Math.ceil((spec.weight * CHOICES_PER_WEIGHT) / sides / alike.length)).fill(
-      index,
-    )
+    const groupCount = sameGroup.length === sameKind.length ? 1 : 2
+    return Array<number>(
+      Math.ceil((spec.weight * CHOICES_PER_WEIGHT) / groupCount / sameGroup.length),
+    ).fill(index)
   })
-  const indexesOf = (holds: (choice: Choice, index: number) => boolean) =>
-    choices.flatMap((choice, index) => (holds(choice, index) ? [index] : []))
+  const indexesOf = (matches: (choice: Choice, index: number) => boolean) =>
+    choices.flatMap((choice, index) => (matches(choice, index) ? [index] : []))
   const arbitrary = new FaultListArbitrary({
     weightedChoices,
     breakingChoices: weightedChoices.filter((index) => choices[index]?.spec.breaksConnections),
@@ -156,7 +156,7 @@ export function listFaultsAtCall(nth: number, options: FaultOptions): readonly F
         at: '0s',
         on: { step, nth },
         ...(isInstant ? {} : { duration }),
-        action: createAction(roleOf(spec), 1),
+        action: createAction(targetRoleOf(spec), 1),
       },
     ]
   })
@@ -198,7 +198,7 @@ function decode(fault: EncodedFault & Choice, keepQuorum: boolean): Fault {
     at: toDuration(ms(at)),
     ...(trigger === undefined ? {} : { on: { ...trigger, nth } }),
     ...(spec.isInstant ? {} : { duration: toDuration(ms(duration)) }),
-    action: spec.createAction(trigger === undefined ? host : roleOf(spec), strength / 1000),
+    action: spec.createAction(trigger === undefined ? host : targetRoleOf(spec), strength / 1000),
   }
 }
 
@@ -213,12 +213,14 @@ function limitToMinority<F extends EncodedFault & Choice>(
   minority: number,
   appHosts: readonly string[],
 ): readonly F[] {
-  const harms = ({ spec, host }: F) => !spec.keepsQuorum && !appHosts.includes(host)
+  const affectsQuorum = ({ spec, host }: F) => !spec.keepsQuorum && !appHosts.includes(host)
   const overlap = (a: F, b: F) => ms(a.at) <= recoveredAt(b) && ms(b.at) <= recoveredAt(a)
   const kept: F[] = []
   for (const fault of list) {
-    const concurrent = [fault, ...kept.filter((other) => overlap(fault, other))].filter(harms)
-    if (!harms(fault) || new Set(concurrent.map(({ host }) => host)).size <= minority)
+    const concurrent = [fault, ...kept.filter((other) => overlap(fault, other))].filter(
+      affectsQuorum,
+    )
+    if (!affectsQuorum(fault) || new Set(concurrent.map(({ host }) => host)).size <= minority)
       kept.push(fault)
   }
   return kept

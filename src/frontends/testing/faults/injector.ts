@@ -69,7 +69,7 @@ const APP_FAULTS: Readonly<
     }
   },
   'pause-app': ({ apps, host }) => apps.pause(host),
-  'kill-app': ({ apps, host }) => apps.holdDown(host),
+  'kill-app': ({ apps, host }) => apps.killUntilReleased(host),
   compact: ({ maintenance }) => void maintenance.compact(),
   'replace-member': ({ maintenance, host }) => maintenance.replaceMember(host),
 }

@@ -185,5 +185,5 @@ export const DEFAULT_FAULT_KINDS = FAULT_KINDS.filter(
 )
 
 /** Returns which side of the triggering call is the target of a fault of this kind. */
-export const roleOf = ({ on }: FaultKindSpec): 'caller' | 'callee' =>
+export const targetRoleOf = ({ on }: FaultKindSpec): 'caller' | 'callee' =>
   on === 'etcd' ? 'callee' : 'caller'

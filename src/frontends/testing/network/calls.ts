@@ -38,7 +38,7 @@ export class Calls {
   /** Pending faults. Each is removed once it has affected one response. */
   readonly responseFaults = new Set<ResponseFault>()
   private readonly scheduler: Scheduler
-  private readonly answered = new WeakSet<Call>()
+  private readonly responded = new WeakSet<Call>()
 
   constructor(scheduler: Scheduler) {
     this.scheduler = scheduler
@@ -59,17 +59,17 @@ export class Calls {
    * the response, or else its delay.
    */
   respond(call: Call): 'lost' | Micros {
-    let fate: ReturnType<ResponseFault>
+    let faultEffect: ReturnType<ResponseFault>
     for (const fault of this.responseFaults) {
-      fate = fault(call)
-      if (fate === undefined) continue
+      faultEffect = fault(call)
+      if (faultEffect === undefined) continue
       this.responseFaults.delete(fault)
       break
     }
-    if (fate === 'lost' || this.answered.has(call)) return fate ?? 0
-    this.answered.add(call)
+    if (faultEffect === 'lost' || this.responded.has(call)) return faultEffect ?? 0
+    this.responded.add(call)
     for (const listener of this.listeners) listener('response', call)
-    return fate ?? 0
+    return faultEffect ?? 0
   }
 
   /**
@@ -85,8 +85,8 @@ export class Calls {
       left -= 1
       if (left > 0) return
       this.listeners.delete(listener)
-      const fate = effect.kind === 'lost' ? 'lost' : effect.byUs
-      this.responseFaults.add((answered) => (answered === call ? fate : undefined))
+      const faultEffect = effect.kind === 'lost' ? 'lost' : effect.byUs
+      this.responseFaults.add((other) => (other === call ? faultEffect : undefined))
     }
     this.listeners.add(listener)
   }

@@ -42,7 +42,7 @@ export class AppNetwork {
     this.timeline = timeline
     this.calls = new Calls(scheduler)
     hosts.onPowerOff((host) => {
-      for (const socket of this.sockets) if (socket.local.host === host) socket.vanish()
+      for (const socket of this.sockets) if (socket.local.host === host) socket.closeSilently()
     })
   }
 
@@ -133,14 +133,14 @@ export class AppNetwork {
       at: Math.max(this.scheduler.now, startedAt + delay + path.drawTransit()),
       isCancelled: () => client.isClosed,
       run: () => {
-        const isAnswered = path.delivers() && this.answerSyn(client)
-        if (!isAnswered) this.sendSyn(client, startedAt, attempt + 1)
+        const hasResponse = path.delivers() && this.respondToSyn(client)
+        if (!hasResponse) this.sendSyn(client, startedAt, attempt + 1)
       },
     })
   }
 
   /** Accepts or refuses a connection. Returns false if the client gets no response. */
-  private answerSyn(client: TcpSocket): boolean {
+  private respondToSyn(client: TcpSocket): boolean {
     const { local, remote } = client
     const target = { host: remote.address, port: remote.port }
     const outcome = this.scheduler.simulation.reachability(local.host, target)

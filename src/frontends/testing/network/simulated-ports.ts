@@ -219,11 +219,11 @@ export class SimulatedPorts {
     const { call, upstream } = request
     if (event.kind === 'client.head') request.status = event.status
     if (event.kind !== 'client.chunk') return 0
-    const fate = network.calls.respond(call)
+    const faultEffect = network.calls.respond(call)
     const { text, isFailure } = describeResponse(call, request.status, event)
     const row = `${describeCall(call, upstream.request.body)}: ${text}`
-    if (fate === 'lost') timeline.add('failed', call.caller, `${row} (the response is lost)`)
+    if (faultEffect === 'lost') timeline.add('failed', call.caller, `${row} (the response is lost)`)
     else timeline.add(isFailure ? 'failed' : 'call', call.caller, row)
-    return fate
+    return faultEffect
   }
 }

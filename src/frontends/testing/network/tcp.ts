@@ -116,7 +116,7 @@ export class TcpSocket {
   }
 
   /** Closes the socket without notifying the peer, as a power loss does. */
-  vanish(): void {
+  closeSilently(): void {
     this.outbox = []
     this.markClosed()
   }
@@ -128,7 +128,7 @@ export class TcpSocket {
   fail(code: TcpError, resets = false): void {
     const { listener } = this
     if (resets) this.reset()
-    else this.vanish()
+    else this.closeSilently()
     listener?.error(code)
   }
 

@@ -7,7 +7,7 @@ import { transform } from 'sucrase'
 
 /** The parameter `__esm` of a compiled module. */
 export interface ModuleContext {
-  /** The namespaces of the static imports, in the order of `Rewritten.imports`. */
+  /** The namespaces of the static imports, in the order of `RewrittenModule.imports`. */
   readonly imports: readonly object[]
   readonly meta: object
   import(specifier: string | URL): Promise<object>
@@ -21,7 +21,7 @@ export interface ModuleRequest {
   readonly isStarExport: boolean
 }
 
-interface Rewritten {
+interface RewrittenModule {
   readonly body: string
   readonly imports: readonly ModuleRequest[]
 }
@@ -52,7 +52,7 @@ export function rewriteScript(source: string, file: string): string | undefined 
   return hasModuleSyntax ? undefined : applyEdits(source, found.map(editImport))
 }
 
-export function rewriteEsModule(source: string, file: string): Rewritten {
+export function rewriteEsModule(source: string, file: string): RewrittenModule {
   const [found, exported] = parse(source, file)
   const statics = found.filter(isStatic)
   const declarations = statics.map(({ importStart, start }, index) => {

@@ -30,7 +30,7 @@ export function shimHttp2(): void {
       }
       const stream = real(headers, options) as ClientHttp2Stream
       const describeCall = () => `${headers?.[':path']} to ${socket && backendOf(socket)?.peerName}`
-      own(process, stream, { describeCall })
+      destroyOnExit(process, stream, { describeCall })
       return stream
     },
   )
@@ -54,7 +54,7 @@ export function shimHttp2(): void {
 export function trackServerSessions(process: AppProcess, server: Server): void {
   server.on('session', (session: Http2Session) => {
     trackSession(process, session)
-    session.on('stream', (stream: Http2Stream) => own(process, stream))
+    session.on('stream', (stream: Http2Stream) => destroyOnExit(process, stream))
   })
 }
 
@@ -99,11 +99,11 @@ function trackSession(process: AppProcess, session: Http2Session): void {
     if (isReady || socket === undefined || socket.connecting) return undefined
     return `gRPC or other calls, waiting for the HTTP/2 handshake with ${backendOf(socket)?.peerName}`
   }
-  own(process, session, { describeCall })
+  destroyOnExit(process, session, { describeCall })
 }
 
 /** Destroys a session or stream when its process ends, since Node would never free it otherwise. */
-function own(
+function destroyOnExit(
   process: AppProcess,
   resource: EventEmitter & { destroy(): void },
   extra: Pick<Handle, 'describeCall'> = {},

@@ -156,7 +156,7 @@ class ModuleRegistry {
     void steps.next()
     const stars = dependencies.filter((_, index) => imports[index]?.isStarExport)
     const exportStar = ({ namespace }: Dependency) =>
-      forward(
+      forwardProperties(
         namespace,
         exports,
         Object.keys(namespace).filter((key) => key !== 'default'),
@@ -249,7 +249,7 @@ const createNamespace = (): object =>
  * Defines a getter on `to` for each of `keys` that `to` lacks. The getter reads the property of
  * `from`.
  */
-function forward(from: object, to: object, keys: readonly string[]): void {
+function forwardProperties(from: object, to: object, keys: readonly string[]): void {
   for (const key of keys) {
     if (Object.hasOwn(to, key)) continue
     Object.defineProperty(to, key, { get: () => Reflect.get(from, key), enumerable: true })
@@ -265,7 +265,7 @@ function fillNamespace(namespace: object, exports: unknown, importer: string): v
   const object: object = Object(exports)
   const hasOwnDefault = isTypeScript(importer) && '__esModule' in object && 'default' in object
   if (!hasOwnDefault) Object.assign(namespace, { default: exports })
-  forward(object, namespace, Object.getOwnPropertyNames(object))
+  forwardProperties(object, namespace, Object.getOwnPropertyNames(object))
   // Also expose inherited members, such as `process.on`.
   if (typeof exports === 'object') Object.setPrototypeOf(namespace, Object.getPrototypeOf(object))
 }

@@ -12,7 +12,7 @@ import {
 } from '../runtime/process.ts'
 import { captureContext } from './async-hook.ts'
 import { trackServerSessions } from './http2.ts'
-import { type Callback, createSystemError, type Intercepted, replace, shim } from './shim.ts'
+import { type Callback, createSystemError, type InterceptedCall, replace, shim } from './shim.ts'
 import { backendOf, SocketBackend, toAddressInfo } from './socket.ts'
 
 /** The options of `connect` and `listen` that are either simulated or rejected. */
@@ -145,7 +145,10 @@ function connect(process: AppProcess, socket: Socket, args: readonly unknown[]):
   return socket
 }
 
-function listen({ process, self: server }: Intercepted<NodeServer>, ...args: unknown[]): Server {
+function listen(
+  { process, self: server }: InterceptedCall<NodeServer>,
+  ...args: unknown[]
+): Server {
   const [options, callback] = parseArguments(args)
   if (server instanceof tls.Server) forbidTls(process)
   if (options.path || 'fd' in options || 'handle' in options || '_handle' in options)
@@ -207,7 +210,7 @@ function accept(process: AppProcess, server: NodeServer, tcp: TcpSocket): void {
  * Replaces a response's Date header, which Node takes from the real clock, with the virtual date.
  */
 function storeHeaderWithVirtualDate(
-  { self, real }: Intercepted<http.ServerResponse>,
+  { self, real }: InterceptedCall<http.ServerResponse>,
   ...args: unknown[]
 ): void {
   const { sendDate } = self

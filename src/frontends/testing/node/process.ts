@@ -10,7 +10,7 @@ import { type AppProcess, currentProcess, outsideApps } from '../runtime/process
 import {
   type Callback,
   GLOBALS,
-  type Intercepted,
+  type InterceptedCall,
   mainGlobal,
   replace,
   shim,
@@ -150,12 +150,12 @@ function catchErrorsOfApps(real: Callback): Callback {
 }
 
 function print(
-  { process, real }: Intercepted<unknown>,
+  { process, real }: InterceptedCall<unknown>,
   text: string,
   args: readonly unknown[],
 ): void {
   process.write(text)
-  if (process.runtime.echoes && process.isAlive) outsideApps(() => real(...args))
+  if (process.runtime.echoesOutput && process.isAlive) outsideApps(() => real(...args))
 }
 
 function shimOutput(): void {
@@ -204,7 +204,7 @@ function shimOs(): void {
 
 function forbidEscapes(): void {
   const hint = 'Run the other program with world.start(), or replace it in the test.'
-  const spawn = ({ process }: Intercepted<unknown>) => process.forbid('spawn a process', hint)
+  const spawn = ({ process }: InterceptedCall<unknown>) => process.forbid('spawn a process', hint)
   shim(childProcess.ChildProcess.prototype, 'spawn', spawn)
   for (const name of ['spawnSync', 'execSync', 'execFileSync']) shim(childProcess, name, spawn)
   for (const name of ['bind', 'connect', 'send']) {

@@ -14,7 +14,7 @@ export const mainGlobal: typeof globalThis = runInThisContext('globalThis')
 export const GLOBALS = [...new Set([mainGlobal, globalThis])]
 
 /** The call that a shim has intercepted. */
-export interface Intercepted<This> {
+export interface InterceptedCall<This> {
   readonly process: AppProcess
   readonly self: This
   /** Calls the original function with the same `this`. */
@@ -27,7 +27,7 @@ const installed = new WeakSet<object>()
 export function shim<This, A extends unknown[]>(
   holder: This & object,
   name: string,
-  simulated: (call: Intercepted<This>, ...args: A) => unknown,
+  simulated: (call: InterceptedCall<This>, ...args: A) => unknown,
 ): void {
   replace(holder, name, (original) => {
     const wrapper = function (this: This, ...args: A): unknown {

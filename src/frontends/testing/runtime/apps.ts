@@ -14,7 +14,7 @@ export interface AppSpec {
    */
   readonly finishes: 'on-return' | 'on-exit' | 'never'
   /** Whether timers and sockets keep the process alive after the application has finished. */
-  readonly lingers: boolean
+  readonly staysAliveWhenFinished: boolean
   /** Whether the application starts again after a fault has killed it. */
   readonly restarts: boolean
   /**
@@ -39,7 +39,7 @@ export class RunningApp {
   /** True once the application has been stopped permanently. */
   isStopped = false
   /** The number of active `kill-app` faults that keep the application from starting. */
-  holds = 0
+  activeKillFaults = 0
 
   constructor(spec: AppSpec) {
     this.spec = spec
@@ -104,15 +104,15 @@ export class Apps {
    * Kills the applications on a host and keeps them from restarting. Returns a function that lets
    * them start again.
    */
-  holdDown(host: string): () => void {
+  killUntilReleased(host: string): () => void {
     const apps = this.on(host)
     for (const app of apps) {
-      app.holds += 1
+      app.activeKillFaults += 1
       app.process?.end({ kind: 'killed', reason: 'SIGKILL' })
     }
     return () => {
       for (const app of apps) {
-        app.holds -= 1
+        app.activeKillFaults -= 1
         this.startProcess(app)
       }
     }
@@ -134,8 +134,8 @@ export class Apps {
 
   private startProcess(app: RunningApp): void {
     const { runtime } = this
-    const { host, main, env, argv, finishes, lingers } = app.spec
-    const canStart = app.holds === 0 && runtime.network.isPowered(host)
+    const { host, main, env, argv, finishes, staysAliveWhenFinished } = app.spec
+    const canStart = app.activeKillFaults === 0 && runtime.network.isPowered(host)
     if (app.isStopped || app.process !== undefined || !canStart) return
     this.nextPid += 1
     const process = new AppProcess(runtime, {
@@ -154,7 +154,7 @@ export class Apps {
         if (!process.isAlive) return
         app.returned = returned
         app.isFinished ||= finishes === 'on-return'
-        if (app.isFinished && !lingers) this.stop(app, 'the end of its work')
+        if (app.isFinished && !staysAliveWhenFinished) this.stop(app, 'the end of its work')
       } catch (value) {
         process.handleUncaught('uncaughtException', value)
       }

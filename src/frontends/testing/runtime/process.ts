@@ -15,7 +15,7 @@ export interface Runtime {
   readonly network: AppNetwork
   readonly timeline: Timeline
   /** Whether the output of applications also goes to the real console. */
-  readonly echoes: boolean
+  readonly echoesOutput: boolean
 }
 
 /** A timer, socket or other resource of a process. */

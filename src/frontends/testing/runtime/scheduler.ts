@@ -236,8 +236,8 @@ export class Scheduler {
   private advance(to: SimTime, deadline: SimTime): void {
     const { now } = this
     const quietUs = now - this.lastUsedAt
-    const isChoppy = to - now < MIN_LOOKAHEAD_US && deadline - now >= MIN_LOOKAHEAD_US
-    if (to > this.quietUntil && isChoppy && quietUs >= MIN_QUIET_US) {
+    const isShortStepOfLongWait = to - now < MIN_LOOKAHEAD_US && deadline - now >= MIN_LOOKAHEAD_US
+    if (to > this.quietUntil && isShortStepOfLongWait && quietUs >= MIN_QUIET_US) {
       this.catchUp()
       this.quietUntil = this.lookAhead(Math.min(deadline, now + quietUs * LOOKAHEAD_FACTOR))
       this.lastUsedAt = now

@@ -12,7 +12,7 @@ import { GRPC_MARKER_HEADER, GRPC_METADATA_KEYS } from '../../../etcd/client/v3-
 import type { GrpcBody } from '../../../sim/network/http.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import { Backpressure } from '../backpressure.ts'
-import type { Exchange, Received, Upstream } from '../upstream.ts'
+import type { Exchange, ResponseProgress, Upstream } from '../upstream.ts'
 import { encodeGrpcFrames, encodeGrpcMessage, GrpcFrameDecoder } from './framing.ts'
 import {
   type HealthMethod,
@@ -182,7 +182,7 @@ class ServerCall {
     }
   }
 
-  private handleEvent(event: TraceEvent): Received {
+  private handleEvent(event: TraceEvent): ResponseProgress {
     switch (event.kind) {
       case 'client.head':
         return 'head'
