@@ -5,7 +5,9 @@ import { currentRun } from './state.ts'
 interface Export {
   readonly name: string
   readonly description: string
-  /** Whether it is unavailable for a trace that can only be viewed. */
+  /**
+   * Whether the export needs to rerun the scenario, and so is unavailable for a view-only trace.
+   */
   readonly needsRerun?: boolean
   readonly save: () => unknown
 }

@@ -49,7 +49,10 @@ export function FailureFacts({ failure }: { failure: RunFailure }) {
   )
 }
 
-/** Highlights the failing line of a code frame instead of printing the caret, so lines can wrap. */
+/**
+ * Shows a code frame. The failing line is highlighted instead of marked with a caret, so that lines
+ * can wrap.
+ */
 function SourceLine({ location }: { location: NonNullable<RunFailure['location']> }) {
   const { file, line, column, excerpt } = location
   const rows = excerpt.split('\n').slice(0, -1)

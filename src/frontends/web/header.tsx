@@ -34,7 +34,8 @@ export async function copyLink(): Promise<void> {
 export function Header() {
   const { seed, faults } = runSpec.value
   const loading = loadingScenario.value
-  // A sandbox lists its history itself, so only the last action needs a chip to undo it.
+  // The sandbox panel already lists the history, so a sandbox gets an undo chip only for its last
+  // action.
   const isSandbox = sandbox.value !== undefined
   const typed = isSandbox ? 0 : faults.filter(({ action }) => action === 'command').length
   return (

@@ -142,7 +142,7 @@ async function restoreSelection(urlState: UrlState): Promise<void> {
   selectedMachine.value = known(urlState.selectedMachine) ?? viewpointMachine
 }
 
-// The embedded run must not appear if the link asks for another scenario.
+// Hide the run that is built into the page if the URL requests another scenario.
 const requested = parseStart(location.hash)?.runSpec.scenarioName
 if (requested !== undefined && requested !== runSpec.value.scenarioName)
   loadingScenario.value = requested

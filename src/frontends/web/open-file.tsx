@@ -9,7 +9,7 @@ import { activeTab, defaultRunSpec, issues, openDialog, runSpec } from './state.
 
 type Problem = Pick<Issue, 'line' | 'message' | 'hint'>
 
-/** Why the last file or link could not be opened. */
+/** The last file or link that could not be opened, with its errors. */
 const rejected = signal<{ readonly name: string; readonly problems: readonly Problem[] } | null>(
   null,
 )
@@ -64,7 +64,10 @@ async function openFile(file: File): Promise<boolean> {
   return openRun({ scenarioName: scenarioNameOf(name), file: name, faults: [], ...content })
 }
 
-/** The ways to start other than with a built-in scenario, and the errors of the last attempt. */
+/**
+ * Offers the alternatives to a built-in scenario, such as opening a file, and shows the errors of
+ * the last attempt.
+ */
 export function OpenFile({ onOpened }: { onOpened: () => void }) {
   useEffect(() => () => (rejected.value = null), [])
   const finish = (isOpen: boolean): void => {

@@ -7,7 +7,10 @@ import { currentRun, embedded, isEdited, runSpec } from './state.ts'
 /** Whether the list of results is shown in place of the playground. */
 export const isReportShown = signal(embedded.report !== undefined && location.hash.length <= 1)
 
-/** Whether the current run is meant to be one from the report, but has another fingerprint. */
+/**
+ * Whether the current run has the scenario and seed of a run in the report, but a different
+ * fingerprint.
+ */
 export const differsFromReport = computed(() => {
   const { scenarioName, faults } = runSpec.value
   const { seed, fingerprint } = currentRun.value
@@ -19,7 +22,7 @@ export const differsFromReport = computed(() => {
   )
 })
 
-/** Leads from a run back to the list of results. */
+/** A link from a run back to the report's list of results. */
 export function ReportLink() {
   if (embedded.report === undefined) return null
   return (

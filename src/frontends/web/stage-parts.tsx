@@ -1,4 +1,4 @@
-// What the cluster view and the Raft view of the stage have in common.
+// Components and helpers that the stage's cluster view and Raft view share.
 
 import type { ComponentChildren } from 'preact'
 import type { Frame } from '../../analysis/render/playback/frames.ts'
@@ -21,7 +21,7 @@ interface MachineButtonProps {
   readonly actor: Participant
   readonly note: string
   readonly centre: Point
-  /** In a crowded diagram the machines share one tab stop. Default: false. */
+  /** True if the diagram has so many machines that they share one tab stop. Default: false. */
   readonly isCrowded?: boolean
   readonly children: ComponentChildren
 }

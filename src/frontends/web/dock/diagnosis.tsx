@@ -7,7 +7,10 @@ import { runSpec } from '../state.ts'
 
 const requests = new WeakMap<RunSpec, ReturnType<typeof diagnose>>()
 
-/** Shows the causes and fixes that `etcdsim walk --explain` prints. They are computed on demand. */
+/**
+ * Shows the causes and fixes that `etcdsim walk --explain` prints. The worker computes them when
+ * this component first appears.
+ */
 export function Diagnoses() {
   const spec = runSpec.value
   const found = useSignal<{ spec: RunSpec; list: readonly DiagnosisText[] | null } | null>(null)

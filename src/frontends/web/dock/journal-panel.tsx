@@ -110,7 +110,7 @@ export function JournalPanel() {
   )
 }
 
-/** Shows what the applications of a test logged, between their calls and the faults. */
+/** Shows the log lines of a test's applications, interleaved with their calls and the faults. */
 export function ApplicationPanel() {
   const { frames } = playback.value
   const lines = currentRun.value.applicationLog.map(({ at: t, host, kind, text }, key) => ({

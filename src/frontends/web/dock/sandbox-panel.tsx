@@ -25,21 +25,21 @@ import {
   sandbox,
 } from '../state.ts'
 
-/** The stage has no room for more machines. */
+/** The maximum number of machines that fit on the stage. */
 const MAX_MACHINES = 12
 
-// The form keeps its contents while another tab is shown.
+// The form's state is at module level, so that it survives a switch to another tab.
 const key = signal('color')
 const value = signal('blue')
 const chosenMember = signal('')
 
-/** The faults up to now. A new one replaces all later ones. */
+/** Returns the faults up to the injection time. Injecting a new fault discards all later ones. */
 const pastFaults = (): readonly Fault[] =>
   runSpec.value.faults.filter(({ at }) => at <= injectionTime.value)
 
 /**
- * Adds a fault and seeks to the end of the run, where its result shows. Controls are not disabled
- * meanwhile, because they would lose the keyboard focus.
+ * Adds a fault and seeks to the end of the run, where its result is visible. The controls stay
+ * enabled while the run loads, because a disabled control loses the keyboard focus.
  */
 function act(action: Fault['action'], target: string): void {
   if (isBusy.value) return
@@ -47,7 +47,10 @@ function act(action: Fault['action'], target: string): void {
   void load({ ...runSpec.value, faults }, lastFrameOf)
 }
 
-/** Returns the machines that an accepted change has added or removed so far. */
+/**
+ * Returns the machines that the successful `add-member` or `remove-member` faults so far have added
+ * or removed.
+ */
 const changedMembers = (action: Fault['action']): readonly string[] =>
   pastFaults().flatMap((fault, position) =>
     fault.action === action && currentRun.value.commandResults[position]?.isOk !== false
@@ -106,7 +109,10 @@ export function SandboxPanel() {
   )
 }
 
-/** Takes the place of the current journal line on narrow windows, where the dock starts closed. */
+/**
+ * A button that opens the sandbox controls. It replaces the current journal line in narrow windows,
+ * where the dock starts closed.
+ */
 export function SandboxOpener() {
   const open = (): void => {
     activeTab.value = 'sandbox'

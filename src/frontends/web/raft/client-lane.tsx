@@ -5,8 +5,8 @@ import { frameBeforeStep } from './state.ts'
 const MARKS = { pending: '…', succeeded: '✓', failed: '✕' } as const
 
 /**
- * Draws the latest client operations with their results. Those that the current step has changed
- * are highlighted, and are the last to give way to newer ones.
+ * Draws the latest client operations with their results. Operations that changed in the current
+ * step are highlighted, and are the last to be hidden when space runs out.
  */
 export function ClientLane({ layout }: { layout: RaftLayout }) {
   const { clientY, nodeX, statusX, width, margin, isPhone } = layout

@@ -25,7 +25,7 @@ export function Footer({ layout }: { layout: RaftLayout }) {
   )
 }
 
-/** Returns the latest membership change, unless it was over before the current step. */
+/** Returns the latest membership change, unless it had completed before the current step. */
 function findCurrentHandoff(): Handoff | undefined {
   const handoff = playback.value.raft?.handoffs.findLast(({ stages }) =>
     stages.some(({ at }) => at !== null && hasReached(currentFrame.value, at)),
@@ -40,7 +40,7 @@ function HandoffStages({ layout, handoff }: { layout: RaftLayout; handoff: Hando
   const { width, margin, isPhone } = layout
   const { command, stages } = handoff
   const perRow = isPhone ? 3 : stages.length
-  // The last column has the longest text.
+  // Reserve extra width for the last column, which has the longest text.
   const pitch = (width - 2 * margin - 30) / perRow
   return (
     <g class="handoff" role="group" aria-label={command}>

@@ -23,7 +23,7 @@ const FATES: Readonly<Record<ObservedMessage['fate'], string>> = {
   lost: 'Its packet is lost',
 }
 
-/** What the fields mean, where the name does not say so. */
+/** Explanations of the message fields whose names are not self-explanatory. */
 const MEANINGS: Readonly<Record<string, string>> = {
   term: 'the term of the sender, or of the election that it proposes',
   commit: "the leader's commit index",
@@ -39,7 +39,7 @@ function explainField(field: string, { type, response }: ObservedMessage): strin
   return type === 'append' ? 'the entry before the new ones' : "the candidate's last entry"
 }
 
-/** The most entries and other messages that the inspector lists. */
+/** The maximum number of log entries, and of other messages, that the inspector lists. */
 const MAX_LISTED = 12
 
 /** Shows the fields of a Raft message, and offers to drop it. */
@@ -50,7 +50,8 @@ export function MessageInspector() {
   const others = messagesInFlight.value.filter((other) => other !== message).slice(0, MAX_LISTED)
   const drop = (): void => {
     openDialog.value = null
-    // A fault takes effect before the other events of the next microsecond.
+    // Inject the fault 1 µs before the message arrives, because a fault takes effect at the start
+    // of the next microsecond.
     void injectFault({ action: 'drop-message', target: `${from}~${to}~${nth}` }, arrivesAt - 1)
   }
   return (

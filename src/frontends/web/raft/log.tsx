@@ -15,7 +15,7 @@ const GAP = 6
 /** The number of colours that terms cycle through. */
 const TERM_COLOURS = 4
 
-/** Labels the columns with their log indexes, and marks the places where some are left out. */
+/** Labels the columns with their log indexes, and marks the gaps where indexes are omitted. */
 export function LogHeader({ layout, columns }: ColumnProps) {
   const { logX, cell, headerY } = layout
   if (columns.length === 0) return null
@@ -43,7 +43,9 @@ export function LogHeader({ layout, columns }: ColumnProps) {
 const entryAt = (member: ObservedMember | undefined, index: number) =>
   member?.log.find((item) => item.index <= index && index <= item.last)
 
-/** Draws the end of a member's log, and below it the member's indexes and member list. */
+/**
+ * Draws the newest entries of a member's log, with the member's indexes and member list below them.
+ */
 export function Log({ layout, name, columns }: ColumnProps & { readonly name: string }) {
   const member = members.value.get(name)
   if (member === undefined || (!member.isRunning && member.log.length === 0)) return null
@@ -83,7 +85,7 @@ export function Log({ layout, name, columns }: ColumnProps & { readonly name: st
 interface EntryProps {
   readonly cell: RaftLayout['cell']
   readonly index: number
-  /** Undefined if the entry has been compacted or is older than the recorded end of the log. */
+  /** Undefined if the entry has been compacted, or is older than the entries that were recorded. */
   readonly entry: RaftEntryView | undefined
   readonly isCommitted: boolean
   /** Whether the member appended the entry during the current step. */
@@ -113,7 +115,7 @@ function Entry({ cell, index, entry, isCommitted, isNew }: EntryProps) {
   )
 }
 
-/** Draws a discarded entry as a crossed-out tag on the top edge of its former place. */
+/** Draws an overwritten entry as a crossed-out tag on the top edge of the cell that it occupied. */
 function Overwritten({ layout: { cell }, entry }: { layout: RaftLayout; entry: RaftEntryView }) {
   const text = truncate(entry.label, cell.width - 20, 7)
   const half = text.length * 3.5 + 2
@@ -176,7 +178,10 @@ function Summary({ layout, name, member }: SummaryProps) {
   )
 }
 
-/** Returns what the newest leader that lists a member believes about its log. */
+/**
+ * Returns a member's replication progress, as tracked by the leader with the highest term that
+ * lists the member.
+ */
 function findProgress(name: string, { role, isRunning }: ObservedMember) {
   if (role === 'leader' && isRunning) return undefined
   return [...members.value.values()]

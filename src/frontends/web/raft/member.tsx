@@ -12,7 +12,7 @@ interface MemberProps {
   readonly ip: string
 }
 
-/** Draws a machine with its election timer, and beside it its role, term and votes. */
+/** Draws a machine and its election timer, with its role, term and votes beside it. */
 export function Member({ layout, name, ip }: MemberProps) {
   const actor = participantWithPreview(name)
   if (actor === undefined) return null
@@ -57,7 +57,10 @@ export function Member({ layout, name, ip }: MemberProps) {
   )
 }
 
-/** The trace does not tell a learner from a follower. */
+/**
+ * Shows a follower as a learner if its member list says so. The trace alone does not distinguish
+ * the two.
+ */
 function refineRole(name: string, actor: Participant, member?: ObservedMember): Participant {
   if (actor.state !== 'follower') return actor
   return member?.learners.includes(name) ? { ...actor, status: 'learner' } : actor

@@ -13,13 +13,16 @@ interface Arrow {
   readonly isLost: boolean
   /** Alternative labels, longest first. */
   readonly labels: readonly string[]
-  /** Undefined for a client's or a joining member's message, which cannot be inspected. */
+  /**
+   * The Raft message. Undefined for a message from a client or a joining member, which cannot be
+   * inspected.
+   */
   readonly raft?: ObservedMessage
 }
 
 /**
- * Draws the messages in flight. A row has room for the label of one request and one response, so
- * further messages are only counted. The inspector lists them all.
+ * Draws the messages in flight. A row has room for the labels of one request and one response, so
+ * additional messages are only counted. The inspector lists them all.
  */
 export function Messages({ layout }: { layout: RaftLayout }) {
   const raft = messagesInFlight.value
@@ -56,7 +59,10 @@ export function Messages({ layout }: { layout: RaftLayout }) {
   )
 }
 
-/** Returns the frame's message from the trace, such as a join request, if it is new. */
+/**
+ * Returns an arrow for the frame's non-Raft message, such as a join request, if the message is new
+ * in this frame.
+ */
 function findOtherMessage({ rows, clientY }: RaftLayout): readonly Arrow[] {
   const { frames } = playback.value
   const message = frames[cursor.value]?.message
@@ -107,7 +113,7 @@ function Line({ points, isLost }: { points: readonly Point[]; isLost: boolean })
 interface PillProps {
   readonly layout: RaftLayout
   readonly arrow: Arrow
-  /** The number of other messages whose labels belong in the same place. */
+  /** The number of other messages whose labels would be drawn at the same position. */
   readonly more: number
   readonly centre: Point
 }
@@ -149,7 +155,7 @@ function Pill({ layout: { isPhone, nodeX }, arrow: { labels, raft }, more, centr
       onClick={() => inspect(raft)}
       onKeyDown={(event) => {
         if (event.key !== 'Enter' && event.key !== ' ') return
-        // Otherwise the key would also press the dialog's first button.
+        // Prevent the same key press from also activating the dialog's first button.
         event.preventDefault()
         inspect(raft)
       }}
