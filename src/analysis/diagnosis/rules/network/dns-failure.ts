@@ -26,7 +26,7 @@ export const dnsFailure: DiagnosisRule = {
     const [url = ''] = first.config.peerUrls
     // Prefer a name that the machine does have, such as that of its Compose service.
     const hostFor = (machine: string) =>
-      facts.addresses.get(machine)?.find(isIpAddress) ?? addressOf(facts, machine)
+      facts.addresses.get(machine)?.find((host) => !isIpAddress(host)) ?? addressOf(facts, machine)
     const steps = lost.map(({ machine, config }) => {
       const correct = (urls: readonly string[]) =>
         urls
