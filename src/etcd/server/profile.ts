@@ -4,7 +4,7 @@
 //
 // Source: the recordings in test/fixtures/etcd-3.5 and etcd-3.6, and etcd's source at those tags.
 
-import { assertDefined } from '../../base/assert.ts'
+import { assert } from '../../base/assert.ts'
 import { capabilitiesOf, type EtcdCapabilities, type EtcdVersion } from '../../base/version.ts'
 import type { System } from '../../sim/host/system.ts'
 import { RAFT_3_4, RAFT_3_5, RAFT_3_6, type RaftVersion } from '../raft/version.ts'
@@ -216,8 +216,15 @@ const V3_7: ServerProfile = {
   minStorageVersion: '3.6.0',
 }
 
-const PROFILES = new Map([V3_4, V3_5, V3_6, V3_7].map((profile) => [profile.version, profile]))
+const PROFILES: Readonly<Record<Exclude<EtcdVersion, '0.4'>, ServerProfile>> = {
+  '3.4': V3_4,
+  '3.5': V3_5,
+  '3.6': V3_6,
+  '3.7': V3_7,
+}
 
 /** Returns the profile of a process. */
-export const profileOf = ({ etcdVersion }: Pick<System, 'etcdVersion'>): ServerProfile =>
-  assertDefined(PROFILES.get(etcdVersion), 'only etcd 3.x has a server profile')
+export function profileOf({ etcdVersion }: Pick<System, 'etcdVersion'>): ServerProfile {
+  assert(etcdVersion !== '0.4', 'only etcd 3.x has a server profile')
+  return PROFILES[etcdVersion]
+}

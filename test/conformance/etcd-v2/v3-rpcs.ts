@@ -1,4 +1,5 @@
 import { assertDefined } from '../../../src/base/assert.ts'
+import { MEMBERSHIP_ERRORS } from '../../../src/etcd/server/api/membership-errors.ts'
 import {
   validateMemberAdd,
   validateMemberRemove,
@@ -103,6 +104,10 @@ function validateChange(
   member: Member,
   system: System,
 ): string | undefined {
-  if (kind === 'add') return validateMemberAdd(server, member, system)
-  return kind === 'remove' ? validateMemberRemove(server, member.id, system) : undefined
+  if (kind === 'update') return undefined
+  const error =
+    kind === 'add'
+      ? validateMemberAdd(server, member, system)
+      : validateMemberRemove(server, member.id, system)
+  return error && MEMBERSHIP_ERRORS[error]
 }

@@ -2,7 +2,7 @@ import { NEVER } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { findMember } from '../../raft/tracker.ts'
-import { MEMBER_CHANGE_ERRORS, toMemberId } from '../apply/membership.ts'
+import { toMemberId } from '../apply/membership.ts'
 import { formatDecimalId, type HexId, parseDecimalId, toRaftId } from '../ids.ts'
 import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
@@ -11,6 +11,7 @@ import type { PendingRequest, RequestOutcome } from '../raft/pending-requests.ts
 import { proposeMemberChange, requestTimeoutUs } from '../raft/propose.ts'
 import { sendPeerRequest } from '../transport/request.ts'
 import { renderPeerMembersJson, sendWithClusterId } from './cluster.ts'
+import { MEMBERSHIP_ERRORS, type MembershipError } from './membership-errors.ts'
 import { logMergedError } from './merge-logger.ts'
 import {
   type ApiResponse,
@@ -25,8 +26,6 @@ import type { ApiMember, CompletionHandlers, PromotionRelay, ServingState } from
 import { validatePromotionQuorum } from './strict-reconfig-check.ts'
 
 const PACKAGE = 'etcdserver/api/etcdhttp'
-const NOT_LEADER = 'etcdserver: not leader'
-const NOT_READY = 'etcdserver: can only promote a learner member which is in sync with leader'
 
 /**
  * Fraction of the leader's log that a learner must have before promotion. Source:
@@ -35,11 +34,24 @@ const NOT_READY = 'etcdserver: can only promote a learner member which is in syn
 const READY_FRACTION = 0.9
 
 /** HTTP status of each expected error. Any other error is a 500. */
-const STATUS_BY_ERROR: ReadonlyMap<string, number> = new Map([
-  [MEMBER_CHANGE_ERRORS['id-not-found'], 404],
-  [MEMBER_CHANGE_ERRORS['not-a-learner'], 412],
-  [NOT_READY, 412],
-])
+const STATUS_BY_ERROR: Readonly<Partial<Record<MembershipError, number>>> = {
+  'id-not-found': 404,
+  'not-a-learner': 412,
+  'learner-not-ready': 412,
+}
+
+/**
+ * Returns the error in the leader's response to a forwarded promotion, or undefined if the response
+ * is not one of the expected errors. Two errors share status 412, so the body tells them apart.
+ *
+ * Source: etcd v3.4.23, etcdserver/cluster_util.go, promoteMemberHTTP.
+ */
+export function parsePromotionError(status: number, body: string): MembershipError | undefined {
+  if (status === 404) return 'id-not-found'
+  if (status !== 412) return undefined
+  const errors = ['learner-not-ready', 'not-a-learner'] as const
+  return errors.find((error) => body.includes(MEMBERSHIP_ERRORS[error]))
+}
 
 /**
  * Handles a learner promotion request on the peer port. A non-leader forwards it to the leader.
@@ -68,16 +80,15 @@ export function handlePromotion(
     )
     return
   }
-  const reason = validatePromotion(server, id, system)
+  const error = validatePromotion(server, id, system)
   const leader = server.membership.members.get(toMemberId(server.membership, server.raft.leader))
-  if (reason === NOT_LEADER && leader !== undefined) {
+  if (error === 'not-leader' && leader !== undefined) {
     const { exchange } = recipient
     const deadlineUs = system.monotonic() + requestTimeoutUs(server)
     const attempt = { urls: leader.peerUrls, urlIndex: 0, status: 0, body: '' }
     sendToLeader(server, { exchange, id, deadlineUs, ...attempt }, system)
-  } else if (reason === undefined) proposeForPeer(server, recipient, id, system)
-  else
-    sendWithClusterId(server, recipient, logAndBuildError(server, { id, reason }, system), system)
+  } else if (error === undefined) proposeForPeer(server, recipient, id, system)
+  else sendWithClusterId(server, recipient, logAndBuildError(server, id, error, system), system)
 }
 
 interface PromotionRequest {
@@ -94,15 +105,16 @@ export function validatePromotion(
   server: ApiMember,
   id: HexId,
   system: System,
-): string | undefined {
+): MembershipError | undefined {
   const { raft } = server
-  if (raft.role !== 'leader') return NOT_LEADER
+  if (raft.role !== 'leader') return 'not-leader'
   const progress = findMember(raft.members, toRaftId(id))
   const leaderMatch = findMember(raft.members, raft.id)?.match ?? 0
   // Versions without this check reject an unknown member ID only when the entry is applied.
   if (profileOf(system).checksPromotedMember && !server.membership.members.has(id))
-    return MEMBER_CHANGE_ERRORS['id-not-found']
-  if (progress !== undefined && progress.match < leaderMatch * READY_FRACTION) return NOT_READY
+    return 'id-not-found'
+  if (progress !== undefined && progress.match < leaderMatch * READY_FRACTION)
+    return 'learner-not-ready'
   return validatePromotionQuorum(server, id, system)
 }
 
@@ -132,26 +144,31 @@ export function proposePromotionFor(
 export const PROMOTION_COMPLETIONS: CompletionHandlers<'promotion'> = {
   promotion: (server, { exchange, context: { id } }, outcome, system) => {
     const recipient: ResponseRecipient = { exchange, port: 'peer', isHead: false }
-    const reason = errorOf(outcome)
+    const error = errorOf(outcome)
     const response =
-      reason === undefined
+      error === undefined
         ? jsonResponse(`${renderPeerMembersJson(server)}\n`)
-        : logAndBuildError(server, { id, reason }, system)
+        : logAndBuildError(server, id, error, system)
     sendWithClusterId(server, recipient, response, system)
   },
 }
 
-function errorOf(outcome: RequestOutcome): string | undefined {
-  if (outcome.kind === 'rejected') return MEMBER_CHANGE_ERRORS[outcome.reason]
-  return outcome.kind === 'timed-out' ? outcome.cause : undefined
+/** A membership error, or a timeout with its message. */
+type PromotionFailure = MembershipError | { readonly cause: string }
+
+function errorOf(outcome: RequestOutcome): PromotionFailure | undefined {
+  if (outcome.kind === 'rejected') return outcome.reason
+  return outcome.kind === 'timed-out' ? outcome : undefined
 }
 
 function logAndBuildError(
   server: ApiMember,
-  { id, reason }: { readonly id: HexId; readonly reason: string },
+  id: HexId,
+  error: PromotionFailure,
   system: System,
 ): ApiResponse {
-  const status = STATUS_BY_ERROR.get(reason)
+  const [reason, status] =
+    typeof error === 'string' ? [MEMBERSHIP_ERRORS[error], STATUS_BY_ERROR[error]] : [error.cause]
   if (status === undefined) {
     logMergedError(server, PACKAGE, `got unexpected response error (${reason})`, system)
   }
@@ -217,8 +234,6 @@ function relayResponse(
     sendWithClusterId(server, recipient, jsonResponse(body), system)
     return
   }
-  const [reason = 'etcdserver: request timed out'] = [...STATUS_BY_ERROR.keys()].filter((message) =>
-    body.includes(message),
-  )
-  sendWithClusterId(server, recipient, logAndBuildError(server, { id, reason }, system), system)
+  const error = parsePromotionError(status, body) ?? { cause: 'etcdserver: request timed out' }
+  sendWithClusterId(server, recipient, logAndBuildError(server, id, error, system), system)
 }

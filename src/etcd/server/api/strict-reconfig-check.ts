@@ -6,9 +6,7 @@ import { formatMember, isMemberStarted, type Member } from '../member.ts'
 import { profileOf } from '../profile.ts'
 import type { RaftMember } from '../raft/state.ts'
 import { activeSince } from '../transport/transport.ts'
-
-const NOT_ENOUGH_STARTED = 'etcdserver: re-configuration failed due to not enough started members'
-const UNHEALTHY = 'etcdserver: unhealthy cluster'
+import { MEMBERSHIP_ERRORS, type MembershipError } from './membership-errors.ts'
 
 /**
  * Minimum time that a peer must have been connected to count as healthy. Source: etcd v3.4.23,
@@ -18,7 +16,7 @@ const HEALTH_INTERVAL_US = seconds(5)
 
 /**
  * Runs the strict reconfiguration check for a member add, using this member's local view. On
- * failure, logs the reason and returns etcd's error message. Returns undefined if the check passes
+ * failure, logs the reason and returns the error. Returns undefined if the check passes
  * or is disabled.
  * Source: etcd v3.4.23, etcdserver/server.go, checkMembershipOperationPermission and mayAddMember;
  * membership/cluster.go, IsReadyToAddVotingMember.
@@ -27,7 +25,7 @@ export function validateMemberAdd(
   server: RaftMember,
   member: Member,
   system: System,
-): string | undefined {
+): MembershipError | undefined {
   if (!server.config.isStrictReconfig) return undefined
   const voters = votersOf(server)
   const started = voters.filter(isMemberStarted).length
@@ -43,7 +41,7 @@ export function validateMemberAdd(
       fields: {
         'local-member-id': server.id,
         'requested-member-add': formatMember(member),
-        error: NOT_ENOUGH_STARTED,
+        error: MEMBERSHIP_ERRORS['not-enough-started'],
       },
       capnslog: [
         [
@@ -53,7 +51,7 @@ export function validateMemberAdd(
         ],
       ],
     })
-    return NOT_ENOUGH_STARTED
+    return 'not-enough-started'
   }
   const healthy = voters.filter(({ id }) => isHealthy(server, id, system)).length
   const needed = profileOf(system).memberAddNeeds === 'all' ? voters.length : quorumOf(count)
@@ -64,7 +62,7 @@ export function validateMemberAdd(
     fields: {
       'local-member-id': server.id,
       'requested-member-add': formatMember(member),
-      error: UNHEALTHY,
+      error: MEMBERSHIP_ERRORS.unhealthy,
     },
     capnslog: [
       [
@@ -74,11 +72,11 @@ export function validateMemberAdd(
       ],
     ],
   })
-  return UNHEALTHY
+  return 'unhealthy'
 }
 
 /**
- * Runs the strict reconfiguration check for a member removal. Returns etcd's error message on
+ * Runs the strict reconfiguration check for a member removal. Returns the error on
  * failure.
  * Source: etcd v3.4.23, etcdserver/server.go, mayRemoveMember; cluster.go,
  * IsReadyToRemoveVotingMember.
@@ -87,7 +85,7 @@ export function validateMemberRemove(
   server: RaftMember,
   id: HexId,
   system: System,
-): string | undefined {
+): MembershipError | undefined {
   const { config, membership, transport } = server
   if (!config.isStrictReconfig || membership.members.get(id)?.isLearner) return undefined
   const voters = votersOf(server)
@@ -96,7 +94,7 @@ export function validateMemberRemove(
   if (started < quorumOf(others.length)) {
     logQuorumShortfall(system, 'remove', { started, count: others.length })
     warn(system, `not enough started members, rejecting remove member ${id}`)
-    return NOT_ENOUGH_STARTED
+    return 'not-enough-started'
   }
   if (id !== server.id && activeSince(transport, toRaftId(id)) === null) return undefined
   const healthy = voters.filter((voter) => isHealthy(server, voter.id, system)).length
@@ -108,24 +106,24 @@ export function validateMemberRemove(
       'local-member-id': server.id,
       'requested-member-remove': id,
       'active-peers': healthy,
-      error: UNHEALTHY,
+      error: MEMBERSHIP_ERRORS.unhealthy,
     },
     capnslog: [
       ['W', 'etcdserver', `reconfigure breaks active quorum, rejecting remove member ${id}`],
     ],
   })
-  return UNHEALTHY
+  return 'unhealthy'
 }
 
 /**
- * Runs the strict reconfiguration check for a learner promotion. Returns etcd's error message on
+ * Runs the strict reconfiguration check for a learner promotion. Returns the error on
  * failure. Source: etcd v3.4.23, membership/cluster.go, IsReadyToPromoteMember.
  */
 export function validatePromotionQuorum(
   server: RaftMember,
   id: HexId,
   system: System,
-): string | undefined {
+): MembershipError | undefined {
   if (!server.config.isStrictReconfig) return undefined
   const voters = votersOf(server)
   // The learner counts as a started voter.
@@ -134,7 +132,7 @@ export function validatePromotionQuorum(
   if (started >= quorumOf(count)) return undefined
   logQuorumShortfall(system, 'promote', { started, count })
   warn(system, `not enough started members, rejecting promote member ${id}`)
-  return NOT_ENOUGH_STARTED
+  return 'not-enough-started'
 }
 
 const quorumOf = (count: number): number => Math.floor(count / 2) + 1

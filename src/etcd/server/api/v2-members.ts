@@ -8,7 +8,7 @@ import {
   getHeader,
   type HttpRequest,
 } from '../../../sim/network/http.ts'
-import { MEMBER_CHANGE_ERRORS, type MemberChangeError, toMemberId } from '../apply/membership.ts'
+import { toMemberId } from '../apply/membership.ts'
 import { computeAddedMemberId, type HexId, parseHexId } from '../ids.ts'
 import { logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
@@ -16,6 +16,7 @@ import { parseEtcdUrls } from '../options/urls.ts'
 import type { RequestContext, RequestOutcome } from '../raft/pending-requests.ts'
 import { proposeMemberChange } from '../raft/propose.ts'
 import { renderMemberJson, renderMembersJson, sendWithClusterId } from './cluster.ts'
+import { MEMBERSHIP_ERRORS, type MembershipError } from './membership-errors.ts'
 import { logMergedError } from './merge-logger.ts'
 import {
   type ApiResponse,
@@ -93,7 +94,7 @@ function addMember(server: ApiMember, { recipient, request }: RoutedRequest, sys
   const context = { kind: 'member-add', member } as const
   if (error === undefined) proposeChange(server, recipient, context, system)
   else
-    sendWithClusterId(server, recipient, logAndBuildError(server, context, error, system), system)
+    sendWithClusterId(server, recipient, rejectionResponse(server, context, error, system), system)
 }
 
 function changeMember(
@@ -132,7 +133,7 @@ function removeMember(
   const error = validateMemberRemove(server, id, system)
   if (error === undefined) proposeChange(server, recipient, context, system)
   else
-    sendWithClusterId(server, recipient, logAndBuildError(server, context, error, system), system)
+    sendWithClusterId(server, recipient, rejectionResponse(server, context, error, system), system)
 }
 
 function unstartedMember(id: HexId, peerUrls: readonly string[]): Member {
@@ -197,22 +198,22 @@ function outcomeResponse(
 function rejectionResponse(
   server: ApiMember,
   context: MemberRequestContext,
-  reason: MemberChangeError,
+  reason: MembershipError,
   system: System,
 ): ApiResponse {
   const { kind, member } = context
   if (reason === 'peer-url-exists' && kind !== 'member-remove') {
-    return jsonError(409, MEMBER_CHANGE_ERRORS[reason])
+    return jsonError(409, MEMBERSHIP_ERRORS[reason])
   }
   if (reason === 'id-exists' && kind === 'member-add')
-    return jsonError(409, MEMBER_CHANGE_ERRORS[reason])
+    return jsonError(409, MEMBERSHIP_ERRORS[reason])
   if (reason === 'id-not-found' && kind !== 'member-add') {
     return jsonError(404, `No such member: ${member.id}`)
   }
   if (reason === 'id-removed' && kind === 'member-remove') {
     return jsonError(410, `Member permanently removed: ${member.id}`)
   }
-  return logAndBuildError(server, context, MEMBER_CHANGE_ERRORS[reason], system)
+  return logAndBuildError(server, context, MEMBERSHIP_ERRORS[reason], system)
 }
 
 const GERUNDS = {
@@ -226,8 +227,8 @@ const GERUNDS = {
  * api/etcdhttp/base.go, WriteError.
  */
 const EXPECTED_ERRORS: ReadonlySet<string> = new Set([
-  'etcdserver: re-configuration failed due to not enough started members',
-  'etcdserver: unhealthy cluster',
+  MEMBERSHIP_ERRORS['not-enough-started'],
+  MEMBERSHIP_ERRORS.unhealthy,
   'etcdserver: request timed out, possibly due to previous leader failure',
   'etcdserver: request timed out, possibly due to connection lost',
 ])

@@ -355,19 +355,20 @@ const V3_6 = changeFlags(
 const EXPERIMENTAL = [...V3_6.keys()].filter((name) => name.startsWith('experimental-'))
 const V3_7 = changeFlags(V3_6, ['discovery', 'discovery-proxy', ...EXPERIMENTAL], [])
 
-const TABLES = new Map<EtcdVersion, FlagTable>([
-  ['3.4', V3_4],
-  ['3.5', V3_5],
-  ['3.6', V3_6],
-  ['3.7', V3_7],
-])
+const TABLES: Readonly<Record<EtcdVersion, FlagTable>> = {
+  '0.4': new Map(),
+  '3.4': V3_4,
+  '3.5': V3_5,
+  '3.6': V3_6,
+  '3.7': V3_7,
+}
 
-/** Returns the flags of a version of the 3.x server. */
-export const flagsOf = (version: EtcdVersion): FlagTable => TABLES.get(version) ?? new Map()
+/** Returns the flags of a version of the 3.x server. Returns none for etcd 0.4. */
+export const flagsOf = (version: EtcdVersion): FlagTable => TABLES[version]
 
 /** Every flag of any version, with the default of the first version that has it. */
 export const ALL_FLAGS: FlagTable = new Map(
-  [...TABLES.values()].reverse().flatMap((table) => [...table]),
+  [...V3_VERSIONS].reverse().flatMap((version) => [...TABLES[version]]),
 )
 
 /**

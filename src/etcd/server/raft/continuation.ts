@@ -51,6 +51,8 @@ export interface LeaderKeyUpdate {
 interface Continuations {
   /** Responds with the result of applying the entry. */
   readonly respond: { readonly call: V3Call }
+  /** Discards the result of an operation that the member proposed on its own behalf. */
+  readonly discard: unknown
   /** Rejects the write that exceeded the quota, after the NOSPACE alarm has been raised. */
   readonly 'reject-write': { readonly call: V3Call }
   /** `sinceUs` is the monotonic time at which the call arrived. */

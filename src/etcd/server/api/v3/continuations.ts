@@ -2,7 +2,6 @@ import type { System } from '../../../../sim/host/system.ts'
 import type { RpcStatus } from '../../../api/errors.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { printFatalError } from '../../../shared/emit.ts'
-import { MEMBER_CHANGE_ERRORS } from '../../apply/membership.ts'
 import type { Continuation, ContinuationKind, V3Call } from '../../raft/continuation.ts'
 import type { RequestOutcome } from '../../raft/pending-requests.ts'
 import type { ApiMember } from '../state.ts'
@@ -100,6 +99,7 @@ const CONTINUATIONS: { readonly [K in ContinuationKind]: ContinuationHandler<K> 
     if (failure !== undefined) failCall(server, call, failure, system)
     else if (outcome.kind === 'v3') sendRpcResult(server, call, outcome.result, system)
   },
+  discard: () => {},
   'reject-write': (server, { call }, _, system) => failCall(server, call, 'no-space', system),
   panic: (server, _, __, system) => {
     const text = 'panic: runtime error: invalid memory address or nil pointer dereference'
@@ -119,9 +119,7 @@ const CONTINUATIONS: { readonly [K in ContinuationKind]: ContinuationHandler<K> 
   ),
   'change-members': (server, { call, added }, outcome, system) => {
     const failure =
-      outcome.kind === 'rejected'
-        ? toMembershipRpcStatus(MEMBER_CHANGE_ERRORS[outcome.reason])
-        : toRpcStatus(outcome)
+      outcome.kind === 'rejected' ? toMembershipRpcStatus(outcome.reason) : toRpcStatus(outcome)
     if (failure !== undefined) {
       failCall(server, call, failure, system)
       return

@@ -5,7 +5,8 @@ import { typedMessage } from '../../../api/typed-message.ts'
 import { formatDecimalId, parseDecimalId } from '../../ids.ts'
 import { type Member, sortedMembers } from '../../member.ts'
 import type { V3Call } from '../../raft/continuation.ts'
-import { proposePromotionFor, validatePromotion } from '../promotion.ts'
+import { MEMBERSHIP_ERRORS, type MembershipError } from '../membership-errors.ts'
+import { parsePromotionError, proposePromotionFor, validatePromotion } from '../promotion.ts'
 import type { ApiMember } from '../state.ts'
 import { failCall, sendRpcResponse } from './reply.ts'
 import type { ForwardedRequest } from './state.ts'
@@ -20,38 +21,27 @@ export function toMemberMessages({ membership }: ApiMember): readonly MessageIni
   return sortedMembers(membership.members.values()).map(toMemberMessage)
 }
 
-const UNHEALTHY = 'etcdserver: unhealthy cluster'
-
 /**
  * Maps the server's membership errors to gRPC errors.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/util.go, toGRPCErrorMap.
  */
-const MEMBERSHIP_ERRORS: Readonly<Record<string, RpcStatus>> = {
-  'membership: ID removed': { code: 5, text: 'etcdserver: member not found' },
-  'membership: ID not found': { code: 5, text: 'etcdserver: member not found' },
-  'membership: ID exists': { code: 9, text: 'etcdserver: member ID already exist' },
-  'membership: peerURL exists': { code: 9, text: 'etcdserver: Peer URLs already exists' },
-  'membership: too many learner members in cluster': {
-    code: 9,
-    text: 'etcdserver: too many learner members in cluster',
-  },
-  'membership: can only promote a learner member': {
-    code: 9,
-    text: 'etcdserver: can only promote a learner member',
-  },
-  'etcdserver: can only promote a learner member which is in sync with leader': {
-    code: 9,
-    text: 'etcdserver: can only promote a learner member which is in sync with leader',
-  },
-  [UNHEALTHY]: { code: 14, text: UNHEALTHY },
+const RPC_STATUSES: Readonly<Partial<Record<MembershipError, RpcStatus>>> = {
+  'id-removed': { code: 5, text: 'etcdserver: member not found' },
+  'id-not-found': { code: 5, text: 'etcdserver: member not found' },
+  'id-exists': { code: 9, text: 'etcdserver: member ID already exist' },
+  'peer-url-exists': { code: 9, text: 'etcdserver: Peer URLs already exists' },
+  'too-many-learners': { code: 9, text: 'etcdserver: too many learner members in cluster' },
+  'not-a-learner': { code: 9, text: 'etcdserver: can only promote a learner member' },
+  'learner-not-ready': { code: 9, text: MEMBERSHIP_ERRORS['learner-not-ready'] },
+  unhealthy: { code: 14, text: MEMBERSHIP_ERRORS.unhealthy },
 }
 
 /**
  * Converts a membership error to a gRPC error. An unmapped error keeps its message and gets the
  * code Unknown.
  */
-export function toMembershipRpcStatus(reason: string): RpcStatus {
-  return MEMBERSHIP_ERRORS[reason] ?? { code: 2, text: reason }
+export function toMembershipRpcStatus(error: MembershipError): RpcStatus {
+  return RPC_STATUSES[error] ?? { code: 2, text: MEMBERSHIP_ERRORS[error] }
 }
 
 /** Handles a promotion if this member is the leader. Returns whether it did. */
@@ -93,10 +83,8 @@ export function relayPromotionResponse(
     sendRpcResponse(server, call, typedMessage('MembersResponse', { header: {}, members }), system)
     return true
   }
-  const reason = Object.keys(MEMBERSHIP_ERRORS)
-    .reverse()
-    .find((message) => text.includes(message))
-  if (reason === undefined && status !== 404) return false
-  failCall(server, call, toMembershipRpcStatus(reason ?? 'membership: ID not found'), system)
+  const reason = parsePromotionError(status, text)
+  if (reason === undefined) return false
+  failCall(server, call, toMembershipRpcStatus(reason), system)
   return true
 }

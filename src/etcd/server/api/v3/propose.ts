@@ -111,8 +111,7 @@ export function rejectOverQuota(
 
 /** Proposes an operation on the member's own behalf and discards the result. */
 export function proposeInternal(server: ApiMember, operation: V3Operation, system: System): void {
-  const call = { exchange: 0, method: 'etcdserverpb.KV/Range', protocol: 'rpc', token: '' } as const
-  const context = { kind: 'v3', task: { kind: 'respond', call } } as const
+  const context = { kind: 'v3', task: { kind: 'discard' } } as const
   const pending = { exchange: 0, context, startedUs: system.monotonic() }
   proposeV3Request(server, { authInfo: ANONYMOUS, operation }, pending, system)
 }

@@ -1,6 +1,6 @@
 import { memoize } from '../../../../base/memoize.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import type { Body, GrpcBody, ResponseHead } from '../../../../sim/network/http.ts'
+import type { Body, ExchangeId, GrpcBody, ResponseHead } from '../../../../sim/network/http.ts'
 import { type RpcErrorName, type RpcStatus, toRpcStatus } from '../../../api/errors.ts'
 import { compactMessage } from '../../../api/message-forms.ts'
 import { METHODS } from '../../../api/methods.ts'
@@ -142,6 +142,11 @@ export function failCall(
     ]
     system.sendResponse(exchange, { status: httpStatus(failure.code), headers }, errorBody(failure))
   }
+}
+
+/** Rejects a gRPC request for an unknown service or method, which never becomes a call. */
+export function sendUnimplemented(exchange: ExchangeId, text: string, system: System): void {
+  system.sendResponse(exchange, RPC_HEAD, { ...NO_MESSAGES, error: { code: 12, text } })
 }
 
 /**

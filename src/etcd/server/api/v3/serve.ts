@@ -48,7 +48,7 @@ import { syncLessorWithLeadership } from './lease-expiry.ts'
 import { LEASE_HANDLERS } from './leases.ts'
 import { MAINTENANCE_HANDLERS } from './maintenance.ts'
 import { withdrawCandidate } from './mutex.ts'
-import { failCall, releaseCall, sendGatewayError } from './reply.ts'
+import { failCall, releaseCall, sendGatewayError, sendUnimplemented } from './reply.ts'
 import { warnIfSlowRead } from './slow-read.ts'
 import { openStream, updateStream } from './stream.ts'
 import { WATCH_HANDLERS } from './watch.ts'
@@ -139,13 +139,7 @@ export function handleGrpcRequest(
   const text = isKnownService
     ? `unknown method ${method} for service ${service}`
     : `unknown service ${service}`
-  const placeholder: V3Call = {
-    exchange,
-    method: 'etcdserverpb.KV/Range',
-    protocol: 'rpc',
-    token: '',
-  }
-  failCall(server, placeholder, { code: 12, text }, system)
+  sendUnimplemented(exchange, text, system)
 }
 
 function startCall(
