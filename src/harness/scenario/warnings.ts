@@ -6,8 +6,10 @@ import {
   describeSubstitution,
   hasV3Api,
   OTHER_RELEASE_HINT,
+  parseEtcdVersion,
 } from '../../base/version.ts'
 import { describeFlagVersions } from '../../etcd/server/options/flag-table.ts'
+import { findEtcdImageTags } from '../../machine/init/container.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
 import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
@@ -107,6 +109,12 @@ export function findAssumptions(file: string, { machines, steps }: Scenario): re
       ? []
       : [{ code: 'SCENARIO_OTHER_RELEASE', message, hint: OTHER_RELEASE_HINT }],
   )
+  const changes = launches.map((action) =>
+    action.kind === 'boot' || action.kind === 'reboot' ? action.change : undefined,
+  )
+  const images = findUnversionedImages(
+    [...machines, ...changes].map((source) => source?.userData ?? ''),
+  )
   const dropsV2Api = steps
     .flatMap(({ actions }) => actions.map(withoutTrigger))
     .some(
@@ -120,7 +128,23 @@ export function findAssumptions(file: string, { machines, steps }: Scenario): re
     ...ASSUMPTIONS.filter(({ setting }) => setting.test(settings)),
     ...v2Log,
     ...releases,
+    ...images,
   ].map(({ code, message, hint }) => ({ severity: 'warning', code, file, message, hint }))
+}
+
+/** Reports the image tags, such as `latest`, that select none of the simulated versions. */
+function findUnversionedImages(userData: readonly string[]) {
+  const tags = userData.flatMap((text) => [
+    ...findEtcdImageTags(text),
+    ...(text.match(/(?<=\bETCD_IMAGE_TAG=["']?)\w[\w.-]*/g) ?? []),
+  ])
+  return [...new Set(tags)]
+    .filter((tag) => parseEtcdVersion(tag) === undefined)
+    .map((tag) => ({
+      code: 'SCENARIO_IMAGE_VERSION_ASSUMED',
+      message: `The etcd image tag "${tag}" names no simulated version, so the machine's etcd version runs.`,
+      hint: 'Choose the version with etcd-version, or with a tag such as v3.6.14.',
+    }))
 }
 
 /** Matches a discovery URL in user-data, given as an option, a flag or an environment variable. */

@@ -154,7 +154,8 @@ const LOCKSMITH = withOverrides(options('LOCKSMITHD', LOCKSMITH_OPTIONS), {
   },
   window_length: {
     variable: 'LOCKSMITHD_REBOOT_WINDOW_LENGTH',
-    valid: /^[-+]?(\d*(\.\d*)?[a-z]+)+$/,
+    // Upstream has `[a-z]+`, which accepts the same strings but backtracks exponentially here.
+    valid: /^[-+]?(\d*(\.\d*)?[a-z])+$/,
   },
 })
 

@@ -14,7 +14,7 @@ export interface CommandContext {
  */
 interface EtcdContainer {
   readonly command: Command
-  /** The version in the image tag, such as `3.5.16`. Empty if the image has no version tag. */
+  /** The image tag without a leading `v`, such as `3.5.16` or `latest`. Empty if there is none. */
   readonly imageTag: string
 }
 
@@ -26,10 +26,10 @@ const FOLLOW_SUBCOMMANDS: ReadonlySet<string> = new Set(['logs', 'attach', 'wait
 const BOOLEAN_FLAGS =
   /^(-[ditP]+|--(detach|interactive|tty|rm|privileged|publish-all|init|read-only|inherit-env|no-overlay|trust-keys-from-https))$/
 /**
- * Matches etcd images, e.g. "quay.io/coreos/etcd:v2.0.8" or
+ * Matches etcd images, e.g. "quay.io/coreos/etcd:v2.0.8", "bitnami/etcd:latest" or
  * "docker://gcr.io/etcd-development/etcd".
  */
-const ETCD_IMAGE = /(?:^|\/)etcd(?::v?((\d+)\.[\w.-]+))?(?:@\S+)?$/
+const ETCD_IMAGE = /(?:^|\/)etcd(?::(?:v(?=\d))?(\w[\w.-]*))?(?:@\S+)?$/
 
 /** Returns true if the command exits without waiting for its container. */
 export const isDetached = ({ args }: Command): boolean =>
@@ -73,6 +73,25 @@ export function unwrapEtcdContainer(
   )
 }
 
+/**
+ * Returns the tag of each etcd 0.4 or 3.x image that a command in the user-data runs. An image
+ * without a tag counts as `latest`. Variables in the commands are not expanded.
+ */
+export function findEtcdImageTags(userData: string): readonly string[] {
+  const commands = userData.replaceAll('\\\n', ' ').match(/\b(?:docker|podman|rkt) .*/g) ?? []
+  return commands.flatMap((line) => {
+    const [program = '', ...args] = line.trim().split(/\s+/)
+    const environment = new Map<string, string>()
+    const unit = { preCommands: [], environment, environmentFiles: [] }
+    const container = unwrapEtcdContainer(
+      { path: program, program, args, environment },
+      unit,
+      new Map(),
+    )
+    return container?.command.program === 'etcd' ? [container.imageTag || 'latest'] : []
+  })
+}
+
 function unwrapFollowedContainer(
   { args, program }: Command,
   unit: CommandContext,
@@ -112,14 +131,15 @@ function toEtcdCommand(
   { path, image, words, environment }: ContainerSpec,
   toHost: (text: string) => string,
 ): EtcdContainer {
+  const [, imageTag = ''] = image
   const flags = words[0]?.startsWith('-') === false ? words.slice(1) : words
   const command: Command = {
     path,
-    program: image[2] === '2' ? 'etcd2' : 'etcd',
+    program: imageTag.startsWith('2.') ? 'etcd2' : 'etcd',
     args: flags.map(toHost),
     environment: new Map([...environment].map(([name, value]) => [name, toHost(value)])),
   }
-  return { command, imageTag: image[1] ?? '' }
+  return { command, imageTag }
 }
 
 type Option = readonly [name: string, value: string]

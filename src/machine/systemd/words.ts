@@ -85,15 +85,19 @@ const TIME_UNITS: readonly (readonly [RegExp, Micros])[] = [
   [/^(w|weeks?)$/, seconds(604_800)],
 ]
 
+/** A number and its optional unit. Sticky, so that matching stops at the first invalid character. */
+const TIME_SPAN_TERM = /(\d+\.?\d*|\.\d+)\s*([a-z]*)\s*/gy
+
 /**
  * Parses a systemd.time(7) span such as "10", "1min 30s" or "infinity"; undefined if it is invalid.
  */
 export function parseTimeSpan(text: string): Micros | undefined {
   const clean = text.trim()
   if (clean === 'infinity') return NEVER
-  if (!/^((\d+\.?\d*|\.\d+)\s*[a-z]*\s*)+$/.test(clean)) return undefined
+  const terms = [...clean.matchAll(TIME_SPAN_TERM)]
+  if (clean === '' || terms.map(([term]) => term).join('') !== clean) return undefined
   let total = 0
-  for (const [, number, unit = ''] of clean.matchAll(/(\d+\.?\d*|\.\d+)\s*([a-z]*)/g)) {
+  for (const [, number, unit = ''] of terms) {
     const scale = TIME_UNITS.find(([name]) => name.test(unit))?.[1]
     if (scale === undefined) return undefined
     total += Math.round(Number(number) * scale)

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { stringify } from 'yaml'
 import { seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
@@ -322,6 +323,34 @@ describe('a patch release that runs as another', () => {
     'machines: [{ name: m1, private-ipv4: 10.0.0.1, boot-at: 0s, user-data: "#cloud-config\\n# ETCD_IMAGE_TAG=v3.5.21\\n" }]',
   ])('is reported for %s', (text) => {
     expect(noticesOf(text)).toEqual(['etcd 3.5.21 is simulated as 3.5.30.'])
+  })
+
+  const noticesOfUnit = (line: string) => {
+    const units = [{ name: 'a.service', content: `[Service]\n${line}\n` }]
+    const userData = JSON.stringify(
+      `#cloud-config\n${stringify({ coreos: { units } }, { lineWidth: 0 })}`,
+    )
+    return noticesOf(
+      `machines: [{ name: m1, private-ipv4: 10.0.0.1, boot-at: 0s, user-data: ${userData} }]`,
+    )
+  }
+
+  test.each([
+    ['ExecStart=/usr/bin/docker run --net=host quay.io/coreos/etcd:latest etcd', 'latest'],
+    ['ExecStart=/usr/bin/podman run -v data:/var/lib/etcd:Z \\\n  bitnami/etcd:3', '3'],
+    ['ExecStart=/usr/bin/docker run quay.io/coreos/etcd', 'latest'],
+    ['Environment="ETCD_IMAGE_TAG=v3.3.27"', 'v3.3.27'],
+  ])('is reported for the image in %s', (line, tag) => {
+    expect(noticesOfUnit(line)).toEqual([
+      `The etcd image tag "${tag}" names no simulated version, so the machine's etcd version runs.`,
+    ])
+  })
+
+  test.each([
+    'ExecStart=/usr/bin/docker run -v /srv:/var/lib/etcd:ro quay.io/coreos/etcd:v3.6.14',
+    'ExecStart=/usr/bin/docker run app:latest --endpoints http://etcd:2379',
+  ])('is not reported for the image in %s', (line) => {
+    expect(noticesOfUnit(line)).toEqual([])
   })
 
   test.each(['"3.5"', '3.5.30'])('is not reported for %s', (version) => {

@@ -484,6 +484,7 @@ describe('every process has its own', () => {
       "throw Error('got ' + s); import { // a }\n sep as s } from 'node:path/posix'",
       'got /',
     ],
+    ['comment.mjs', `export ${'/'.repeat(100)}\nconst a = 2; throw Error('got ' + a)`, 'got 2'],
     [
       'c.ts',
       'export default function(){}throw Error("got " + typeof require as string)',

@@ -174,6 +174,21 @@ ExecStart=/usr/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n`,
     expect(verdictOf('0.4', booted, [{ at: '9s', members: ['m1'], on: 'm1' }])).toBe('passed')
   })
 
+  test.each([':latest', ':3', ':v3.3.27', ''])(
+    "the image etcd%s runs the machine's version",
+    (tag) => {
+      const content = `[Service]\nExecStart=/usr/bin/docker run --net=host quay.io/coreos/etcd${tag} etcd\n`
+      const booted = machines(
+        1,
+        coreos({ units: [{ name: 'etcd.service', command: 'start', content }] }),
+      )
+
+      expect(
+        verdictOf('3.4', booted, [{ by: '9s', journal: 'etcd Version: 3.4.23', on: 'm1' }]),
+      ).toBe('passed')
+    },
+  )
+
   test('etcd gets its settings in a detached Docker container and in rkt', () => {
     const flags =
       '--advertise-client-urls=http://10.10.10.1:2379 --listen-client-urls=http://0.0.0.0:2379'

@@ -18,6 +18,14 @@ test('finds no issues in the example cloud-config', () => {
   expect(lint(EXAMPLE_CLOUD_CONFIG)).toEqual([])
 })
 
+test('rejects a long invalid reboot window without backtracking', () => {
+  const lintWindow = (length: string) =>
+    lint(`#cloud-config\ncoreos:\n  locksmith:\n    window_length: ${length}\n`).join()
+
+  expect(lintWindow('1h30min')).not.toContain('CLOUD_CONFIG_INVALID_VALUE')
+  expect(lintWindow(`1${'h'.repeat(100)}X`)).toContain('CLOUD_CONFIG_INVALID_VALUE')
+})
+
 test('matches the golden output for every recorded document', async () => {
   const report = readdirSync(VECTORS)
     .filter((file) => file.endsWith('.json'))

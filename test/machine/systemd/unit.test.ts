@@ -172,6 +172,10 @@ test.each([
   ['.5', 500_000],
   ['infinity', Number.POSITIVE_INFINITY],
   ['soon', undefined],
+  ['', undefined],
+  ['5s!', undefined],
+  // A pattern with nested repetition never finishes on this one.
+  [`${'1'.repeat(100)}X`, undefined],
 ])('parses the time span %s', (text, micros) => {
   expect(parseTimeSpan(text)).toBe(micros)
 })

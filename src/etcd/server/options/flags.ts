@@ -1,3 +1,4 @@
+import { validateGoDuration } from '../../../base/go/duration.ts'
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
 import { createLogLine } from '../logger.ts'
@@ -141,7 +142,6 @@ type ParsedValue =
 
 const INTEGER =
   /^[+-]?(?:0[xX](?:_?[\da-fA-F])+|0[bB](?:_?[01])+|0[oO]?(?:_?[0-7])+|0|[1-9](?:_?\d)*)$/
-const DURATION = /^[+-]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/
 const MAX_UNSIGNED = 2n ** 64n - 1n
 const MAX_SIGNED = 2n ** 63n - 1n
 
@@ -172,7 +172,7 @@ function parseFlagValue(spec: FlagSpec, text: string, current: string): ParsedVa
     case 'unsigned-32':
       return parseUint32(text)
     case 'duration':
-      return DURATION.test(text) && fitsDuration(text)
+      return validateGoDuration(text) === undefined && fitsDuration(text)
         ? { kind: 'value', value: text }
         : invalid('parse error')
     case 'feature-gates': {

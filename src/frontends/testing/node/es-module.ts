@@ -28,9 +28,10 @@ interface RewrittenModule {
 
 type Edit = readonly [from: number, to: number, text: string]
 
-const COMMENT = String.raw`\/\/.*|\/\*[^]*?\*\/`
+/** Matches a whole comment in only one way, so that repeating it cannot backtrack exponentially. */
+const COMMENT = String.raw`\/\/.*(?!.)|\/\*(?:(?!\*\/)[^])*\*\/`
 const GAP = String.raw`(?:\s|${COMMENT})*`
-const EXPORT_LIST = new RegExp(String.raw`export${GAP}\{(?:${COMMENT}|[^}])*?\}`, 'y')
+const EXPORT_LIST = new RegExp(String.raw`export${GAP}\{(?:${COMMENT}|(?!\/[/*])[^}])*?\}`, 'y')
 const EXPORT_DEFAULT = new RegExp(
   String.raw`export${GAP}default\b${GAP}((?:async\s+)?function\b\s*\*?|class\b)?`,
   'y',

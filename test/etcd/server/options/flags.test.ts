@@ -78,3 +78,10 @@ test('parses binary, octal and hex integers', () => {
     }),
   )
 })
+
+test('rejects a long invalid duration without backtracking', () => {
+  const valid = '111s'.repeat(50)
+
+  expect(parseError(`--grpc-keepalive-interval=${valid}`)).toBeUndefined()
+  expect(parseError(`--grpc-keepalive-interval=${valid}X`)).toContain('invalid value')
+})
