@@ -13,7 +13,8 @@ type Method = readonly [
 
 /**
  * All v3 API methods, by full gRPC name.
- * Source: etcd v3.6.14, etcdserverpb/rpc.proto, v3lockpb/lock.proto, v3electionpb/election.proto.
+ * Source: etcd v3.6.14, etcdserverpb/rpc.proto, v3lockpb/v3lock.proto,
+ * v3electionpb/v3election.proto.
  */
 export const METHODS = {
   'etcdserverpb.KV/Range': ['RangeRequest', 'RangeResponse', 'call', '/kv/range'],

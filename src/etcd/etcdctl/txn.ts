@@ -17,7 +17,7 @@ const COMPARISON = /^\s*(\w+)\("((?:[^"\\]|\\.)*)"\)(?:\s+(\S+)(?:\s+"((?:[^"\\]
 const exitWithBadInput = (text: string): Task => exitWithError(text, EXIT.badInput)
 
 /**
- * Source: etcd v3.4.23, etcdctl/ctlv3/command/txn_command.go, ParseCompare; error messages as
+ * Source: etcd v3.4.23, etcdctl/ctlv3/command/txn_command.go, parseCompare; error messages as
  * recorded.
  */
 function parseCompare(line: string): MessageInit<'Compare'> | Task {

@@ -19,7 +19,7 @@ export interface SnapshotMetadata {
  * Returns true if more than `threshold` (`-snapshot-count`) entries were committed since the last
  * snapshot.
  *
- * Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot.
+ * Source: etcd v0.4.9, server/peer_server.go, monitorSnapshot.
  */
 export function isSnapshotDue(raft: GoRaft, threshold: number): boolean {
   return raft.commitIndex - raft.snapshotIndex > threshold

@@ -28,7 +28,7 @@ export interface GoEtcdRequest {
 /**
  * State of one go-etcd request across its retries and redirects.
  *
- * Source: etcd v0.4.9, go-etcd, etcd/requests.go, sendRequest and handleResp.
+ * Source: etcd v0.4.9, go-etcd, etcd/requests.go, sendKeyRequest and handleResp.
  */
 export interface GoEtcdCall {
   readonly request: GoEtcdRequest

@@ -90,7 +90,7 @@ function listenerTlsOf(addresses: readonly ListenAddress[], settings: TlsSetting
 /**
  * Logs a failed TLS handshake on a client or peer listener.
  *
- * Source: etcd v3.5.30, embed/config_logging.go, logTLSHandshakeFailure.
+ * Source: etcd v3.5.30, embed/config_logging.go, logTLSHandshakeFailureFunc.
  */
 export function logRejectedHandshake(
   { peerListen }: Config,

@@ -9,7 +9,7 @@ import { ALL_FLAGS } from './flag-table.ts'
 /**
  * The flag that each gate replaces, or an empty string if there is none.
  *
- * Source: etcd v3.6.14, features/etcd_gate.go.
+ * Source: etcd v3.6.14, features/etcd_features.go.
  */
 const GATES: ReadonlyMap<string, string> = new Map([
   ['AllAlpha', ''],

@@ -264,7 +264,7 @@ function serveProxy(proxy: V2Proxy, proxied: ProxiedRequest, system: System): vo
   } else forwardProxyRequest(proxy, proxied, system)
 }
 
-/** Source: etcd v3.4.23, proxy/httpproxy/proxy.go, newConfigHandler. */
+/** Source: etcd v3.4.23, proxy/httpproxy/proxy.go, configHandler. */
 function serveConfig(proxy: V2Proxy, { exchange, request }: ProxiedRequest, system: System): void {
   const type = ['Content-Type', 'text/plain; charset=utf-8'] as const
   if (request.method !== 'GET') {

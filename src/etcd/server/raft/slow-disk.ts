@@ -32,7 +32,7 @@ export function recordWalSync({ metrics }: RaftMember, durationUs: Micros, syste
   })
 }
 
-/** Source: etcd v3.4.23, mvcc/backend/backend.go, defaultBatchInterval; etcdserver/server.go, warnApplyDuration. */
+/** Source: etcd v3.4.23, mvcc/backend/backend.go, defaultBatchInterval; embed/config.go, DefaultWarningApplyDuration. */
 const BATCH_INTERVAL_US = ms(100)
 const SLOW_APPLY_US = ms(100)
 

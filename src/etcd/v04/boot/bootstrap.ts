@@ -25,7 +25,7 @@ const LISTEN_DELAY_US = { from: ms(1), to: ms(3) }
 /**
  * Bootstraps a new cluster. This member becomes its leader once the ports are open.
  *
- * Source: etcd v0.4.9, server/peer_server.go, startAsLeader.
+ * Source: etcd v0.4.9, server/peer_server.go, InitNewCluster.
  */
 export function bootstrapCluster(server: Server, system: System): void {
   const { name } = server.config

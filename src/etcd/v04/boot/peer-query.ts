@@ -43,7 +43,7 @@ export type PeerQueryResult =
   | { readonly kind: 'failed'; readonly url: string; readonly failure: ConnectionFailure }
   | { readonly kind: 'bad-redirect'; readonly reason: 'too-many' | 'no-location' }
 
-/** Source: etcd v0.4.9, server/client.go, doAndFollowRedirects. */
+/** Source: etcd v0.4.9, server/client.go, doAlwaysFollowingRedirects. */
 const MAX_REQUESTS = 10
 
 const HEADERS: Headers = [

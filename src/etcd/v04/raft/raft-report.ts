@@ -15,7 +15,7 @@ type ObservationOfKind<K extends Observation['kind']> = Extract<Observation, { k
 /**
  * Logs a goraft event and emits the matching trace event.
  *
- * Source: etcd v0.4.9, server/raft_events.go.
+ * Source: etcd v0.4.9, server/peer_server.go, raftEventLogger.
  */
 export function reportRaftEvent(server: Server, event: Observation, system: System): void {
   const { name } = server.config

@@ -21,7 +21,7 @@ export function scheduleSnapshotIfDue(server: Server, system: System): void {
   system.setTimer(SNAPSHOT_TIMER, 0, (INTERVAL_US - sinceLastPollUs) % INTERVAL_US)
 }
 
-/** Source: etcd v0.4.9, etcd/etcd.go, monitorSnapshot. */
+/** Source: etcd v0.4.9, server/peer_server.go, monitorSnapshot. */
 export function onSnapshotTick(server: Server, system: System): void {
   const { raft, config } = server
   if (!isSnapshotDue(raft, config.snapshotCount)) return

@@ -196,7 +196,7 @@ function handleRequest(
   }
 }
 
-/** Source: handlers/new.go, NewTokenHandler and setupToken. */
+/** Source: discoveryserver of 2019, handlers/new.go, NewTokenHandler and setupToken. */
 function createToken(
   state: DiscoveryService2019,
   client: ExchangeId,
@@ -220,7 +220,7 @@ function createToken(
   )
 }
 
-/** Creates and deletes a token. Source: handlers/health.go. */
+/** Creates and deletes a token. Source: discoveryserver of 2019, handlers/health.go. */
 function checkHealth(state: DiscoveryService2019, client: ExchangeId, system: System): void {
   const token = generateDiscoveryToken(system)
   const [first, second] = createTokenRequests(token, '0', system)

@@ -1,7 +1,7 @@
 // The Downgrade RPC. It only records the target version. The leader's version monitor then lowers
 // the cluster version, and ends the downgrade once every member runs the target version.
 //
-// Source: etcd v3.6.14, etcdserver/version/manager.go; v3.5.30, etcdserver/v3_server.go.
+// Source: etcd v3.6.14, etcdserver/version/version.go; v3.5.30, etcdserver/v3_server.go.
 
 import type { System } from '../../../../sim/host/system.ts'
 import type { RpcErrorName } from '../../../api/errors.ts'

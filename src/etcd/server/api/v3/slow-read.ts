@@ -7,7 +7,7 @@ import { formatProtoText, formatTxnRequest } from '../../apply/v3/request-string
 import type { Continuation } from '../../raft/continuation.ts'
 import { logSlowRequest } from '../../raft/slow-disk.ts'
 
-/** Source: etcd v3.4.23, etcdserver/server.go, warnApplyDuration. */
+/** Source: etcd v3.4.23, embed/config.go, DefaultWarningApplyDuration. */
 const SLOW_READ_US = ms(100)
 
 /**
