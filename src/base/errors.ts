@@ -23,6 +23,7 @@ export interface TextEdit {
  * `data` and `fix`.
  */
 export interface Issue {
+  /** An error prevents the input, or part of it, from being used. A warning does not. */
   readonly severity: Severity
   /** Stable identifier, such as `SCENARIO_UNKNOWN_KEY`. */
   readonly code: string

@@ -14,6 +14,7 @@ export type CheckerEventKind = CheckerEvent['event']['kind']
 
 /** What a violation is about. Reports use it to select the events that led there. */
 export interface ViolationData {
+  /** Names of the machines involved. */
   readonly machines?: readonly string[]
   /** A Raft term. */
   readonly term?: number
@@ -21,6 +22,7 @@ export interface ViolationData {
   readonly index?: number
   /** A revision of the v3 store. */
   readonly revision?: number
+  /** The keys involved, of the v2 or v3 store. */
   readonly keys?: readonly string[]
   /** IDs of client requests. */
   readonly requests?: readonly string[]
@@ -38,6 +40,7 @@ export interface Violation {
   readonly summary?: string
   /** The values that `message` mentions. Every built-in invariant provides them. */
   readonly data?: ViolationData
+  /** Virtual time of the event that revealed the violation, in microseconds. */
   readonly at: SimTime
   /**
    * Sequence number of the event that revealed the violation. For a transient event, that of the
@@ -106,8 +109,11 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
  * its checks are counted.
  */
 export interface InvariantInfo {
+  /** A unique name, such as "election-safety". */
   readonly name: string
+  /** The property that the invariant checks, as a full sentence. */
   readonly description: string
+  /** What the invariant's checks count, as a plural noun such as "elections". */
   readonly unit: string
 }
 

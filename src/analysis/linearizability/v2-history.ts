@@ -19,19 +19,27 @@ export type ClientOutcome =
 
 /** One client request and its outcome. Times are in microseconds. */
 export interface ClientOperation {
+  /** The request's ID in the trace. */
   readonly id: string
+  /** The HTTP method. */
   readonly method: string
+  /** The request URL, including the query. */
   readonly url: string
+  /** The request body; empty for none. */
   readonly body: string
+  /** The time at which the client sent the request. */
   readonly calledAt: SimTime
   /** Infinite while the outcome is unknown. */
   readonly endedAt: SimTime
+  /** The response, or `unknown` if the request may or may not have taken effect. */
   readonly outcome: ClientOutcome
 }
 
 /** A store change reported by a member. */
 export interface KnownChange {
+  /** The v2 action, such as `set` or `delete`. */
   readonly action: string
+  /** The key that changed. */
   readonly key: string
   /** Time of the first report. The request that caused the change was sent no later than this. */
   readonly at?: SimTime
@@ -39,6 +47,7 @@ export interface KnownChange {
 
 /** The v2 requests and responses of one cluster's clients, in call order. */
 export interface ClientHistory {
+  /** The requests with their outcomes, in the order in which they were sent. */
   readonly operations: readonly ClientOperation[]
   /**
    * The store changes that members reported, by index. Missing indexes are internal changes that

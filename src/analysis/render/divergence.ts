@@ -10,7 +10,9 @@ export interface Divergence {
   readonly seq: number
   /** The last event common to both traces, or null if there is none. */
   readonly common: TraceRecord | null
+  /** The differing event of the first trace. */
   readonly left: TraceRecord | null
+  /** The differing event of the second trace. */
   readonly right: TraceRecord | null
 }
 

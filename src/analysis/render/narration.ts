@@ -6,6 +6,7 @@ import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.t
  * chronological order.
  */
 export interface Narration {
+  /** The heading of the walkthrough. */
   readonly title: string
   /** The upstream document and section, e.g. `CoreOS cluster discovery, "New Clusters"`. */
   readonly source: string
@@ -13,6 +14,7 @@ export interface Narration {
   readonly description: string
   /** A one-sentence summary, shown last; may be empty. */
   readonly takeaway: string
+  /** The sentences of the narration, each with the event that it describes. */
   readonly steps: readonly NarrationStep[]
 }
 
@@ -41,12 +43,15 @@ export interface NarrationStep {
 export interface NarrationClause {
   /** A substring of the step's `text`. */
   readonly text: string
+  /** Matches the event that the clause describes. */
   readonly when: EventPattern
 }
 
 /** A narration step matched to a trace event. */
 export interface BoundStep extends NarrationStep {
+  /** Sequence number of the matched event. */
   readonly seq: number
+  /** The matched event. */
   readonly shownBy: TraceEvent
   /**
    * Sequence numbers of the events that matched clauses, in order. The first may be the step's own

@@ -48,8 +48,11 @@ export interface WorkloadConfig {
 
 /** A bare machine that a workload may add to the cluster. */
 export interface WorkloadJoiner {
+  /** The name of the machine. */
   readonly machine: string
+  /** The peer URL that the member add request announces. */
   readonly peerUrl: string
+  /** Whether the member is added as a learner instead of a voter. */
   readonly isLearner: boolean
   /**
    * The etcd arguments of the joining member, except `--initial-cluster` and

@@ -39,6 +39,7 @@ export type StepFaultKind = 'isolate' | 'outbound' | 'inbound' | 'pause' | 'cras
 /** A temporary fault that starts right after a step. */
 export interface StepFault {
   readonly kind: StepFaultKind
+  /** The name of the machine that the fault affects. */
   readonly machine: string
   /** How long the fault lasts, in microseconds. */
   readonly durationUs: Micros
@@ -57,11 +58,13 @@ export interface TrialProblem {
    * together.
    */
   readonly name: string
+  /** A description of the problem, for reports. */
   readonly message: string
 }
 
 /** The result of one run. */
 export interface Trial {
+  /** Whether the run passed, and the problem if it did not. */
   readonly outcome: { readonly kind: 'passed' } | TrialProblem
   /** The steps of the run, in order. */
   readonly steps: readonly RunStep[]
@@ -106,6 +109,7 @@ export interface EnumerationFinding<F = StepFault> {
    * faults are tried.
    */
   readonly faults: readonly InjectedFault<F>[]
+  /** Why the run did not pass. */
   readonly outcome: TrialProblem
 }
 
@@ -115,11 +119,13 @@ export interface Enumeration<F = StepFault> {
   readonly runs: number
   /** The number of steps in the run without faults. */
   readonly steps: number
-  /** The number of single faults to try in this shard, and the number that have been tried. */
+  /** The number of single faults to try in this shard. */
   readonly singleFaults: number
+  /** The number of single faults that have been tried. */
   readonly singleFaultsTried: number
   /** False if the search was stopped, or if the subject does not pass without faults. */
   readonly isComplete: boolean
+  /** The runs that did not pass. */
   readonly findings: readonly EnumerationFinding<F>[]
 }
 

@@ -29,7 +29,9 @@ import type { Aliases, RunView } from './run-view.ts'
 
 /** The outcome of one expectation. */
 export interface ExpectationResult {
+  /** The item of `expect` that was evaluated. */
   readonly expectation: Expectation
+  /** True if the expectation was met. */
   readonly holds: boolean
   /** Time at which it was decided, or null if the run ended first. */
   readonly at: SimTime | null

@@ -49,16 +49,23 @@ export interface RunOptions extends SimulationOptions, SimulationLimits {
 
 /** A finished run and its results. */
 export interface Run {
+  /** The scenario that ran. */
   readonly scenario: Scenario
+  /** The PRNG seed: the one in the options, or else the scenario's. */
   readonly seed: string
   /** Bugs injected in addition to the scenario's. */
   readonly bugs: readonly string[]
+  /** Why and at what virtual time the run stopped. */
   readonly end: StopReason
+  /** Hash of the whole history, as 16 hex digits. Equal histories have equal fingerprints. */
   readonly fingerprint: string
+  /** The recorded events. With `retainEvents`, the oldest ones may be missing. */
   readonly trace: Trace
   /** The result of every invariant, in the order of `INVARIANTS`, followed by custom ones. */
   readonly checks: readonly RunCheck[]
+  /** The violations of all invariants, including those that the scenario expects. */
   readonly violations: readonly Violation[]
+  /** The result of each item of the scenario's `expect`, in the same order. */
   readonly expectations: readonly ExpectationResult[]
   /**
    * Computed on first access, which takes about as long as the run. Null if the start of the trace
@@ -82,9 +89,11 @@ export interface Run {
   readonly narration: NarrationBindings | null
   /** The discovery registry of the scenario's token at the end of the run. Null without a token. */
   readonly registry: TokenView | null
+  /** `passed` if `failures` is empty. Otherwise `failed`, with a sentence for each failure. */
   readonly verdict: Verdict
   /** One for each reason of a failed verdict, in the same order. Empty if the run passed. */
   readonly failures: readonly RunFailure[]
+  /** The counts that a report prints in its summary. */
   readonly totals: RunTotals
   /** Full sentences about checks that passed without examining anything. */
   readonly warnings: readonly string[]
@@ -96,7 +105,9 @@ export interface Run {
 
 /** The result of one invariant over a whole run. */
 export interface RunCheck {
+  /** The name of the invariant, such as "election-safety". */
   readonly name: string
+  /** True if the run never violated the invariant. */
   readonly holds: boolean
   /** How many things the invariant had to check. 0 means that it did not apply to this run. */
   readonly checked: number

@@ -85,7 +85,9 @@ interface Parts {
  * ```
  */
 export class Simulation implements RunView {
+  /** The scenario that is being simulated. */
   readonly scenario: Scenario
+  /** The options with which the simulation was started. */
   readonly options: SimulationOptions
   private readonly parts: Parts
   private readonly world: World

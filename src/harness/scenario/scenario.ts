@@ -71,7 +71,9 @@ export interface Scenario {
 
 /** One item of `steps`. It has several actions if it lists several machines. */
 export interface ScenarioStep {
+  /** Virtual time, in microseconds since the start of the run. */
   readonly at: SimTime
+  /** The actions to apply at that time, in order. */
   readonly actions: readonly Action[]
   /**
    * Set if a failure of this step fails the run. A step fails if its request fails or is still
@@ -83,8 +85,11 @@ export interface ScenarioStep {
 
 /** A location in a scenario file. Lines and columns start at 1. */
 export interface SourceLocation {
+  /** The file as the user named it. */
   readonly file: string
+  /** Counted from 1. */
   readonly line: number
+  /** Counted from 1. */
   readonly column: number
   /** A printable code frame: the line, the line before it and a caret. */
   readonly excerpt: string
@@ -110,7 +115,9 @@ export type TextMatcher = string | { readonly contains: string } | { readonly ma
 
 /** One item of `expect`. All its assertions must hold at the same time. */
 export interface Expectation {
+  /** When the assertions must hold. */
   readonly timing: Timing
+  /** The conditions to check. */
   readonly assertions: readonly Assertion[]
   /** The expectation as one line of YAML, for reports. */
   readonly text: string
@@ -181,6 +188,7 @@ export interface CommandAssertion {
   readonly kind: 'command'
   /** The step's `as`. */
   readonly id: string
+  /** The exit code. */
   readonly exit: number | null
   /** Standard output and standard error, ignoring one final newline. */
   readonly output: TextMatcher | null
@@ -194,14 +202,17 @@ export interface ResponseAssertion {
   readonly kind: 'response'
   /** The step's `as`. */
   readonly id: string
+  /** The HTTP status code. */
   readonly status: number | null
   /** The response body, ignoring one final newline. */
   readonly body: TextMatcher | null
+  /** The connection failure that ends the request instead of a response. */
   readonly failure: string | null
 }
 
 /** Options for generating a fuzz run. The seed determines everything else. */
 export interface FuzzOptions {
+  /** The etcd version of the generated cluster. */
   readonly etcdVersion: EtcdVersion
   /** If true, faults may affect more than a minority of the machines at once. */
   readonly allowQuorumLoss: boolean

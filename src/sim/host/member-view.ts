@@ -17,8 +17,11 @@ export type MemberRole =
 
 /** An entry of a member list. */
 export interface ListedMember {
+  /** The member name. Empty for a member of etcd 3.x that has been added but not started. */
   readonly name: string
+  /** The member's first peer URL. */
   readonly peerUrl: string
+  /** The member's first client URL. Empty until the member has published it. */
   readonly clientUrl: string
 }
 
@@ -37,7 +40,9 @@ export interface KeyStats {
 
 /** One revision of a v3 key in the MVCC store. */
 export interface KeyRevision {
+  /** The store revision of the change. */
   readonly revision: number
+  /** One character per byte. */
   readonly key: string
   /** One character per byte; null for a deletion. */
   readonly value: string | null

@@ -6,7 +6,9 @@ export type ProcessId = number
 
 /** The environment (in order), arguments and files with which a process starts. */
 export interface StartOptions {
+  /** Environment variables by name. */
   readonly env: ReadonlyMap<string, string>
+  /** Command-line arguments, without the name of the program. */
   readonly args: readonly string[]
   /** Text files that the process can read, by absolute path. Default: none. */
   readonly files?: ReadonlyMap<string, string>

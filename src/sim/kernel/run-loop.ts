@@ -25,7 +25,9 @@ export interface RunLimits {
  */
 export interface StopReason {
   readonly kind: 'time-reached' | 'condition-met' | 'idle' | 'max-events'
+  /** Virtual time, in microseconds since the start of the run. */
   readonly at: SimTime
+  /** The number of events handled, excluding the stop event. */
   readonly events: number
 }
 

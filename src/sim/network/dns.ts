@@ -32,8 +32,11 @@ export function resolveHost(network: Network, from: number, name: string): Resol
 
 /** A DNS SRV record: the service `name`, such as `_etcd-server._tcp.example.com`, is at `host:port`. */
 export interface SrvRecord {
+  /** The name that is looked up, including the service and protocol labels. */
   readonly name: string
+  /** The target host name. */
   readonly host: string
+  /** The target port. */
   readonly port: number
 }
 

@@ -40,9 +40,13 @@ export type NetworkInput =
 /** An input that notifies a TLS listener of a failed handshake with the IP address `client`. */
 export interface RejectedHandshake {
   readonly kind: 'handshake-rejected'
+  /** The ID of the connection. */
   readonly connection: number
+  /** The listener's port. */
   readonly port: number
+  /** The client's IP address. */
   readonly client: string
+  /** Why the handshake failed. */
   readonly failure: HandshakeFailure
 }
 

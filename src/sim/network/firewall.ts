@@ -3,10 +3,13 @@ export type FirewallAction = 'accept' | 'drop' | 'reject'
 
 /** A rule for new connections between two hosts. `*` matches any host. */
 export interface FirewallRule {
+  /** The host that opens the connection. */
   readonly from: string
+  /** The host that the connection is opened to. */
   readonly to: string
   /** Null matches any port. */
   readonly port: number | null
+  /** The effect on a matching connection attempt. */
   readonly action: FirewallAction
 }
 

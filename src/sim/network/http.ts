@@ -30,6 +30,7 @@ export type GrpcMessage = Readonly<Record<string, unknown>>
 /** Messages of a gRPC call. They are immutable and passed by reference, never serialized. */
 export interface GrpcBody {
   readonly kind: 'grpc'
+  /** The messages in this part of the call, in order. May be empty. */
   readonly messages: readonly GrpcMessage[]
   /** In a response: the status code and message of the error that ends the call. */
   readonly error?: { readonly code: number; readonly text: string }
@@ -41,6 +42,7 @@ export interface GrpcBody {
  */
 export interface FlowControl {
   readonly kind: 'flow-control'
+  /** True if the client has stopped reading, and false if it has resumed. */
   readonly isPaused: boolean
 }
 
@@ -85,9 +87,13 @@ export function parseHttpMethod(text: string): Method | undefined {
 
 /** An HTTP request. `path` includes the query: `/v2/keys/a?wait=true`. */
 export interface HttpRequest {
+  /** The request method, such as `GET`. */
   readonly method: Method
+  /** The request target as it is sent, with percent escapes and the query. */
   readonly path: string
+  /** Name and value pairs, in the order in which they are sent. */
   readonly headers: Headers
+  /** The body, or its first chunk if `isOpen` is set. An empty string for none. */
   readonly body: Body
   /** True for a streaming request: more body chunks will follow. */
   readonly isOpen?: boolean
@@ -95,13 +101,17 @@ export interface HttpRequest {
 
 /** The status and headers of a response. */
 export interface ResponseHead {
+  /** The HTTP status code. */
   readonly status: number
+  /** Name and value pairs, in the order in which they are sent. */
   readonly headers: Headers
 }
 
 /** A host name or dotted IPv4 address, and a port. */
 export interface Endpoint {
+  /** A DNS name or a dotted IPv4 address. */
   readonly host: string
+  /** The TCP port. */
   readonly port: number
   /** The client's TLS mode. Default: the mode that the listener requires. */
   readonly tls?: ClientTls

@@ -99,7 +99,9 @@ export type Fault = (
 
 /** The source and destination hosts of a link fault. `*` means every other host. */
 export interface LinkEnds {
+  /** The sending host. */
   readonly from: string
+  /** The receiving host. */
   readonly to: string
 }
 
@@ -121,6 +123,7 @@ export interface ActiveFault {
 
 /** Options shared by `boot` and `reboot`. */
 interface BootOptions {
+  /** Settings that change at this boot. Default: none. */
   readonly change?: MachineChange
 }
 
@@ -128,6 +131,7 @@ interface BootOptions {
 export interface MachineChange {
   /** If another host has the same address, the address routes to the host that booted last. */
   readonly privateIpv4?: string
+  /** The machine's public address from this boot on. */
   readonly publicIpv4?: string
   /** The user-data that the datasource serves from this boot on. */
   readonly userData?: string

@@ -8,11 +8,17 @@ import type { InternalLimits } from '../../etcd/shared/limits.ts'
 
 /** The safety-critical decisions of the protocols, as hooks that an injected bug can replace. */
 export interface WorldHooks {
+  /** Decisions of the Raft of etcd 0.4. */
   readonly goraft: GoRaftRules
+  /** Decisions of the Raft of etcd 3.x. */
   readonly raft: RaftHooks
+  /** Decisions of the three discovery protocols. */
   readonly discovery: DiscoveryRules
+  /** Decisions about when v2 keys expire. */
   readonly expiry: ExpiryRules
+  /** Decisions of the 3.x server outside Raft. */
   readonly member: MemberRules
+  /** Internal limits that no etcd flag changes. */
   readonly limits: InternalLimits
 }
 
@@ -46,6 +52,7 @@ export const CORRECT_HOOKS: WorldHooks = {
  * ```
  */
 export interface InjectedBug {
+  /** A unique name, by which scenarios and reports refer to the bug. */
   readonly name: string
   /** The hook that the bug replaces, as `component.hook`. */
   readonly replaces: string

@@ -9,7 +9,9 @@ import type { Action } from './action.ts'
 
 /** An inclusive range of integer microseconds from which a random delay is drawn. */
 export interface MicrosRange {
+  /** The shortest delay. */
   readonly from: Micros
+  /** The longest delay. */
   readonly to: Micros
 }
 
@@ -38,6 +40,7 @@ export interface NetworkConfig {
   readonly latency: MicrosRange
   /** One-way latency between hosts in different regions. */
   readonly interRegionLatency: MicrosRange
+  /** One-way latency between two processes on the same host. */
   readonly loopback: MicrosRange
   /** Server processing time, added to the latency of a response. */
   readonly serviceTime: MicrosRange
@@ -47,6 +50,7 @@ export interface NetworkConfig {
   readonly bootTime: MicrosRange
   /** Time from a `sync` call until its `synced` input. */
   readonly fsyncLatency: MicrosRange
+  /** One-way latencies of particular links, by host name. They override the latencies above. */
   readonly links: readonly {
     readonly from: string
     readonly to: string
@@ -65,6 +69,7 @@ export interface NetworkConfig {
 
 /** Configuration of the discovery service. */
 export interface DiscoveryConfig {
+  /** The IPv4 address of the service. */
   readonly ip: string
   /** DNS names that resolve to the service, e.g. "discovery.etcd.io". */
   readonly names: readonly string[]
@@ -110,6 +115,7 @@ export const isV3Registry = (discovery: DiscoveryConfig | null): boolean =>
 
 /** Configuration of one machine. */
 export interface MachineConfig {
+  /** The name by which steps, assertions and the trace refer to the machine, such as "m1". */
   readonly name: string
   /**
    * The version of etcd that is installed at the start. Default: the `etcdVersion` of the world.
@@ -119,6 +125,7 @@ export interface MachineConfig {
   readonly machineId: string
   /** Empty if the machine has only a public address. */
   readonly privateIpv4: string
+  /** Null if the machine has only a private address. */
   readonly publicIpv4: string | null
   /**
    * Whether the machine is behind its own NAT. Its private address is then unreachable from other
@@ -145,6 +152,7 @@ export interface MachineConfig {
   readonly bare: boolean
   /** An etcd that starts at every boot. A machine that has one reads no user-data. */
   readonly etcd?: EtcdService
+  /** The text of the cloud-config, Butane or Ignition file, or null for none. */
   readonly userData: string | null
   /** File name of the user-data, for use in messages. Null if there is none. */
   readonly userDataFile: string | null
@@ -170,7 +178,9 @@ export const addressOf = (machine: MachineConfig): string =>
 export interface DatasourceConfig {
   /** A key of `DATASOURCES`. */
   readonly provider: string
+  /** The user-data that this datasource serves, or null for none. */
   readonly userData: string | null
+  /** File name of the user-data, for use in messages. Null if it has none. */
   readonly userDataFile: string | null
   /** User-data path for the "file" provider. Default: the path that coreos-install uses. */
   readonly path?: string
@@ -188,7 +198,9 @@ export interface DatasourceConfig {
 
 /** An action scheduled for a virtual time. */
 export interface ScheduledStep {
+  /** Virtual time, in microseconds since the start of the run. */
   readonly at: Micros
+  /** The action to apply at that time. */
   readonly action: Action
 }
 

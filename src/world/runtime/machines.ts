@@ -63,10 +63,15 @@ export interface Listener extends SocketOwner {
 
 /** The exit status of a process. */
 export interface ProcessExit {
+  /** The program name, such as "etcd". */
   readonly program: string
+  /** The ID of the process in the trace, which is not its PID. */
   readonly process: ProcessId
+  /** The exit code, or null if the process did not exit by itself. */
   readonly code: number | null
+  /** The signal that ended the process, or null if there was none. */
   readonly signal: string | null
+  /** Virtual time of the exit, in microseconds. */
   readonly at: number
 }
 

@@ -19,6 +19,7 @@ export interface TraceRecord<E extends DomainEvent = TraceEvent> {
   readonly machine: string | null
   /** The `seq` of the event that caused this one, or 0 if there is none. */
   readonly cause: number
+  /** The event. Its `kind` determines its other fields. */
   readonly event: E
 }
 

@@ -10,6 +10,7 @@ export const EVENT_MACHINE = 'event-machine'
 
 /** A trigger that is waiting for events, or for the delay after them. */
 export interface ArmedTrigger {
+  /** The events to wait for, and the action to run after them. */
   readonly trigger: Trigger
   /** The time at which the trigger was armed. */
   readonly since: SimTime

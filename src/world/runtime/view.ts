@@ -11,12 +11,19 @@ import type { Process } from './processes.ts'
 
 /** A read-only snapshot of one machine. */
 export interface MachineView {
+  /** The machine's name in the scenario, such as "m1". */
   readonly name: string
+  /** `booting` lasts from power-on until the machine's first process starts. */
   readonly power: 'off' | 'booting' | 'on'
+  /** True while a `pause` fault stops the machine's processes. */
   readonly paused: boolean
+  /** The number of times that the machine has been powered on. */
   readonly boot: number
+  /** The private IPv4 address, or the public one if there is none or the machine is behind NAT. */
   readonly ip: string
+  /** The program name of each running process, such as "etcd". */
   readonly programs: readonly string[]
+  /** The last 64 process exits, oldest first. */
   readonly exits: readonly ProcessExit[]
   /**
    * Offset of the wall clock from virtual time, in microseconds. Negative if the clock is behind.
@@ -34,7 +41,9 @@ export interface OpenPort {
   readonly host: string
   /** The addresses at which other hosts can reach the port, private address first. */
   readonly addresses: readonly string[]
+  /** The TCP port. */
   readonly port: number
+  /** How the host currently responds to connections. */
   readonly mode: HostMode
   /** The TLS mode of the listener. Undefined if it accepts any client. */
   readonly tls: ListenerTls | undefined
@@ -55,9 +64,11 @@ export interface WorldLoad {
 
 /** A running cluster member and its local view of the cluster. */
 export interface RunningMember {
+  /** The name of the machine that the member runs on. */
   readonly machine: string
   /** The program name: "etcd" or a custom program. */
   readonly program: string
+  /** The member's own state, which may lag behind that of the cluster. */
   readonly view: MemberView
 }
 

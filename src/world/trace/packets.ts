@@ -9,6 +9,7 @@ const MAX_SEALED = 256
 
 /** A logged packet. The codes are those of `packetKindCode` and `packetFateCode`. */
 export interface Packet {
+  /** Virtual time at which the packet was sent, in microseconds. */
   readonly at: SimTime
   /** Host number of the sender, 0..65535. */
   readonly from: number
@@ -26,7 +27,9 @@ export interface Packet {
 
 /** A fast-forwarded period. Its packets repeat those before it and are not logged. */
 export interface IdlePeriod {
+  /** Virtual time at which the period starts, in microseconds. */
   readonly from: SimTime
+  /** Virtual time at which the period ends, in microseconds. */
   readonly to: SimTime
 }
 

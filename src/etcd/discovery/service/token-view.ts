@@ -4,6 +4,7 @@ export interface TokenEntry {
   readonly key: string
   /** The member name. */
   readonly name: string
+  /** The peer URL that the member registered. */
   readonly url: string
   /**
    * Remaining TTL in whole seconds. Null if the key has no TTL: it was written by hand, or by v2
@@ -14,6 +15,7 @@ export interface TokenEntry {
 
 /** The contents of a token's directory in the discovery service. */
 export interface TokenView {
+  /** The token: the last path segment of the discovery URL, or `--discovery-token`. */
   readonly token: string
   /** Absolute key of the token's directory. */
   readonly directory: string

@@ -8,7 +8,9 @@ import type { Run } from '../run.ts'
 
 /** A range of virtual time in microseconds, inclusive at both ends. Default: the whole run. */
 export interface MermaidWindow {
+  /** Default: the start of the run. */
   readonly from?: SimTime | undefined
+  /** Default: the end of the run. */
   readonly to?: SimTime | undefined
 }
 
