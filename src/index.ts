@@ -12,12 +12,7 @@
 
 export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
 export type { HealthProblem } from './analysis/diagnosis/facts/facts.ts'
-export type {
-  FixStep,
-  FlagChange,
-  PlainStep,
-  UserDataEdit,
-} from './analysis/diagnosis/fixes/step.ts'
+export type { AdviceFix, EditFix, Fix, RunbookFix } from './analysis/diagnosis/fixes/fix.ts'
 export type {
   CheckerEvent,
   Invariant,
@@ -76,7 +71,6 @@ export { checkDeterminism, type DeterminismResult } from './harness/run/determin
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure } from './harness/run/failure.ts'
 export type { Health } from './harness/run/fixes/health.ts'
-export type { FixOutcome, VerifiedDiagnosis } from './harness/run/fixes/verified-diagnoses.ts'
 export type { MemberUrls } from './harness/run/member-names.ts'
 export {
   type Run,

@@ -51,14 +51,19 @@ test('the troubleshooting page is current', async () => {
     const diagnoses = run.verifyFixes()
     expect.soft(run.verdict, file).toEqual({ kind: 'passed' })
     found[file.replace('.yaml', '')] = diagnoses
-      .map(({ name, outcome }) => `${name}: ${outcome}`)
+      .map(
+        ({ name, fix }) =>
+          `${name}: ${fix?.kind === 'runbook' ? `${fix.runbook} ${fix.machine}` : fix?.kind}`,
+      )
       .join(', ')
     const lines = [
       `### ${scenario.title}\n`,
       `- **How to tell:** ${scenario.narration.description}`,
-      ...diagnoses.flatMap(({ cause, fix, verification }) => [
+      ...diagnoses.flatMap(({ cause, fix }) => [
         `- **Example:** ${cause}`,
-        `- **Fix:** ${fix}${verification === null ? '' : ` (${verification})`}`,
+        ...(fix === null
+          ? []
+          : [`- **Fix:** ${fix.text.replace(/"([^"]+)" \(docs(\S+)\)/, '[$1](..$2)')}`]),
       ]),
       `- **Scenario:** [${file}](${file})\n`,
     ]

@@ -138,8 +138,7 @@ test('shows the diagnosis of a lesson, and opens a fuzz run at its failure', asy
   const { page, errors } = await openPage(browser, '#s=stale-token&v=checks')
   const [diagnosis] = runScenario(loadScenario('scenarios/stale-token.yaml')).verifyFixes()
   const shown = await diagnosisOf(page)
-  for (const text of [diagnosis?.cause, diagnosis?.fix, diagnosis?.verification])
-    expect(shown).toContain(text)
+  for (const text of [diagnosis?.cause, diagnosis?.fix?.text]) expect(shown).toContain(text)
 
   await page.evaluate("location.hash = '#s=fuzz:3.6&seed=1000'")
 

@@ -18,11 +18,10 @@ export function runAndCollect(scenario: Scenario) {
       assertions: run.expectations.map(({ holds, at }) => ({ holds, at })),
       violations: run.violations.map(({ invariant, at, data }) => ({ invariant, at, data })),
       timelineTimes: explainFirstFailure(run).map((line) => line.trim().split('  ')[0]),
-      diagnoses: diagnoses.map(({ name, machines, outcome, steps }) => ({
+      diagnoses: diagnoses.map(({ name, machines, fix }) => ({
         name,
         machines,
-        outcome,
-        steps,
+        fix: fix?.kind,
       })),
     },
     prose: [

@@ -7,12 +7,12 @@
  * 2. `symptom.ts` derives the `Symptom`s: what an operator would notice, such as a member that
  *   exited.
  * 3. Each `DiagnosisRule` (`rule.ts`, `rules/`) returns `Finding`s: possible causes, each with the
- *   symptoms that it would explain and with `Fix`es (`fixes/`), which are data.
+ *   symptoms that it would explain and with a fix (`fixes/`).
  * 4. `ranking.ts` merges equal findings and picks those that explain the most symptoms.
  * 5. `engine.ts` repeats this before each action that may have fixed something, so that resolved
  *   problems are reported too.
  *
- * `harness/run/fixes` verifies the fixes on forks of the run. `registry.ts` explains how to add a
+ * `harness/run/fixes` turns edits into diffs and verifies them. `registry.ts` explains how to add a
  * rule.
  */
 
@@ -23,7 +23,7 @@ import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'
 import { formatCommand } from './facts/rejected-requests.ts'
-import { RECOVERY_ADVICE, recovers } from './fixes/fix.ts'
+import { advice, type Fix } from './fixes/fix.ts'
 import { isOneOf } from './one-of.ts'
 import type { Symptom } from './symptom.ts'
 import { elide, formatProblems, formatTime } from './text.ts'
@@ -38,8 +38,8 @@ export interface Diagnosis {
   readonly machines: readonly string[]
   /** The root cause, in complete sentences. */
   readonly cause: string
-  /** How to fix the problem, in complete sentences. */
-  readonly fix: string
+  /** What to do. Null if an edit failed its verification, or if a resolved problem needs nothing. */
+  readonly fix: Fix | null
   /** The observed effects, one clause each. Empty if the problem has had no effect. */
   readonly effects: readonly string[]
   /**
@@ -52,20 +52,20 @@ export interface Diagnosis {
 }
 
 /**
- * Returns the problems in a run, or an empty array if there were none. Does not verify their fixes.
+ * Returns the problems in a run, or an empty array if there were none. No edit is tried, so each is
+ * reported as advice.
  */
 export const diagnose = (
   events: readonly TraceRecord[],
   context: DiagnosisContext,
 ): readonly Diagnosis[] => findIncidents(events, context).map(toDiagnosis)
 
-export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>): Diagnosis {
+export function toDiagnosis(incident: Omit<Incident, 'first'>): Diagnosis {
   const { cause, effects, resolvedAt, isHarmless = false } = incident
-  const { name, machine, machines, causeText, fixText, seq, evidence = [] } = cause
+  const { name, machine, machines, causeText, fix, seq, evidence = [] } = cause
   const seqs = [seq, ...evidence, ...effects.map((symptom) => symptom.seq)].filter(
     (eventSeq) => eventSeq > 0,
   )
-  const openFix = recovers(cause.fixes[0]) ? `${fixText} ${RECOVERY_ADVICE}`.trim() : fixText
   return {
     name,
     machine,
@@ -74,7 +74,7 @@ export function toDiagnosis(incident: Omit<Incident, 'first' | 'alternatives'>):
       resolvedAt === null || isHarmless
         ? causeText
         : `${causeText} This was resolved by ${formatTime(resolvedAt)}.`,
-    fix: resolvedAt === null ? openFix : fixText || 'Nothing is left to do.',
+    fix: fix.kind !== 'runbook' ? advice(fix.text) : resolvedAt === null ? fix : null,
     effects: formatEffects(effects, cause.at),
     resolvedAt,
     evidence: [...new Set(seqs)].sort((a, b) => a - b),

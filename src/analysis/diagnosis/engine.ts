@@ -53,7 +53,7 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   )
   return [
     ...[...chosen, ...unknownCauses].sort((a, b) => rankOf(a) - rankOf(b)),
-    ...notes.map((cause) => ({ cause, effects: [], alternatives: [] })),
+    ...notes.map((cause) => ({ cause, effects: [] })),
   ]
 }
 

@@ -1,5 +1,5 @@
 import { formatNameList } from '../../base/text/name-list.ts'
-import type { Fix, PlannedStep } from './fixes/fix.ts'
+import type { ProposedFix } from './fixes/fix.ts'
 import type { Finding } from './rule.ts'
 import type { Symptom } from './symptom.ts'
 
@@ -13,11 +13,6 @@ export interface Cause extends Finding {
 export interface Explanation {
   readonly cause: Cause
   readonly effects: readonly Symptom[]
-  /**
-   * Other causes that explain all of these symptoms, most likely first. Used if this cause's fix
-   * fails verification.
-   */
-  readonly alternatives: readonly Cause[]
 }
 
 /** Merges the findings of a rule that have the same fix: an error that several machines share is one problem. */
@@ -51,36 +46,15 @@ function mergeFindings(first: Finding, all: readonly Finding[]): Cause {
     causeText: `${first.causeText} The same applies to ${formatNameList(others)}${count}.`,
     explains: [...new Set(all.flatMap(({ explains }) => explains))],
     evidence: all.flatMap(({ seq, evidence = [] }) => [seq, ...evidence]),
-    fixes: combineFixes(all),
+    fix: combineEdits(first.fix, all),
   }
 }
 
-/** Combines the first fix of each finding, so that they are applied together. */
-function combineFixes(all: readonly Finding[]): readonly Fix[] {
-  const firsts = all.flatMap(({ fixes }) => fixes.slice(0, 1))
-  const changes = firsts.flatMap((fix) => (fix.kind === 'rebuild' ? fix.changes : []))
-  const planned = firsts.flatMap((fix) => (fix.kind === 'now' ? fix.steps : []))
-  const unique = [...new Map(planned.map((step) => [JSON.stringify(step), step])).values()]
-  // All members stop before any starts, and one recovery serves them all at the end.
-  const phaseOf = ({ kind }: PlannedStep): number =>
-    Number(kind === 'recover') - Number(kind === 'stop')
-  const steps = unique.toSorted((a, b) => phaseOf(a) - phaseOf(b))
-  const replacesRequest = firsts.some((fix) => fix.kind === 'now' && fix.replacesRequest === true)
-  return [
-    ...(steps.length === 0 ? [] : [{ kind: 'now' as const, steps, replacesRequest }]),
-    ...(changes.length === 0 ? [] : [{ kind: 'rebuild' as const, changes }]),
-  ]
+/** An edit is made on every machine that has the problem. */
+function combineEdits(first: ProposedFix, all: readonly Finding[]): ProposedFix {
+  if (first.kind !== 'edit') return first
+  return { ...first, changes: all.flatMap(({ fix }) => (fix.kind === 'edit' ? fix.changes : [])) }
 }
-
-const findAlternatives = (
-  causes: readonly Cause[],
-  chosen: Cause,
-  effects: readonly Symptom[],
-): readonly Cause[] =>
-  causes
-    .filter((cause) => cause !== chosen && cause.fixes.length > 0)
-    .filter(({ explains }) => effects.every((symptom) => explains.includes(symptom)))
-    .sort((a, b) => Number(b.isProven ?? false) - Number(a.isProven ?? false) || a.at - b.at)
 
 /**
  * Greedily picks the cause that explains the most remaining symptoms, until all are explained.
@@ -93,7 +67,7 @@ export function chooseCauses(
   symptoms: readonly Symptom[],
 ): readonly Explanation[] {
   const open = new Set(symptoms)
-  const chosen: Omit<Explanation, 'alternatives'>[] = []
+  const chosen: Explanation[] = []
   for (let left = causes.length; left > 0 && open.size > 0; left -= 1) {
     const [best] = causes
       .map((cause) => ({ cause, effects: cause.explains.filter((symptom) => open.has(symptom)) }))
@@ -108,11 +82,5 @@ export function chooseCauses(
     chosen.push(best)
     for (const symptom of best.effects) open.delete(symptom)
   }
-  return chosen
-    .map(({ cause, effects }) => ({
-      cause,
-      effects,
-      alternatives: findAlternatives(causes, cause, effects),
-    }))
-    .sort((a, b) => a.cause.at - b.cause.at || a.cause.seq - b.cause.seq)
+  return chosen.sort((a, b) => a.cause.at - b.cause.at || a.cause.seq - b.cause.seq)
 }

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import type { Fact, RunFacts } from './facts/facts.ts'
-import type { Fix } from './fixes/fix.ts'
+import type { ProposedFix } from './fixes/fix.ts'
 import type { Symptom } from './symptom.ts'
 
 /** One kind of problem: its names, how to detect it and how to fix it. */
@@ -22,10 +22,9 @@ export interface Finding extends Fact {
   readonly otherMachines?: readonly string[]
   /** The cause, for the user. No logic may read it. */
   readonly causeText: string
-  /** The fix, for the user, without what `RECOVER` does. May then be empty. No logic may read it. */
-  readonly fixText: string
+  readonly fix: ProposedFix
   /**
-   * The JSON values that `fixText` depends on. A rule's findings are merged if they have the same
+   * The JSON values that the text of `fix` depends on. A rule's findings are merged if they have the same
    * name and the same values, apart from machine names and IP addresses.
    */
   readonly fixParams?: readonly unknown[]
@@ -43,8 +42,6 @@ export interface Finding extends Fact {
   readonly isNote?: boolean
   /** Sequence numbers of additional events that show it. */
   readonly evidence?: readonly number[]
-  /** The fixes to verify, most likely first. Empty if none can be simulated. */
-  readonly fixes: readonly Fix[]
 }
 
 /** Returns the time and sequence number of the first evidence event, for use in a `Finding`. */

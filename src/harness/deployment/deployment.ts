@@ -21,6 +21,8 @@ export interface Position {
   readonly line: number
 }
 
+export const formatPosition = ({ source, line }: Position): string => `${source.file}:${line}`
+
 /** An argument or a value, after variable expansion, and where it is written. */
 export interface Word {
   readonly text: string

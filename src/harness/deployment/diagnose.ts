@@ -1,8 +1,10 @@
+import { type Diagnosis, toDiagnosis } from '../../analysis/diagnosis/diagnosis.ts'
+import { advice } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import type { SourceText } from '../../base/text/source.ts'
-import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import { assessHealth, formatClusters, formatHealth } from '../run/fixes/health.ts'
-import { diagnoseAndVerify, type VerifiedDiagnosis } from '../run/fixes/verified-diagnoses.ts'
+import { diagnoseAndVerify, findProblems, type Problem } from '../run/fixes/verified-diagnoses.ts'
 import { Simulation } from '../run/simulation.ts'
 import { scenario as buildScenario } from '../scenario/build.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -12,7 +14,6 @@ import {
   type Position,
   throwNotUnderstood,
 } from './deployment.ts'
-import { findChangedSetting, formatDeploymentFix } from './fix-style.ts'
 import { importDeployment } from './import.ts'
 import type { Limit } from './limits.ts'
 import { checkRestarts, type RestartReport } from './restarts.ts'
@@ -21,11 +22,7 @@ import { type DeploymentScenario, toScenario } from './to-scenario.ts'
 import { restoreAddresses } from './topology.ts'
 
 /** One cause, and its fix. */
-export interface Finding
-  extends Pick<
-    VerifiedDiagnosis,
-    'name' | 'cause' | 'effects' | 'fix' | 'commands' | 'verification'
-  > {
+export interface Finding extends Pick<Diagnosis, 'name' | 'cause' | 'effects' | 'fix'> {
   /** The line to look at. Null in a scenario file. */
   readonly at: Position | null
 }
@@ -111,7 +108,7 @@ export function diagnoseFiles(
   // An obstacle hides the errors in etcd's own configuration, so those are looked for without it.
   const corrected = obstacles.length === 0 ? cluster : boot(true)
   const findings = [
-    ...obstacles.map((obstacle) => toFinding(obstacle, corrected)),
+    ...obstacles.map(toFinding),
     ...(corrected.health.isHealthy ? [] : findCauses(corrected)),
   ]
   rejectUncertainFailure(findings, layout)
@@ -178,29 +175,28 @@ function toValidScenario({ input, members }: DeploymentScenario): Scenario {
   }
 }
 
-function toFinding(
-  { name, at, cause, fix }: Obstacle,
-  { health, simulation }: BootedCluster,
-): Finding {
-  const verification = health.isHealthy
-    ? `verified in simulation (etcd ${capabilitiesOf(simulation.scenario.etcdVersion).release}): with the corrected file, all members form one cluster`
-    : 'in simulation, this is not enough on its own'
-  return { name, at, cause, effects: [], fix, commands: [], verification }
-}
+const toFinding = ({ name, at, cause, fix }: Obstacle): Finding => ({
+  name,
+  at,
+  cause,
+  effects: [],
+  fix: advice(fix),
+})
 
 function findCauses({ simulation, layout, members }: BootedCluster): readonly Finding[] {
   const restore = (text: string): string => restoreAddresses(text, layout)
-  return diagnoseAndVerify(simulation, { members })
+  return findProblems(simulation, { members })
     .filter(({ resolvedAt }) => resolvedAt === null)
-    .map((diagnosis) => ({
-      name: diagnosis.name,
-      at: locate(diagnosis, layout),
-      cause: restore(diagnosis.cause),
-      effects: diagnosis.effects.map(restore),
-      fix: restore(diagnosis.fix),
-      commands: formatDeploymentFix(diagnosis.steps, layout.members).map(restore),
-      verification: diagnosis.verification,
-    }))
+    .map((problem) => {
+      const { name, cause, effects, fix } = toDiagnosis(problem)
+      return {
+        name,
+        at: locate(problem, layout),
+        cause: restore(cause),
+        effects: effects.map(restore),
+        fix: fix && { ...fix, text: restore(fix.text) },
+      }
+    })
 }
 
 /** For a flag that a fix adds, the flag that made it necessary. */
@@ -218,20 +214,23 @@ const REQUIRED_BY: Readonly<Record<string, string>> = {
  * to. Otherwise returns where the member is described.
  */
 function locate(
-  { steps, machines }: VerifiedDiagnosis,
+  { cause: { fix, machines } }: Problem,
   { members }: DeploymentScenario,
 ): Position | null {
   const given = members.filter(({ platform }) => platform.kind !== 'assumed')
-  const changes = steps.flatMap((step) => {
-    if (step.kind !== 'start') return []
-    const member = given.find(({ name }) => name === step.machine)
-    return member === undefined ? [] : step.changes.map((change) => ({ member, change }))
+  const flags = (fix.kind === 'edit' ? fix.changes : []).flatMap((change) => {
+    const member = given.find(({ name }) => name === change.machine)
+    const names =
+      change.kind === 'flags'
+        ? Object.keys(change.flags)
+        : change.kind === 'url'
+          ? [change.flag]
+          : []
+    return member === undefined ? [] : names.map((flag) => ({ member, flag }))
   })
   const [setting] = [
-    ...changes.flatMap(({ member, change }) => findChangedSetting(member, change) ?? []),
-    ...changes.flatMap(
-      ({ member, change }) => getSetting(member, REQUIRED_BY[change.flag] ?? change.flag) ?? [],
-    ),
+    ...flags.flatMap(({ member, flag }) => getSetting(member, flag) ?? []),
+    ...flags.flatMap(({ member, flag }) => getSetting(member, REQUIRED_BY[flag] ?? flag) ?? []),
   ]
   return (setting ?? given.find(({ name }) => machines.includes(name)) ?? given[0])?.at ?? null
 }

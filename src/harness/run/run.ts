@@ -36,7 +36,7 @@ import {
   type RunFailure,
 } from './failure.ts'
 import { assessHealth, type Health } from './fixes/health.ts'
-import { diagnoseAndVerify, type VerifiedDiagnosis } from './fixes/verified-diagnoses.ts'
+import { diagnoseAndVerify } from './fixes/verified-diagnoses.ts'
 import { Simulation } from './simulation.ts'
 import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
 import { countChecks, listWarnings, type RunTotals } from './totals.ts'
@@ -73,10 +73,11 @@ export interface Run {
    */
   readonly diagnoses: readonly Diagnosis[] | null
   /**
-   * Returns the diagnoses after verifying each suggested fix on a fork of the finished run. Empty
-   * if nothing is wrong. Takes from milliseconds up to a second.
+   * Returns the diagnoses, including those that need a health check. If the scenario was parsed
+   * from text, an edit is returned as a diff once the patched text has given a healthy cluster.
+   * Empty if nothing is wrong. Takes up to three times as long as the run.
    */
-  readonly verifyFixes: () => readonly VerifiedDiagnosis[]
+  readonly verifyFixes: () => readonly Diagnosis[]
   /**
    * Checks on a fork whether the members form one working cluster at the end of the run. Null for
    * a saved run, or if the start of the trace was discarded.
@@ -153,7 +154,7 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
   // The caller may resume the simulation, so the lazy diagnoses and fix verification use a fork.
   const snapshot = simulation.fork()
   let diagnoses: readonly Diagnosis[] | null | undefined
-  let verified: readonly VerifiedDiagnosis[] | undefined
+  let verified: readonly Diagnosis[] | undefined
   const parts = {
     scenario,
     seed,

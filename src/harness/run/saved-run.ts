@@ -15,7 +15,6 @@ import type { SerializedScenario } from '../scenario/serialize.ts'
 import { createDiagnosisContext } from './diagnosis-context.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { RunFailure } from './failure.ts'
-import { withoutVerification } from './fixes/verified-diagnoses.ts'
 import { formatReproCommand, type Run, toVerdict } from './run.ts'
 import { countChecks } from './totals.ts'
 
@@ -125,7 +124,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     expectations: footer.verdicts.flatMap(toExpectationResults),
     diagnoses,
     // There is no simulation on which to verify fixes.
-    verifyFixes: () => diagnoses.map(withoutVerification),
+    verifyFixes: () => diagnoses,
     health: () => null,
     narration: bindNarration(scenario.narration, trace),
     registry: null,

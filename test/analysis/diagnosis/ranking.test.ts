@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { advice } from '../../../src/analysis/diagnosis/fixes/fix.ts'
 import { groupFindings } from '../../../src/analysis/diagnosis/ranking.ts'
 import type { Finding } from '../../../src/analysis/diagnosis/rule.ts'
 
@@ -8,9 +9,8 @@ const finding = (machine: string, more: Partial<Finding> = {}): Finding => ({
   at: 1,
   seq: 1,
   causeText: '',
-  fixText: '',
+  fix: advice(''),
   explains: [],
-  fixes: [],
   ...more,
 })
 
@@ -19,7 +19,10 @@ const machinesOf = (...byRule: readonly (readonly Finding[])[]) =>
 
 test('merges findings regardless of their text', () => {
   expect(
-    machinesOf([finding('m1', { fixText: 'One.' }), finding('m2', { fixText: 'Another.' })]),
+    machinesOf([
+      finding('m1', { fix: advice('One.') }),
+      finding('m2', { fix: advice('Another.') }),
+    ]),
   ).toEqual([['m1', 'm2']])
 })
 

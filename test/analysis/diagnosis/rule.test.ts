@@ -10,9 +10,8 @@ test('a rule must declare the names of its findings', () => {
       at: 1,
       seq: 1,
       causeText: '',
-      fixText: '',
+      fix: { kind: 'advice', text: '' } as const,
       explains: [],
-      fixes: [],
     },
   ]
 

@@ -1,149 +1,98 @@
-// Fixes as data, so that `harness/run/fixes` can verify them on a fork of the run.
+// A fix is one of three things: an edit of the user's own file, a runbook, or a sentence of advice.
 //
-// A rule says what is to be done (`PlannedStep`) or what is to change in the configuration
-// (`ConfigChange`). Verification works out the details from the state of the fork, and records them
-// as `FixStep`s (step.ts), from which commands.ts generates what the user sees.
-//
-// A rule never decides whose data is discarded. It asks for `RECOVER`, which inspects every disk.
+// A rule proposes an edit as a list of `ConfigChange`s, which name machines and flags but no file.
+// `harness/run/fixes` finds them in the user's text, and reports a diff only if the patched text
+// gives a healthy cluster. Whatever moves data or changes the member list of a running cluster is
+// left to a runbook (runbooks.ts): etcdsim generates no recovery commands.
 
-import { hasV3Api } from '../../../base/version.ts'
 import type { RunFacts } from '../facts/facts.ts'
-import type { EtcdFlags } from '../facts/flags.ts'
-import { addressOf } from '../facts/members.ts'
-import type { PlainStep } from './step.ts'
+import { type EtcdFlags, parseInitialCluster } from '../facts/flags.ts'
+import { etcdMachines, lastEtcdOn } from '../facts/members.ts'
 
-export type PlannedStep =
-  | PlainStep
-  /** Changes flags, with effect from the next start. */
-  | { readonly kind: 'configure'; readonly machine: string; readonly flags: EtcdFlags }
-  /** Stops etcd if it is running, and starts it. */
-  | { readonly kind: 'restart'; readonly machine: string }
-  | { readonly kind: 'stop'; readonly machine: string }
-  /** Powers on or resumes a machine, and starts etcd if it is not running. */
-  | { readonly kind: 'bring-back'; readonly machine: string }
-  /** Restarts etcd with its data directory moved aside. */
-  | { readonly kind: 'reset'; readonly machine: string }
-  | { readonly kind: 'add-member'; readonly name: string; readonly peerUrl: string }
-  | { readonly kind: 'remove-member' | 'promote-member'; readonly peerUrl: string }
-  | { readonly kind: 'update-member'; readonly peerUrl: string; readonly to: string }
-  /** Brings the intended members into one cluster that has the newest data. Needs etcd 3. */
-  | { readonly kind: 'recover' }
+/** What to do about a problem. Only an edit is verified. */
+export type Fix = EditFix | RunbookFix | AdviceFix
 
-export type Fix =
-  /** Steps to apply to the cluster in its current state. */
-  | {
-      readonly kind: 'now'
-      readonly steps: readonly PlannedStep[]
-      /** Whether the steps take the place of the failed request, which is otherwise repeated. */
-      readonly replacesRequest?: boolean
-    }
-  /** Sets up machines again with a changed configuration. */
-  | { readonly kind: 'rebuild'; readonly changes: readonly ConfigChange[] }
+/** An edit of the user's files. The patched text was read again and gave a healthy cluster. */
+export interface EditFix {
+  readonly kind: 'edit'
+  /** The change, in one sentence. */
+  readonly text: string
+  /** A unified diff for `patch -p0`, with a final newline. It contains no password. */
+  readonly diff: string
+  /** The directory that the paths in the diff are relative to; `.` for the working directory. */
+  readonly directory: string
+  /** What was simulated and on which release of etcd, in complete sentences. */
+  readonly verification: string
+}
 
-/** A change to a scenario's configuration. */
+/** A fixed procedure, described in `docs/runbooks/<runbook>.md`. */
+export interface RunbookFix {
+  readonly kind: 'runbook'
+  /** One sentence that names the runbook and the machine. */
+  readonly text: string
+  readonly runbook:
+    | 'replace-member'
+    | 'recover-from-quorum-loss'
+    | 'restore-snapshot'
+    | 'rejoin-after-split-brain'
+  /** The machine to start from. */
+  readonly machine: string
+}
+
+/** Advice that was not simulated. */
+export interface AdviceFix {
+  readonly kind: 'advice'
+  /** One sentence. */
+  readonly text: string
+}
+
+/** A fix as a rule returns it, before an edit has been made and verified. */
+export type ProposedFix = ProposedEdit | RunbookFix | AdviceFix
+
+export interface ProposedEdit extends Pick<EditFix, 'kind' | 'text'> {
+  readonly changes: readonly ConfigChange[]
+}
+
+/** A change to the configuration of one machine. */
 export type ConfigChange =
-  /** Sets etcd flags in a machine's `start` actions, or in its user-data if it has none. */
+  /** Sets or removes etcd's settings, whether they are flags, variables or keys of a file. */
   | { readonly kind: 'flags'; readonly machine: string; readonly flags: EtcdFlags }
-  /**
-   * Replaces every occurrence of a string in a machine's user-data. Machine `*` means all machines.
-   */
+  /** Replaces one URL in a setting and keeps the others, so that several such changes combine. */
+  | {
+      readonly kind: 'url'
+      readonly machine: string
+      readonly flag: string
+      readonly from: string
+      readonly to: string
+    }
+  /** Replaces a string in the user-data. Added lines are indented to the column of the match. */
   | {
       readonly kind: 'user-data'
       readonly machine: string
       readonly find: string
       readonly put: string
     }
-  /** Applies the validator's automatic fixes to a machine's user-data. */
+  /** Applies the validator's automatic fixes to the user-data. */
   | { readonly kind: 'autofix'; readonly machine: string }
-  /** Adds a discovery service to a scenario that has none. */
-  | { readonly kind: 'service'; readonly url: string; readonly size: number }
-  /** Changes the cluster size of every discovery token. */
-  | { readonly kind: 'token-size'; readonly size: number }
 
-export const fixOf = (...steps: readonly (PlannedStep | readonly PlannedStep[])[]): Fix => ({
-  kind: 'now',
-  steps: steps.flat(),
-})
+export const advice = (text: string): AdviceFix => ({ kind: 'advice', text })
 
-export const RECOVER: PlannedStep = { kind: 'recover' }
+/** Proposes an edit. `text` must also work as advice, which it becomes if the edit cannot be made. */
+export const edit = (text: string, ...changes: readonly ConfigChange[]): ProposedFix =>
+  changes.length === 0 ? advice(text) : { kind: 'edit', text, changes }
 
-/** What `RECOVER` does, for a diagnosis whose fix is not simulated. */
-export const RECOVERY_ADVICE =
-  'Keep every data directory, recover the cluster from the member with the newest data, and let the others rejoin it. "etcdsim walk --explain" prints the commands.'
-
-export const recovers = (fix: Fix | undefined): boolean =>
-  fix?.kind === 'now' && fix.steps.some(({ kind }) => kind === 'recover')
-
-export const configure = (machine: string, flags: EtcdFlags): PlannedStep => ({
-  kind: 'configure',
+export const flagChange = (machine: string, flags: EtcdFlags): ConfigChange => ({
+  kind: 'flags',
   machine,
   flags,
 })
 
-export const restart = (machine: string, flags: EtcdFlags = {}): readonly PlannedStep[] => [
-  configure(machine, flags),
-  { kind: 'restart', machine },
-]
-
-/** Restarts every running member in turn. */
-export const restartAll = ({ starts }: RunFacts, flags: EtcdFlags): readonly PlannedStep[] =>
-  starts.filter(({ exit }) => exit === null).flatMap(({ machine }) => restart(machine, flags))
-
-/** Ends the faults that can keep a machine from the discovery service. */
-export const reachDiscovery = ({ partitionedLinks }: RunFacts): readonly PlannedStep[] => [
-  { kind: 'restore-discovery' },
-  ...(partitionedLinks.size === 0 ? [] : [{ kind: 'heal-network' as const }]),
-]
-
-/** An unused discovery token: 32 hex digits, like those from discovery.etcd.io. */
-export const FRESH_TOKEN = 'c0ffee00c0ffee00c0ffee00c0ffee00'
-
-/** Returns the changes that replace these machines' discovery token. */
-export const withToken = (
-  { starts }: RunFacts,
+/** Proposes the same flags for each of these machines. */
+export const editFlags = (
+  text: string,
   machines: readonly string[],
-  token = FRESH_TOKEN,
-): readonly ConfigChange[] =>
-  machines.flatMap((machine): readonly ConfigChange[] => {
-    const config = starts.find((start) => start.machine === machine)?.config
-    const url = config?.discovery ?? ''
-    const old = /([^/]+)\/*$/.exec(url)?.[1]
-    if (old === undefined || old === token) return []
-    const flags = config?.traits.includes('v3-discovery')
-      ? { 'discovery-token': token }
-      : { discovery: url.replace(old, token) }
-    return [
-      { kind: 'user-data', machine, find: old, put: token },
-      { kind: 'flags', machine, flags },
-    ]
-  })
-
-export const usesV3Discovery = ({ starts }: RunFacts): boolean =>
-  starts.some(({ config }) => config.traits.includes('v3-discovery'))
-
-export const NEW_V3_TOKEN =
-  'Create a new token on the discovery service ("etcdctl put /_etcd/registry/TOKEN/_config/size N") and pass it as --discovery-token on every machine.'
-
-/** Returns the advice to replace a token: `forUrl`, unless the run uses v3 discovery, which has no URL. */
-export const newTokenAdvice = (facts: RunFacts, forUrl: string): string =>
-  usesV3Discovery(facts) ? NEW_V3_TOKEN : forUrl
-
-/**
- * Returns flags that listen for clients on all interfaces and advertise the machine's private
- * address.
- */
-export const clientFlags = (
-  facts: RunFacts,
-  machine: string,
-  port = '2379',
-  scheme = 'http',
-): EtcdFlags =>
-  hasV3Api(facts.etcdVersion)
-    ? {
-        'listen-client-urls': `${scheme}://0.0.0.0:${port}`,
-        'advertise-client-urls': `${scheme}://${addressOf(facts, machine)}:${port}`,
-      }
-    : { 'bind-addr': `0.0.0.0:${port}`, addr: `${addressOf(facts, machine)}:${port}` }
+  flags: EtcdFlags,
+): ProposedFix => edit(text, ...machines.map((machine) => flagChange(machine, flags)))
 
 export const userDataChange = (machine: string, find: string, put: string): ConfigChange => ({
   kind: 'user-data',
@@ -152,7 +101,25 @@ export const userDataChange = (machine: string, find: string, put: string): Conf
   put,
 })
 
-export const rebuildWith = (...changes: readonly ConfigChange[]): Fix => ({
-  kind: 'rebuild',
-  changes,
-})
+/** Returns the changes that replace a peer URL wherever a machine advertises or lists it. */
+export function replacePeerUrl(facts: RunFacts, from: string, to: string): readonly ConfigChange[] {
+  return etcdMachines(facts).flatMap((machine) => {
+    const { peerUrls = [], cluster = '' } = lastEtcdOn(facts, machine)?.config ?? {}
+    const listed = parseInitialCluster(cluster).map(({ url }) => url)
+    return [
+      ...(peerUrls.includes(from) ? ['initial-advertise-peer-urls'] : []),
+      ...(listed.includes(from) ? ['initial-cluster'] : []),
+    ].map((flag): ConfigChange => ({ kind: 'url', machine, flag, from, to }))
+  })
+}
+
+export const usesV3Discovery = ({ starts }: RunFacts): boolean =>
+  starts.some(({ config }) => config.traits.includes('v3-discovery'))
+
+/** Only the user's discovery service can issue a token, so replacing one is never an edit. */
+export const newTokenAdvice = (facts: RunFacts): AdviceFix =>
+  advice(
+    usesV3Discovery(facts)
+      ? 'Create a new token on the discovery service ("etcdctl put /_etcd/registry/TOKEN/_config/size N") and pass it as --discovery-token on every machine.'
+      : 'Generate a new discovery URL ("curl https://discovery.etcd.io/new") and use it on every machine in the new cluster.',
+  )

@@ -1,9 +1,7 @@
 import { type Micros, ms } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
-import type { EtcdStart, RunFacts } from '../facts/facts.ts'
+import type { RunFacts } from '../facts/facts.ts'
 import type { EtcdFlags } from '../facts/flags.ts'
-import type { Fix } from './fix.ts'
-import { fixOf, restart } from './fix.ts'
 
 /**
  * Returns a heartbeat interval of at least `minUs`, capped at 5 s, and an election timeout of ten
@@ -22,10 +20,3 @@ export function timeoutFlags(
   const formatted = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)
   return [formatted.join(' and '), flags]
 }
-
-/** Stops the members, and starts them all with other timeouts. */
-export const restartWithTimeouts = (members: readonly EtcdStart[], flags: EtcdFlags): Fix =>
-  fixOf(
-    members.map(({ machine }) => ({ kind: 'stop' as const, machine })),
-    members.flatMap(({ machine }) => restart(machine, flags)),
-  )

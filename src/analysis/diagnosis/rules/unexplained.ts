@@ -1,11 +1,11 @@
 import type { RunFacts } from '../facts/facts.ts'
+import { advice } from '../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../rule.ts'
 import type { Symptom } from '../symptom.ts'
 import { isMemberSymptom } from '../symptom.ts'
 import { elide } from '../text.ts'
 
-const UNKNOWN_CAUSE_FIX =
-  'etcdsim cannot identify the cause. Read the preceding log lines with "etcdsim journal".'
+const UNKNOWN_CAUSE_FIX = 'Look for the cause in the preceding log lines, with "etcdsim journal".'
 
 /** States a symptom that has no error message to quote. */
 function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] {
@@ -16,8 +16,7 @@ function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] 
     at,
     seq,
     explains: [symptom],
-    fixText: UNKNOWN_CAUSE_FIX,
-    fixes: [],
+    fix: advice(UNKNOWN_CAUSE_FIX),
   }
   if (symptom.kind === 'waiting')
     return [
@@ -33,14 +32,14 @@ function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] 
         ...common,
         fixParams: ['violated'],
         causeText,
-        fixText: 'Read the events that lead to the violation.',
+        fix: advice('Read the events that lead to the violation.'),
       },
     ]
   }
   if (symptom.kind === 'unhealthy' && symptom.problem.kind === 'stranded-keys') {
     const causeText = `The disk of ${machine} has keys that the running cluster lacks.`
     const fixText = `Keep the data directory of ${machine}: it may have the only copies.`
-    return [{ ...common, fixParams: ['stranded'], causeText, fixText }]
+    return [{ ...common, fixParams: ['stranded'], causeText, fix: advice(fixText) }]
   }
   if (!isMemberSymptom(symptom)) return []
   return [
@@ -78,9 +77,8 @@ export const unexplained: DiagnosisRule = {
           at,
           seq,
           causeText: `${summary}${times > 1 ? ` ${times} times` : ''}.${errorMessage === '' ? '' : ` Last error: "${errorMessage}".`}`,
-          fixText: UNKNOWN_CAUSE_FIX,
+          fix: advice(UNKNOWN_CAUSE_FIX),
           explains: [symptom],
-          fixes: [],
         },
       ]
     }),

@@ -5,14 +5,13 @@ import { throwIssue } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { createSourceText, formatCodeFrame, lineText } from '../../../base/text/source.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../../base/version.ts'
-import type { Position } from '../../../harness/deployment/deployment.ts'
+import { formatPosition, type Position } from '../../../harness/deployment/deployment.ts'
 import {
   type DeploymentReport,
   diagnoseFiles,
   diagnoseScenario,
   type Finding,
 } from '../../../harness/deployment/diagnose.ts'
-import { formatPosition } from '../../../harness/deployment/fix-style.ts'
 import { detectFormat } from '../../../harness/deployment/formats.ts'
 import type { Limit } from '../../../harness/deployment/limits.ts'
 import { redactText } from '../../../harness/deployment/redact.ts'
@@ -166,14 +165,12 @@ function toJson(
   { isHealthy, health, assumptions, limits, findings }: DeploymentReport,
   restarts: RestartReport | null,
 ): string {
-  const located = findings.map(({ name, at, cause, effects, fix, commands, verification }) => ({
+  const located = findings.map(({ name, at, cause, effects, fix }) => ({
     name,
     ...toLocation(at),
     cause,
     effects,
     fix,
-    commands,
-    verification,
   }))
   return JSON.stringify(
     {

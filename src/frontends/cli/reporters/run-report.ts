@@ -88,8 +88,8 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
   const { outcome, remarks, knownBug } = classifyRun(run)
   const runReasons = [...failures, ...remarks]
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
-  const diagnoses =
-    reasons.length === 0 || knownBug !== undefined ? [] : run.verifyFixes().map(formatDiagnosis)
+  const isExpected = outcome === 'expected-failure' || knownBug !== undefined
+  const diagnoses = reasons.length === 0 || isExpected ? [] : run.verifyFixes().map(formatDiagnosis)
   const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
   const timelineLines =
     timeline.length === 0

@@ -1,6 +1,10 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { type DiagnosisText, formatEffects } from '../../../analysis/render/format-diagnosis.ts'
+import {
+  type DiagnosisText,
+  formatEffects,
+  formatVerification,
+} from '../../../analysis/render/format-diagnosis.ts'
 import { diagnose } from '../player.ts'
 import type { RunSpec } from '../run-spec.ts'
 import { runSpec } from '../state.ts'
@@ -34,7 +38,7 @@ export function Diagnoses() {
 }
 
 function Diagnosis({ diagnosis }: { diagnosis: DiagnosisText }) {
-  const { cause, fix, commands, verification } = diagnosis
+  const { cause, fix } = diagnosis
   const effects = formatEffects(diagnosis)
   return (
     <dl>
@@ -46,12 +50,20 @@ function Diagnosis({ diagnosis }: { diagnosis: DiagnosisText }) {
           <dd>{effects}</dd>
         </>
       )}
-      <dt>Fix</dt>
-      <dd>
-        {fix}
-        {commands.length > 0 && <pre class="shell">{commands.join('\n')}</pre>}
-        {verification !== null && <p class="quiet">{verification}</p>}
-      </dd>
+      {fix !== null && (
+        <>
+          <dt>Fix</dt>
+          <dd>
+            {fix.text}
+            {fix.kind === 'edit' && (
+              <>
+                <pre class="shell">{fix.diff}</pre>
+                <p class="quiet">{formatVerification(fix)}</p>
+              </>
+            )}
+          </dd>
+        </>
+      )}
     </dl>
   )
 }

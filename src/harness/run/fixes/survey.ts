@@ -1,4 +1,4 @@
-// Finds out which data survives, and where.
+// Finds keys that are on some disk but not in the running cluster, for the health check.
 //
 // A data directory that no process is using is read by starting etcd on it, on an isolated fork, as
 // an operator would with a copy. So the survey knows nothing about file formats.
@@ -14,21 +14,20 @@ import { isEtcd } from '../../../world/trace/is-etcd.ts'
 import type { Simulation } from '../simulation.ts'
 
 /** A key with the value that a client last wrote. */
-export interface StoredKey {
+interface StoredKey {
   readonly api: 'v2' | 'v3'
   readonly key: string
   readonly value: string
 }
 
 /** The contents of a data directory. */
-export interface DataDir {
+interface DataDir {
   readonly machine: string
   readonly path: string
   /**
-   * A `damaged` directory has a database that can be restored, but etcd cannot start from it. A
-   * `snapshot` is a file from `snapshot save`, and any machine can read it.
+   * A `damaged` directory has a database that can be restored, but etcd cannot start from it.
    */
-  readonly condition: 'in-use' | 'idle' | 'damaged' | 'snapshot'
+  readonly condition: 'in-use' | 'idle' | 'damaged'
   readonly clusterId: string
   readonly appliedIndex: number
   /** Null for etcd 0.4. */
@@ -38,7 +37,7 @@ export interface DataDir {
   readonly keys: readonly StoredKey[]
 }
 
-export interface Survey {
+interface Survey {
   readonly dirs: readonly DataDir[]
   /** The latest value of each key that some directory holds and that was not deleted later. */
   readonly keys: readonly StoredKey[]
@@ -47,9 +46,9 @@ export interface Survey {
 export const holds = ({ keys }: Pick<DataDir, 'keys'>, { api, key, value }: StoredKey): boolean =>
   keys.some((other) => other.key === key && other.value === value && other.api === api)
 
-export const WAL = '/member/wal'
+const WAL = '/member/wal'
 const LOG_04 = '/log'
-export const DATABASE = '/member/snap/db'
+const DATABASE = '/member/snap/db'
 
 /** Reads every data directory on every machine. Does not change the simulation. */
 export function surveyDisks(simulation: Simulation, facts: RunFacts): Survey {
@@ -69,10 +68,7 @@ export function surveyDisks(simulation: Simulation, facts: RunFacts): Survey {
     .filter(
       (dir) => !inUse.some(({ machine, path }) => machine === dir.machine && path === dir.path),
     )
-  const onDisks = [...inUse, ...(idle.length === 0 ? [] : readIdleDirs(simulation, facts, idle))]
-  const dirs = onDisks.some(({ keys }) => keys.length > 0)
-    ? onDisks
-    : [...onDisks, ...readLastSnapshot(simulation, facts)]
+  const dirs = [...inUse, ...(idle.length === 0 ? [] : readIdleDirs(simulation, facts, idle))]
   return { dirs, keys: findSurvivingKeys(facts, dirs) }
 }
 
@@ -185,19 +181,6 @@ const listLastingV2Keys = ({ writtenKeys, expiringKeys }: RunFacts): readonly St
     const key = name.slice('v2 '.length)
     return name.startsWith('v2 ') && !expiringKeys.has(key) ? [{ api: 'v2', key, value }] : []
   })
-
-function readLastSnapshot(simulation: Simulation, facts: RunFacts): readonly DataDir[] {
-  const saved = facts.events.findLast(({ event }) => event.kind === 'snapshot.saved')?.event
-  const last = facts.starts.findLast(({ clusterId }) => clusterId !== '')
-  if (saved?.kind !== 'snapshot.saved' || last === undefined) return []
-  const fork = isolate(simulation)
-  fork.apply({ kind: 'boot', machine: last.machine })
-  pollUntil(fork, () => fork.machines().every(({ power }) => power !== 'booting'), seconds(60))
-  const dir = restore(fork, facts, last.machine, saved.file)
-  return dir === undefined
-    ? []
-    : [{ ...dir, path: saved.file, condition: 'snapshot', clusterId: last.clusterId }]
-}
 
 const POLL_US = ms(100)
 /** A healthy cluster handles a few hundred events per second. */

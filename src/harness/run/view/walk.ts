@@ -19,7 +19,6 @@ import {
 import { addressOf } from '../../../world/runtime/config.ts'
 import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { formatHealth } from '../fixes/health.ts'
-import { withoutVerification } from '../fixes/verified-diagnoses.ts'
 import type { Run } from '../run.ts'
 import { explainFirstFailure } from './violation-timeline.ts'
 import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
@@ -51,7 +50,7 @@ export function renderWalkthroughSections(
 function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
   const isExplained = options.explain === true
-  const diagnoses = isExplained ? run.verifyFixes() : (run.diagnoses ?? []).map(withoutVerification)
+  const diagnoses = isExplained ? run.verifyFixes() : (run.diagnoses ?? [])
   const health =
     isExplained && diagnoses.length === 0 && scenario.narration.steps.length === 0
       ? run.health()

@@ -48,13 +48,11 @@ test('reports a stale token once per machine when the cluster no longer exists',
       machine: 'm4',
       causeText:
         'm4 uses the stale token t0: its cluster no longer exists, and none of the registered peer addresses (10.0.0.1:7001) belongs to a running member.',
-      fixText:
-        'Generate a new discovery URL ("curl https://discovery.etcd.io/new") and use it on every machine in the new cluster.',
+      fix: { kind: 'advice', text: expect.stringMatching(/^Generate a new discovery URL/) },
       evidence: [5, 6, 7, 8, 9],
       at: 10,
       seq: 5,
       explains: [],
-      fixes: [{ kind: 'rebuild', changes: [] }],
     },
   ])
 })

@@ -160,9 +160,7 @@ test('shows a violation, a diagnosis and an unmatched step', () => {
   const diagnosis = {
     cause: 'The token of m2 is stale.',
     effects: ['etcd on m2 exited at 12 s'],
-    fix: 'Generate a new token.',
-    commands: [],
-    verification: 'verified: writes work again after 4.0 s',
+    fix: { kind: 'advice', text: 'Generate a new token.' } as const,
   }
   const summary = { ...OPTIONS.summary, violations: [violation], diagnoses: [diagnosis] }
 

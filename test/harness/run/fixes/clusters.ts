@@ -65,12 +65,9 @@ export const bootstrapSteps = (...numbers: readonly number[]): readonly TimedSte
   numbers.map((number, index) => [index, start(number, numbers)])
 
 /**
- * Runs a scenario and returns one line per diagnosis: its name, machines and verification result.
+ * Runs a scenario and returns one line per diagnosis: its name and machines.
  */
 export function summarize(world: Scenario): readonly string[] {
   const diagnoses = runScenario(world).verifyFixes()
-  return diagnoses.map(({ name, machines, outcome }) => `${name} ${machines.join('+')}: ${outcome}`)
+  return diagnoses.map(({ name, machines }) => `${name} ${machines.join('+')}`)
 }
-
-/** The outcome of a fix that ends with a healthy cluster and loses no key. */
-export const WORKS = 'works'

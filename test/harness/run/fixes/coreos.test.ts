@@ -73,10 +73,7 @@ function worldOf(document: string, edit: Edit, { count, machine, ...more }: Worl
 const summarize = (world: ReturnType<typeof worldOf>): readonly string[] =>
   runScenario(world)
     .verifyFixes()
-    .map(({ name, machines, outcome }) => `${name} ${machines.join('+')}: ${outcome}`)
-
-const WORKS = 'works'
-const FROM_THE_START = 'works-from-the-start'
+    .map(({ name, machines }) => `${name} ${machines.join('+')}`)
 
 const put =
   (find: string, text: string): Edit =>
@@ -209,7 +206,7 @@ test.each<Row>([
     },
   ],
 ])('etcd 0.4: %s', (_, edit, cause, more) => {
-  expect(summarize(worldOf(CONFIG_2014, edit, more))).toEqual([`${cause}: ${WORKS}`])
+  expect(summarize(worldOf(CONFIG_2014, edit, more))).toEqual([cause])
 })
 
 test.each<Row>([
@@ -281,12 +278,12 @@ test.each<Row>([
     { count: 6, steps: [{ at: '11s', do: { crash: ['m1', 'm2', 'm3'] } }], duration: '60s' },
   ],
 ])('etcd 2: %s', (_, edit, cause, more) => {
-  expect(summarize(worldOf(CONFIG_2015, edit, more))).toEqual([`${cause}: ${WORKS}`])
+  expect(summarize(worldOf(CONFIG_2015, edit, more))).toEqual([cause])
 })
 
-test('does not verify a fix that installs a certificate on machines with user-data', () => {
+test('reports a missing certificate on machines with user-data', () => {
   expect(summarize(worldOf(CONFIG_2015, put('peer-urls: http:', 'peer-urls: https:')))).toEqual([
-    'no-certificate m1+m2+m3: unverified',
+    'no-certificate m1+m2+m3',
   ])
 })
 
@@ -298,8 +295,7 @@ test('an etcd2 that started too early is restarted, not rebooted or reprovisione
     {
       name: 'started-too-early',
       machines: ['m3'],
-      outcome: WORKS,
-      commands: expect.arrayContaining(['systemctl restart etcd2']),
+      fix: { text: expect.stringContaining('restart etcd') },
     },
   ])
 })
@@ -310,18 +306,16 @@ test('reports a certificate that the user-data names but does not provide', () =
   expect(runScenario(worldOf(CONFIG_2015, put('etcd2:\n', files))).verifyFixes()).toMatchObject([
     {
       cause: expect.stringContaining('/pki/peer.crt does not exist'),
-      fix: expect.stringContaining('if something else provides the file'),
+      fix: { text: expect.stringContaining('installed before etcd starts') },
     },
   ])
 })
 
-test('verifies the fix for a drop-in that overrides the peer URL by rerunning the scenario', () => {
+test('reports a drop-in that overrides the peer URL', () => {
   const line = 'Environment="ETCD_INITIAL_ADVERTISE_PEER_URLS=http://127.0.0.1:2380"'
   const edit: Edit = (text) => text.replace('start', dropIn('Service', line))
 
-  expect(summarize(worldOf(CONFIG_2015, edit))).toEqual([
-    `user-data-error m1+m2+m3: ${FROM_THE_START}`,
-  ])
+  expect(summarize(worldOf(CONFIG_2015, edit))).toEqual(['user-data-error m1+m2+m3'])
 })
 
 test('reports a discovery URL in a scenario that has no discovery service', () => {
@@ -330,8 +324,8 @@ test('reports a discovery URL in a scenario that has no discovery service', () =
     return summarize({ ...world, discovery: null })
   }
 
-  expect(alone(CONFIG_2014)).toEqual([`no-discovery-service m1+m2: ${FROM_THE_START}`])
-  expect(alone(CONFIG_2015)).toEqual([`no-discovery-service m1+m2+m3: ${FROM_THE_START}`])
+  expect(alone(CONFIG_2014)).toEqual(['no-discovery-service m1+m2'])
+  expect(alone(CONFIG_2015)).toEqual(['no-discovery-service m1+m2+m3'])
 })
 
 test('reports an enabled unit that starts etcd 0.4 before it is configured', () => {
@@ -348,7 +342,7 @@ test('reports an enabled unit that starts etcd 0.4 before it is configured', () 
   const steps = [{ at: '20s', do: { reboot: 'm3' } }]
 
   expect(summarize(worldOf(CONFIG_2014, put('start', unit), { count: 3, steps }))).toEqual([
-    `started-too-early m3: ${WORKS}`,
+    'started-too-early m3',
   ])
 })
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { scenario } from '../../../../src/index.ts'
-import { summarize as summarizeScenario, WORKS } from './clusters.ts'
+import { summarize as summarizeScenario } from './clusters.ts'
 
 const OLD = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
 const NEW = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
@@ -74,7 +74,7 @@ test.each([
     [cloudConfig([...GOOD.slice(0, 1), 'addr: $public_ipv4:4001'])],
   ],
 ])('cloud-config: %s', (_, cause, documents) => {
-  expect(summarize('0.4', documents)).toEqual([`${cause} m1: ${WORKS}`])
+  expect(summarize('0.4', documents)).toEqual([`${cause} m1`])
 })
 
 test('diagnoses a missing token, a duplicate name, a loopback address and a mistyped token', () => {
@@ -83,12 +83,10 @@ test('diagnoses a missing token, a duplicate name, a loopback address and a mist
   const twice = (lines: readonly string[]) =>
     summarize('0.4', [cloudConfig(lines), cloudConfig(lines)])
 
-  expect(twice(addresses)).toEqual([`user-data-error m2: ${WORKS}`])
-  expect(twice(['name: node', ...GOOD])).toEqual([`duplicate-name m2: ${WORKS}`])
-  expect(twice(GOOD.slice(0, 1))).toEqual([`unreachable-peer-address m1+m2: ${WORKS}`])
-  expect(summarize('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual([
-    `misspelt-token m2: ${WORKS}`,
-  ])
+  expect(twice(addresses)).toEqual(['user-data-error m2'])
+  expect(twice(['name: node', ...GOOD])).toEqual(['duplicate-name m2'])
+  expect(twice(GOOD.slice(0, 1))).toEqual(['unreachable-peer-address m1+m2'])
+  expect(summarize('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual(['misspelt-token m2'])
   expect(twice(GOOD)).toEqual([])
 })
 
@@ -139,11 +137,11 @@ test.each([
     3,
   ],
 ])('Butane: %s', (_, cause, document, size = 1) => {
-  expect(summarize('3.4', [document], size)).toEqual([`${cause} m1: ${WORKS}`])
+  expect(summarize('3.4', [document], size)).toEqual([`${cause} m1`])
 })
 
 test('reports a unit that starts a program that is not simulated', () => {
   const document = butane([]).replace(/\/usr\/lib.*/, '/usr/bin/python3 /opt/etcd.py')
 
-  expect(summarize('3.4', [document])).toEqual(['not-simulated m1: unverified'])
+  expect(summarize('3.4', [document])).toEqual(['not-simulated m1'])
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { renderWalkthrough, runScenario } from '../../../../src/index.ts'
-import { bareWorld, bootstrapSteps, start, summarize, type TimedStep, WORKS } from './clusters.ts'
+import { bareWorld, bootstrapSteps, start, summarize, type TimedStep } from './clusters.ts'
 
 const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, from: via, ...more } })
 const THREE = bootstrapSteps(1, 2, 3)
@@ -19,7 +19,7 @@ test.each<readonly [string, string, readonly TimedStep[]]>([
     [...THREE, [10, etcdctl('member remove $m3')], [15, etcdctl('put /a 1', 'm3')]],
   ],
 ])('%s', (_, cause, steps) => {
-  expect(summarize(bareWorld(3, steps))).toEqual([`${cause}: ${WORKS}`])
+  expect(summarize(bareWorld(3, steps))).toEqual([cause])
 })
 
 test('does not describe a slow disk as resolved while the fault is still active', () => {
@@ -67,8 +67,7 @@ test('advises a larger quota when live keys fill the database', () => {
   const [diagnosis] = runScenario(bareWorld(1, [full, ...writes])).verifyFixes()
 
   expect(diagnosis?.cause).toMatch(/mostly with live keys/)
-  expect(diagnosis?.fix).toMatch(/^Start every member with a larger quota/)
-  expect(diagnosis?.verification).toMatch(/the request succeeds/)
+  expect(diagnosis?.fix?.text).toMatch(/^Raise --quota-backend-bytes/)
 })
 
 test('reports a compaction at a future revision', () => {
@@ -76,5 +75,5 @@ test('reports a compaction at a future revision', () => {
   const [diagnosis] = runScenario(bareWorld(1, steps)).verifyFixes()
 
   expect(diagnosis?.cause).toMatch(/up to revision 14, which does not exist yet/)
-  expect(diagnosis?.fix).toMatch(/^Use an existing revision/)
+  expect(diagnosis?.fix?.text).toMatch(/^Use an existing revision/)
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../../src/index.ts'
-import { bareWorld, bootstrapSteps, start, summarize, type TimedStep, WORKS } from './clusters.ts'
+import { bareWorld, bootstrapSteps, start, summarize, type TimedStep } from './clusters.ts'
 
 const etcdctl = (run: string, from = 'm1') => ({ etcdctl: { run, from } })
 const THREE = bootstrapSteps(1, 2, 3)
@@ -31,8 +31,8 @@ test('old data directories keep members with one list apart', () => {
 
   expect(run.health()?.isHealthy).toBe(false)
   expect(others).toEqual([])
-  expect(diagnosis).toMatchObject({ name: 'initial-cluster-ignored', outcome: WORKS })
-  expect(diagnosis?.fix).toMatch(/old data of m3 has the only copies of "b"/)
+  expect(diagnosis).toMatchObject({ name: 'initial-cluster-ignored' })
+  expect(diagnosis?.fix).toMatchObject({ runbook: 'rejoin-after-split-brain' })
 })
 
 test('an empty cluster in other data directories is not healthy', () => {
@@ -43,7 +43,7 @@ test('an empty cluster in other data directories is not healthy', () => {
     ...restartAll(8, { ETCD_DATA_DIR: '/other' }),
   ]
 
-  expect(summarize(bareWorld(3, steps)).join()).toMatch(/^wrong-data-dir [m\d+]+: works$/)
+  expect(summarize(bareWorld(3, steps)).join()).toMatch(/^wrong-data-dir [m\d+]+$/)
 })
 
 test('reports a lease that elections have kept alive', () => {
@@ -55,13 +55,11 @@ test('reports a lease that elections have kept alive', () => {
     { at: '28s', do: etcdctl('lease timetolive $lease') },
   ]
 
-  expect(summarize(bareWorld(1, [[20, start(1, [1])]], { steps }))).toEqual([
-    'lease-extended m1: unverified',
-  ])
+  expect(summarize(bareWorld(1, [[20, start(1, [1])]], { steps }))).toEqual(['lease-extended m1'])
 })
 
 test.each([
-  ['still has its lease', [], ['lease-extended m1: unverified']],
+  ['still has its lease', [], ['lease-extended m1']],
   ['was written again without it', [{ at: '5s', do: etcdctl('put a 2') }], []],
 ])('a key that is read after its TTL and %s', (_, writes, expected) => {
   const steps = [
@@ -84,14 +82,14 @@ test('replaces a member that runs as a service', () => {
   ]
   const world = scenario({ cluster: 3, steps, duration: '18s' })
 
-  expect(summarize(world)).toEqual([`lost-disk m3: ${WORKS}`])
+  expect(summarize(world)).toEqual(['lost-disk m3'])
 })
 
 test('reports an upgrade that skips a version', () => {
   const steps = [{ at: '10s', do: { upgrade: { machine: 'm1', to: '3.7' as const } } }]
   const world = scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '18s' })
 
-  expect(summarize(world)).toEqual(['skipped-version m1: unverified'])
+  expect(summarize(world)).toEqual(['skipped-version m1'])
 })
 
 test('reports that etcd 3.7 ignores ETCD_DISCOVERY', () => {
@@ -103,7 +101,7 @@ test('reports that etcd 3.7 ignores ETCD_DISCOVERY', () => {
   const steps = [1, 2].map((number): TimedStep => [number, start(number, [], env)])
 
   expect(summarize(bareWorld(2, steps, { 'etcd-version': '3.7' })).join()).toMatch(
-    /^discovery-ignored [m\d+]+: works$/,
+    /^discovery-ignored [m\d+]+$/,
   )
 })
 

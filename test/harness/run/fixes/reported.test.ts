@@ -8,7 +8,6 @@ import {
   start,
   summarize,
   type TimedStep,
-  WORKS,
 } from './clusters.ts'
 
 /**
@@ -304,16 +303,16 @@ const CLIENT_PROBLEMS: readonly ReportedProblem[] = [
 
 describe('publicly reported problems', () => {
   test.each([...MEMBERSHIP_PROBLEMS, ...BOOTSTRAP_PROBLEMS])('%s', (_, cause, machines, steps) => {
-    expect(summarize(bareWorld(machines, steps))).toEqual([`${cause}: ${WORKS}`])
+    expect(summarize(bareWorld(machines, steps))).toEqual([cause])
   })
 
   test.each(CLIENT_PROBLEMS)('%s', (_, cause, machines, steps) => {
     const world = bareWorld(machines, [[0, start(1, [1])], ...steps])
 
-    expect(summarize(world)).toEqual([`${cause}: ${WORKS}`])
+    expect(summarize(world)).toEqual([cause])
   })
 
-  test('diagnoses and fixes invalid flag values', () => {
+  test('diagnoses invalid flag values', () => {
     const wrong: readonly TimedStep[] = [
       [0, start(1, [1], { ETCD_ELECTION_TIMEOUT: '60000' })],
       [0, start(2, [2], listed(`m2=${peerUrl(2)}/`))],
@@ -324,9 +323,7 @@ describe('publicly reported problems', () => {
     const names = ['address-in-use m5', 'unexpected-argument m4']
     const values = ['invalid-flag-value m1', 'invalid-flag-value m2', 'invalid-flag-value m3']
 
-    expect([...summarize(bareWorld(5, wrong))].sort()).toEqual(
-      [...names, ...values].sort().map((name) => `${name}: ${WORKS}`),
-    )
+    expect([...summarize(bareWorld(5, wrong))].sort()).toEqual([...names, ...values].sort())
   })
 
   test('reports a cluster problem before a failed client request', () => {
@@ -336,33 +333,17 @@ describe('publicly reported problems', () => {
     })
 
     expect(summarize(bareWorld(3, [...steps, [20, put()]]))).toEqual([
-      `bootstrap-mismatch m2+m1+m3: ${WORKS}`,
-      `v2-api-disabled m1: ${WORKS}`,
+      'bootstrap-mismatch m2+m1+m3',
+      'v2-api-disabled m1',
     ])
   })
 
-  test('finds a mistake that another one hides, and verifies both fixes together', () => {
+  test('does not report a mistake that another one hides', () => {
     const steps: readonly TimedStep[] = [
       [0, start(1, [1], { ETCD_ELECTION_TIMEOUT: '60000' }, ['--unheard-of=1'])],
     ]
 
-    expect(summarize(bareWorld(1, steps))).toEqual([
-      `unknown-flag m1: ${WORKS}`,
-      `invalid-flag-value m1: ${WORKS}`,
-    ])
-  })
-
-  test('marks a fix that fails verification as insufficient', () => {
-    const steps: readonly TimedStep[] = [
-      [0, { 'full-disk': 'm1' }],
-      [0, start(1, [1], {}, ['--unheard-of=1'])],
-    ]
-    const [diagnosis, next] = runScenario(bareWorld(1, steps)).verifyFixes()
-
-    expect(diagnosis?.fix).toMatch(/^Not sufficient on its own: /)
-    expect(diagnosis?.verification).toMatch(/^failed in simulation \(etcd 3.4.23\)/)
-    expect(next?.name).toBe('full-disk')
-    expect(next?.cause).toMatch(/^Seen only after the fix above: /)
+    expect(summarize(bareWorld(1, steps))).toEqual(['unknown-flag m1'])
   })
 
   test('calls no member available if none can be reached', () => {
@@ -387,7 +368,7 @@ describe('publicly reported problems', () => {
     ])
 
     expect(runScenario(world).verifyFixes()).toMatchObject([
-      { name: 'member-not-added', fix: expect.not.stringContaining('recover') },
+      { name: 'member-not-added', fix: { kind: 'advice' } },
     ])
   })
 
@@ -418,13 +399,13 @@ describe('publicly reported problems', () => {
       () => listed('m1=10.10.10.1:2380,m2=10.10.10.2:2380'),
       'invalid-flag-value',
     ],
-  ])('corrects %s with one fix that causes no other problem', (_, env, name) => {
+  ])('reports %s as one problem', (_, env, name) => {
     const steps = [1, 2].map((number): TimedStep => [0, start(number, [1, 2], env(number))])
 
-    expect(runScenario(bareWorld(2, steps)).verifyFixes()).toMatchObject([{ name, outcome: WORKS }])
+    expect(runScenario(bareWorld(2, steps)).verifyFixes()).toMatchObject([{ name }])
   })
 
-  test('verifies the fix for a full database', () => {
+  test('reports a full database', () => {
     const input = 'x'.repeat(9_000)
     const writes = [5, 6, 7, 8, 9].map(
       (second): TimedStep => [second, etcdctl('put /a', 'm1', { input })],
@@ -434,6 +415,6 @@ describe('publicly reported problems', () => {
       ...writes,
     ])
 
-    expect(summarize(world)).toEqual([`database-full m1: ${WORKS}`])
+    expect(summarize(world)).toEqual(['database-full m1'])
   })
 })

@@ -8,7 +8,6 @@ import {
   start,
   summarize,
   type TimedStep,
-  WORKS,
 } from './clusters.ts'
 
 const write = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via } })
@@ -169,15 +168,15 @@ describe('etcd 3.4 clusters', () => {
       [...THREE, [9, { delay: { from: '*', to: '*', by: '600ms' } }], [15, write()]],
     ],
   ])('%s', (_, cause, machines, steps) => {
-    expect(summarize(bareWorld(machines, steps))).toEqual([`${cause}: ${WORKS}`])
+    expect(summarize(bareWorld(machines, steps))).toEqual([cause])
   })
 
-  test('reports a slow disk and verifies a longer heartbeat interval', () => {
+  test('reports a slow disk', () => {
     const world = bareWorld(2, [...bootstrapSteps(1, 2), [20, write()]], {
       network: { 'fsync-latency': '700ms' },
     })
 
-    expect(summarize(world)).toEqual([`slow-disk m1: ${WORKS}`])
+    expect(summarize(world)).toEqual(['slow-disk m1'])
   })
 
   test('attributes an early TTL expiry to clock skew', () => {
@@ -188,7 +187,7 @@ describe('etcd 3.4 clusters', () => {
       [8, { 'clock-skew': { machine: 'm1', by: '1h' } }],
     ])
 
-    expect(summarize(world)).toEqual(['clock-skew m1: unverified'])
+    expect(summarize(world)).toEqual(['clock-skew m1'])
   })
 
   test('reports nothing for a deliberate removal, shutdown or addition', () => {
@@ -217,7 +216,7 @@ describe('etcd 3.4 clusters', () => {
   })
 })
 
-test('diagnoses and fixes configuration errors at start-up', () => {
+test('diagnoses configuration errors at start-up', () => {
   const listen = (url: string) => ({ ETCD_LISTEN_PEER_URLS: url })
   const wrong: readonly TimedStep[] = [
     [0, start(1, [1], { ETCD_INITIAL_CLUSTER: `other=${peerUrl(1)}` })],
@@ -246,9 +245,7 @@ test('diagnoses and fixes configuration errors at start-up', () => {
       'election-timeout-too-short m3',
       'conflicting-bootstrap-flags m4',
       'no-certificate m5',
-    ]
-      .map((name) => `${name}: ${WORKS}`)
-      .sort(),
+    ].sort(),
   )
 })
 

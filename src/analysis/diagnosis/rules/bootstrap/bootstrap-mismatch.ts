@@ -4,9 +4,9 @@ import { seconds } from '../../../../base/time.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { flagValue } from '../../facts/flags.ts'
 import { intendedWith, launchOf } from '../../facts/intended.ts'
-import { parseInitialClusterUrls } from '../../facts/members.ts'
-import type { PlannedStep } from '../../fixes/fix.ts'
-import { configure, fixOf, RECOVER } from '../../fixes/fix.ts'
+import { hasServed, parseInitialClusterUrls } from '../../facts/members.ts'
+import { edit, flagChange, type ProposedFix } from '../../fixes/fix.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
@@ -83,8 +83,7 @@ function describeMismatch(
       : majority.config.cluster === minority.config.cluster
         ? `${names} were started with the same --initial-cluster but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
         : `${names} were started with different values of --initial-cluster, so they bootstrapped ${clusterIds.size} clusters instead of one. The value ${formatDifference(initialMembers)}.`,
-    fixText: 'Initial members need the same --initial-cluster and --initial-cluster-token.',
-    fixes: [fixOf(alignTokens(facts, initialMembers), RECOVER)],
+    fix: chooseFix(facts, initialMembers),
     fixParams: all.map(({ clusterId }) => clusterId),
     explains: symptoms.filter(
       (symptom) =>
@@ -102,12 +101,25 @@ function hasInitialCluster(facts: RunFacts, machine: string): boolean {
   return launch !== undefined && flagValue(launch, 'initial-cluster') !== undefined
 }
 
-/** Gives every member the cluster token of the majority. */
-function alignTokens(facts: RunFacts, { all, majority }: InitialMembers): readonly PlannedStep[] {
-  const flag = 'initial-cluster-token'
-  const launch = launchOf(facts, majority.machine)
-  const token = (launch && flagValue(launch, flag)) ?? null
-  return all.map(({ machine }) => configure(machine, { [flag]: token }))
+/** A member that has never served holds no data, so it only needs the settings of the majority. */
+function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): ProposedFix {
+  const others = all.filter(({ clusterId }) => clusterId !== majority.clusterId)
+  const serving = others.find(({ machine }) => hasServed(facts, machine))
+  if (serving !== undefined && hasServed(facts, majority.machine))
+    return runbook('rejoin-after-split-brain', serving.machine)
+  const valueOn = ({ machine }: EtcdStart, flag: string) => {
+    const launch = launchOf(facts, machine)
+    return (launch && flagValue(launch, flag)) ?? null
+  }
+  const changes = others.flatMap((start) =>
+    ['initial-cluster', 'initial-cluster-token']
+      .filter((flag) => valueOn(start, flag) !== valueOn(majority, flag))
+      .map((flag) => flagChange(start.machine, { [flag]: valueOn(majority, flag) })),
+  )
+  return edit(
+    'Give all initial members the same --initial-cluster and --initial-cluster-token.',
+    ...changes,
+  )
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { EtcdStart } from '../../facts/facts.ts'
 import { isListed, mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A member that should have joined an existing cluster bootstrapped or resumed a different one. */
@@ -38,14 +38,12 @@ export const bootstrappedSeparately: DiagnosisRule = {
         causeText: namesOthers(start)
           ? `${machine} bootstrapped a new cluster instead of joining the existing one: it was started with --initial-cluster-state=new, which is the default.`
           : `${machine} did not join the existing cluster: its data directory belongs to a different cluster, which it continues to run.`,
-        fixText:
-          'Changing the flags alone is not enough: etcd ignores them if the data directory has a WAL.',
+        fix: runbook('rejoin-after-split-brain', machine),
         explains: symptoms.filter(
           (symptom) =>
             symptom.machine === machine ||
             ('clusterId' in symptom && symptom.clusterId === clusterId),
         ),
-        fixes: [fixOf(RECOVER)],
       }
     })
   },

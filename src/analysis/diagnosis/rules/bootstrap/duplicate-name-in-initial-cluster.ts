@@ -2,7 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { formatInitialCluster, parseInitialCluster } from '../../facts/flags.ts'
 import { findMachineByUrl, hasServed } from '../../facts/members.ts'
-import { fixOf, restart } from '../../fixes/fix.ts'
+import { editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -38,10 +38,13 @@ export const duplicateNameInInitialCluster: DiagnosisRule = {
           seq,
           causeText: `On ${machine}, --initial-cluster uses the name "${name}" for ${formatNameList(sharing.map(({ url }) => url))}, so etcd treats them as one member with ${sharing.length} peer URLs.`,
           fixParams: [list],
-          fixText: `Give each member its own --name, as in --initial-cluster=${list}.`,
+          fix: editFlags(
+            `Give each member its own --name, as in --initial-cluster=${list}.`,
+            [machine],
+            { name: free, 'initial-cluster': list },
+          ),
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [fixOf(restart(machine, { name: free, 'initial-cluster': list }))],
         },
       ]
     }),

@@ -2,7 +2,7 @@ import { hasV3Api } from '../../../../base/version.ts'
 import { type FailedV2Discovery, findFailedV2Discoveries } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines } from '../../facts/members.ts'
-import { NEW_V3_TOKEN, rebuildWith, userDataChange, withToken } from '../../fixes/fix.ts'
+import { advice, editFlags } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import {
   bootSymptoms,
@@ -11,11 +11,7 @@ import {
   type Symptom,
   symptomsOn,
 } from '../../symptom.ts'
-import {
-  configuredValue,
-  findFailedStarts,
-  restartFixes,
-} from '../config/startup-error/flag-fixes.ts'
+import { configuredValue, findFailedStarts } from '../config/startup-error/flag-fixes.ts'
 import {
   findNameClash,
   LISTED_URL_NOT_ADVERTISED,
@@ -35,16 +31,6 @@ const in04Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
     if (hasV3Api(etcdVersion) || discovery === '' || other === undefined) return []
     const isClone = /^[0-9a-f]{32}$/.test(name)
     const as = isClone ? `was cloned with the machine ID of ${other.machine}, so it has` : 'has'
-    const changes = isClone
-      ? [
-          {
-            kind: 'user-data' as const,
-            machine,
-            find: 'etcd:\n',
-            put: `etcd:\n  name: ${machine}\n`,
-          },
-        ]
-      : [{ kind: 'user-data' as const, machine: '*', find: `name: ${name}\n`, put: '\n' }]
     return [
       {
         name: 'duplicate-name',
@@ -52,18 +38,14 @@ const in04Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
         at: start.at,
         seq: start.seq,
         causeText: `${machine} ${as} the same name as ${other.machine}, "${name}". It overwrote the peer address of ${other.machine} at the discovery URL and then found no other peer to join.`,
-        fixText: isClone
-          ? `Give ${machine} a unique machine ID ("rm /etc/machine-id", then reboot), and bootstrap again with a new discovery token.`
-          : 'Remove "name" from the cloud-config so that each member is named after its machine ID, and bootstrap again with a new discovery token.',
+        fix: advice(
+          isClone
+            ? `Give ${machine} a unique machine ID ("rm /etc/machine-id", then reboot), and bootstrap again with a new discovery token.`
+            : 'Remove "name" from the cloud-config so that each member is named after its machine ID, and bootstrap again with a new discovery token.',
+        ),
         explains: symptomsOn(symptoms, machine),
         fixParams: ['0.4', isClone],
         isProven: true,
-        fixes: [
-          {
-            kind: 'rebuild',
-            changes: [...withToken(facts, [other.machine, machine]), ...changes],
-          },
-        ],
       },
     ]
   })
@@ -95,16 +77,12 @@ const inV3Discovery: DiagnosisRule['detect'] = (facts, symptoms) => {
         at,
         seq,
         causeText: `${machine} registered with the same name as ${first.machine}, "${config.name}". v3 discovery does not detect that: the two became one member, whose ID neither of them has.`,
-        fixText: `Give each member its own --name. ${NEW_V3_TOKEN}`,
+        fix: advice(
+          'Give each member its own --name, and bootstrap again with a new discovery token.',
+        ),
         fixParams: ['v3'],
         explains: [...violations, ...symptomsOn(symptoms, ...machines).filter(isMemberSymptom)],
         isProven: true,
-        fixes: [
-          rebuildWith(
-            ...withToken(facts, machines),
-            ...machines.map((name) => ({ kind: 'flags', machine: name, flags: { name } }) as const),
-          ),
-        ],
       },
     ]
   })
@@ -127,11 +105,12 @@ const inInitialCluster: DiagnosisRule['detect'] = (facts, symptoms) =>
           at,
           seq,
           causeText: `etcd on ${machine} uses the name that --initial-cluster assigns to ${owner}.`,
-          fixText: `Start it with its own name: --name=${ownName}.`,
+          fix: editFlags(`Start it with its own name: --name=${ownName}.`, [machine], {
+            name: ownName,
+          }),
           fixParams: ['static', ownName],
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: restartFixes(facts, symptom, { name: ownName }),
         },
       ]
     },
@@ -152,22 +131,14 @@ function diagnose(
   { machine, evidence }: FailedV2Discovery,
 ): Finding {
   const explains = bootSymptoms(symptoms, ...involvedMachines(facts, machine, evidence))
-  const affected = [...new Set([machine, ...explains.map((symptom) => symptom.machine)])]
-  const name = facts.starts.find((start) => start.machine === machine)?.config.name ?? ''
   return {
     name: 'duplicate-name',
     machine,
     causeText: `${machine} found two machines registered with the same name at the discovery URL, so none of them can bootstrap the cluster.`,
-    fixText:
+    fix: advice(
       'Remove --name from the user-data so that each member is named after its machine ID, and boot all machines with a new discovery token.',
+    ),
     ...fromEvidence(facts, evidence),
     explains,
-    fixes: [
-      rebuildWith(
-        ...withToken(facts, affected),
-        userDataChange('*', `--name=${name}`, ''),
-        userDataChange('*', `  name: ${name}\n`, '\n'),
-      ),
-    ],
   }
 }

@@ -7,7 +7,8 @@ import {
   parseInitialClusterUrls,
   runningEtcdOn,
 } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import { isMemberSymptom, symptomsOn } from '../../symptom.ts'
@@ -57,12 +58,16 @@ export const initialClusterIgnored: DiagnosisRule = {
         at: first.at,
         seq: first.seq,
         causeText: `etcd ignores --initial-cluster once it has a data directory, so ${formatNameList(machines)} ${machines.length === 1 ? 'still runs its old cluster' : old}, without the members that were added to the flag.${consequence}`,
-        fixText: 'Only "member add" can grow a cluster.',
+        fix:
+          apart[0] === undefined
+            ? advice(
+                'Add each new member with "member add", which is the only way to grow a cluster.',
+              )
+            : runbook('rejoin-after-split-brain', apart[0]),
         explains: symptomsOn(symptoms, ...group).filter(
           (symptom) => isMemberSymptom(symptom) && !isOneOf(symptom.kind, 'exited', 'not-started'),
         ),
         isProven: true,
-        fixes: [fixOf(RECOVER)],
       },
     ]
   },

@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { fixOf, RECOVER, restart } from '../../fixes/fix.ts'
+import { editFlags } from '../../fixes/fix.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -28,14 +29,15 @@ export const noBootstrapMember: DiagnosisRule = {
         at: first.start.at,
         seq: first.start.seq,
         causeText: `${formatNameList(machines)} ${machines.length === 1 ? 'was' : 'were all'} started with --initial-cluster-state=existing, but ${isLost ? 'every initial member has lost its disk, so there is no cluster left to join' : 'no cluster has been bootstrapped yet'}.`,
-        fixText: isLost
-          ? ''
-          : 'Start the initial members with --initial-cluster-state=new. Use "existing" only for members that join later.',
+        fix: isLost
+          ? runbook('restore-snapshot', first.machine)
+          : editFlags(
+              'Start the initial members with --initial-cluster-state=new, and use "existing" only for members that join later.',
+              machines,
+              flags,
+            ),
         explains: symptomsOn(symptoms, ...machines),
         isProven: true,
-        fixes: [
-          isLost ? fixOf(RECOVER) : fixOf(machines.flatMap((machine) => restart(machine, flags))),
-        ],
       },
     ]
   },

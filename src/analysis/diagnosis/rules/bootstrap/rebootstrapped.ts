@@ -2,7 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { membersOf } from '../../facts/members.ts'
 import { findRebootstraps, type Rebootstrap } from '../../facts/rebootstrap.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { chooseRunbook, runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -44,20 +44,14 @@ function toFinding(
     return {
       ...common,
       causeText: `${lost}. It was the only member, so the cluster was bootstrapped again with no data.`,
-      fixText:
-        'Restore the keys from a backup. A three-member cluster survives the loss of one disk.',
+      fix: runbook('restore-snapshot', machine),
       explains: symptoms.filter(({ kind }) => kind === 'violated' || kind === 'data-lost'),
-      fixes: [],
     }
   }
   return {
     ...common,
     causeText: `${lost} and ${isOne ? 'was' : 'were'} restarted with the original --initial-cluster-state=new. ${isOne ? 'It' : 'They'} bootstrapped the same cluster a second time, without the log entries that had been committed.`,
-    fixText:
-      machines.length < members.length
-        ? 'A member that lost its disk must join as a new member.'
-        : 'Every disk was lost, so only a backup can bring the keys back.',
+    fix: chooseRunbook(facts, machine),
     explains,
-    fixes: [fixOf(RECOVER)],
   }
 }

@@ -1,6 +1,7 @@
 import type { SimTime } from '../../../../base/time.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatFault, formatTime } from '../../text.ts'
 
@@ -19,7 +20,6 @@ export const lifetime: DiagnosisRule = {
         explains: [symptom],
         problemKey: subject,
         fixParams: [subject],
-        fixes: [],
       }
       const intro = `The TTL of ${subject} is ${ttlSeconds} s, and it was last renewed at ${formatTime(renewedAt)}.`
       const dueAt = renewedAt + seconds(ttlSeconds)
@@ -33,8 +33,9 @@ export const lifetime: DiagnosisRule = {
             ...common,
             name: 'lease-extended',
             causeText: `${intro} It did not expire at ${formatTime(dueAt)}, because each new leader restarts the TTL of every lease, and a leader was elected at ${elections.map(({ t }) => formatTime(t)).join(', ')}.`,
-            fixText:
-              'Do not rely on a lease to expire on time: revoke it when you are done. Lease checkpoints (--experimental-enable-lease-checkpoint) help only with TTLs of more than five minutes.',
+            fix: advice(
+              'Revoke a lease when you are done with it, instead of relying on it to expire on time.',
+            ),
           },
         ]
       }
@@ -48,7 +49,9 @@ export const lifetime: DiagnosisRule = {
           ...common,
           name: 'renewal-failed',
           causeText: `${intro} ${reason}, so it was due to expire at ${formatTime(dueAt)}.`,
-          fixText: `The client on ${machine} must give up whatever it holds once a renewal is overdue, and acquire it again. Choose a TTL that outlasts the outages that you want to ride out.`,
+          fix: advice(
+            `The client on ${machine} must give up whatever it holds once a renewal is overdue, and should choose a TTL that outlasts the outages that it is to survive.`,
+          ),
         },
       ]
     }),

@@ -5,10 +5,11 @@ import {
   portOf,
   schemeOf,
 } from '../../../../base/address.ts'
-import type { ClientRequest } from '../../facts/facts.ts'
+import { hasV3Api } from '../../../../base/version.ts'
+import type { ClientRequest, RunFacts } from '../../facts/facts.ts'
 import type { EtcdFlags } from '../../facts/flags.ts'
-import { runningEtcdOn } from '../../facts/members.ts'
-import { clientFlags, fixOf, restart } from '../../fixes/fix.ts'
+import { addressOf, runningEtcdOn } from '../../facts/members.ts'
+import { editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /**
@@ -23,7 +24,16 @@ interface RefusedConnection {
   readonly flags: EtcdFlags
 }
 
-type Description = Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixParams'>
+/** Returns flags that listen for clients on all interfaces and advertise the machine's private address. */
+const clientFlags = (facts: RunFacts, machine: string, port: string, scheme: string): EtcdFlags =>
+  hasV3Api(facts.etcdVersion)
+    ? {
+        'listen-client-urls': `${scheme}://0.0.0.0:${port}`,
+        'advertise-client-urls': `${scheme}://${addressOf(facts, machine)}:${port}`,
+      }
+    : { 'bind-addr': `0.0.0.0:${port}`, addr: `${addressOf(facts, machine)}:${port}` }
+
+type Description = Pick<Finding, 'name' | 'causeText' | 'fix' | 'fixParams'>
 
 /**
  * Builds a detector for refused connections. `describe` returns undefined if its rule does not
@@ -43,9 +53,8 @@ const detectRefusedConnections =
       const flags = clientFlags(facts, machine, port, schemeOf(start.config.clientUrls[0] ?? ''))
       const described = describe({ machine, request, listenAddresses, flags })
       if (described === undefined) return []
-      const fix = fixOf(restart(machine, flags))
       const common = { machine, at: start.at, seq: start.seq, explains: [symptom] }
-      return [{ ...described, ...common, isProven: true, fixes: [fix] }]
+      return [{ ...described, ...common, isProven: true }]
     })
 
 /** A remote client connects to an etcd that listens only on loopback. */
@@ -58,7 +67,7 @@ export const listensOnLoopback: DiagnosisRule = {
       name: 'listens-on-loopback',
       causeText: `etcd on ${machine} listens on ${listenAddresses.join(', ')}, so it is reachable only from ${machine} itself and not from ${request.via}.`,
       fixParams: [flags],
-      fixText: `Start it with ${formatted.join(' and ')}.`,
+      fix: editFlags(`Start it with ${formatted.join(' and ')}.`, [machine], flags),
     }
   }),
 }
@@ -75,7 +84,11 @@ export const listenAddressMismatch: DiagnosisRule = {
       name: 'listen-address-mismatch',
       causeText: `etcd on ${machine} listens for clients only on ${listenAddresses.join(', ')}, so local clients that use ${hostPortOf(request.url)}, such as fleet and etcdctl, get "connection refused".`,
       fixParams: [flags],
-      fixText: `Listen on all interfaces: ${Object.entries(flags)[0]?.join('=')}.`,
+      fix: editFlags(
+        `Listen on all interfaces: ${Object.entries(flags)[0]?.join('=')}.`,
+        [machine],
+        flags,
+      ),
     }
   }),
 }

@@ -1,7 +1,7 @@
 import { hostPortOf, portOf } from '../../../../base/address.ts'
 import { findMachineByUrl, runningEtcdOn } from '../../facts/members.ts'
 import { findBlockedAddress } from '../../facts/reachability.ts'
-import { fixOf } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A client's endpoint is firewalled, has no route, or is on a machine that never started etcd. */
@@ -28,8 +28,7 @@ export const unreachableEndpoint: DiagnosisRule = {
             name: 'firewall',
             causeText: `A firewall blocks ${request.via} from reaching ${address}, the client address of ${owner}.`,
             fixParams: [portOf(address), owner],
-            fixText: `Open port ${portOf(address)} on ${owner} to its clients.`,
-            fixes: [fixOf({ kind: 'open-port', port: Number(portOf(address)) })],
+            fix: advice(`Open port ${portOf(address)} on ${owner} to its clients.`),
           },
         ]
       }
@@ -39,8 +38,9 @@ export const unreachableEndpoint: DiagnosisRule = {
             ...common,
             name: 'no-route',
             causeText: `${address} is a private address in another region, so ${request.via} has no route to it.`,
-            fixText: `Connect to the public address of ${machine}, and make etcd listen on and advertise that address.`,
-            fixes: [],
+            fix: advice(
+              `Connect to the public address of ${machine}, and make etcd listen on and advertise that address.`,
+            ),
           },
         ]
       }
@@ -50,9 +50,9 @@ export const unreachableEndpoint: DiagnosisRule = {
           ...common,
           name: 'not-running',
           causeText: `"${request.id}" was sent to ${machine}, where etcd has never been started.`,
-          fixText:
-            'Start etcd there, or use a machine that runs it. systemd starts a unit at boot only if it is enabled.',
-          fixes: [],
+          fix: advice(
+            'Start etcd there, and enable its unit so that it starts at boot, or use a machine that runs it.',
+          ),
         },
       ]
     }),

@@ -1,6 +1,6 @@
 import { capabilitiesOf } from '../../../../base/version.ts'
 import { runningEtcdOn } from '../../facts/members.ts'
-import { fixOf, restart } from '../../fixes/fix.ts'
+import { advice, editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -18,9 +18,7 @@ export const v2ApiDisabled: DiagnosisRule = {
         const { hasV2Api, release } = capabilitiesOf(facts.etcdVersion)
         const removed = {
           causeText: `The client uses the v2 API, which etcd ${release} does not have, so every request returns "404 page not found".`,
-          fixText:
-            'Switch the client to the v3 API, which etcdctl uses. The v2 API was removed in etcd 3.6.',
-          fixes: [],
+          fix: advice('Switch the client to the v3 API, which etcdctl uses.'),
         }
         return [
           {
@@ -31,11 +29,13 @@ export const v2ApiDisabled: DiagnosisRule = {
             causeText:
               'The client uses the v2 API, which is disabled by default since etcd 3.4, so every request returns "404 page not found".',
             problemKey: 'v2-api',
-            fixText:
+            fix: editFlags(
               'Start every member with --enable-v2 (or ETCD_ENABLE_V2=true), or switch the client to the v3 API, which etcdctl uses.',
+              [machine],
+              { 'enable-v2': 'true' },
+            ),
             explains: symptomsOn(hit, machine),
             isProven: true,
-            fixes: [fixOf(restart(machine, { 'enable-v2': 'true' }))],
             ...(hasV2Api ? {} : removed),
           },
         ]

@@ -1,6 +1,6 @@
 import { portOf } from '../../../../base/address.ts'
 import { runningEtcdOn } from '../../facts/members.ts'
-import { retryAtEndpoint } from '../../fixes/retry-command.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A client connects to a machine that runs etcd, but not on its client port. */
@@ -28,9 +28,8 @@ export const wrongPort: DiagnosisRule = {
           seq,
           causeText: `"${request.id}" was sent to port ${port || '80'}${where} on ${machine}, but etcd listens for clients on ${start.config.clientListen.join(', ')}.`,
           fixParams: [start.config.clientUrls],
-          fixText: `Use ${start.config.clientUrls.join(' or ')} instead.`,
+          fix: advice(`Use ${start.config.clientUrls.join(' or ')} instead.`),
           explains: [symptom],
-          fixes: retryAtEndpoint(facts, request, start.config.clientUrls[0] ?? ''),
         },
       ]
     }),

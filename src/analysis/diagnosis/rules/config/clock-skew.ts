@@ -1,5 +1,6 @@
 import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { seconds } from '../../../../base/time.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import { isRunning } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -22,10 +23,10 @@ export const clockSkew: DiagnosisRule = {
         at,
         seq,
         causeText: `The clock on ${machine} has been ${formatElapsed(Math.abs(byUs))} ${byUs > 0 ? 'ahead' : 'behind'} since ${formatTime(at)}, and TTLs expire according to the leader's clock.`,
-        fixText:
+        fix: advice(
           'Synchronize all clocks with NTP ("timedatectl set-ntp true"), and write the keys again.',
+        ),
         explains: early,
-        fixes: [],
       },
     ]
   },

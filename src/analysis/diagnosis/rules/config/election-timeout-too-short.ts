@@ -1,6 +1,6 @@
 import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { restartWithTimeouts } from '../../fixes/timeouts.ts'
+import { editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /**
@@ -29,12 +29,15 @@ export const electionTimeoutTooShort: DiagnosisRule = {
           causeText: `The election timeout (${formatElapsed(electionUs)}) is too short for the heartbeat interval (${formatElapsed(heartbeatUs)}), so followers start elections while the leader is healthy.`,
           fixParams: [value],
           problemKey: `${heartbeatUs} ${electionUs}`,
-          fixText: `Set ${flag}: ${value} on every machine, which is ten heartbeat intervals.`,
+          fix: editFlags(
+            `Set ${flag}: ${value} on every machine, which is ten heartbeat intervals.`,
+            members.map(({ machine }) => machine),
+            { [flag]: value },
+          ),
           explains: symptoms.filter(
             (other) => other.kind === 'frequent-elections' || other.kind === 'slow',
           ),
           isProven: true,
-          fixes: [restartWithTimeouts(members, { [flag]: value })],
         },
       ]
     }),

@@ -1,7 +1,7 @@
 import type { ConfigRejected, ConfigWarning } from '../../../../machine/cloudinit/event.ts'
 import { describeWarning } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { rebuildWith } from '../../fixes/fix.ts'
+import { edit } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -26,7 +26,6 @@ export const invalidCloudConfig: DiagnosisRule = {
       explains: explainedBy(facts, machine, event, symptoms),
       isNote: true,
       isProven: true,
-      fixes: [rebuildWith({ kind: 'autofix', machine })],
     }))
   },
 }
@@ -60,7 +59,9 @@ function explainedBy(
   return bootSymptoms(symptoms, machine).filter(({ kind }) => kind !== 'not-started' || !isSetting)
 }
 
-type Description = Pick<Finding, 'causeText' | 'fixText' | 'fixParams'>
+const autofix = (text: string, machine: string) => edit(text, { kind: 'autofix', machine })
+
+type Description = Pick<Finding, 'causeText' | 'fix' | 'fixParams'>
 
 /** Prefers the validator's message, because the parser's own line and message are often misleading. */
 function describeRejected(
@@ -73,14 +74,14 @@ function describeRejected(
     const { code, line = 1, message, hint } = issue
     return {
       causeText: `The user-data of ${machine} is invalid, so none of it was applied and etcd was never started. Line ${line}: ${message}`,
-      fixText: `${hint} Then reboot ${machine}.`,
+      fix: autofix(hint, machine),
       fixParams: [code, line],
     }
   }
   const location = event.line === 0 ? '' : `line ${event.line}: `
   return {
     causeText: `The user-data of ${machine} is invalid (${location}${event.message}), so none of it was applied and etcd was never configured or started.`,
-    fixText: `Correct ${event.line === 0 ? 'the file' : `line ${event.line}`} and reboot ${machine}. On the machine, "journalctl _EXE=/usr/bin/coreos-cloudinit" shows this error.`,
+    fix: autofix(`Correct ${event.line === 0 ? 'the file' : `line ${event.line}`}.`, machine),
     fixParams: [event.line],
   }
 }
@@ -89,12 +90,7 @@ function describeIgnored(machine: string, event: ConfigWarning): Description {
   const { message, hint } = describeWarning(event)
   return {
     causeText: `Part of the user-data of ${machine} was ignored. Line ${event.line}: ${message}`,
-    fixText: `${hint} Then ${formatReapplyAdvice(machine, event.code)}. The journal does not report this problem, but "etcdsim validate" does.`,
+    fix: autofix(hint, machine),
     fixParams: [event.code, event.line, JSON.stringify(event.data)],
   }
-}
-
-/** Ignition runs only on the first boot, so a changed Butane config requires reprovisioning. */
-function formatReapplyAdvice(machine: string, code: string): string {
-  return code.startsWith('BUTANE_') ? `reprovision ${machine}` : `reboot ${machine}`
 }

@@ -2,10 +2,10 @@ import type { ConfigWarning } from '../../../../machine/cloudinit/event.ts'
 import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { type ConfigChange, type Fix, rebuildWith, userDataChange } from '../../fixes/fix.ts'
+import { type ConfigChange, edit, userDataChange } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
-import { fixesForWarning } from './user-data.ts'
+import { changesForWarning } from './user-data.ts'
 
 /**
  * The provider does not supply an address variable in the user-data. It expands to an empty string,
@@ -31,12 +31,14 @@ function diagnose(
       name: 'no-private-address',
       machine,
       causeText: `Line ${event.line} of the cloud-config of ${machine} uses an address variable that the provider does not supply. ${describeWarning(event).message}`,
-      fixText: `Put the IP address itself on line ${event.line}, or use a variable that this provider supports.`,
+      fix: edit(
+        `Put the IP address itself on line ${event.line}, or use a variable that this provider supports.`,
+        ...fillAddresses(facts, machine),
+      ),
       ...fromEvidence(facts, [seq]),
       fixParams: [event.code, event.line],
       explains: hasNoHost(facts, machine) ? bootSymptoms(symptoms, machine) : [],
       isProven: true,
-      fixes: fillAddresses(facts, machine),
     },
   ]
 }
@@ -52,12 +54,14 @@ function unknownVariable(
     name: 'no-private-address',
     machine,
     causeText: `Line ${event.line} of the Butane config of ${machine} uses an address variable that is not in the platform's metadata. ${describeWarning(event).message}`,
-    fixText: `Use this platform's variable on line ${event.line} and reprovision ${machine}. "etcdsim validate --provider NAME" lists the variables.`,
+    fix: edit(
+      `Use this platform's variable on line ${event.line}, as listed by "etcdsim validate --provider NAME".`,
+      ...fillAddresses(facts, machine),
+    ),
     ...fromEvidence(facts, [seq]),
     fixParams: [event.code, event.line],
     explains: hasNoHost(facts, machine) ? bootSymptoms(symptoms, machine) : [],
     isProven: true,
-    fixes: fillAddresses(facts, machine),
   }
 }
 
@@ -74,17 +78,14 @@ const hasNoHost = ({ starts }: RunFacts, machine: string): boolean =>
 const isEmptyVariable = ({ code }: RunFacts['warnings'][number]): boolean =>
   /_(?:EMPTY_ADDRESS|UNKNOWN_VARIABLE)$/.test(code)
 
-function fillAddresses(facts: RunFacts, machine: string): readonly Fix[] {
+function fillAddresses(facts: RunFacts, machine: string): readonly ConfigChange[] {
   const own = facts.addresses.get(machine)?.find((address) => address !== '') ?? ''
-  const changes = facts.warnings
+  return facts.warnings
     .filter((warning) => warning.machine === machine && isEmptyVariable(warning))
     .flatMap((warning): readonly ConfigChange[] => {
       const match = matchRule(warning)
       if (match?.rule === 'EMPTY_ADDRESS')
         return [userDataChange(machine, `$${match.data.variable}`, own)]
-      return fixesForWarning(warning, facts).flatMap((fix) =>
-        fix.kind === 'rebuild' ? fix.changes : [],
-      )
+      return changesForWarning(warning, facts)
     })
-  return changes.length === 0 ? [] : [rebuildWith(...changes)]
 }

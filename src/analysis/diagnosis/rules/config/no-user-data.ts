@@ -1,6 +1,7 @@
 import type { DatasourceFailed } from '../../../../machine/cloudinit/event.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -39,11 +40,12 @@ function diagnose(
     name: 'no-user-data',
     machine,
     causeText: `${event.unit} on ${machine} could not fetch user-data from its datasource (${event.reason}) and does not retry until the next boot.`,
-    fixText: `Check that the datasource is reachable from ${machine}, then reboot ${machine} or restart ${event.unit}.`,
+    fix: advice(
+      `Check that the datasource is reachable from ${machine}, then reboot ${machine} or restart ${event.unit}.`,
+    ),
     ...fromEvidence(facts, [seq]),
     fixParams: [event.unit],
     explains: bootSymptoms(symptoms, machine),
     isProven: true,
-    fixes: [],
   }
 }

@@ -1,8 +1,8 @@
 import { isLocalAddress } from '../../../../base/address.ts'
 import { minutes } from '../../../../base/time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { etcdMachines, lastEtcdOn } from '../../facts/members.ts'
-import { type Fix, fixOf, restart, userDataChange, withToken } from '../../fixes/fix.ts'
+import { lastEtcdOn } from '../../facts/members.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -35,12 +35,7 @@ export const startedTooEarly: DiagnosisRule = {
       const reason = hasExits
         ? `, because the other members now dial themselves instead of ${machine} and exit`
         : ''
-      const all = etcdMachines(facts)
-      const advice = 'Do not enable units that require etcd ("command: start" is enough)'
-      const rebuildFix: Fix = {
-        kind: 'rebuild',
-        changes: [...withToken(facts, all), userDataChange('*', 'enable: true\n', '\n')],
-      }
+      const rule = 'Do not enable units that require etcd ("command: start" is enough)'
       return [
         {
           name: 'started-too-early',
@@ -49,12 +44,13 @@ export const startedTooEarly: DiagnosisRule = {
           seq,
           causeText: `An enabled unit started etcd on ${machine} at ${formatTime(at)}, before coreos-cloudinit had written its configuration. etcd is running with the defaults, so it advertises or listens on 127.0.0.1.`,
           fixParams: [hasExits],
-          fixText: isUnrecoverable
-            ? `${advice}. Back up the keys and bootstrap again with a new discovery token${reason}.`
-            : `Restart etcd ("systemctl restart etcd2") to load the configuration. ${advice}, or the problem will recur at the next boot.`,
+          fix: advice(
+            isUnrecoverable
+              ? `${rule}, then back up the keys and bootstrap again with a new discovery token${reason}.`
+              : `${rule}, and restart etcd to load the configuration.`,
+          ),
           explains: hasExits ? later : symptomsOn(later, machine),
           isProven: true,
-          fixes: isUnrecoverable ? [rebuildFix] : [fixOf(restart(machine)), rebuildFix],
         },
       ]
     }),

@@ -1,6 +1,6 @@
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { FRESH_TOKEN, rebuildWith, userDataChange } from '../../fixes/fix.ts'
+import { newTokenAdvice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -33,12 +33,10 @@ function diagnose(
       name: 'token-placeholder',
       machine,
       causeText: `The discovery URL on line ${event.line} of ${machine}'s ${document} has a placeholder instead of a token, so the discovery service returns 404.`,
-      fixText:
-        'Generate a discovery URL ("curl https://discovery.etcd.io/new") and use the same one on every machine in the cluster.',
+      fix: newTokenAdvice(facts),
       ...fromEvidence(facts, [seq]),
       explains: bootSymptoms(symptoms, machine),
       isProven: true,
-      fixes: [rebuildWith(userDataChange(machine, '<token>', FRESH_TOKEN))],
     },
   ]
 }

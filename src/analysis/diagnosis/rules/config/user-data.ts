@@ -2,7 +2,7 @@ import { hasV3Api } from '../../../../base/version.ts'
 import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn } from '../../facts/members.ts'
-import { type Fix, FRESH_TOKEN, rebuildWith } from '../../fixes/fix.ts'
+import { advice, type ConfigChange, edit, flagChange, userDataChange } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
@@ -85,13 +85,14 @@ export const userDataError: DiagnosisRule = {
           seq,
           causeText: `Line ${line} of ${machine}'s user-data: ${message}`,
           fixParams: [warning.code, line],
-          fixText: `${hint} Then reprovision ${machine}.`,
+          fix: edit(
+            hint,
+            ...own
+              .filter(({ code }) => code === warning.code)
+              .flatMap((other) => changesForWarning(other, facts)),
+          ),
           explains: affected,
           isProven: true,
-          fixes: fixesForWarnings(
-            own.filter(({ code }) => code === warning.code),
-            facts,
-          ),
         },
       ]
     })
@@ -116,10 +117,10 @@ function findIgnoredSettings(facts: RunFacts, machine: string): readonly Finding
     at,
     seq,
     causeText,
-    fixText: hint,
+    fix: advice(hint),
     fixParams: ['unread', warning.code, line],
   }
-  return [{ ...common, explains: [], isNote: true, fixes: [] }]
+  return [{ ...common, explains: [], isNote: true }]
 }
 
 /** Whether a warning's line belongs to a unit other than etcd's. */
@@ -164,43 +165,20 @@ const ETCD2_SETTINGS = [
 `,
 ] as const
 
-/** Combines the fixes for several warnings with the same code. */
-function fixesForWarnings(warnings: readonly UserDataWarning[], facts: RunFacts): readonly Fix[] {
-  const all = warnings.map((warning) => fixesForWarning(warning, facts))
-  const changes = all.flatMap(([first]) => (first?.kind === 'rebuild' ? first.changes : []))
-  const others = all.length === 1 ? (all[0] ?? []).slice(1) : []
-  return [...(changes.length === 0 ? [] : [{ kind: 'rebuild' as const, changes }]), ...others]
-}
-
 /** Returns the user-data changes that fix a warning, or none if the intent cannot be guessed. */
-export function fixesForWarning(
+export function changesForWarning(
   warning: UserDataWarning,
   { etcdVersion, userData }: RunFacts,
-): readonly Fix[] {
+): readonly ConfigChange[] {
   const { machine } = warning
-  const replaceOn = (target: string, find: string, put: string): readonly Fix[] => [
-    { kind: 'rebuild', changes: [{ kind: 'user-data', machine: target, find, put }] },
-  ]
-  const replace = (find: string, put: string) => replaceOn(machine, find, put)
-  // The machines of a cluster share their user-data, so discovery settings are fixed on all of
-  // them.
-  const replaceOnAll = (find: string, put: string) => replaceOn('*', find, put)
+  const replace = (find: string, put: string) => [userDataChange(machine, find, put)]
   const [section, settings] = !hasV3Api(etcdVersion) ? ETCD_04_SETTINGS : ETCD2_SETTINGS
-  const discoveryUrl = `https://discovery.etcd.io/${FRESH_TOKEN}`
   const match = matchRule(warning)
   if (match === undefined) return []
   const { rule, data } = match
   switch (rule) {
-    case 'DISCOVERY_URL':
-      return replaceOnAll(data.value, discoveryUrl)
-    case 'TOKEN_SHAPE':
-      return replaceOnAll(`/${data.value}`, `/${FRESH_TOKEN}`)
-    case 'NO_DISCOVERY':
-      return replaceOnAll('etcd:\n', `etcd:\n  discovery: ${discoveryUrl}\n`)
     case 'FLAG_AND_VARIABLE':
-      return [
-        rebuildWith({ kind: 'flags', machine, flags: { [data.flag.replace(/^-+/, '')]: null } }),
-      ]
+      return [flagChange(machine, { [data.flag.replace(/^-+/, '')]: null })]
     case 'UNKNOWN_VARIABLE':
     case 'ADDRESS_WITH_SCHEME':
     case 'ADDRESS_WITHOUT_HOST':
@@ -211,25 +189,10 @@ export function fixesForWarning(
       return data.known.length === 0 ? [] : replace(`{${data.variable}}`, `{${data.known[0]}}`)
     case 'UNIT_LOAD_FAILED':
       return data.hasSeveralCommands ? replace('ExecStart=/', 'ExecStart=\nExecStart=/') : []
-    case 'BOTH_ETCDS':
-      // Any unit that does not affect etcd will do.
-      return replaceOnAll(
-        `name: ${data.unconfigured ?? 'etcd'}.service\n`,
-        'name: docker.service\n',
-      )
     case 'OTHER_ETCD':
       return data.section === section
-        ? replaceOnAll(`name: ${data.started}.service\n`, `name: ${section}.service\n`)
-        : replaceOnAll(`${data.section}:\n`, settings)
-    case 'NO_SETTINGS': {
-      const block = `${settings}  discovery: ${discoveryUrl}`.replaceAll('\n', '\n  ')
-      return replaceOnAll('coreos:\n', `coreos:\n  ${block}\n`)
-    }
-    case 'SET_TWICE':
-      return data.value === '' ? [] : replace(`${data.variable}=${data.value}`, 'ETCDCTL_API=2')
-    case 'QUOTE_IN_OPTION':
-      if (data.option !== 'name') return []
-      return [{ kind: 'rebuild', changes: [{ kind: 'flags', machine, flags: { name: null } }] }]
+        ? replace(`name: ${data.started}.service\n`, `name: ${section}.service\n`)
+        : replace(`${data.section}:\n`, settings)
     case 'UNIT_SUFFIX':
       return replace(`name: ${data.value}\n`, `name: ${data.value}.service\n`)
     case 'INVALID_VALUE':
@@ -283,8 +246,8 @@ const PATTERNS: readonly ErrorPattern[] = [
       `coreos-cloudinit on ${machine} failed before starting any unit: ${reason.replace(/\.$/, '')}.`,
     fixText: ([, reason = '']) =>
       reason.includes('RebootStrategy')
-        ? 'Set "reboot-strategy" to etcd-lock, reboot or off, in lower case, and reboot the machine.'
-        : 'Correct that value and reboot the machine. coreos-cloudinit stops at the first error and skips the remaining steps.',
+        ? 'Set "reboot-strategy" to etcd-lock, reboot or off, in lower case.'
+        : 'Correct that value, because coreos-cloudinit stops at the first error.',
     change([, reason = '']) {
       const value = /"([^"]*)"/.exec(reason)?.[1] ?? ''
       return reason.includes('permissions')
@@ -298,8 +261,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     causeText: (machine) =>
       `An ExecStartPre= command of the etcd unit on ${machine} failed, so systemd did not start etcd.`,
     fixText: () =>
-      'Run the command manually to see why it fails. To ignore its failure, prefix the path with "-" (ExecStartPre=-/usr/bin/...).',
-    change: () => ['ExecStartPre=/', 'ExecStartPre=-/'],
+      'Run the command manually to see why it fails, or ignore its failure with "ExecStartPre=-/usr/bin/...".',
   },
   {
     name: 'missing-environment-file',
@@ -307,7 +269,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     causeText: (machine) =>
       `The etcd unit on ${machine} has an EnvironmentFile= that does not exist.`,
     fixText: () =>
-      'Add "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit]. That service writes /run/metadata/flatcar, and runs only if another unit requires it.',
+      'Add "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit], so that /run/metadata/flatcar is written first.',
     change: () => ['[Service]\n', `[Unit]\n${METADATA_DEPENDENCY}[Service]\n`],
   },
   {
@@ -332,7 +294,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     causeText: (machine, [, text]) =>
       `systemd on ${machine} ignored a line because of an unknown specifier in "${text}".`,
     fixText: () =>
-      'Write "%%" for a literal percent sign. "man systemd.unit" lists the specifiers.',
+      'Write "%%" for a literal percent sign, or use a specifier from "man systemd.unit".',
   },
 ]
 
@@ -363,10 +325,8 @@ export const failedUnit: DiagnosisRule = {
           .find((unit) => unit !== undefined && unit !== match[1])
         const found = [match[0], match[1] ?? '', '', ...(other === undefined ? [] : [other])]
         const [find, put] = known.change?.(found) ?? []
-        const fixes: readonly Fix[] =
-          find === undefined || put === undefined
-            ? []
-            : [{ kind: 'rebuild', changes: [{ kind: 'user-data', machine, find, put }] }]
+        const changes =
+          find === undefined || put === undefined ? [] : [userDataChange(machine, find, put)]
         const { name } = known
         return [
           {
@@ -377,8 +337,7 @@ export const failedUnit: DiagnosisRule = {
               PATTERNS.indexOf(known),
               known.name === 'unknown-specifier' ? [] : found.slice(1),
             ],
-            fixText: known.fixText(found),
-            fixes,
+            fix: edit(known.fixText(found), ...changes),
           },
         ]
       }
@@ -389,8 +348,7 @@ export const failedUnit: DiagnosisRule = {
           ...common,
           name: 'not-simulated',
           causeText: `${stubUnit.unit} on ${machine} starts ${stubUnit.program}, which etcdsim does not simulate. It may work on a real machine.`,
-          fixText: 'Start etcd from the unit as the examples do, or remove the unit.',
-          fixes: [],
+          fix: advice('Start etcd from the unit as the examples do, or remove the unit.'),
         },
       ]
     }),

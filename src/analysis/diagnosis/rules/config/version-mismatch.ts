@@ -1,7 +1,7 @@
 import type { RunFacts } from '../../facts/facts.ts'
 import { variableOf } from '../../facts/flags.ts'
 import { membersOf, runningEtcdOn } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, oncePerMachine } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
 import { exitSymptoms, isMemberSymptom, symptomsOn } from '../../symptom.ts'
@@ -34,27 +34,26 @@ function findRefusals({ events }: RunFacts, symptoms: readonly Symptom[]): reado
       explains: symptomsOn(symptoms, machine),
       isProven: true,
       fixParams: [etcdVersion],
-      fixes: [],
     }
     if (reason === 'data-too-old') {
       const causeText = `${machine} was started with etcd ${etcdVersion} on the data of ${old}, but an upgrade cannot skip a minor version.`
-      const fixText = `Keep the data directory and go back to ${old}. Then upgrade all members one minor version at a time.`
-      return [{ ...common, name: 'skipped-version', causeText, fixText }]
+      const fixText = `Keep the data directory and go back to ${old}, then upgrade all members one minor version at a time.`
+      return [{ ...common, name: 'skipped-version', causeText, fix: advice(fixText) }]
     }
     if (reason === 'unknown-request') {
       const causeText = `${machine} runs etcd ${etcdVersion} and panics on a log entry from a member that is two minor versions ahead.`
-      const fixText = `Upgrade ${machine} too, because the entry stays in the log. In future, upgrade one minor version at a time.`
-      return [{ ...common, name: 'skipped-version', causeText, fixText }]
+      const fixText = `Upgrade ${machine} too, because the entry stays in the log, and in future upgrade one minor version at a time.`
+      return [{ ...common, name: 'skipped-version', causeText, fix: advice(fixText) }]
     }
     if (reason === 'v2-data') {
       const causeText = `The data of ${machine} has v2 keys, which etcd ${etcdVersion} does not support.`
-      const fixText = `Keep the data directory and go back to ${old}. Copy the v2 keys to the v3 API and delete them before you upgrade.`
-      return [{ ...common, name: 'v2-data', causeText, fixText }]
+      const fixText = `Keep the data directory, go back to ${old}, and copy the v2 keys to the v3 API and delete them before you upgrade.`
+      return [{ ...common, name: 'v2-data', causeText, fix: advice(fixText) }]
     }
     const causeText = `${machine} runs etcd ${etcdVersion}, which is older than the rest of its cluster.`
     const fixText =
       'Keep the data directory and run the version of the other members. From etcd 3.6, "etcdctl downgrade enable" prepares a downgrade.'
-    return [{ ...common, name: 'downgraded-member', causeText, fixText }]
+    return [{ ...common, name: 'downgraded-member', causeText, fix: advice(fixText) }]
   })
 }
 
@@ -84,11 +83,10 @@ function findIgnoredDiscovery(facts: RunFacts, symptoms: readonly Symptom[]): re
         at,
         seq,
         causeText: `${machine} sets ${variableOf(flag)}, which etcd ${etcdVersion} does not have and ignores, so it bootstrapped a cluster of its own.`,
-        fixText: `Use --initial-cluster or ${replacement}.`,
+        fix: advice(`Use --initial-cluster or ${replacement}.`),
         explains: symptomsOn(symptoms, machine).filter(isMemberSymptom),
         isProven: true,
         isNote: true,
-        fixes: [fixOf(RECOVER)],
       },
     ]
   })

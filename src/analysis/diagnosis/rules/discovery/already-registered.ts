@@ -4,8 +4,8 @@ import {
   isStaleV2Token,
 } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { etcdMachines } from '../../facts/members.ts'
-import { fixOf, RECOVER, rebuildWith, withToken } from '../../fixes/fix.ts'
+import { newTokenAdvice } from '../../fixes/fix.ts'
+import { chooseRunbook } from '../../fixes/runbooks.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -35,12 +35,9 @@ function diagnose(
     name: 'already-registered',
     machine,
     causeText: `${machine} already registered at the discovery URL during an earlier start, and has no WAL to restart from. Discovery rejects it as a duplicate on every start.`,
-    fixText: isMember
-      ? 'A member that lost its data must join as a new member, without the discovery URL.'
-      : 'Generate a new discovery URL and boot every machine in the cluster with it.',
+    fix: isMember ? chooseRunbook(facts, machine) : newTokenAdvice(facts),
     ...fromEvidence(facts, evidence),
     fixParams: [isMember],
     explains: bootSymptoms(symptoms, machine),
-    fixes: [isMember ? fixOf(RECOVER) : rebuildWith(...withToken(facts, etcdMachines(facts)))],
   }
 }

@@ -1,6 +1,6 @@
 import { type FailedDiscovery, findFailedDiscoveries } from '../../facts/discovery-04.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { newTokenAdvice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -39,10 +39,8 @@ function diagnose(
     name: 'dead-cluster',
     machine,
     causeText: `${machine} uses the discovery token of a dead cluster, ${token}: its _state key shows that a cluster was bootstrapped, but ${found}.`,
-    fixText:
-      'Discard the discovery URL. Generate a new one ("curl https://discovery.etcd.io/new") and use it on every machine.',
+    fix: newTokenAdvice(facts),
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [rebuildWith(...withToken(facts, [machine]))],
   }
 }

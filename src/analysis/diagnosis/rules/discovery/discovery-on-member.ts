@@ -1,5 +1,5 @@
 import { findMachineByUrl } from '../../facts/members.ts'
-import { type ConfigChange, FRESH_TOKEN, userDataChange } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -14,11 +14,6 @@ export const discoveryOnMember: DiagnosisRule = {
         (other) => other.machine === owner && other.config.discovery === discovery,
       )
       if (owner === undefined || !isToJoin) return []
-      const url = `https://discovery.etcd.io/${FRESH_TOKEN}`
-      const changes: readonly ConfigChange[] = [
-        userDataChange('*', discovery, url),
-        { kind: 'flags', machine, flags: { discovery: url } },
-      ]
       return [
         {
           name: 'discovery-on-member',
@@ -27,11 +22,11 @@ export const discoveryOnMember: DiagnosisRule = {
           seq: start.seq,
           causeText: `The discovery URL points at ${owner}, which needs the same URL to bootstrap. It cannot serve discovery requests until the cluster exists.`,
           problemKey: owner,
-          fixText:
+          fix: advice(
             'Use the public discovery service ("curl https://discovery.etcd.io/new"), or a separate etcd cluster that is already running.',
+          ),
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [{ kind: 'rebuild', changes }],
         },
       ]
     }),

@@ -6,6 +6,7 @@ import {
   isStaleV2Token,
 } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -50,13 +51,13 @@ function diagnoseStandby(
     name: 'full-cluster',
     machine,
     causeText: `The cluster was full when ${machine} tried to join, so it runs as a standby: it holds no data and redirects clients to the leader.`,
-    fixText:
-      'No action is needed: a standby joins automatically when a member is removed. To make it a member now, raise "activeSize" with a PUT to /v2/admin/config on a member\'s peer port.',
+    fix: advice(
+      'Wait until a member is removed, when a standby joins automatically, or raise "activeSize" with a PUT to /v2/admin/config on a member\'s peer port.',
+    ),
     ...fromEvidence(facts, [seq]),
     fixParams: ['standby'],
     isNote: true,
     explains: bootSymptoms(symptoms, machine),
-    fixes: [],
   }
 }
 
@@ -69,11 +70,11 @@ function diagnoseV2(
     name: 'full-cluster',
     machine,
     causeText: `The discovery token had already reached its cluster size when ${machine} registered, so ${machine} is not a member and holds no data. It is never promoted automatically, even if a member fails.`,
-    fixText:
+    fix: advice(
       'To make it a member, add it through the members API, move its data directory aside, and start it with --initial-cluster-state=existing and without the discovery URL.',
+    ),
     ...fromEvidence(facts, evidence),
     isNote: true,
     explains: bootSymptoms(symptoms, machine),
-    fixes: [],
   }
 }

@@ -2,8 +2,7 @@ import { seconds } from '../../../../base/time.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { etcdMachines } from '../../facts/members.ts'
-import { NEW_V3_TOKEN, rebuildWith, usesV3Discovery, withToken } from '../../fixes/fix.ts'
+import { advice, usesV3Discovery } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -46,17 +45,15 @@ function diagnose(
   seq: number,
   missing: number,
 ): Finding {
-  const all = etcdMachines(facts)
   const more = missing === 1 ? 'one more machine' : `${missing} more machines`
   return {
     name: 'incomplete-cluster',
     machine,
     causeText: `${machine} is waiting for ${more} to register at the discovery ${usesV3Discovery(facts) ? 'service' : 'URL'}, and never times out. Until then, its ports accept connections but do not respond.`,
-    fixText: usesV3Discovery(facts)
-      ? `Boot enough machines to reach the token's cluster size, or bootstrap again. ${NEW_V3_TOKEN}`
-      : 'Boot enough machines to reach the token\'s cluster size, or bootstrap again with a token of the right size ("curl https://discovery.etcd.io/new?size=N").',
+    fix: advice(
+      "Boot enough machines to reach the token's cluster size, or bootstrap again with a new token of the right size.",
+    ),
     ...fromEvidence(facts, [seq]),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [rebuildWith({ kind: 'token-size', size: all.length }, ...withToken(facts, all))],
   }
 }

@@ -4,8 +4,7 @@ import { isDiscoveryHost } from '../../../../world/runtime/host-roles.ts'
 import type { TraceEvent } from '../../../../world/runtime/trace-record.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl } from '../../facts/members.ts'
-import type { Fix } from '../../fixes/fix.ts'
-import { fixOf, reachDiscovery, restart } from '../../fixes/fix.ts'
+import { advice, editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -44,9 +43,10 @@ export const noServiceResponse: DiagnosisRule = {
           name: 'service-unreachable',
           causeText: `${machine} has been unable to reach the discovery service since ${formatTime(start.at)}, so it cannot bootstrap. It keeps retrying with exponential backoff.`,
           fixParams: [host],
-          fixText: `Make ${host} reachable from the machine, then restart etcd to skip the backoff.`,
+          fix: advice(
+            `Make ${host} reachable from the machine, then restart etcd to skip the backoff.`,
+          ),
           isProven: true,
-          fixes: [fixOf(reachDiscovery(facts), restart(machine))],
         },
       ]
     }),
@@ -56,7 +56,7 @@ export const noServiceResponse: DiagnosisRule = {
 function describeMissingService(
   { discoveryHosts, starts, etcdVersion }: RunFacts,
   { machine, config: { discovery } }: EtcdStart,
-): Pick<Finding, 'causeText' | 'fixText' | 'fixParams' | 'isProven' | 'fixes'> {
+): Pick<Finding, 'causeText' | 'fix' | 'fixParams' | 'isProven'> {
   const host = hostOf(discovery)
   const [own] = discoveryHosts
   const intro = `The discovery URL of ${machine} points at ${host}`
@@ -64,32 +64,23 @@ function describeMissingService(
     const size = new Set(
       starts.filter(({ config }) => config.discovery === discovery).map((start) => start.machine),
     ).size
-    const fix: Fix = { kind: 'rebuild', changes: [{ kind: 'service', url: discovery, size }] }
     // The default cluster size is 3.
     const sized = !hasV3Api(etcdVersion) || size === 3 ? '' : `, size: ${size}`
     return {
       causeText: `${intro}, but this scenario has no discovery service.`,
       fixParams: [discovery, size],
-      fixText: `Add \`discovery: { url: ${discovery}${sized} }\` to the scenario.`,
+      fix: advice(`Add \`discovery: { url: ${discovery}${sized} }\` to the scenario.`),
       isProven: true,
-      fixes: [fix],
     }
   }
   const url = discovery.replace(host, own)
   return {
     causeText: `${intro}, but this scenario's discovery service is ${own}.`,
     fixParams: [host],
-    fixText: `Replace ${host} with ${own} in the discovery URL.`,
+    fix: editFlags(`Replace ${host} with ${own} in the discovery URL.`, [machine], {
+      discovery: url,
+    }),
     isProven: true,
-    fixes: [
-      {
-        kind: 'rebuild',
-        changes: [
-          { kind: 'user-data', machine, find: discovery, put: url },
-          { kind: 'flags', machine, flags: { discovery: url } },
-        ],
-      },
-    ],
   }
 }
 

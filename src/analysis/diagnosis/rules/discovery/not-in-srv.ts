@@ -1,4 +1,5 @@
 import { capabilitiesOf } from '../../../../base/version.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { bootSymptoms, exitSymptoms } from '../../symptom.ts'
 
@@ -27,10 +28,11 @@ export const notInSrv: DiagnosisRule = {
           at,
           seq,
           causeText: `No SRV record of ${event.domain} matches ${config.peerUrls.join(', ')}, which ${machine} advertises. Usable records: ${found}.`,
-          fixText: `Give every member a record with the address and port of its --initial-advertise-peer-urls: _etcd-server-ssl._tcp for https${plain}.`,
+          fix: advice(
+            `Give every member a record with the address and port of its --initial-advertise-peer-urls: _etcd-server-ssl._tcp for https${plain}.`,
+          ),
           explains: bootSymptoms(symptoms, machine),
           isProven: true,
-          fixes: [],
         },
       ]
     }),

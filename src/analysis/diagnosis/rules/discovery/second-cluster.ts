@@ -2,7 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { EtcdStart } from '../../facts/facts.ts'
 import { tokenOf } from '../../facts/separate-cluster.ts'
-import { fixOf } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -43,16 +43,11 @@ export const secondCluster: DiagnosisRule = {
           seq,
           causeText: `${machine} could not reach any peer registered at the discovery URL and bootstrapped a second cluster while the first was still running. This is a split-brain: one cluster on ${firstNames} and another on ${secondNames} both accept writes.${bugNote}`,
           fixParams: [all],
-          fixText: `Repairing the network does not merge the clusters. Back up the keys that exist only on ${secondNames}, then restart ${all.length === 1 ? 'it' : 'them'} with the data directory moved aside, to join the first cluster.`,
+          fix: advice(
+            `Repairing the network does not merge the clusters, so back up the keys that exist only on ${secondNames}, then restart ${all.length === 1 ? 'it' : 'them'} with the data directory moved aside.`,
+          ),
           explains: symptomsOn(symptoms, ...all),
           isProven: true,
-          fixes: [
-            fixOf(
-              facts.partitionedLinks.size === 0 ? [] : [{ kind: 'heal-network' }],
-              all.map((name) => ({ kind: 'stop' as const, machine: name })),
-              all.map((name) => ({ kind: 'reset' as const, machine: name })),
-            ),
-          ],
         },
       ]
     }),

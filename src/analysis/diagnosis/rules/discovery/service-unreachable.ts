@@ -3,7 +3,7 @@ import type { ConnectionFailure } from '../../../../sim/network/http.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { fixOf, reachDiscovery, restart } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -60,11 +60,11 @@ function diagnose(
     name: 'service-unreachable',
     machine,
     causeText: `${machine} could not reach the discovery service${tries.map(formatFailure).at(-1) ?? ''}. It has no existing cluster to rejoin, so etcd exits and systemd restarts it every 10 seconds.`,
-    fixText:
+    fix: advice(
       'Give the machine network access to the discovery service, or run your own discovery service that it can reach and put that URL in the user-data.',
+    ),
     ...fromEvidence(facts, [...tries.map(({ seq }) => seq), failedSeq]),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [fixOf(reachDiscovery(facts), facts.userData.has(machine) ? [] : restart(machine))],
   }
 }
 

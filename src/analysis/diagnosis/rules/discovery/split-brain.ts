@@ -1,7 +1,7 @@
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { involvedMachines, mainClusterId } from '../../facts/members.ts'
-import { type Fix, fixOf, RECOVER, rebuildWith, userDataChange } from '../../fixes/fix.ts'
+import { involvedMachines } from '../../facts/members.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -68,21 +68,9 @@ function diagnose(
     causeText: isShared
       ? `${summary}. The discovery registry changed between the two bootstraps. The members of the other cluster drop messages from ${machine}.`
       : `${summary}. Their discovery URLs are spelled differently, and member IDs are derived from the exact URL.`,
-    fixText: isShared
-      ? ''
-      : 'Use an identical discovery URL on all machines, without a trailing slash.',
+    fix: runbook('rejoin-after-split-brain', machine),
     ...fromEvidence(facts, evidence),
     fixParams: [isShared],
     explains: bootSymptoms(symptoms, ...involvedMachines(facts, machine, evidence)),
-    fixes: joinMainCluster(facts, machine),
   }
-}
-
-function joinMainCluster(facts: RunFacts, machine: string): readonly Fix[] {
-  const clusterId = mainClusterId(facts)
-  const own = facts.starts.find((start) => start.machine === machine)?.config.discovery
-  const main = facts.starts.find((start) => start.clusterId === clusterId)?.config.discovery
-  if (own !== undefined && main !== undefined && own !== main)
-    return [rebuildWith(userDataChange(machine, own, main))]
-  return [fixOf(RECOVER)]
 }

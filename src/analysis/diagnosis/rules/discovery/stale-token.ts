@@ -5,7 +5,7 @@ import {
   isStaleV2Token,
 } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { newTokenAdvice, rebuildWith, withToken } from '../../fixes/fix.ts'
+import { newTokenAdvice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -38,9 +38,6 @@ function isStale(attempt: FailedDiscovery): boolean {
   return listed.some((peer) => peer.wasMember || peer.owner === null)
 }
 
-const FIX_TEXT =
-  'Generate a new discovery URL ("curl https://discovery.etcd.io/new") and use it on every machine in the new cluster.'
-
 function diagnose(
   facts: RunFacts,
   symptoms: readonly Symptom[],
@@ -51,10 +48,9 @@ function diagnose(
     name: 'stale-token',
     machine,
     causeText: `${machine} uses the stale token ${token}: its cluster no longer exists, and none of the registered peer addresses (${addresses}) belongs to a running member.`,
-    fixText: newTokenAdvice(facts, FIX_TEXT),
+    fix: newTokenAdvice(facts),
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [rebuildWith(...withToken(facts, [machine]))],
   }
 }
 
@@ -67,9 +63,8 @@ function diagnoseV2(
     name: 'stale-token',
     machine,
     causeText: `${machine} uses the stale token ${token}: it has already bootstrapped a cluster, and none of that cluster's initial members is running.`,
-    fixText: newTokenAdvice(facts, FIX_TEXT),
+    fix: newTokenAdvice(facts),
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [rebuildWith(...withToken(facts, [machine]))],
   }
 }

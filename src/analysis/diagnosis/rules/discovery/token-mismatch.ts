@@ -2,7 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { EtcdStart } from '../../facts/facts.ts'
 import { etcdMachines } from '../../facts/members.ts'
 import { isLikelyTypo, tokenOf } from '../../facts/separate-cluster.ts'
-import { newTokenAdvice, withToken } from '../../fixes/fix.ts'
+import { newTokenAdvice } from '../../fixes/fix.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
 
@@ -42,13 +42,9 @@ export const tokenMismatch: DiagnosisRule = {
         seq: first.start.seq,
         causeText: `${subject}. Each token identifies a separate cluster, so the machines do not find each other.`,
         problemKey: tokens.join(' '),
-        fixText: newTokenAdvice(
-          facts,
-          `Generate one discovery URL ("curl https://discovery.etcd.io/new?size=${machines.length}") and use it on all of them.`,
-        ),
+        fix: newTokenAdvice(facts),
         explains: isolated,
         isProven: true,
-        fixes: [{ kind: 'rebuild', changes: withToken(facts, machines) }],
       },
     ]
   },

@@ -1,7 +1,6 @@
 import { type FailedDiscovery, findFailedDiscoveries } from '../../facts/discovery-04.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { etcdMachines } from '../../facts/members.ts'
-import { rebuildWith, withToken } from '../../fixes/fix.ts'
+import { newTokenAdvice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -37,10 +36,8 @@ function diagnose(
     name: 'token-state-without-cluster',
     machine,
     causeText: `${machine} cannot use the discovery token ${token}: the discovery service created the _state key, but its response was lost. The token now appears used, although no cluster was bootstrapped.`,
-    fixText:
-      'Discard the discovery URL. Generate a new one ("curl https://discovery.etcd.io/new") and boot every machine with it.',
+    fix: newTokenAdvice(facts),
     ...fromEvidence(facts, evidence),
     explains: bootSymptoms(symptoms, machine),
-    fixes: [rebuildWith(...withToken(facts, etcdMachines(facts)))],
   }
 }

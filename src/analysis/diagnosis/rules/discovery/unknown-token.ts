@@ -1,6 +1,6 @@
 import type { EtcdStart } from '../../facts/facts.ts'
 import { isLikelyTypo, tokenOf } from '../../facts/separate-cluster.ts'
-import { fixOf, newTokenAdvice, withToken } from '../../fixes/fix.ts'
+import { advice, newTokenAdvice } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
@@ -42,9 +42,7 @@ export const unknownToken: DiagnosisRule = {
         const explains = [...symptomsOn(symptoms, machine), ...waiting]
         const common = { machine, at, seq, explains, isProven: true }
         if (right === undefined && config.discovery.includes('/v2/keys/')) {
-          return [
-            { ...common, ...describeMissingSize(config.discovery, facts.addresses.size, machine) },
-          ]
+          return [{ ...common, ...describeMissingSize(config.discovery, facts.addresses.size) }]
         }
         if (right === undefined) {
           return [
@@ -53,11 +51,7 @@ export const unknownToken: DiagnosisRule = {
               name: 'unknown-token',
               causeText: `The token ${token} does not exist on the discovery service. It was never generated, or it has been deleted.`,
               problemKey: token,
-              fixText: newTokenAdvice(
-                facts,
-                'Generate a discovery URL ("curl https://discovery.etcd.io/new?size=3") and use the complete URL on every machine.',
-              ),
-              fixes: [{ kind: 'rebuild', changes: withToken(facts, [machine]) }],
+              fix: newTokenAdvice(facts),
             },
           ]
         }
@@ -66,8 +60,9 @@ export const unknownToken: DiagnosisRule = {
             ...common,
             name: 'misspelt-token',
             causeText: `The discovery token of ${machine} appears to be mistyped: it is ${token}, but the other machines use ${right}.`,
-            fixText: `Copy the complete discovery URL to ${machine}, and restart it with its data directory moved aside.`,
-            fixes: [{ kind: 'rebuild', changes: withToken(facts, [machine], right) }],
+            fix: advice(
+              `Copy the complete discovery URL to ${machine}, and restart it with its data directory moved aside.`,
+            ),
           },
         ]
       }),
@@ -77,8 +72,7 @@ export const unknownToken: DiagnosisRule = {
 function describeMissingSize(
   discovery: string,
   size: number,
-  machine: string,
-): Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixParams' | 'problemKey' | 'fixes'> {
+): Pick<Finding, 'name' | 'causeText' | 'fix' | 'fixParams' | 'problemKey'> {
   const url = `${discovery.replace(/\/+$/, '')}/_config/size`
 
   return {
@@ -86,13 +80,7 @@ function describeMissingSize(
     causeText: `Your discovery service has no _config/size key for the token ${tokenOf(discovery)}, so etcd cannot determine the cluster size.`,
     fixParams: [url],
     problemKey: tokenOf(discovery),
-    fixText: `Set the size first: "curl -X PUT ${url} -d value=${size}".`,
-    fixes: [
-      fixOf(
-        { kind: 'curl', machine, method: 'PUT', url, body: `value=${size}` },
-        { kind: 'bring-back', machine },
-      ),
-    ],
+    fix: advice(`Set the size first: "curl -X PUT ${url} -d value=${size}".`),
   }
 }
 

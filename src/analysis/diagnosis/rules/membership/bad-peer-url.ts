@@ -1,6 +1,6 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { findMachineByUrl } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** Source: etcd v3.4.23, api/rafthttp/transport.go, UpdatePeer. */
@@ -31,15 +31,13 @@ export const badPeerUrl: DiagnosisRule = {
       at: first.at,
       seq: first.seq,
       causeText: `${whose} was given the peer URL "${url}", which is invalid without http://. The change is now in the Raft log, so ${formatNameList(machines)} ${machines.length === 1 ? 'panics' : 'panic'} when applying it at every start.`,
-      fixText:
-        'Neither a restart nor another update fixes this. In future, use "etcdctl member update", which validates the URL.',
+      fix: runbook('restore-snapshot', owner ?? first.machine),
       explains: symptoms.filter(
         (other) =>
           ended.some((symptom) => symptom === other) ||
           (other.kind === 'no-quorum' && other.at >= first.at),
       ),
       isProven: true,
-      fixes: [fixOf(RECOVER)],
     }
     return [finding]
   },

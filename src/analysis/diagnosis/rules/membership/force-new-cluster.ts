@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -32,8 +33,9 @@ export const forceNewCluster: DiagnosisRule = {
             at,
             seq,
             causeText: `${machine} was started with --force-new-cluster at ${formatTime(at)}. It is now a single-member cluster, and entries that the other members committed without it are lost.`,
-            fixText:
+            fix: advice(
               'Keep the data directories of the other members, which hold the only copies of those entries.',
+            ),
             explains: [
               ...broken,
               ...symptoms.filter(
@@ -41,7 +43,6 @@ export const forceNewCluster: DiagnosisRule = {
                   symptom.kind === 'unhealthy' && symptom.problem.kind === 'stranded-keys',
               ),
             ],
-            fixes: [],
           },
         ]
       }
@@ -59,10 +60,9 @@ export const forceNewCluster: DiagnosisRule = {
             ? `${machine} was started with --force-new-cluster at ${formatTime(at)}, which removed ${names} from the member list. ${gone.length === 1 ? 'That member has' : 'Those members have'} since restarted with old data and cannot rejoin.`
             : `${machine} was started with --force-new-cluster at ${formatTime(at)} while etcd was still running on ${names}. That removed them from the member list, so they shut down.`,
           fixParams: [isReturn, gone.map((symptom) => symptom.machine)],
-          fixText: `Use that flag only once, on the member with the newest data, after all others have been stopped. Do not delete the data of ${names}, which may hold the only copies of some writes.`,
+          fix: runbook('rejoin-after-split-brain', gone[0]?.machine ?? machine),
           explains: [...gone, ...symptoms.filter(({ kind }) => kind === 'violated')],
           isProven: true,
-          fixes: [fixOf(RECOVER)],
         },
       ]
     }),

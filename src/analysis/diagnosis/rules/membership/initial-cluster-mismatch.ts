@@ -1,5 +1,5 @@
 import { mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -33,10 +33,8 @@ export const initialClusterMismatch: DiagnosisRule = {
           at,
           seq,
           causeText: `${machine} was started with ${named.length} ${named.length === 1 ? 'member' : 'members'} in --initial-cluster, and the cluster has ${urls.length}: ${differences.join('; ')}.`,
-          fixText:
-            'A joining member needs exactly the --initial-cluster that "member add" printed.',
+          fix: advice('Start it with exactly the --initial-cluster that "member add" printed.'),
           explains: symptomsOn(symptoms, machine),
-          fixes: [fixOf(RECOVER)],
         },
       ]
     }),

@@ -1,6 +1,5 @@
 import { findMachineByUrl, mainClusterId, membersOf, runningEtcdOn } from '../../facts/members.ts'
-import { RECOVER } from '../../fixes/fix.ts'
-import { insteadOfRequest } from '../../fixes/retry-command.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -31,14 +30,11 @@ export const learnerNotReady: DiagnosisRule = {
             ? `${machine} could not be promoted at ${formatTime(at)}, because the learner had not caught up with the leader's log.`
             : `${machine} could not be promoted at ${formatTime(at)}, because the learner has not been started.`,
 
-          fixText: `${hasStarted ? '' : `Start etcd on ${machine} with --initial-cluster-state=existing. `}Wait a few seconds for it to catch up, then promote it.`,
+          fix: advice(
+            `${hasStarted ? 'Wait' : `Start etcd on ${machine} with --initial-cluster-state=existing, wait`} a few seconds for it to catch up, then promote it.`,
+          ),
           explains: symptomsOn(symptoms, symptom.machine, machine),
           isProven: true,
-          fixes: [
-            insteadOfRequest(
-              hasStarted ? { kind: 'promote-member', peerUrl: listed.url } : RECOVER,
-            ),
-          ],
         },
       ]
     }),

@@ -2,11 +2,10 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import { capabilitiesOf } from '../../../../base/version.ts'
 import type { ClientRequest, RunFacts } from '../../facts/facts.ts'
-import { findMachineByUrl, lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
+import { findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
 import { computeQuorum, type MissingMember } from '../../facts/quorum.ts'
 import { parseAddedPeerUrl } from '../../facts/rejected-requests.ts'
-import type { PlannedStep } from '../../fixes/fix.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -27,7 +26,7 @@ export const memberAddRejected: DiagnosisRule = {
       const machine = url === undefined ? undefined : findMachineByUrl(facts, url)
       const isIn = membersOf(facts, clusterId).some((listed) => listed.url === url)
       if (url === undefined || machine === undefined || isIn) return []
-      const joiner: JoiningMember = { request, machine, url, clusterId }
+      const joiner: JoiningMember = { request, machine, clusterId }
       const dead = missing.find(
         (member) => member.machine !== undefined && member.reason !== 'never-started',
       )
@@ -45,17 +44,10 @@ export const memberAddRejected: DiagnosisRule = {
 interface JoiningMember {
   readonly request: ClientRequest
   readonly machine: string
-  readonly url: string
   readonly clusterId: string
 }
 
-type Advice = Pick<Finding, 'machine' | 'causeText' | 'fixText' | 'fixParams' | 'fixes'>
-
-const addMember = ({ machine, url }: JoiningMember): PlannedStep => ({
-  kind: 'add-member',
-  name: machine,
-  peerUrl: url,
-})
+type Advice = Pick<Finding, 'machine' | 'causeText' | 'fix' | 'fixParams'>
 
 const REQUIREMENTS = {
   all: 'all voting members respond. Recent releases of 3.5 and later need only a majority of the enlarged cluster',
@@ -69,16 +61,16 @@ function removeFirst(
   missing: readonly MissingMember[],
 ): Advice {
   const { request, machine } = joiner
-  const { machine: dead = '', listed, reason } = member
+  const { machine: dead = '', reason } = member
   const { release, memberAddNeeds } = capabilitiesOf(etcdVersion)
   const isLost = reason === 'disk-lost'
-  const first: PlannedStep = isLost ? { kind: 'remove-member', peerUrl: listed.url } : RECOVER
   return {
     machine: dead,
     causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${formatNameList(missing.map((other) => other.machine ?? ''))} ${missing.length === 1 ? 'is' : 'are'} still in the member list but not responding. etcd ${release} adds a member only if ${REQUIREMENTS[memberAddNeeds]}.`,
     fixParams: [isLost, machine],
-    fixText: `First ${isLost ? `"member remove" ${dead}` : `bring ${dead} back`}, then "member add" ${machine}, then start it.`,
-    fixes: [fixOf(first, addMember(joiner), RECOVER)],
+    fix: advice(
+      `First ${isLost ? `"member remove" ${dead}` : `bring ${dead} back`}, then "member add" ${machine}, then start it.`,
+    ),
   }
 }
 
@@ -98,7 +90,6 @@ function oneAtATime(
   const late = membersOf(facts, clusterId).findLast(({ at }) => at <= request.at)
   const before =
     absent?.machine ?? findMachineByUrl(facts, late?.url ?? '') ?? 'the previous member'
-  const isTried = lastEtcdOn(facts, machine) !== undefined
   const isJoining = absent !== undefined || request.at - (late?.at ?? 0) < MAX_JOIN_US
   const reason = isJoining
     ? `${before} had been added before it and had not finished joining`
@@ -107,13 +98,10 @@ function oneAtATime(
     machine,
     causeText: `The cluster rejected adding ${machine} at ${formatTime(request.at)}, because ${reason}.`,
     fixParams: ['wait', absent === undefined ? null : before],
-    fixText: isJoining
-      ? 'Add one member at a time, and start it before adding the next.'
-      : 'Add the member once all members are connected.',
-    fixes: [
-      isTried
-        ? fixOf(RECOVER)
-        : fixOf(absent === undefined ? [] : [RECOVER], addMember(joiner), RECOVER),
-    ],
+    fix: advice(
+      isJoining
+        ? 'Add one member at a time, and start it before adding the next.'
+        : 'Add the member once all members are connected.',
+    ),
   }
 }

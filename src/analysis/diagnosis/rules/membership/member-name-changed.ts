@@ -1,7 +1,7 @@
 import { hostOf, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { mainClusterId, membersOf, runningEtcdOn } from '../../facts/members.ts'
-import { fixOf, restart } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -31,10 +31,11 @@ export const memberNameChanged: DiagnosisRule = {
           seq,
           causeText: `${machine} cannot join as "${config.name}", because the member list has its peer address under the name "${holder.id}".`,
           fixParams: [holder.id],
-          fixText: `Start it with its old name, or first remove the old member ("curl -L -X DELETE http://LEADER:7001/v2/admin/machines/${holder.id}").`,
+          fix: advice(
+            `Start it with its old name, or first remove the old member ("curl -L -X DELETE http://LEADER:7001/v2/admin/machines/${holder.id}").`,
+          ),
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [fixOf(restart(machine, { name: holder.id }))],
         },
       ]
     }),

@@ -1,6 +1,6 @@
 import { hasV3Api } from '../../../../base/version.ts'
 import { findMachineByUrl, isListed, mainClusterId, membersOf } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -30,9 +30,10 @@ export const memberNotAdded: DiagnosisRule = {
           stray === undefined
             ? `${machine} tried to join the cluster without being added to the member list first.`
             : `${machine} advertises ${config.peerUrls.join(', ')}, but the new member was added with ${stray.url}, an address that no machine has.`,
-        fixText: 'A member must be added with "member add" and its own peer URL before it starts.',
+        fix: advice(
+          'A member must be added with "member add" and its own peer URL before it starts.',
+        ),
         explains: symptomsOn(symptoms, machine),
-        fixes: [fixOf(RECOVER)],
       }),
     )
   },

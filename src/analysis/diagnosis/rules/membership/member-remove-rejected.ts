@@ -1,8 +1,7 @@
-import { findMachineByUrl, mainClusterId } from '../../facts/members.ts'
+import { mainClusterId } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
 import { parseRemovedMember } from '../../facts/rejected-requests.ts'
-import type { PlannedStep } from '../../fixes/fix.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatTime } from '../../text.ts'
 
@@ -37,18 +36,15 @@ export const memberRemoveRejected: DiagnosisRule = {
             machine,
             causeText: `The cluster rejected removing ${machine} at ${formatTime(request.at)}, because ${isLast ? 'it is the only member' : 'too few active members would have remained for quorum'}.`,
             fixParams: [isLast],
-            fixText: isLast
-              ? 'Stop etcd instead, or "member add" another machine first.'
-              : 'Retry now that all members are active.',
-            fixes: [],
+            fix: advice(
+              isLast
+                ? 'Stop etcd instead, or "member add" another machine first.'
+                : 'Retry now that all members are active.',
+            ),
           },
         ]
       }
-      const unwanted = members.find(({ url }) => findMachineByUrl(facts, url) === machine)
       const isLost = dead.reason === 'disk-lost'
-      const first: PlannedStep = isLost
-        ? { kind: 'remove-member', peerUrl: dead.listed.url }
-        : RECOVER
       return [
         {
           ...common,
@@ -56,8 +52,9 @@ export const memberRemoveRejected: DiagnosisRule = {
           otherMachines: [machine],
           causeText: `The cluster rejected removing ${machine} at ${formatTime(request.at)}: ${dead.machine} is not responding, so the cluster would lose quorum without ${machine}.`,
           fixParams: [machine],
-          fixText: `First ${isLost ? `"member remove" the failed member, ${dead.machine}` : `bring ${dead.machine} back`}, then remove ${machine}.`,
-          fixes: [fixOf(first, { kind: 'remove-member', peerUrl: unwanted?.url ?? '' })],
+          fix: advice(
+            `First ${isLost ? `"member remove" the failed member, ${dead.machine}` : `bring ${dead.machine} back`}, then remove ${machine}.`,
+          ),
         },
       ]
     }),

@@ -1,9 +1,9 @@
-import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
+import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import type { Symptom } from '../../symptom.ts'
-import { bringBack, formatMissing } from './missing-members.ts'
+import { formatMissing } from './missing-members.ts'
 
 /** A client sends a request to an unavailable member while the rest of the cluster has quorum. */
 export const memberUnavailable: DiagnosisRule = {
@@ -15,7 +15,7 @@ export const memberUnavailable: DiagnosisRule = {
       const { at, seq, reason } = missing
       const start = lastEtcdOn(facts, machine)
       if (reason === 'removed' && start !== undefined)
-        return [describeRemovedMember(facts, symptom, start)]
+        return [describeRemovedMember(facts, symptom)]
 
       return [
         {
@@ -24,9 +24,10 @@ export const memberUnavailable: DiagnosisRule = {
           at,
           seq,
           causeText: `${formatMissing(facts, { missing: [missing] })}. The other members still have quorum.`,
-          fixText: `Send requests to another member, and bring ${machine} back. With its data directory intact, it rejoins automatically.`,
+          fix: advice(
+            `Send requests to another member, and bring ${machine} back with its data directory.`,
+          ),
           explains: [symptom],
-          fixes: [fixOf(bringBack([missing]))],
         },
       ]
     }),
@@ -36,7 +37,6 @@ export const memberUnavailable: DiagnosisRule = {
 function describeRemovedMember(
   facts: RunFacts,
   symptom: Extract<Symptom, { readonly kind: 'member-unavailable' }>,
-  start: EtcdStart,
 ): Finding {
   const { machine, missing } = symptom
   const { at, seq } = missing
@@ -47,10 +47,7 @@ function describeRemovedMember(
     seq,
     causeText: `${formatMissing(facts, { missing: [missing] })}. The other members still have quorum.`,
     fixParams: ['removed'],
-    fixText: `Send requests to another member, or add ${machine} again.`,
+    fix: advice(`Send requests to another member, or add ${machine} again.`),
     explains: [symptom],
-    fixes: [
-      fixOf({ kind: 'add-member', name: start.config.name, peerUrl: missing.listed.url }, RECOVER),
-    ],
   }
 }

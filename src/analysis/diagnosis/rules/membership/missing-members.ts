@@ -3,7 +3,6 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn, runningEtcdOn } from '../../facts/members.ts'
 import type { MissingMember, Quorum } from '../../facts/quorum.ts'
-import type { PlannedStep } from '../../fixes/fix.ts'
 import { formatTime } from '../../text.ts'
 
 /** Formats which members are missing and why. Members that are missing for the same reason share a clause. */
@@ -104,11 +103,3 @@ function formatAbsence(absence: Absence, isPlural: boolean): string {
 /** Whether a machine is up but not running etcd. */
 export const isUpWithoutEtcd = (facts: RunFacts, machine = ''): boolean =>
   !facts.down.has(machine) && runningEtcdOn(facts, machine) === undefined
-
-/** Returns the steps that bring back members whose data is intact. */
-export const bringBack = (missing: readonly MissingMember[]): readonly PlannedStep[] => [
-  ...(missing.some(({ reason }) => reason === 'partitioned')
-    ? [{ kind: 'heal-network' as const }]
-    : []),
-  ...missing.map(({ machine = '' }) => ({ kind: 'bring-back' as const, machine })),
-]

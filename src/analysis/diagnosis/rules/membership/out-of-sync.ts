@@ -1,8 +1,7 @@
 import { portOf, schemeOf } from '../../../../base/address.ts'
-import { hasV3Api } from '../../../../base/version.ts'
 import type { EtcdStart, Fact, HealthProblem, RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn } from '../../facts/members.ts'
-import { fixOf, RECOVER, restart } from '../../fixes/fix.ts'
+import { advice, editFlags } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatFault, formatTime } from '../../text.ts'
@@ -30,7 +29,7 @@ export const outOfSync: DiagnosisRule = {
     }),
 }
 
-type Description = Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixes'> & Partial<Fact>
+type Description = Pick<Finding, 'name' | 'causeText' | 'fix'> & Partial<Fact>
 
 function describe(facts: RunFacts, { kind, machine }: HealthProblem): Description | undefined {
   const start = lastEtcdOn(facts, machine)
@@ -39,8 +38,7 @@ function describe(facts: RunFacts, { kind, machine }: HealthProblem): Descriptio
       return {
         name: 'member-not-started',
         causeText: `${machine} is in the member list, but etcd has never been started there. It counts towards quorum unless it is a learner.`,
-        fixText: 'Start it, or remove it from the cluster and from every --initial-cluster.',
-        fixes: hasV3Api(facts.etcdVersion) ? [fixOf(RECOVER)] : [],
+        fix: advice('Start it, or remove it from the cluster and from every --initial-cluster.'),
       }
     case 'disk-lost':
       return describeLostDisk(facts, machine)
@@ -50,12 +48,15 @@ function describe(facts: RunFacts, { kind, machine }: HealthProblem): Descriptio
       return {
         name: 'listens-on-loopback',
         causeText: `${machine} advertises the client URL ${url}, but listens for clients only on ${start?.config.clientListen.join(', ')}.`,
-        fixText: `Start it with --listen-client-urls=${flags['listen-client-urls']}.`,
-        fixes: hasV3Api(facts.etcdVersion) ? [fixOf(restart(machine, flags))] : [],
+        fix: editFlags(
+          `Start it with --listen-client-urls=${flags['listen-client-urls']}.`,
+          [machine],
+          flags,
+        ),
       }
     }
     case 'learner':
-      return start && describeLearner(facts, start)
+      return start && describeLearner(start)
     case 'no-leader':
     case 'lagging':
       return describeLinkFault(facts, machine) ?? describeSlowDisk(facts, machine)
@@ -64,13 +65,11 @@ function describe(facts: RunFacts, { kind, machine }: HealthProblem): Descriptio
   }
 }
 
-function describeLearner(facts: RunFacts, { machine, clusterId, id }: EtcdStart): Description {
-  const peerUrl = facts.memberLists.get(clusterId)?.get(id)?.url ?? ''
+function describeLearner({ machine }: EtcdStart): Description {
   return {
     name: 'learner-not-promoted',
     causeText: `${machine} was added as a learner and never promoted. A learner does not vote, rejects most requests, and by default keeps any other learner from being added.`,
-    fixText: `Promote ${machine} with "member promote".`,
-    fixes: [fixOf({ kind: 'promote-member', peerUrl })],
+    fix: advice(`Promote ${machine} with "member promote".`),
   }
 }
 
@@ -88,8 +87,7 @@ function describeLinkFault({ faults }: RunFacts, machine: string): Description |
     at,
     seq,
     causeText: `${machine} does not keep up with the cluster, because of ${formatFault(action)} at ${formatTime(at)}.`,
-    fixText: 'Repair the network. The member then catches up by itself.',
-    fixes: [fixOf({ kind: 'heal-network' })],
+    fix: advice('Repair the network, and the member catches up by itself.'),
   }
 }
 
@@ -104,7 +102,6 @@ function describeSlowDisk({ faults }: RunFacts, machine: string): Description | 
     at,
     seq,
     causeText: `${machine} does not keep up with the cluster, because each fsync has taken ${formatTime(action.byUs)} longer since ${formatTime(at)}.`,
-    fixText: `Give ${machine} a fast, dedicated disk. Until then, stop etcd there if the others have quorum without it.`,
-    fixes: [fixOf({ kind: 'stop', machine })],
+    fix: advice(`Give ${machine} a fast, dedicated disk.`),
   }
 }

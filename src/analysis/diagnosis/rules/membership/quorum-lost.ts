@@ -1,14 +1,12 @@
-import { portOf } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { hasV3Api } from '../../../../base/version.ts'
-import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
-import { addressOf, etcdMachines } from '../../facts/members.ts'
+import type { RunFacts } from '../../facts/facts.ts'
 import { computeQuorum, type Quorum } from '../../facts/quorum.ts'
 import { isPeerReachable } from '../../facts/reachability.ts'
-import { configure, fixOf, RECOVER, rebuildWith, withToken } from '../../fixes/fix.ts'
+import { advice, type ProposedFix } from '../../fixes/fix.ts'
+import { chooseRunbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { bringBack, formatMissing, isUpWithoutEtcd } from './missing-members.ts'
+import { formatMissing, isUpWithoutEtcd } from './missing-members.ts'
 
 /** Fewer than a majority of the voting members are available. */
 export const quorumLost: DiagnosisRule = {
@@ -26,7 +24,7 @@ export const quorumLost: DiagnosisRule = {
           at,
           seq,
           causeText: `Quorum requires ${quorum.needed} of ${quorum.members.length} members, but ${formatAvailability(facts, quorum)}.`,
-          ...chooseFix(facts, quorum),
+          fix: chooseFix(facts, quorum, symptom.machine),
           fixParams: [quorum.present.length, quorum.missing.map(({ reason }) => reason)],
           explains: symptoms.filter(
             (other) =>
@@ -58,38 +56,17 @@ function formatAvailability(facts: RunFacts, { members, present, missing }: Quor
 function chooseFix(
   facts: RunFacts,
   { present, missing, needed }: Quorum,
-): Pick<Finding, 'fixText' | 'fixes'> {
+  machine: string,
+): ProposedFix {
   const back = missing.filter(({ reason }) =>
     isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned'),
   )
   if (back.length > 0 && present.length + back.length >= needed) {
     const names = formatNameList(back.map(({ machine = '' }) => machine))
     const areIdle = back.every(({ machine }) => isUpWithoutEtcd(facts, machine))
-    return {
-      fixText: `${areIdle ? `Restart etcd on ${names}` : `Bring ${names} back`}. A member with its data directory intact rejoins automatically.`,
-      fixes: [fixOf(bringBack(back))],
-    }
+    return advice(
+      `${areIdle ? `Restart etcd on ${names}` : `Bring ${names} back`}: a member with its data directory intact rejoins automatically.`,
+    )
   }
-  if (hasV3Api(facts.etcdVersion)) return { fixText: '', fixes: [fixOf(RECOVER)] }
-  // etcd 0.4 cannot recover from this: removing a member that lost its disk requires quorum.
-  const token = withToken(facts, etcdMachines(facts))
-  const [survivor] = present
-  return {
-    fixText: `Remove a member from the cluster before discarding its disk. To recover, back up the keys, and bootstrap again with ${token.length > 0 ? 'a new discovery token and ' : ''}at least three machines.`,
-    fixes:
-      token.length > 0 ? [rebuildWith(...token)] : survivor ? [bootstrapFrom(facts, survivor)] : [],
-  }
-}
-
-/** Bootstraps a new etcd 0.4 cluster without discovery, with the old data directories moved aside. */
-function bootstrapFrom(facts: RunFacts, { machine: first, config }: EtcdStart) {
-  const machines = [...new Set([first, ...etcdMachines(facts)])]
-  const peers = `${addressOf(facts, first)}:${portOf(config.peerUrls[0] ?? '')}`
-  return fixOf(
-    machines.map((machine) => ({ kind: 'stop' as const, machine })),
-    machines.flatMap((machine) => [
-      configure(machine, { peers: machine === first ? null : peers }),
-      { kind: 'reset' as const, machine },
-    ]),
-  )
+  return chooseRunbook(facts, missing[0]?.machine ?? machine)
 }

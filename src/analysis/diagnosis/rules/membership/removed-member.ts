@@ -1,5 +1,5 @@
 import { lastEtcdOn } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { chooseRunbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -26,10 +26,9 @@ export const removedMember: DiagnosisRule = {
           at,
           seq,
           causeText: `${machine} still has the data directory of the member that was removed at ${formatTime(at)}, and a removed member ID can never rejoin.`,
-          fixText: '',
+          fix: chooseRunbook(facts, machine),
           explains: symptomsOn(symptoms, machine),
           isProven: true,
-          fixes: [fixOf(RECOVER)],
         },
       ]
     }),

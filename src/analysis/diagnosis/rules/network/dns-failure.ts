@@ -1,7 +1,7 @@
 import { hostOf, isIpAddress, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { addressOf, findMachineByUrl } from '../../facts/members.ts'
-import { configure, fixOf, RECOVER } from '../../fixes/fix.ts'
+import { edit, flagChange, replacePeerUrl } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -10,15 +10,12 @@ export const dnsFailure: DiagnosisRule = {
   names: ['dns-failure'],
   detect(facts, symptoms) {
     const { starts, etcdVersion } = facts
+    const isUnresolved = (url: string) =>
+      !isIpAddress(hostOf(url)) &&
+      !isLocalAddress(url) &&
+      findMachineByUrl(facts, url) === undefined
     const lost = starts.filter(
-      ({ exit, config: { peerUrls } }) =>
-        exit === null &&
-        peerUrls.some(
-          (url) =>
-            !isIpAddress(hostOf(url)) &&
-            !isLocalAddress(url) &&
-            findMachineByUrl(facts, url) === undefined,
-        ),
+      ({ exit, config }) => exit === null && config.peerUrls.some(isUnresolved),
     )
     const [first] = lost
     if (!hasV3Api(etcdVersion) || first === undefined) return []
@@ -27,23 +24,16 @@ export const dnsFailure: DiagnosisRule = {
     // Prefer a name that the machine does have, such as that of its Compose service.
     const hostFor = (machine: string) =>
       facts.addresses.get(machine)?.find((host) => !isIpAddress(host)) ?? addressOf(facts, machine)
-    const steps = lost.map(({ machine, config }) => {
-      const correct = (urls: readonly string[]) =>
-        urls
-          .map((own) =>
-            !isIpAddress(hostOf(own)) &&
-            !isLocalAddress(own) &&
-            findMachineByUrl(facts, own) === undefined
-              ? own.replace(`//${hostOf(own)}`, `//${hostFor(machine)}`)
-              : own,
-          )
-          .join(',')
-      return configure(machine, {
-        'initial-advertise-peer-urls': correct(config.peerUrls),
-        ...(correct(config.clientUrls) === config.clientUrls.join(',')
-          ? {}
-          : { 'advertise-client-urls': correct(config.clientUrls) }),
-      })
+    const changes = lost.flatMap(({ machine, config }) => {
+      const correct = (own: string) =>
+        isUnresolved(own) ? own.replace(`//${hostOf(own)}`, `//${hostFor(machine)}`) : own
+      const clientUrls = config.clientUrls.map(correct).join(',')
+      return [
+        ...config.peerUrls.flatMap((own) => replacePeerUrl(facts, own, correct(own))),
+        ...(config.clientUrls.some(isUnresolved)
+          ? [flagChange(machine, { 'advertise-client-urls': clientUrls })]
+          : []),
+      ]
     })
     const finding: Finding = {
       name: 'dns-failure',
@@ -52,7 +42,10 @@ export const dnsFailure: DiagnosisRule = {
       at: first.at,
       seq: first.seq,
       causeText: `${first.machine} advertises the peer URL ${url}, but ${hostOf(url)} does not resolve ("no such host").`,
-      fixText: `Make the host names resolvable on every machine (DNS or /etc/hosts), or use names or addresses that the machines have, such as ${hostFor(first.machine)}.`,
+      fix: edit(
+        `Make the host names resolvable on every machine (DNS or /etc/hosts), or use names or addresses that the machines have, such as ${hostFor(first.machine)}.`,
+        ...changes,
+      ),
       explains: [
         ...new Set([
           ...symptomsOn(symptoms, ...machines),
@@ -60,7 +53,6 @@ export const dnsFailure: DiagnosisRule = {
         ]),
       ],
       isProven: true,
-      fixes: [fixOf(steps, RECOVER)],
     }
     return [finding]
   },

@@ -2,7 +2,7 @@ import { portOf } from '../../../../base/address.ts'
 import { type BlockedPeer, findBlockedPeers } from '../../facts/blocked-peers.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines, lastEtcdOn } from '../../facts/members.ts'
-import { fixOf } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom, symptomsOn } from '../../symptom.ts'
@@ -35,9 +35,6 @@ function diagnose(
       isOneOf(symptom.kind, 'peer-blocked', 'no-quorum') ||
       (symptom.kind === 'unhealthy' && isOneOf(symptom.problem.kind, 'no-leader', 'lagging')),
   )
-  const exited = involved.filter(
-    (own) => !facts.userData.has(own) && lastEtcdOn(facts, own)?.exit?.isExpected === false,
-  )
   const isJoining = [machine, owner].some(
     (own) => lastEtcdOn(facts, own)?.config.bootstrapMode === 'existing',
   )
@@ -47,17 +44,13 @@ function diagnose(
     name: 'firewall',
     machine,
     causeText: `A firewall blocks ${machine} from reaching ${address}, the peer address of ${owner}.`,
-    fixText: `Open port ${port} in both directions between all machines in the cluster. To check, run "curl http://${address}/version" on ${machine}.${isJoining ? ' Add members with --learner, so that one that cannot join does not cost the quorum.' : ''}`,
+    fix: advice(
+      `Open port ${port} in both directions between all machines in the cluster${isJoining ? ', and add members with --learner, so that one that cannot join does not cost the quorum' : ''}.`,
+    ),
     fixParams: [port],
     ...fromEvidence(facts, evidence),
     // The fault, not the first mention of the address, is when the problem began.
     at: facts.faults.find(({ action }) => action.kind === 'firewall')?.at ?? 0,
     explains: symptoms.filter((symptom) => blocked.includes(symptom) || failed.includes(symptom)),
-    fixes: [
-      fixOf(
-        { kind: 'open-port', port: Number(port) },
-        [...new Set(exited)].map((own) => ({ kind: 'bring-back' as const, machine: own })),
-      ),
-    ],
   }
 }

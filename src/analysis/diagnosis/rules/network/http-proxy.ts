@@ -1,3 +1,4 @@
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A member does not come up because it dials its peers through an HTTP proxy. */
@@ -18,11 +19,11 @@ export const httpProxy: DiagnosisRule = {
           at,
           seq,
           causeText: `etcd on ${machine} has HTTP_PROXY or HTTPS_PROXY in its environment, and dials every peer that is not in NO_PROXY through that proxy.`,
-          fixText:
+          fix: advice(
             "Add the peers' addresses to NO_PROXY, or remove the variable, and restart etcd.",
+          ),
           explains: [symptom],
           isProven: true,
-          fixes: [],
         },
       ]
     }),

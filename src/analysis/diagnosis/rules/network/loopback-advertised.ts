@@ -2,8 +2,8 @@ import { isLocalAddress } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { addressOf, runningEtcdsIn } from '../../facts/members.ts'
-import { type ConfigChange, fixOf, RECOVER, withToken } from '../../fixes/fix.ts'
+import { runningEtcdsIn } from '../../facts/members.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
 
@@ -25,15 +25,6 @@ export const loopbackAdvertised: DiagnosisRule = {
     if (first === undefined) return findInMemberLists(facts, symptoms)
     if (machines.length < 2 || isTwice) return []
     const isOld = !hasV3Api(etcdVersion)
-    const settings = machines.map((machine): ConfigChange => {
-      const host = addressOf(facts, machine)
-      const own = `http://${host}:2380`
-      const flags = isOld
-        ? { addr: `${host}:4001`, 'peer-addr': `${host}:7001` }
-        : { 'initial-advertise-peer-urls': own, 'listen-peer-urls': own }
-      return { kind: 'flags', machine, flags }
-    })
-    const changes = [...withToken(facts, machines), ...settings]
     const finding: Finding = {
       name: 'unreachable-peer-address',
       machine: first.machine,
@@ -41,12 +32,13 @@ export const loopbackAdvertised: DiagnosisRule = {
       at: first.at,
       seq: first.seq,
       causeText: `${formatNameList(machines)} ${machines.length === 2 ? 'both' : 'all'} advertise ${first.config.peerUrls[0]} as their peer address. ${isOld ? 'Each machine that dials it reaches itself.' : 'The discovery service sees one member registering several times.'}`,
-      fixText: isOld
-        ? 'Set "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" in the cloud-config, and bootstrap again with a new discovery token.'
-        : "Advertise each machine's own address (--initial-advertise-peer-urls=http://ADDRESS:2380), and bootstrap again with a new discovery token.",
+      fix: advice(
+        isOld
+          ? 'Set "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" in the cloud-config, and bootstrap again with a new discovery token.'
+          : "Advertise each machine's own address (--initial-advertise-peer-urls=http://ADDRESS:2380), and bootstrap again with a new discovery token.",
+      ),
       explains: symptomsOn(symptoms, ...machines),
       isProven: true,
-      fixes: [{ kind: 'rebuild', changes }],
     }
     return [finding]
   },
@@ -69,10 +61,9 @@ function findInMemberLists(facts: RunFacts, symptoms: readonly Symptom[]): reado
         at: first.at,
         seq: first.seq,
         causeText: `${formatNameList(machines)} advertise loopback peer URLs, such as ${first.config.peerUrls[0]}. A machine or container that dials one reaches only itself.`,
-        fixText: 'Advertise an address at which the other members can reach each one.',
+        fix: advice('Advertise an address at which the other members can reach each one.'),
         explains: [...new Set([symptom, ...symptomsOn(symptoms, ...machines)])],
         isProven: true,
-        fixes: [fixOf(RECOVER)],
       },
     ]
   })

@@ -1,7 +1,7 @@
 import { isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { addressOf, etcdMachines } from '../../facts/members.ts'
-import { withToken } from '../../fixes/fix.ts'
+import { addressOf } from '../../facts/members.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom } from '../../symptom.ts'
 
@@ -23,7 +23,6 @@ export const loopbackJoiner: DiagnosisRule = {
       if (affected.length === 0) return []
       const own = addressOf(facts, machine)
       const flags = { addr: `${own}:4001`, 'peer-addr': `${own}:7001` }
-      const all = etcdMachines(facts)
       return [
         {
           name: 'unreachable-peer-address',
@@ -31,15 +30,11 @@ export const loopbackJoiner: DiagnosisRule = {
           at,
           seq,
           causeText: `${machine} joined with ${url} as its peer address. The leader dials that address, receives its own messages as if from another leader, and exits.`,
-          fixText: `Bootstrap the cluster again, and start ${machine} with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
+          fix: advice(
+            `Bootstrap the cluster again, and start ${machine} with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
+          ),
           explains: affected,
           isProven: true,
-          fixes: [
-            {
-              kind: 'rebuild',
-              changes: [...withToken(facts, all), { kind: 'flags', machine, flags }],
-            },
-          ],
         },
       ]
     }),

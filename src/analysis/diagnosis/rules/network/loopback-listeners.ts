@@ -2,7 +2,7 @@ import { isLoopbackAddress, portOf, schemeOf } from '../../../../base/address.ts
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { membersOf } from '../../facts/members.ts'
-import { fixOf, restart } from '../../fixes/fix.ts'
+import { editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -37,10 +37,13 @@ export const loopbackListeners: DiagnosisRule = {
           seq: first.seq,
           causeText: `${formatNameList(machines)} listen for peers only on loopback (${address} on ${first.machine}), so no other machine can connect to them.`,
           fixParams: [flags],
-          fixText: `Start every member with --listen-peer-urls=${flags['listen-peer-urls']}.`,
+          fix: editFlags(
+            `Start every member with --listen-peer-urls=${flags['listen-peer-urls']}.`,
+            machines,
+            flags,
+          ),
           explains: [...new Set([symptom, ...symptomsOn(symptoms, ...machines)])],
           isProven: true,
-          fixes: [fixOf(machines.flatMap((machine) => restart(machine, flags)))],
         },
       ]
     }),

@@ -1,4 +1,4 @@
-import { fixOf } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -33,10 +33,10 @@ export const lossyNetwork: DiagnosisRule = {
           seq,
           causeText: `${action.perMillion / 10_000}% of packets ${where.replaceAll('*', 'any machine')} have been lost since ${formatTime(at)}. Heartbeats arrive late, so followers start elections.`,
           problemKey: `${seq}`,
-          fixText:
+          fix: advice(
             'Repair the network: check the cables, the network cards and the load on intermediate hosts.',
+          ),
           explains: affected,
-          fixes: [fixOf({ kind: 'heal-network' })],
         },
       ]
     })

@@ -1,6 +1,6 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { isDiscoveryHost } from '../../../../world/runtime/host-roles.ts'
-import { fixOf, restart } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -9,7 +9,7 @@ import { formatTime } from '../../text.ts'
 export const partitioned: DiagnosisRule = {
   names: ['partitioned'],
   detect: (facts, symptoms) =>
-    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+    exitSymptoms(symptoms).flatMap(({ machine }): readonly Finding[] => {
       // The service-unreachable rule handles a partition from the discovery service.
       const faults = [...facts.partitionedLinks].filter(
         ([pair]) => pair.split('>').includes(machine) && !pair.split('>').some(isDiscoveryHost),
@@ -24,11 +24,10 @@ export const partitioned: DiagnosisRule = {
           machine,
           ...first,
           causeText: `${machine} has been partitioned from ${formatNameList([...others])} since ${formatTime(first.at)}.`,
-          fixText: `Repair the network between them, then restart etcd on ${machine}. A systemd unit restarts it automatically.`,
+          fix: advice(
+            `Repair the network between them, then restart etcd on ${machine} unless systemd does.`,
+          ),
           explains: symptomsOn(symptoms, machine),
-          fixes: [
-            fixOf({ kind: 'heal-network' }, start.startAction === null ? [] : restart(machine)),
-          ],
         },
       ]
     }),

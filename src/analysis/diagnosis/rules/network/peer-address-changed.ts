@@ -9,10 +9,9 @@ import { hasV3Api } from '../../../../base/version.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { addressOf, runningEtcdOn } from '../../facts/members.ts'
 import { isPeerReachable } from '../../facts/reachability.ts'
-import { fixOf, restart, restartAll } from '../../fixes/fix.ts'
+import { advice, editFlags } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { exitSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
 /** A member is not reachable at its peer URL in the member list. */
@@ -32,9 +31,8 @@ export const peerAddressChanged: DiagnosisRule = {
           (other) => other.at >= at && isOneOf(other.kind, 'exited', 'no-quorum'),
         )
         const consequences = !hasV3Api(facts.etcdVersion) ? later : []
-        const ended = exitSymptoms(consequences).map((other) => other.start)
         const explains = [symptom, ...consequences]
-        return [{ ...common, explains, ...describeLoopbackPeer(facts, start, listed, ended) }]
+        return [{ ...common, explains, ...describeLoopbackPeer(facts, start, listed) }]
       }
       const own = facts.addresses.get(machine) ?? []
 
@@ -54,21 +52,21 @@ export const peerAddressChanged: DiagnosisRule = {
           name: 'peer-address-changed',
           causeText: `The member list has ${listed.url} for ${machine}, but it has ${description} since ${formatTime(at)}. The other members cannot connect to it, so it depends on the connections that it opens to them.`,
           fixParams: [urls],
-          fixText: `Use "member update" to set the peer URL of ${machine} to ${urls.join(', ')}. --initial-advertise-peer-urls applies only to the first start.`,
-          fixes: [fixOf({ kind: 'update-member', peerUrl: listed.url, to: urls.join(',') })],
+          fix: advice(
+            `Use "member update" to set the peer URL of ${machine} to ${urls.join(', ')}, because --initial-advertise-peer-urls applies only to the first start.`,
+          ),
         },
       ]
     }),
 }
 
-type LoopbackFinding = Pick<Finding, 'name' | 'causeText' | 'fixText' | 'fixParams' | 'fixes'>
+type LoopbackFinding = Pick<Finding, 'name' | 'causeText' | 'fix' | 'fixParams'>
 
 /** Describes a member that advertises a loopback peer address or listens only on loopback. */
 function describeLoopbackPeer(
   facts: RunFacts,
   start: EtcdStart,
   { url }: MemberEntry,
-  ended: readonly EtcdStart[],
 ): LoopbackFinding {
   const { machine, startAction } = start
   const name = 'unreachable-peer-address'
@@ -83,36 +81,31 @@ function describeLoopbackPeer(
           name,
           causeText,
           fixParams: ['cloud-config'],
-          fixText:
+          fix: advice(
             'Set "addr: $private_ipv4:4001" and "peer-addr: $private_ipv4:7001" in its cloud-config, and reboot it.',
-          fixes: [
-            fixOf(restart(machine, flags)),
-            fixOf(restart(machine, flags), restartAll(facts, {})),
-          ],
+          ),
         }
       : {
           name,
           causeText,
-          fixText: `Start it with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`,
-          fixes: [
-            fixOf(
-              restart(machine, flags),
-              ended.flatMap((other) => restart(other.machine)),
-            ),
-          ],
+          fix: advice(`Start it with -addr=${flags.addr} and -peer-addr=${flags['peer-addr']}.`),
         }
   }
   const peerUrls = [`${schemeOf(url)}://${own}:${portOf(url)}`]
 
   const flags = { 'listen-peer-urls': `${schemeOf(url)}://0.0.0.0:${portOf(url)}` }
-  const update = isLocalAddress(url)
-    ? [{ kind: 'update-member' as const, peerUrl: url, to: peerUrls.join() }]
-    : []
   return {
     name,
     causeText,
     fixParams: [flags, isLocalAddress(url)],
-    fixText: `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLocalAddress(url) ? `, and set its peer URL to ${peerUrls[0]} with "member update"` : ''}.`,
-    fixes: [fixOf(update, restart(machine, flags))],
+    fix: isLocalAddress(url)
+      ? advice(
+          `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLocalAddress(url) ? `, and set its peer URL to ${peerUrls[0]} with "member update"` : ''}.`,
+        )
+      : editFlags(
+          `Start ${machine} with --listen-peer-urls=${flags['listen-peer-urls']}${isLocalAddress(url) ? `, and set its peer URL to ${peerUrls[0]} with "member update"` : ''}.`,
+          [machine],
+          flags,
+        ),
   }
 }

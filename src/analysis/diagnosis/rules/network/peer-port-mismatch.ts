@@ -1,7 +1,7 @@
 import { hostOf, isLocalAddress, portOf, schemeOf } from '../../../../base/address.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, membersOf } from '../../facts/members.ts'
-import { configure, fixOf, RECOVER, restart } from '../../fixes/fix.ts'
+import { edit, editFlags, replacePeerUrl } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -40,20 +40,22 @@ export const peerPortMismatch: DiagnosisRule = {
         seq,
         causeText: `etcd on ${machine} listens for peers on port ${portOf(address)} but advertises port ${portOf(url)} (${url}), so other members cannot connect to it.`,
         fixParams: [isClientPort],
-        fixText: isClientPort
-          ? `Port ${portOf(url)} is for clients. Use the peer port in --initial-advertise-peer-urls and --initial-cluster, as in ${advertised}.`
-          : `Listen on the port in --initial-advertise-peer-urls: --listen-peer-urls=${listen}${isShared ? ` on ${machine}` : ''}.`,
+        fix: isClientPort
+          ? edit(
+              `Use the peer port instead of the client port in --initial-advertise-peer-urls and --initial-cluster, as in ${advertised}.`,
+              ...replacePeerUrl(facts, url, advertised),
+            )
+          : editFlags(
+              `Listen on the port in --initial-advertise-peer-urls: --listen-peer-urls=${listen}${isShared ? ` on ${machine}` : ''}.`,
+              [machine],
+              { 'listen-peer-urls': listen },
+            ),
         explains: symptoms.filter(
           (symptom) =>
             (symptom.machine === machine && isOneOf(symptom.kind, 'peer-unreachable', 'waiting')) ||
             (symptom.kind === 'no-quorum' && symptom.clusterId === clusterId && isShared),
         ),
         isProven: true,
-        fixes: [
-          isClientPort
-            ? fixOf(configure(machine, { 'initial-advertise-peer-urls': advertised }), RECOVER)
-            : fixOf(restart(machine, { 'listen-peer-urls': listen })),
-        ],
       }
     })
   },

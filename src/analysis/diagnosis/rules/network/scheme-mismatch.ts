@@ -1,5 +1,6 @@
 import { portOf, schemeOf } from '../../../../base/address.ts'
 import { membersOf, runningEtcdOn } from '../../facts/members.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, oncePerMachine } from '../../rule.ts'
 import { isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 
@@ -25,8 +26,9 @@ export const schemeMismatch: DiagnosisRule = {
             at: t,
             seq,
             causeText: `${from} dials ${scheme}://${address}, but etcd on ${to} listens there ${scheme === 'http' ? 'with' : 'without'} TLS.`,
-            fixText:
-              'Use https:// in --listen-peer-urls and in every peer URL, with --peer-cert-file and --peer-key-file. Once a member has bootstrapped, change its peer URL with "etcdctl member update".',
+            fix: advice(
+              'Use https:// in --listen-peer-urls and in every peer URL, with --peer-cert-file and --peer-key-file, and change the URL of an existing member with "etcdctl member update".',
+            ),
             explains: symptomsOn(symptoms, from, to).filter(
               (symptom) =>
                 isConnectivitySymptom(symptom) ||
@@ -34,7 +36,6 @@ export const schemeMismatch: DiagnosisRule = {
             ),
             isProven: true,
             isNote: listed !== undefined,
-            fixes: [],
           },
         ]
       }),

@@ -1,9 +1,9 @@
 import { hostOf, isLocalAddress } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { flagOfVariable, parseInitialCluster } from '../../facts/flags.ts'
-import { addressOf, findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
-import { type ConfigChange, fixOf, restart, userDataChange, withToken } from '../../fixes/fix.ts'
+import { parseInitialCluster } from '../../facts/flags.ts'
+import { findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
+import { advice, edit, flagChange } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 
@@ -12,7 +12,6 @@ export const sharedAddress: DiagnosisRule = {
   names: ['shared-address', 'address-not-local'],
   detect(facts, symptoms) {
     const { starts, addresses } = facts
-    const machines = [...new Set(starts.map(({ machine }) => machine))]
     const ownersOf = (host: string): readonly string[] =>
       [...addresses].filter(([, own]) => own.includes(host)).map(([machine]) => machine)
     const hosts = new Set(starts.flatMap(({ config }) => config.peerUrls.map(hostOf)))
@@ -35,9 +34,7 @@ export const sharedAddress: DiagnosisRule = {
       )
         return []
       const common = { at: first.at, seq: first.seq, explains: affected, isProven: true }
-      const token = withToken(facts, machines)
       if (owners.length > 1 && users.length > 1) {
-        const changes = [...token, userDataChange('*', '$private_ipv4', '$public_ipv4')]
         return [
           {
             ...common,
@@ -45,9 +42,9 @@ export const sharedAddress: DiagnosisRule = {
             machine: first.machine,
             otherMachines: users,
             causeText: `${formatNameList(users)} ${users.length === 2 ? 'both' : 'all'} have the address ${host} and advertise it as their peer address, so each machine that dials it reaches itself. This is typical of a virtual machine's NAT interface.`,
-            fixText:
+            fix: advice(
               'Use $public_ipv4 instead of $private_ipv4, or another address that all peers can reach, and bootstrap again with a new discovery token.',
-            fixes: [{ kind: 'rebuild', changes }],
+            ),
           },
         ]
       }
@@ -60,7 +57,7 @@ export const sharedAddress: DiagnosisRule = {
           machine: nonOwners[0] ?? '',
           otherMachines: nonOwners,
           causeText: `${formatNameList(nonOwners)} ${nonOwners.length === 1 ? 'advertises' : 'advertise'} ${host} as ${nonOwners.length === 1 ? 'its' : 'their'} peer address, but that address belongs to ${owner}.`,
-          ...chooseFix(facts, nonOwners, host, token),
+          ...chooseFix(facts, nonOwners, host),
         },
       ]
     })
@@ -71,50 +68,27 @@ function chooseFix(
   facts: RunFacts,
   machines: readonly string[],
   host: string,
-  token: readonly ConfigChange[],
-): Pick<Finding, 'fixText' | 'fixes'> {
+): Pick<Finding, 'fix'> {
   // If --initial-cluster has the right URL for a machine, only the advertised one is wrong.
-  const restarts = machines.map((machine) => {
+  const changes = machines.flatMap((machine) => {
     const entries = parseInitialCluster(lastEtcdOn(facts, machine)?.config.cluster ?? '')
     const own = entries.find(({ url }) => findMachineByUrl(facts, url) === machine)
-    return own === undefined ? [] : restart(machine, { 'initial-advertise-peer-urls': own.url })
+    return own === undefined ? [] : flagChange(machine, { 'initial-advertise-peer-urls': own.url })
   })
-  if (restarts.every((steps) => steps.length > 0)) {
+  if (changes.length === machines.length) {
     return {
-      fixText: "Set --initial-advertise-peer-urls to the member's own URL in --initial-cluster.",
-      fixes: [fixOf(...restarts)],
+      fix: edit(
+        "Set --initial-advertise-peer-urls to the member's own URL in --initial-cluster.",
+        ...changes,
+      ),
     }
   }
-  const advice = machines.some((machine) => facts.userData.has(machine))
+  const replacement = machines.some((machine) => facts.userData.has(machine))
     ? `Replace ${host} with $private_ipv4 in the user-data so that each machine advertises its own address`
     : `Replace ${host} with each machine's own address`
   return {
-    fixText: `${advice}${token.length === 0 ? '' : ', and bootstrap again with a new discovery token'}.`,
-    fixes: [{ kind: 'rebuild', changes: [...token, ...ownAddresses(facts, machines, host)] }],
+    fix: advice(
+      `${replacement}${facts.starts.some(({ config }) => config.discovery !== '') ? ', and bootstrap again with a new discovery token' : ''}.`,
+    ),
   }
 }
-
-/** Returns the changes that replace `host` with each machine's own address. */
-const ownAddresses = (
-  facts: RunFacts,
-  machines: readonly string[],
-  host: string,
-): readonly ConfigChange[] =>
-  machines.flatMap((machine): readonly ConfigChange[] => {
-    const own = addressOf(facts, machine)
-    const start = lastEtcdOn(facts, machine)
-    const flags = Object.entries({ ...start?.startAction?.env }).flatMap(([name, value]) =>
-      value.includes(host) ? [[flagOfVariable(name), value.replaceAll(host, own)] as const] : [],
-    )
-    const args = (start?.startAction?.args ?? []).flatMap((arg) => {
-      const [, flag, value = ''] = /^--?([^=]+)=(.*)$/.exec(arg) ?? []
-      return flag !== undefined && value.includes(host)
-        ? [[flag, value.replaceAll(host, own)] as const]
-        : []
-    })
-    const all = Object.fromEntries([...flags, ...args])
-    return [
-      userDataChange(machine, host, own),
-      ...(Object.keys(all).length === 0 ? [] : [{ kind: 'flags', machine, flags: all } as const]),
-    ]
-  })

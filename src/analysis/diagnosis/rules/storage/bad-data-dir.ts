@@ -2,7 +2,8 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
+import { chooseRunbook, runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -52,11 +53,11 @@ function detectStaleMajority(facts: RunFacts, symptoms: readonly Symptom[]): Fin
   return survivor === undefined
     ? {
         ...common,
-        fixText:
-          'Write the missing keys again. Use "etcdctl snapshot save" to take a consistent point-in-time backup.',
-        fixes: [],
+        fix: advice(
+          'Write the missing keys again, and in future take backups with "etcdctl snapshot save".',
+        ),
       }
-    : { ...common, fixText: '', fixes: [fixOf(RECOVER)] }
+    : { ...common, fix: runbook('recover-from-quorum-loss', survivor.machine) }
 }
 
 const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
@@ -73,7 +74,6 @@ const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
         ...symptoms.filter(({ kind }) => kind === 'violated'),
       ],
       isProven: true,
-      fixes: [fixOf(RECOVER)],
     }
 
     if (of === null) {
@@ -83,7 +83,7 @@ const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
           name: 'corrupt-wal',
           causeText: `The WAL on ${machine} was corrupted at ${formatTime(at)}, so etcd cannot start.`,
 
-          fixText: '',
+          fix: chooseRunbook(facts, machine),
         },
       ]
     }
@@ -94,7 +94,7 @@ const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
           name: 'stale-data-dir',
           causeText: `The disk of ${machine} was restored from an old backup at ${formatTime(at)}. It has lost log entries that it had acknowledged since then, and that the other members rely on.`,
 
-          fixText: "Never restore one member's data directory into a running cluster.",
+          fix: chooseRunbook(facts, machine),
         },
       ]
     }
@@ -104,7 +104,7 @@ const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>
         name: 'copied-data-dir',
         causeText: `${machine} was started with a copy of the disk of ${of}. The data directory holds the member ID, so two machines now claim to be ${of}.`,
 
-        fixText: 'A new member needs no data, because the leader replicates it.',
+        fix: chooseRunbook(facts, machine),
       },
     ]
   })

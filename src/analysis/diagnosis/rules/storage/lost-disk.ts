@@ -1,7 +1,7 @@
 import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { isListed, mainClusterId } from '../../facts/members.ts'
-import { fixOf, RECOVER } from '../../fixes/fix.ts'
+import { chooseRunbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -24,17 +24,15 @@ export const lostDisk: DiagnosisRule = {
 }
 
 export function describeLostDisk(
-  { lostDisks }: RunFacts,
+  facts: RunFacts,
   machine: string,
 ): Omit<Finding, 'machine' | 'explains'> {
-  const { at = 0, seq = 0 } = lostDisks.findLast((disk) => disk.machine === machine) ?? {}
+  const { at = 0, seq = 0 } = facts.lostDisks.findLast((disk) => disk.machine === machine) ?? {}
   return {
     name: 'lost-disk',
     at,
     seq,
     causeText: `${machine} lost its disk at ${formatTime(at)}. It is still in the member list, but no longer has the log that the other members expect it to have.`,
-    fixText:
-      'It must join as a new member. Setting only --initial-cluster-state=existing makes etcd panic.',
-    fixes: [fixOf(RECOVER)],
+    fix: chooseRunbook(facts, machine),
   }
 }

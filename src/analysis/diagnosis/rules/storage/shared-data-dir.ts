@@ -1,3 +1,4 @@
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatTime } from '../../text.ts'
 
@@ -23,11 +24,10 @@ export const sharedDataDir: DiagnosisRule = {
           at,
           seq,
           causeText: `Two etcd processes on ${machine} use the same data directory, ${config.dataDir}. The second one started at ${formatTime(at)}.`,
-          fixText: 'Stop one of them, or give each its own --data-dir.',
+          fix: advice('Stop one of them, or give each its own --data-dir.'),
           explains: symptoms.filter(
             (symptom) => symptom.kind === 'violated' || symptom.machine === machine,
           ),
-          fixes: [],
         },
       ]
     }),

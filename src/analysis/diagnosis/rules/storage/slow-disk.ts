@@ -2,8 +2,8 @@ import { formatElapsed } from '../../../../base/text/format-time.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { runningEtcdsIn } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
-import { fixOf } from '../../fixes/fix.ts'
-import { restartWithTimeouts, timeoutFlags } from '../../fixes/timeouts.ts'
+import { advice } from '../../fixes/fix.ts'
+import { timeoutFlags } from '../../fixes/timeouts.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -28,24 +28,19 @@ export const slowDisk: DiagnosisRule = {
       const isWarned = symptom.kind === 'slow' && facts.overloaded.has(machine)
       const since = fault === undefined ? '' : `Since ${formatTime(at)} `
       if (fsyncUs < 5 * heartbeatUs && !isWarned) return []
-      const [formatted, flags] = timeoutFlags(facts, Math.max(fsyncUs, 5 * heartbeatUs))
+      const [formatted] = timeoutFlags(facts, Math.max(fsyncUs, 5 * heartbeatUs))
       const latencyNote = fsyncUs > heartbeatUs ? ` (up to ${formatElapsed(fsyncUs)})` : ''
       const own = members.find((start) => start.machine === machine)
+      const quorum = computeQuorum(facts, clusterId)
       const isDispensable =
-        symptom.kind === 'slow' &&
-        symptom.call !== undefined &&
-        computeQuorum(facts, clusterId).needed < members.length
-      const advice: Pick<Finding, 'fixText' | 'fixParams' | 'fixes'> =
-        own !== undefined && isDispensable
-          ? {
-              fixText: `Give ${machine} a fast, dedicated disk. Until then, stop etcd there: the other members have quorum without it.`,
-              fixes: [fixOf({ kind: 'stop', machine })],
-            }
-          : {
-              fixParams: [flags],
-              fixText: `Give etcd a fast, dedicated disk. Until then, start every member with ${formatted}.`,
-              fixes: [restartWithTimeouts(members, flags)],
-            }
+        symptom.kind === 'slow' && symptom.call !== undefined && quorum.needed < members.length
+      // A single member has no elections to lose, so longer timeouts would not help it.
+      const stopgap =
+        quorum.members.length === 1
+          ? ''
+          : own !== undefined && isDispensable
+            ? ', and until then stop etcd there, because the other members have quorum without it'
+            : `, and until then start every member with ${formatted}`
       return [
         {
           name: 'slow-disk',
@@ -54,7 +49,8 @@ export const slowDisk: DiagnosisRule = {
           seq,
           causeText: `${since}${since === '' ? 'The' : 'the'} fsync latency on ${machine}${latencyNote} ${since === '' ? 'exceeds' : 'has exceeded'} the heartbeat interval (${formatElapsed(heartbeatUs)}).`,
           explains: timingSymptoms(symptoms).filter((other) => other.clusterId === clusterId),
-          ...advice,
+          fix: advice(`Give ${machine} a fast, dedicated disk${stopgap}.`),
+          fixParams: [stopgap],
         },
       ]
     }),

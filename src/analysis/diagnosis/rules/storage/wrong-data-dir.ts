@@ -1,5 +1,5 @@
 import { findAbandonedDataDir } from '../../facts/rebootstrap.ts'
-import { configure, fixOf } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /** A member was restarted with a different data directory from the one that holds its WAL. */
@@ -20,18 +20,13 @@ export const wrongDataDir: DiagnosisRule = {
           seq,
           causeText: `${machine} was started with the data directory ${config.dataDir}, but its WAL is in ${dataDir}, so it behaves like a new member.`,
           fixParams: [dataDir],
-          fixText: `Start it with --data-dir=${dataDir}. Without that flag, the directory is derived from the member name.`,
+          fix: advice(
+            `Keep both directories, and start it with --data-dir=${dataDir} unless that directory was set aside on purpose.`,
+          ),
           explains: symptoms.filter(
             (other) => other.machine === machine || (other.kind === 'violated' && other.at >= at),
           ),
           isProven: true,
-          fixes: [
-            fixOf(
-              configure(machine, { 'data-dir': dataDir }),
-              { kind: 'stop', machine },
-              { kind: 'restart', machine },
-            ),
-          ],
         },
       ]
     }),

@@ -5,14 +5,11 @@
 
 import type { EtcdctlCommand, RunFacts } from '../../../facts/facts.ts'
 import { formatCommand } from '../../../facts/rejected-requests.ts'
-import type { Fix } from '../../../fixes/fix.ts'
-import { fixOf, restartAll } from '../../../fixes/fix.ts'
-import type { CommandFinding } from '../../../fixes/retry-command.ts'
-import { commandLike, insteadOfRequest } from '../../../fixes/retry-command.ts'
+import { advice } from '../../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import type { Symptom } from '../../../symptom.ts'
 import { describeDatabaseFull } from './quota.ts'
-import { describeBadRevision } from './revision.ts'
+import { type CommandFinding, describeBadRevision } from './revision.ts'
 
 type CommandFailure = Extract<Symptom, { readonly kind: 'command-failed' }>
 
@@ -27,14 +24,13 @@ const PATTERNS: readonly ErrorPattern[] = [
   { pattern: /has been compacted|is a future revision/, describe: describeBadRevision },
   {
     pattern: /request is too large|message larger than max/,
-    describe(facts, command) {
-      const steps = restartAll(facts, { 'max-request-bytes': '10485760' })
+    describe(_, command) {
       return {
         name: 'request-too-large',
         causeText: `"${formatCommand(command)}" exceeds the request size limit (--max-request-bytes), which is 1.5 MiB by default.`,
-        fixText:
-          'Split the value, or store it elsewhere and keep a reference in etcd. If neither is possible, start every member with --max-request-bytes=10485760.',
-        fixes: [fixOf(steps)],
+        fix: advice(
+          'Split the value, store it elsewhere, or start every member with a larger --max-request-bytes (at most 10485760).',
+        ),
       }
     },
   },
@@ -43,8 +39,9 @@ const PATTERNS: readonly ErrorPattern[] = [
     describe: (_, command) => ({
       name: 'permission-denied',
       causeText: `Authentication is enabled ("auth enable"), and "${formatCommand(command)}" was not run as a user with the required permission.`,
-      fixText: 'Pass --user=NAME:PASSWORD, and grant that user a role with permission for the key.',
-      fixes: [],
+      fix: advice(
+        'Pass --user=NAME:PASSWORD, and grant that user a role with permission for the key.',
+      ),
     }),
   },
   {
@@ -52,9 +49,9 @@ const PATTERNS: readonly ErrorPattern[] = [
     describe: (_, command) => ({
       name: 'peer-url-exists',
       causeText: `"${formatCommand(command)}" adds a peer URL that is already in the member list.`,
-      fixText:
-        'Check "etcdctl member list". If that member is unstarted, start it. If it has lost its disk, "member remove" it first.',
-      fixes: [],
+      fix: advice(
+        'Find that member in "etcdctl member list", and start it if it is unstarted, or "member remove" it first if it has lost its disk.',
+      ),
     }),
   },
   {
@@ -63,20 +60,13 @@ const PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'lease-expired',
         causeText: `"${formatCommand(command)}" uses an expired lease. The lease was not renewed within its TTL, and its keys were deleted with it.`,
-        fixText:
-          'Grant a new lease ("etcdctl lease grant SECONDS") and keep it alive ("etcdctl lease keep-alive"). Choose a TTL that outlasts a leader election and any pause of your program.',
-        fixes: leaseFixes(command),
+        fix: advice(
+          'Grant a new lease whose TTL outlasts a leader election and any pause of your program, and keep it alive ("etcdctl lease keep-alive").',
+        ),
       }
     },
   },
 ]
-
-function leaseFixes(command: EtcdctlCommand): readonly Fix[] {
-  if (command.name !== 'put') return []
-  const again = command.args.map((arg) => (arg.startsWith('--lease=') ? '--lease=$lease' : arg))
-  const grant = { ...commandLike(command, ['lease', 'grant', '60']), leaseVariable: 'lease' }
-  return [insteadOfRequest(grant, commandLike(command, again))]
-}
 
 /**
  * Explains the server errors that etcdctl prints. The first pattern that matches the output

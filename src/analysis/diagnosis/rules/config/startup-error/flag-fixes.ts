@@ -3,14 +3,11 @@ import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import type { RunFacts, StartAction } from '../../../facts/facts.ts'
 import type { EtcdFlags } from '../../../facts/flags.ts'
 import { flagValue, variableOf } from '../../../facts/flags.ts'
-import { hasServed, mainClusterId } from '../../../facts/members.ts'
-import type { Fix } from '../../../fixes/fix.ts'
-import { configure, fixOf, RECOVER, rebuildWith, restart } from '../../../fixes/fix.ts'
+import { mainClusterId } from '../../../facts/members.ts'
+import type { ConfigChange } from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
 
-/**
- * The explanation of a start-up error. Its fix can be verified only if `flags` or `fixes` is set.
- */
+/** The explanation of a start-up error. The fix is an edit if `flags` or `changes` is set. */
 interface ErrorExplanation {
   /** False if the error could also be an effect of another problem. Default: true. */
   readonly isProven?: boolean
@@ -19,9 +16,10 @@ interface ErrorExplanation {
   readonly fixText: string
   readonly fixParams?: readonly unknown[]
   readonly problemKey?: string
+  /** The flags to change on this machine. */
   readonly flags?: EtcdFlags
-  /** Used instead of `flags` if the fix is more than changing this machine's flags. */
-  readonly fixes?: readonly Fix[]
+  /** Used instead of `flags` for any other edit. */
+  readonly changes?: readonly ConfigChange[]
 }
 
 /** An etcd that failed at start-up. `startAction` is null if systemd started it. */
@@ -152,43 +150,7 @@ export const findOwnClusterEntry = (
     .find((pair) => (facts.addresses.get(machine) ?? []).includes(hostOf(pair.split('=')[1] ?? '')))
 
 /** An etcd that exited unexpectedly or never started. */
-export type StartupSymptom = Extract<Symptom, { readonly kind: 'exited' | 'not-started' }>
-
-/**
- * Builds a fix that restarts etcd with changed flags. If systemd starts it and it never served
- * clients, reprovisions the machine instead.
- */
-export function restartFixes(
-  facts: RunFacts,
-  { machine }: StartupSymptom,
-  flags: EtcdFlags,
-): readonly Fix[] {
-  return facts.userData.has(machine) && !hasServed(facts, machine)
-    ? [rebuildWith({ kind: 'flags', machine, flags })]
-    : [fixOf(restart(machine, flags))]
-}
-
-/**
- * Builds the fixes for a wrong URL in a member's own `--initial-cluster`. If that alone is not
- * enough, because other members have the same mistake or the member is to join, they recover.
- */
-export function replaceInInitialCluster(
-  failure: FailedStart,
-  find: string,
-  put: string,
-): readonly Fix[] {
-  const { facts, machine } = failure
-  const flags = {
-    'initial-cluster': configuredValue(failure, 'initial-cluster').replaceAll(find, put),
-  }
-  const isShared = facts.starts.some(
-    (start) => start.machine !== machine && start.config.cluster.includes(find),
-  )
-  const recovery = fixOf(configure(machine, flags), RECOVER)
-  return isShared || mainClusterId(facts) !== ''
-    ? [recovery]
-    : [fixOf(restart(machine, flags)), recovery]
-}
+type StartupSymptom = Extract<Symptom, { readonly kind: 'exited' | 'not-started' }>
 
 /**
  * Returns the etcd processes that exited or never started, each with its configuration and error

@@ -1,5 +1,3 @@
-import { flagValue, formatInitialCluster } from '../../../facts/flags.ts'
-import { intendedWith, launchOf } from '../../../facts/intended.ts'
 import type { ErrorPattern } from './flag-fixes.ts'
 
 /**
@@ -43,7 +41,7 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       name: 'full-disk',
       causeText: `The disk on ${machine} is full, so etcd cannot create the files that it needs to start.`,
       fixText:
-        'Free some space (check with "df -h") and restart etcd. Consider giving etcd a dedicated disk.',
+        'Free some space (check with "df -h") and restart etcd, preferably on a dedicated disk.',
     }),
   },
   {
@@ -74,31 +72,19 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
         name: 'unexpected-argument',
         causeText: `The etcd command line on ${machine} has the positional argument "${word}", but etcd accepts only flags.`,
         fixText:
-          'Remove it, or attach it to the flag that it belongs to. Quote values that contain spaces.',
+          'Remove it, or attach it to the flag that it belongs to, in quotes if the value contains spaces.',
         flags: { [word]: null },
       }
     },
   },
   {
     pattern: /error querying DNS SRV records for (\S+)/,
-    describe(failure, [, service]) {
-      const { facts, machine } = failure
-      const entries = intendedWith(facts, machine).flatMap((member) => {
-        const launch = launchOf(facts, member)
-        const url = launch && flagValue(launch, 'initial-advertise-peer-urls')
-        return launch === undefined || url === undefined
-          ? []
-          : [{ name: flagValue(launch, 'name') ?? 'default', url }]
-      })
-      const list = formatInitialCluster(entries)
-      return {
-        name: 'no-srv-record',
-        causeText: `${failure.machine} uses DNS discovery (--discovery-srv), but there is no SRV record for ${service}.`,
-        fixParams: [list],
-        fixText: `Create SRV records for all members, or list the members statically: --initial-cluster=${list}.`,
-        flags: { 'discovery-srv': null, 'initial-cluster': list },
-      }
-    },
+    describe: ({ machine }, [, service]) => ({
+      name: 'no-srv-record',
+      causeText: `${machine} uses DNS discovery (--discovery-srv), but there is no SRV record for ${service}.`,
+      fixText:
+        'Create SRV records for all members, or list the members in --initial-cluster instead.',
+    }),
   },
   {
     pattern:
@@ -114,7 +100,7 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       return {
         name: 'invalid-flag-value',
         causeText: `etcd on ${machine} rejected its configuration: ${reason}.`,
-        fixText: 'Correct that setting. "etcd --help" describes each flag.',
+        fixText: 'Correct that setting, which "etcd --help" describes.',
       }
     },
   },

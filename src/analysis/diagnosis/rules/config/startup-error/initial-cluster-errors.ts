@@ -1,12 +1,12 @@
 import { hostOf, portOf } from '../../../../../base/address.ts'
 import { addressOf, findMachineByUrl, mainClusterId } from '../../../facts/members.ts'
+import { replacePeerUrl } from '../../../fixes/fix.ts'
 import {
   configuredValue,
   type ErrorPattern,
   type FailedStart,
   findOwnClusterEntry,
   peerFlags,
-  replaceInInitialCluster,
 } from './flag-fixes.ts'
 
 /** Captures the URL that `--initial-cluster` has for the member's name, and the URL that the member advertises. */
@@ -85,8 +85,8 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           name: 'peer-url-mismatch',
           causeText: `--initial-cluster lists ${machine} with https://, but it advertises ${advertised}. Without certificates, it serves plain HTTP.`,
           fixParams: ['scheme', advertised],
-          fixText: `Use ${advertised} for ${machine} in --initial-cluster .`,
-          fixes: replaceInInitialCluster(failure, listed, advertised),
+          fixText: `Use ${advertised} for ${machine} in --initial-cluster.`,
+          changes: replacePeerUrl(facts, listed, advertised),
         }
       }
       const causeText = `--initial-cluster lists ${machine} as ${listed}, but its --initial-advertise-peer-urls is ${advertised}.`
@@ -97,7 +97,7 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           causeText: `${causeText} The advertised URL is the correct one.`,
           fixParams: ['list', advertised],
           fixText: `Use ${advertised} for ${machine} in --initial-cluster.`,
-          fixes: replaceInInitialCluster(failure, listed, advertised),
+          changes: replacePeerUrl(facts, listed, advertised),
         }
       }
       return {

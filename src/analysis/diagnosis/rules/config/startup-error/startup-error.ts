@@ -2,7 +2,7 @@
 //
 // This file matches the error message against a list of patterns and defines the rule.
 // flag-value-errors.ts and initial-cluster-errors.ts contribute more patterns, and flag-fixes.ts
-// builds the fixes that correct a flag.
+// works out the corrected values.
 
 import { hostOf, hostPortOf, portOf } from '../../../../../base/address.ts'
 import { formatNameList } from '../../../../../base/text/name-list.ts'
@@ -11,6 +11,7 @@ import { capabilitiesOf } from '../../../../../base/version.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import { argumentValue, flagOfVariable } from '../../../facts/flags.ts'
 import { addressOf } from '../../../facts/members.ts'
+import { edit, editFlags, userDataChange } from '../../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import { symptomsOn } from '../../../symptom.ts'
 import { METADATA_DEPENDENCY } from '../user-data.ts'
@@ -20,7 +21,6 @@ import {
   correctedValue,
   type ErrorPattern,
   findFailedStarts,
-  restartFixes,
   withPorts,
 } from './flag-fixes.ts'
 import { FLAG_VALUE_PATTERNS } from './flag-value-errors.ts'
@@ -65,7 +65,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         name: 'address-not-local',
         causeText: `${machine} is configured to listen on ${hostOf(hostPort)}, ${reason}. It has ${own}.`,
         fixParams: [flag, url],
-        fixText: `Start it with --${flag}=${url}. The "advertise" flags set the address that other machines connect to.`,
+        fixText: `Start it with --${flag}=${url}, and leave the address that other machines connect to in the "advertise" flags.`,
         flags: {
           ...(more.length === 0 ? {} : { 'listen-client-urls': more.join(',') }),
           [flag]: url,
@@ -141,7 +141,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         fixParams: [isFree ? near : null],
         fixText: isFree
           ? `Use --${near} instead.`
-          : 'Correct or remove the flag. "etcd --help" lists all flags.',
+          : 'Remove the flag, or correct it with "etcd --help".',
         flags: { [flag]: null, ...(isFree ? { [near]: configuredValue(failure, flag) } : {}) },
       }
     },
@@ -159,7 +159,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         fixParams: [corrected ?? flag],
         fixText:
           corrected === undefined
-            ? `Correct the value. "etcd --help" describes --${flag}.`
+            ? `Correct the value of --${flag}, which "etcd --help" describes.`
             : `Use ${corrected}.`,
         ...(corrected === undefined
           ? {}
@@ -239,7 +239,7 @@ const PATTERNS: readonly ErrorPattern[] = [
           name: 'no-bootstrap-member',
           isProven: false,
           causeText: `${machine} was given peers to join (${configuredValue(failure, 'peers')}), but no member is running. In etcd 0.4, one machine must start without peers to bootstrap the cluster.`,
-          fixText: `Remove "peers" on ${machine} so that it bootstraps the cluster. The other machines then join it.`,
+          fixText: `Remove "peers" on ${machine} so that it bootstraps a cluster for the others to join.`,
           flags: { peers: null },
         }
       }
@@ -268,12 +268,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       causeText: `A listen URL on ${machine} has no host ("${url}"), because the variable in it is unset when etcd starts.`,
       fixText:
         'Add "EnvironmentFile=/run/metadata/flatcar" under [Service], and "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit].',
-      fixes: [
-        {
-          kind: 'rebuild',
-          changes: [{ kind: 'user-data', machine, find: '[Service]\n', put: WITH_METADATA }],
-        },
-      ],
+      changes: [userDataChange(machine, '[Service]\n', WITH_METADATA)],
     }),
   },
   {
@@ -282,7 +277,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       name: 'hostname-in-listen-url',
       causeText: `${machine} is configured to listen on ${url}, but a listen URL needs an IP address, not a host name.`,
       fixParams: [hostOf(url)],
-      fixText: `Use 0.0.0.0 instead of ${hostOf(url)} in the "listen" flags. The "advertise" flags accept host names.`,
+      fixText: `Use 0.0.0.0 instead of ${hostOf(url)} in the "listen" flags; only the "advertise" flags accept host names.`,
       flags: {
         [hostPortOf(url).endsWith(':2379') ? 'listen-client-urls' : 'listen-peer-urls']:
           `http://0.0.0.0:${portOf(url)}`,
@@ -307,7 +302,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       causeText: `The configuration file ${file} does not exist on ${machine}.`,
       fixText:
         'Create the file, or remove --config-file so that etcd uses flags and environment variables.',
-      flags: { 'config-file': null },
     }),
   },
   {
@@ -324,26 +318,18 @@ const PATTERNS: readonly ErrorPattern[] = [
         causeText: `${failure.machine} has --${prefix}${given}, but --${prefix}${missing} is missing.`,
         fixParams: [prefix, missing],
         fixText: `Add --${prefix}${missing} with the path of that file, for example ${path}.`,
-        flags: { [`${prefix}${missing}`]: path },
       }
     },
   },
   {
     pattern: /KeyFile and CertFile are not presented|must be provided for (client) url/,
-    describe({ facts, machine }, [, side = 'peer']) {
+    describe({ machine }, [, side = 'peer']) {
       const prefix = side === 'peer' ? 'peer-' : ''
-      // With user-data, etcd looks for the peer certificate, and a fix cannot install files.
-      const isUnverifiable = side === 'peer' && facts.userData.has(machine)
       return {
         name: 'no-certificate',
         causeText: `etcd on ${machine} listens on an https:// ${side} URL, but has no certificate for it.`,
         fixParams: [side],
         fixText: `Install a certificate and its key, and name them in --${prefix}cert-file and --${prefix}key-file.`,
-        flags: {
-          [`${prefix}cert-file`]: `/etc/etcd/${side}.crt`,
-          [`${prefix}key-file`]: `/etc/etcd/${side}.key`,
-        },
-        ...(isUnverifiable ? { fixes: [] } : {}),
       }
     },
   },
@@ -352,8 +338,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     describe: ({ machine }, [, file]) => ({
       name: 'no-certificate',
       causeText: `etcd on ${machine} is configured for TLS, but ${file} does not exist.`,
-      fixText:
-        'Install the file, or correct its path. Only the user-data was seen: if something else provides the file, make sure that it does so before etcd starts.',
+      fixText: 'Correct the path, or make sure that the file is installed before etcd starts.',
     }),
   },
 ]
@@ -394,7 +379,14 @@ export const startupError: DiagnosisRule = {
           const match = pattern.exec(errorMessage)
           const error = match === null ? undefined : describe(failure, match)
           if (error === undefined) continue
-          const { flags, fixes, isProven = true, fixParams = [], ...described } = error
+          const {
+            fixText,
+            flags,
+            changes = [],
+            isProven = true,
+            fixParams = [],
+            ...described
+          } = error
           return [
             {
               ...described,
@@ -404,7 +396,10 @@ export const startupError: DiagnosisRule = {
               isProven,
               fixParams: [index, ...fixParams],
               explains: symptomsOn(symptoms, machine).filter(({ kind }) => kind !== 'no-quorum'),
-              fixes: fixes ?? (flags === undefined ? [] : restartFixes(facts, symptom, flags)),
+              fix:
+                flags === undefined
+                  ? edit(fixText, ...changes)
+                  : editFlags(fixText, [machine], flags),
             },
           ]
         }
