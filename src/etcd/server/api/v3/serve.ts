@@ -177,10 +177,9 @@ function parseRequest(
 ): ReturnType<typeof parseJsonMessages> {
   const [name, , kind] = METHODS[method]
   if (isGrpcBody(input)) return readGrpcMessages(name, input, kind === 'stream')
+  if (protocol === 'rpc') return { messages: [], error: formatUnmarshalError(name) }
   const body = typeof input === 'string' ? input : ''
   const parse = kind === 'stream' ? parseJsonMessages : parseUnary
-  // Recordings of release 0.2 have gRPC requests as JSON.
-  if (protocol === 'rpc') return parse(name, body)
   const gateway = gatewayOf(system)
   const rewritten = gateway.rewrite(name, body)
   if (rewritten.body === '' && rewritten.error !== undefined)
@@ -197,8 +196,11 @@ function readGrpcMessages(
   const messages = body.messages.flatMap((message) => completeMessage(name, message) ?? [])
   if (messages.length === (isStream ? body.messages.length : 1))
     return { messages, error: undefined }
-  return { messages: [], error: `grpc: error unmarshalling request: not a ${name}` }
+  return { messages: [], error: formatUnmarshalError(name) }
 }
+
+const formatUnmarshalError = (name: MessageName): string =>
+  `grpc: error unmarshalling request: not a ${name}`
 
 function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJsonMessages> {
   const parsed = parseJsonMessage(name, body)
