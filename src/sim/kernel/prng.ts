@@ -2,7 +2,6 @@ import seedrandom from 'seedrandom'
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { hashCombine, hashText, mix32 } from '../../base/hash.ts'
-import { growArray } from './grow-array.ts'
 
 const { imul } = Math
 const TWO_32 = 2 ** 32
@@ -256,4 +255,11 @@ function foldText(seed: number, text: string): number {
     hash = hashCombine(hash, text.charCodeAt(position))
   }
   return hash
+}
+
+/** Returns a zero-extended copy of twice the length. The array must not be empty. */
+function growArray(words: Int32Array): Int32Array<ArrayBuffer> {
+  const copy = new Int32Array(words.length * 2)
+  copy.set(words)
+  return copy
 }

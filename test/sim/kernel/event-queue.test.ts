@@ -18,7 +18,7 @@ type Action =
   | { readonly kind: 'pop' }
   | { readonly kind: 'clone' }
 
-/** Generates many ties, and delays for every level of the timing wheel. */
+/** Generates many ties, and delays of every magnitude. */
 const delay = fc.oneof(
   fc.nat({ max: 3 }),
   fc.nat({ max: 600 }),
@@ -120,7 +120,7 @@ describe('order', () => {
     })
   })
 
-  test('matches the reference queue while switching to and from the timing wheel', () => {
+  test('matches the reference queue while it grows and shrinks', () => {
     const script = fc
       .tuple(actions({ push: 12, pop: 2 }), actions({ push: 2, pop: 8 }))
       .map(([up, down]) => [...up, ...down])
@@ -270,6 +270,32 @@ describe('handles and preconditions', () => {
       }
       expect(queue.size).toBe(others)
     }
+  })
+
+  test('a stale handle does not cancel a later event', () => {
+    const queue = new EventQueue<string>()
+    const stale = queue.push(1, 0, 0, '', 0)
+    queue.pop()
+    queue.push(2, 0, 0, 'later', 0)
+
+    expect(() => queue.cancel(stale)).toThrow('the handle must refer to a pending event')
+    expect(queue.size).toBe(1)
+  })
+
+  test('rejects a duplicate anywhere in the queue before either event is popped', () => {
+    const distinct = fc.uniqueArray(fc.nat({ max: 200 }), { minLength: 1, size: 'large' })
+    fc.assert(
+      fc.property(distinct, fc.nat(), (times, which) => {
+        const duplicate = times[which % times.length] ?? 0
+        const queue = new EventQueue<string>()
+        const pushAndPop = () => {
+          for (const at of [...times, duplicate]) queue.push(at, 0, 0, '', 0)
+          while (queue.nextAt() < duplicate) queue.pop()
+        }
+
+        expect(pushAndPop).toThrow('differ in rank or serial')
+      }),
+    )
   })
 
   test('rejects two pending events with the same time, rank and serial', () => {
