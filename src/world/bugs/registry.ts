@@ -1,72 +1,391 @@
-// The catalogue of injected bugs. Each file in this folder defines one `InjectedBug`, which
-// replaces a hook of the correct implementation (see `runtime/bug-hooks.ts`) with a faulty one.
-// Most are modelled on a real issue, which their `Source:` line cites.
+// The catalogue of injected bugs. Each entry of `BUGS` replaces a hook of the correct
+// implementation (see `runtime/bug-hooks.ts`) with a faulty one. Most are modelled on a real issue,
+// which their `Source:` line cites.
 //
 // Injected bugs test the invariants and the fuzzer, and let scenarios show why a rule of Raft or
 // etcd exists.
 
 import { type Issue, SimError } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
+import type { BootstrapEvidence } from '../../etcd/discovery/bug-hooks.ts'
+import type { Registration } from '../../etcd/discovery/registration.ts'
+import type { Mvcc } from '../../etcd/mvcc/mvcc.ts'
+import { COMPARE_RESULT, COMPARE_TARGET, type TxnRequest } from '../../etcd/mvcc/request.ts'
+import { evaluateCompares } from '../../etcd/mvcc/transaction.ts'
+import type { VoteRequest } from '../../etcd/raft/bug-hooks.ts'
 import type { InjectedBug } from '../runtime/bug-hooks.ts'
-import { ACK_BEFORE_FSYNC } from './ack-before-fsync.ts'
-import { APPLIED_INDEX_AHEAD } from './applied-index-ahead.ts'
-import { ASSUME_DEAD_MEANS_NEW } from './assume-dead-means-new.ts'
-import { COMPACTION_DROPS_LATEST } from './compaction-drops-latest.ts'
-import { DISCOVERY_OVER_ADMISSION } from './discovery-over-admission.ts'
-import { ENTRY_APPLIED_TWICE } from './entry-applied-twice.ts'
-import { HALF_IS_A_MAJORITY } from './half-is-a-majority.ts'
-import { KEY_KEEPS_OLD_LEASE } from './key-keeps-old-lease.ts'
-import { LEARNER_COUNTS } from './learner-counts.ts'
-import { LEASE_NOT_REFRESHED_ON_PROMOTE } from './lease-not-refreshed-on-promote.ts'
-import { LOCAL_LEADER_READ } from './local-leader-read.ts'
-import { READ_WITHOUT_INDEX } from './read-without-index.ts'
-import { REJOIN_EMPTY_DIRECTORY } from './rejoin-empty-directory.ts'
-import { REMOVED_MEMBER_COUNTS } from './removed-member-counts.ts'
-import { SHORT_LOG_ELECTED } from './short-log-elected.ts'
-import { SINGLE_NODE_EARLY_ACK } from './single-node-early-ack.ts'
-import { SNAPSHOT_WITHOUT_LEASES } from './snapshot-without-leases.ts'
-import { STALE_TERM_IGNORED } from './stale-term-ignored.ts'
-import { TERM_RESET_ON_RESTART } from './term-reset-on-restart.ts'
-import { TORN_VOTE_RECORD } from './torn-vote-record.ts'
-import { TTL_USES_LOCAL_CLOCK } from './ttl-uses-local-clock.ts'
-import { TWO_CHANGES_AT_ONCE } from './two-changes-at-once.ts'
-import { TXN_COMPARE_BEFORE_APPLY } from './txn-compare-before-apply.ts'
-import { VOTE_NOT_PERSISTED } from './vote-not-persisted.ts'
-import { WATCH_GAP } from './watch-gap.ts'
-import { WATCH_SKIPS_HISTORY } from './watch-skips-history.ts'
 
 /**
  * All built-in injected bugs. Enable one by name with a scenario's `bugs` key, a `bug` step, or the
  * `bugs` run option.
  */
 export const BUGS: readonly InjectedBug[] = [
-  VOTE_NOT_PERSISTED,
-  TORN_VOTE_RECORD,
-  TERM_RESET_ON_RESTART,
-  ACK_BEFORE_FSYNC,
-  SINGLE_NODE_EARLY_ACK,
-  REJOIN_EMPTY_DIRECTORY,
-  LOCAL_LEADER_READ,
-  APPLIED_INDEX_AHEAD,
-  STALE_TERM_IGNORED,
-  WATCH_GAP,
-  DISCOVERY_OVER_ADMISSION,
-  TTL_USES_LOCAL_CLOCK,
-  SHORT_LOG_ELECTED,
-  HALF_IS_A_MAJORITY,
-  ASSUME_DEAD_MEANS_NEW,
-  READ_WITHOUT_INDEX,
-  LEASE_NOT_REFRESHED_ON_PROMOTE,
-  WATCH_SKIPS_HISTORY,
-  TXN_COMPARE_BEFORE_APPLY,
-  ENTRY_APPLIED_TWICE,
-  SNAPSHOT_WITHOUT_LEASES,
-  COMPACTION_DROPS_LATEST,
-  LEARNER_COUNTS,
-  REMOVED_MEMBER_COUNTS,
-  KEY_KEEPS_OLD_LEASE,
-  TWO_CHANGES_AT_ONCE,
+  // Source: Raft paper, figure 2; nodedb issue 161.
+  {
+    name: 'vote-not-persisted',
+    replaces: 'member.restoreHardState',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, restoreHardState: (kept) => ({ ...kept, vote: 0 }) },
+    }),
+    description:
+      'A restarted member forgets its vote. It can vote again in the same term, and the term then ' +
+      'has two leaders.',
+  },
+  // Source: hashicorp/raft issue 661: term and vote are stored by two writes.
+  {
+    name: 'torn-vote-record',
+    replaces: 'member.mustSync',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, mustSync: ({ hasEntries }) => hasEntries },
+    }),
+    description:
+      'The term and vote are synced to disk only together with log entries. A member that is ' +
+      'killed before the next sync can vote twice in one term.',
+  },
+  // Source: PySyncObj pull request 202.
+  {
+    name: 'term-reset-on-restart',
+    replaces: 'member.restoreHardState',
+    inject: (hooks) => ({
+      ...hooks,
+      member: {
+        ...hooks.member,
+        restoreHardState: ({ commit }, lastTerm) => ({ term: lastTerm, vote: 0, commit }),
+      },
+    }),
+    description:
+      'A restarted member resets its term to the term of its last log entry. A term can then be ' +
+      'reused by a second leader.',
+  },
+  // Source: etcd issue 14140; Raft paper, figure 2.
+  {
+    name: 'ack-before-fsync',
+    replaces: 'member.sendsBeforeSync',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, sendsBeforeSync: () => true },
+    }),
+    description:
+      'A follower acknowledges entries before the WAL fsync completes. A power failure then loses ' +
+      'entries that the leader has counted as replicated.',
+  },
+  // Source: etcd issue 14370.
+  {
+    name: 'single-node-early-ack',
+    replaces: 'member.appliesBeforeSync',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, appliesBeforeSync: true },
+    }),
+    description:
+      'A single-member cluster responds to a write before the WAL fsync completes. A power ' +
+      'failure then loses an acknowledged write.',
+  },
+  // Source: etcd issue 21178.
+  {
+    name: 'rejoin-empty-directory',
+    replaces: 'discovery.allowDuplicateId',
+    inject: (hooks) => ({
+      ...hooks,
+      discovery: { ...hooks.discovery, allowDuplicateId: true },
+      member: { ...hooks.member, allowsRebootstrap: true },
+    }),
+    description:
+      'A member that has lost its data directory rejoins under its old discovery registration, ' +
+      'having forgotten its votes and the entries it acknowledged.',
+  },
+  // Source: etcd issue 741.
+  {
+    name: 'local-leader-read',
+    replaces: 'member.readsThroughLog',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, readsThroughLog: false },
+    }),
+    description:
+      'A v2 quorum read is served from the local store instead of going through Raft, so it can ' +
+      'return stale data.',
+  },
+  // Source: etcd issue 13766 and the postmortem of 3.5.
+  {
+    name: 'applied-index-ahead',
+    replaces: 'member.appliedIndexOnRestart',
+    inject: (hooks) => ({
+      ...hooks,
+      member: {
+        ...hooks.member,
+        appliedIndexOnRestart: (index, commit) => Math.min(index + 1, commit),
+      },
+    }),
+    description:
+      'The applied index is persisted before the data it covers. A member that restarts from a ' +
+      'snapshot skips the first entry after the snapshot.',
+  },
+  // Source: etcd issues 8243 and 8501.
+  {
+    name: 'stale-term-ignored',
+    replaces: 'raft.respondsToStaleTerms',
+    inject: (hooks) => ({
+      ...hooks,
+      raft: { ...hooks.raft, respondsToStaleTerms: false },
+    }),
+    description:
+      'Messages with a stale term are dropped without a response. The leader never learns the ' +
+      'higher term of a returning member, which therefore cannot rejoin.',
+  },
+  // Source: etcd issues 15271 and 18089.
+  {
+    name: 'watch-gap',
+    replaces: 'member.v2WatchStartIndex',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, v2WatchStartIndex: () => 0 },
+    }),
+    description:
+      'A v2 watch ignores waitIndex and reports only future changes. A client that resumes a ' +
+      'watch misses the changes made in between.',
+  },
+  // Source: rook issue 273; etcd pull request 3094.
+  {
+    name: 'discovery-over-admission',
+    replaces: 'discovery.selectMembers',
+    inject: (hooks) => ({
+      ...hooks,
+      discovery: { ...hooks.discovery, selectMembers: forceAdmission },
+    }),
+    description:
+      'A machine that registers after the token is full counts itself as the last initial member, ' +
+      'and bootstraps a cluster that the other members do not know about.',
+  },
+  // Not modelled on a known issue. etcd avoids this bug by replicating the expiry time through
+  // Raft.
+  {
+    name: 'ttl-uses-local-clock',
+    replaces: 'expiry.dueBy',
+    inject: (hooks) => ({
+      ...hooks,
+      expiry: { dueBy: ({ localUs }) => localUs },
+    }),
+    description:
+      'Each member expires keys by its local clock instead of the time in the Raft log, so ' +
+      'members with clock skew hold different keys.',
+  },
+  // Source: Raft paper, section 5.4.1.
+  {
+    name: 'short-log-elected',
+    replaces: 'raft.grantsVote',
+    inject: (hooks) => ({
+      ...hooks,
+      raft: { ...hooks.raft, grantsVote: grantsWithoutLogCheck },
+    }),
+    description:
+      'Voters do not check that the log of a candidate is up to date. A candidate that lacks ' +
+      'committed entries can win and overwrite them on every member.',
+  },
+  // Source: Raft paper, section 5.2; etcd pull request 11640 (wrong voter count after a membership
+  // change).
+  {
+    name: 'half-is-a-majority',
+    replaces: 'raft.majority',
+    inject: (hooks) => ({
+      ...hooks,
+      raft: { ...hooks.raft, majority: (voters) => Math.max(1, voters >> 1) },
+    }),
+    description:
+      'The quorum is half of the voters instead of a majority, so both sides of a partition can ' +
+      'elect a leader and commit entries.',
+  },
+  // Treats unreachable peers as dead, which can create a second cluster under one token.
+  {
+    name: 'assume-dead-means-new',
+    replaces: 'discovery.mayBootstrap',
+    inject: (hooks) => ({
+      ...hooks,
+      discovery: { ...hooks.discovery, mayBootstrap: mayBootstrapWhenUnreachable },
+    }),
+    description:
+      'A machine that cannot reach any registered peer assumes that all are dead and bootstraps a ' +
+      'new cluster. If they are only partitioned away, the result is a split brain.',
+  },
+  // Source: Raft thesis, section 6.4: a leader that serves a read locally may have been deposed.
+  {
+    name: 'read-without-index',
+    replaces: 'member.usesReadIndex',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, usesReadIndex: false },
+    }),
+    description:
+      'A member serves linearizable v3 reads from its local state without a ReadIndex request, so ' +
+      'it can return stale data.',
+  },
+  // Source: etcd pull request 4778.
+  {
+    name: 'lease-not-refreshed-on-promote',
+    replaces: 'member.refreshesLeasesOnPromote',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, refreshesLeasesOnPromote: false },
+    }),
+    description:
+      'A new leader treats all leases as expired instead of refreshing their TTLs. Keys are ' +
+      'deleted while their owners are still alive.',
+  },
+  // Source: etcd issue 18089.
+  {
+    name: 'watch-skips-history',
+    replaces: 'member.watchStartRevision',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, watchStartRevision: (next, now) => Math.max(next, now + 1) },
+    }),
+    description:
+      'A v3 watch ignores its start revision and reports only future changes. A client that ' +
+      'resumes a watch misses the changes made in between.',
+  },
+  // Source: Raft paper, section 2: state machines execute commands in log order.
+  {
+    name: 'txn-compare-before-apply',
+    replaces: 'member.txnToPropose',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, txnToPropose: evaluateComparesEarly },
+    }),
+    description:
+      'A txn evaluates its comparisons when it is proposed instead of when it is applied. Two ' +
+      'concurrent clients can both acquire the same lock.',
+  },
+  // Source: etcd pull request 14685.
+  {
+    name: 'entry-applied-twice',
+    replaces: 'member.appliesAgain',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, appliesAgain: (index, lastBefore) => index === lastBefore },
+    }),
+    description:
+      'The applied index is persisted after the data it covers. A member that restarts applies ' +
+      'its last entry a second time.',
+  },
+  // Source: etcd issue 12651: leases are missing on one member after its restart.
+  {
+    name: 'snapshot-without-leases',
+    replaces: 'member.savesLeases',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, savesLeases: false },
+    }),
+    description:
+      'Snapshots contain keys but no leases. A member that restores from a snapshot disagrees ' +
+      'with the other members about which leases exist.',
+  },
+  // Source: etcd issue 22376.
+  {
+    name: 'compaction-drops-latest',
+    replaces: 'member.keepsLatest',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, keepsLatest: false },
+    }),
+    description:
+      'Compaction removes the latest revision of a key along with the older ones, so a key that ' +
+      'was never deleted disappears.',
+  },
+  // Source: etcd pull request 11640; Raft thesis, section 4.2.1.
+  {
+    name: 'learner-counts',
+    replaces: 'member.learnersVote',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, learnersVote: true },
+    }),
+    description:
+      'A learner counts toward the quorum. If it never starts, the failure of one voter is enough ' +
+      'to lose quorum.',
+  },
+  // Source: Raft thesis, section 4.1; etcd v3.4.23, etcdserver/server.go, applyConfChange.
+  {
+    name: 'removed-member-counts',
+    replaces: 'member.appliesRemovalToRaft',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, appliesRemovalToRaft: false },
+    }),
+    description:
+      'A removed member is deleted from the member list but not from the Raft configuration, so ' +
+      'it still counts toward the quorum.',
+  },
+  // Source: etcd issue 6102 (a key that was attached to several leases in turn).
+  {
+    name: 'key-keeps-old-lease',
+    replaces: 'member.detachesFromOldLease',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, detachesFromOldLease: false },
+    }),
+    description:
+      'A key that is overwritten with a different lease stays attached to the old lease. It is ' +
+      'deleted when the old lease ends, and survives the new one.',
+  },
+  // Source: Raft thesis, section 4.1 (majorities are guaranteed to overlap only if the
+  // configurations differ by one voter); etcd v3.4.23, raft/raft.go, stepLeader, pendingConfIndex.
+  {
+    name: 'two-changes-at-once',
+    replaces: 'raft.validateConfChange',
+    inject: (hooks) => ({
+      ...hooks,
+      raft: {
+        ...hooks.raft,
+        validateConfChange: (proposal) =>
+          hooks.raft.validateConfChange({ ...proposal, pendingIndex: 0 }),
+      },
+    }),
+    description:
+      'A leader accepts a second membership change before the first is applied. The old and new ' +
+      'configurations can then form disjoint majorities.',
+  },
 ]
+
+function forceAdmission(
+  registrations: readonly Registration[],
+  size: number,
+  ownId: string,
+): readonly Registration[] {
+  const admitted = registrations.slice(0, size)
+  const own = registrations.find(({ id }) => id === ownId)
+  return own === undefined || admitted.includes(own) ? admitted : [...admitted.slice(0, -1), own]
+}
+
+function grantsWithoutLogCheck({ from, ownVote, leader, isFuturePreVote }: VoteRequest): boolean {
+  return ownVote === from || (ownVote === 0 && leader === 0) || isFuturePreVote
+}
+
+/**
+ * Allows a machine to bootstrap when no registered peer responds or none is registered. This is
+ * unsafe: from inside a partition, unreachable peers look exactly like dead ones.
+ */
+export function mayBootstrapWhenUnreachable(evidence: BootstrapEvidence): boolean {
+  return evidence.stateCreated || evidence.peersResponding === 0
+}
+
+/** A comparison that always fails, because no key has a negative version. */
+const ALWAYS_FALSE = {
+  key: '\0',
+  rangeEnd: '',
+  target: COMPARE_TARGET.VERSION,
+  result: COMPARE_RESULT.LESS,
+  version: 0,
+  createRevision: 0,
+  modRevision: 0,
+  value: '',
+  lease: '0',
+}
+
+function evaluateComparesEarly<T extends TxnRequest>(request: T, keys: Mvcc): T {
+  return { ...request, compare: evaluateCompares(keys, request) ? [] : [ALWAYS_FALSE] }
+}
 
 /** The names that scenarios and `--bug` accept. */
 export const BUG_NAMES: readonly string[] = BUGS.map(({ name }) => name)

@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { mayBootstrap } from '../../../src/etcd/discovery/bug-hooks.ts'
-import { mayBootstrapWhenUnreachable } from '../../../src/world/bugs/assume-dead-means-new.ts'
-import { BUG_NAMES, findBugs } from '../../../src/world/bugs/registry.ts'
+import {
+  BUG_NAMES,
+  findBugs,
+  mayBootstrapWhenUnreachable,
+} from '../../../src/world/bugs/registry.ts'
 import { CORRECT_HOOKS, injectBugs } from '../../../src/world/runtime/bug-hooks.ts'
 
 describe('assume-dead-means-new', () => {
