@@ -70,7 +70,7 @@ export class Router {
       const port = addressing.ports.get(host)?.port ?? 0
       return `${scheme}://${joinHostPort(addressing.advertiseHost, port)}`
     }
-    const ip = run.machines().find(({ name }) => name === host)?.ip ?? run.scenario.discovery?.ip
+    const ip = run.machine(host)?.ip ?? run.scenario.discovery?.ip
     return `${scheme}://${ip}:${clientPort}`
   }
 

@@ -9,6 +9,8 @@ import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 export interface RunView {
   /** Returns the machines in scenario order. */
   machines(): readonly MachineView[]
+  /** Returns the machine with this name, if there is one. */
+  machine(name: string): MachineView | undefined
   /** Returns the running etcd members, ordered by machine. */
   members(): readonly RunningMember[]
   /**

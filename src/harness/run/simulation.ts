@@ -273,6 +273,11 @@ export class Simulation implements RunView {
     return this.world.machines()
   }
 
+  /** Returns one entry of `machines()`, or undefined if the scenario has no machine of that name. */
+  machine(name: string): MachineView | undefined {
+    return this.world.machine(name)
+  }
+
   /**
    * Returns the running etcd members, ordered by machine, each with its role, term, log, member
    * list and keys.

@@ -152,7 +152,8 @@ export class StepMonitor implements WorldSink {
         : `"${action.id}" had not been injected`
     }
     const name = 'machine' in action ? action.machine : undefined
-    const machine = this.view.machines().find((candidate) => candidate.name === name)
+    if (name === undefined) return undefined
+    const machine = this.view.machine(name)
     const isBare = this.scenario.machines.some((config) => config.name === name && config.bare)
     return machine === undefined ? undefined : explainNoEffectOn(machine, action, isBare)
   }

@@ -6,7 +6,7 @@ import { findLink, type HostMode } from '../../sim/network/state.ts'
 import type { ListenerTls } from '../../sim/network/tls.ts'
 import { addressOf } from './config.ts'
 import type { Core } from './core.ts'
-import type { ProcessExit } from './machines.ts'
+import type { Machine, ProcessExit } from './machines.ts'
 import type { Process } from './processes.ts'
 
 /** A read-only snapshot of one machine. */
@@ -112,19 +112,28 @@ export function measureLoad({ queue, deadlines, network, processes, machines }: 
 }
 
 export function listMachines(core: Core): readonly MachineView[] {
-  return core.machines
-    .filter((machine) => machine.config !== null)
-    .map((machine) => ({
-      name: machine.name,
-      power: machine.power,
-      paused: machine.paused,
-      boot: machine.boot,
-      ip: machine.config === null ? '' : addressOf(machine.config),
-      programs: runningOn(core, machine.number).map(({ program }) => program),
-      exits: [...machine.exits],
-      clockOffsetUs: wallClockAt(machine.clock, core.now, 0) - core.now,
-      partitionedFrom: listPartitionedHosts(core, machine.number),
-    }))
+  return core.machines.flatMap((machine) => toMachineView(core, machine) ?? [])
+}
+
+export function findMachine(core: Core, name: string): MachineView | undefined {
+  const machine = core.machines.find((candidate) => candidate.name === name)
+  return machine === undefined ? undefined : toMachineView(core, machine)
+}
+
+/** Returns undefined for a host that is not a configured machine, such as the discovery host. */
+function toMachineView(core: Core, machine: Machine): MachineView | undefined {
+  if (machine.config === null) return undefined
+  return {
+    name: machine.name,
+    power: machine.power,
+    paused: machine.paused,
+    boot: machine.boot,
+    ip: addressOf(machine.config),
+    programs: runningOn(core, machine.number).map(({ program }) => program),
+    exits: [...machine.exits],
+    clockOffsetUs: wallClockAt(machine.clock, core.now, 0) - core.now,
+    partitionedFrom: listPartitionedHosts(core, machine.number),
+  }
 }
 
 function listPartitionedHosts({ network }: Core, host: number): readonly string[] {

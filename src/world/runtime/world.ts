@@ -37,6 +37,7 @@ import type { WorldSink } from './trace-record.ts'
 import { type ArmedTrigger, bindEventMachine, Triggers } from './triggers.ts'
 import {
   listFiles,
+  findMachine,
   listMachines,
   listOpenPorts,
   listRunningMembers,
@@ -351,6 +352,11 @@ export class World {
   /** Returns the configured machines, in declaration order. */
   machines(): readonly MachineView[] {
     return listMachines(this.core)
+  }
+
+  /** Returns the configured machine with this name, if there is one. */
+  machine(name: string): MachineView | undefined {
+    return findMachine(this.core, name)
   }
 
   /**

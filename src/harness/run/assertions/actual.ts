@@ -124,7 +124,7 @@ export function describeRequest(request: RequestOutcome, view: RunView): string 
   const { action, sentAt, endedAt, status, exitCode, failure } = request
   const { id, from } = action
   const text = readOutput(request)
-  const isOff = view.machines().some(({ name, power }) => name === from && power === 'off')
+  const isOff = view.machine(from)?.power === 'off'
   const off = isOff ? `; ${from}, which sends it, is powered off` : ''
   if (endedAt === null) {
     const progress = text === '' ? 'had no response yet' : `had not finished${formatExcerpt(text)}`
