@@ -100,9 +100,8 @@ const RFC3339 =
 export function parseRfc3339(text: string): Micros | undefined {
   const match = RFC3339.exec(text)
   if (match === null) return undefined
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match
-    .slice(1, 7)
-    .map(Number)
+  const [year, month, day] = [Number(match[1]), Number(match[2]), Number(match[3])]
+  const [hour, minute, second] = [Number(match[4]), Number(match[5]), Number(match[6])]
   const offsetHour = Number(match[9] ?? 0)
   const offsetMinute = Number(match[10] ?? 0)
   if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) return undefined

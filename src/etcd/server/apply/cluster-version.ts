@@ -15,7 +15,10 @@ import { storeClusterVersion } from './membership.ts'
 import type { Replica, VersionRecord } from './state-machine.ts'
 
 /** Returns the major and minor version: "3.4" for "3.4.23". */
-export const shortVersion = (version: string): string => version.split('.').slice(0, 2).join('.')
+export function shortVersion(version: string): string {
+  const secondDot = version.indexOf('.', version.indexOf('.') + 1)
+  return secondDot < 0 ? version : version.slice(0, secondDot)
+}
 
 /** Returns the cluster version that a release supports: "3.4.0" for "3.4.23". */
 export const toClusterVersion = (release: string): string => `${shortVersion(release)}.0`
