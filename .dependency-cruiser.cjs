@@ -88,6 +88,8 @@ module.exports = {
         dependencyTypesNot: ['type-only'],
       },
     ),
+    // The engine runs any scenario, without knowing where the scenario came from.
+    forbid('engine-knows-no-fuzzer', { path: '^src/harness/run/' }, { path: '^src/harness/fuzz/' }),
     // A checker that ran the code it checks could not find an error that all members share.
     forbid(
       'models-are-independent',

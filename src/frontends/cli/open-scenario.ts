@@ -5,6 +5,7 @@ import { formatWarnings } from './error-handler.ts'
 import type { InvalidFile } from './reporters/reporter.ts'
 import {
   loadResolvedFile,
+  loadScenarioSource,
   type ResolvedFile,
   resolveScenarioFile,
   resolveScenarioFiles,
@@ -15,14 +16,19 @@ import type { Terminal } from './terminal.ts'
  * Loads one scenario by path or built-in name.
  * @param terminal If given, its stderr receives the scenario's assumptions, and a warning if the
  *   scenario names an etcd patch release that is not simulated.
+ * @param seed The seed that the scenario will run with. Default: its own.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
-export async function openScenario(arg: string, terminal?: Terminal): Promise<Scenario> {
+export async function openScenario(
+  arg: string,
+  terminal?: Terminal,
+  seed?: string,
+): Promise<Scenario> {
   const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(arg))
   const notices = warnings.filter(({ code }) => code === 'SCENARIO_OTHER_RELEASE')
   const shown = [...notices, ...findAssumptions(arg, scenario)]
   if (shown.length > 0) terminal?.err(formatWarnings(shown))
-  return scenario
+  return seed === undefined ? scenario : (await loadScenarioSource(scenario))(seed)
 }
 
 /** The result of loading the scenarios named on the command line. */

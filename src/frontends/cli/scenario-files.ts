@@ -4,6 +4,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import { parseFuzzName } from '../../harness/fuzz/names.ts'
+import type { FuzzOptions, Scenario } from '../../harness/scenario/scenario.ts'
 import type { LoadedScenario } from '../../load-scenario.ts'
 import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../../package.ts'
 import { toPortablePath } from '../../platform.ts'
@@ -26,15 +27,27 @@ export async function loadResolvedFile({
 }: ResolvedFile): Promise<LoadedScenario> {
   const fuzzOptions = parseFuzzName(path)
   if (fuzzOptions !== undefined) {
-    const { generateFuzzScenario } = await import('../../harness/fuzz/generate.ts')
-    return {
-      scenario: generateFuzzScenario(fuzzOptions, '1'),
-      warnings: [],
-      includedFiles: new Map(),
-    }
+    const generate = await loadFuzzer(fuzzOptions)
+    return { scenario: generate('1'), warnings: [], includedFiles: new Map() }
   }
   const { loadScenarioWithWarnings } = await import('../../load-scenario.ts')
   return loadScenarioWithWarnings(path, displayName)
+}
+
+/** Returns the scenario to run with a seed. */
+export type ScenarioSource = (seed: string) => Scenario
+
+/**
+ * Returns the source of a loaded scenario. A file is the same for every seed, whereas the fuzzer
+ * generates another scenario for each.
+ */
+export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSource> {
+  return scenario.fuzz === undefined ? () => scenario : await loadFuzzer(scenario.fuzz)
+}
+
+async function loadFuzzer(options: FuzzOptions): Promise<ScenarioSource> {
+  const { generateFuzzScenario } = await import('../../harness/fuzz/generate.ts')
+  return (seed) => generateFuzzScenario(options, seed)
 }
 
 export const builtinScenarioFiles = (): readonly ResolvedFile[] =>

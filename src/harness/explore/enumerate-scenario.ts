@@ -4,7 +4,6 @@ import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.t
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
-import { withSeed } from '../fuzz/generate.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
 import { withoutChecks } from '../run/recording.ts'
@@ -106,10 +105,7 @@ export async function enumerateScenario(
       hint: 'Swap the two times.',
     })
   }
-  const result = await enumerateFaults(
-    new ScenarioSubject(withSeed(scenario, options.seed), options),
-    options,
-  )
+  const result = await enumerateFaults(new ScenarioSubject(scenario, options), options)
   if (result.steps > 0 || result.findings.length > 0) return result
   return throwIssue({
     code: 'ENUMERATION_NO_STEPS',

@@ -11,7 +11,6 @@ import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { isRequestAction } from '../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
-import { withSeed } from '../fuzz/generate.ts'
 import { withoutChecks } from '../run/recording.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import { type CheckFailure, listFailures, runToEnd } from './failure.ts'
@@ -52,7 +51,7 @@ export interface ShrinkResult {
 export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkResult {
   const { bugs: extraBugs = [], seed = scenario.seed } = options
   const bugs = [...new Set([...scenario.bugs, ...extraBugs])]
-  const { fuzz: _, ...original } = { ...withSeed(scenario, seed), seed, bugs }
+  const { fuzz: _, ...original } = { ...scenario, seed, bugs }
   const run = runToEnd(original, [])
   const stepFailures = listFailures(run).length > 0 ? [] : run.stepFailures(run.expectations())
   const initial: Scenario = {

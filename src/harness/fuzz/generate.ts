@@ -86,12 +86,6 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
   }
 }
 
-/** Regenerates a fuzz scenario for another seed. Other scenarios are returned unchanged. */
-export function withSeed(scenario: Scenario, seed: string | undefined): Scenario {
-  if (scenario.fuzz === undefined || seed === undefined || seed === scenario.seed) return scenario
-  return generateFuzzScenario(scenario.fuzz, seed)
-}
-
 function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
   const { etcdVersion } = options
   const previous = V3_VERSIONS[V3_VERSIONS.indexOf(etcdVersion) - 1]

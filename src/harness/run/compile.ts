@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { BUG_NAMES, BUGS, findBugs } from '../../world/bugs/registry.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
@@ -22,9 +23,14 @@ export interface CompileOptions {
 /** Converts a scenario into the configuration of its world. */
 export function compile(scenario: Scenario, options: CompileOptions = {}): WorldConfig {
   const { etcdVersion, startUs, network, discovery, machines } = scenario
+  const { seed = scenario.seed } = options
+  assert(
+    scenario.fuzz === undefined || seed === scenario.seed,
+    'a fuzz scenario runs with the seed that generated it',
+  )
   return {
     etcdVersion,
-    seed: options.seed ?? scenario.seed,
+    seed,
     startUs,
     network,
     discovery,

@@ -3,7 +3,6 @@ import { NEVER, type SimTime } from '../../base/time.ts'
 import type { WorldSink } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
-import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type CompileOptions, compile, createWorldExtensions } from './compile.ts'
 
@@ -25,8 +24,7 @@ export class Replay {
 
   /** @throws {SimError} BUG_UNKNOWN, PRNG_MISSING_SEED. */
   constructor(scenario: Scenario, options: CompileOptions = {}) {
-    const seeded = withSeed(scenario, options.seed)
-    this.world = World.create(compile(seeded, options), NULL_SINK, createWorldExtensions(options))
+    this.world = World.create(compile(scenario, options), NULL_SINK, createWorldExtensions(options))
     this.checkpoints = [this.world.fork(NULL_SINK)]
   }
 

@@ -31,7 +31,6 @@ import { type EventKind, RunEvents, type RunListener } from '../../world/trace/e
 import { FanOut } from '../../world/trace/fan-out.ts'
 import { PacketLog } from '../../world/trace/packets.ts'
 import { type Trace, TraceStore } from '../../world/trace/trace-store.ts'
-import { withSeed } from '../fuzz/generate.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { compile, createWorldExtensions } from './compile.ts'
@@ -71,9 +70,8 @@ interface Parts {
  * are integer microseconds since the start, such as `seconds(30)`.
  * @example
  * ```ts
- * import { seconds, Simulation } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
+ * import { Simulation } from 'etcdsim'
+ *  *
  * const run = Simulation.start(loadScenario('scenarios/new-cluster.yaml'))
  * const leaders: (string | null)[] = []
  * run.on('raft.became-leader', ({ machine }) => leaders.push(machine))
@@ -123,14 +121,13 @@ export class Simulation implements RunView {
    */
   static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
     validateRetainEvents(options.retainEvents ?? 0)
-    const seeded = withSeed(scenario, options.seed)
     return new Simulation({
-      scenario: seeded,
+      scenario,
       options,
       trace: new TraceStore(options.retainEvents),
       packets: new PacketLog(options.packets),
       checker: new Checker(startChecks(options.invariants)),
-      monitor: new ExpectationMonitor(seeded.expect),
+      monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       recording: new Recording(options.keepSteps ?? true),
     })

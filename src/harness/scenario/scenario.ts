@@ -65,7 +65,7 @@ export interface Scenario {
   readonly endsWithWorkload?: boolean
   /** Smaller values for internal constants of etcd. Default: the real values. */
   readonly limits?: InternalLimits
-  /** Set if the steps were generated from the seed, so that another seed produces other steps. */
+  /** Set if the fuzzer generated the scenario from its seed. It cannot run with another seed. */
   readonly fuzz?: FuzzOptions
 }
 

@@ -68,7 +68,7 @@ export async function enumerateCommand(
     shard,
     ...bounds
   } = options
-  const scenario = await openScenario(arg, terminal)
+  const scenario = await openScenario(arg, terminal, options.seed)
   const deadline = maxTime === undefined ? null : Date.now() + maxTime / 1000
   const settings: EnumerateSettings = {
     scenario,

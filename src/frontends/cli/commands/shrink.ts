@@ -31,7 +31,7 @@ export async function shrinkCommand(
 ): Promise<ExitCode> {
   const { seed, bug: bugs = [], output } = options
   findBugs(bugs)
-  const scenario = await openScenario(arg, terminal)
+  const scenario = await openScenario(arg, terminal, seed)
   const example = '--output smaller.yaml'
   checkWritable({ path: output, example })
   const deadline = Date.now() + (options.maxTime ?? DEFAULT_TIMEOUT_US) / 1000

@@ -54,7 +54,7 @@ async function runFile(
   bugs: readonly string[],
   terminal: Terminal,
 ): Promise<Run> {
-  const scenario = await openScenario(file, terminal)
+  const scenario = await openScenario(file, terminal, seed)
   return runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
 }
 

@@ -4,6 +4,7 @@ import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
+import { loadScenarioSource } from '../scenario-files.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { BaselineTraces } from './baseline-traces.ts'
 import { TraceFolder } from './trace-folder.ts'
@@ -46,11 +47,15 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunTaskResul
   const { scenarios, bugs, needsTraceHash, needsCoverage, traceOn } = settings
   const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
   const baseline = settings.baseline === undefined ? null : new BaselineTraces(settings.baseline)
-  return (task) => {
-    const scenario = assertDefined(scenarios[task.scenario], 'the task names a scenario of the job')
+  const sources = scenarios.map(loadScenarioSource)
+  return async (task) => {
+    const source = await assertDefined(
+      sources[task.scenario],
+      'the task names a scenario of the job',
+    )
     const options = { seed: task.seed, bugs }
     const startedAt = performance.now()
-    const run = runScenario(scenario, options)
+    const run = runScenario(source(task.seed), options)
     const seconds = (performance.now() - startedAt) / 1000
     const report = createRunReport(run, {
       determinism: settings.checkDeterminism ? checkDeterminism(run, options) : null,
