@@ -37,18 +37,22 @@ export interface ExpectationResult {
   readonly at: SimTime | null
   /** A clause that describes what happened instead. Empty if the expectation holds. */
   readonly actual: string
-  /** The assertions that failed, in scenario syntax with quoted strings. Empty if it holds. */
+  /**
+   * The assertions that failed, in scenario syntax with quoted strings. Empty if the expectation
+   * holds.
+   */
   readonly expected: string
-  /** The whole actual values of those assertions, in the same syntax. Empty if it holds. */
+  /** The complete actual values for the failed assertions. Empty if the expectation holds. */
   readonly received: string
   /**
-   * The actual values that differ, without times and keyed as in `expect`: `{ status: 404 }`. Two
-   * runs fail an expectation in the same way if these are equal. Empty if it holds.
+   * The actual values that differ from the expected ones, without times, under the field names of
+   * `expect`: `{ status: 404 }`. Two runs fail an expectation in the same way if these values are
+   * equal. Empty if the expectation holds.
    */
   readonly observed: Readonly<Record<string, unknown>>
-  /** What to write instead, if the expectation failed because it could not check anything. */
+  /** How to rewrite the expectation, if it failed because it could not check anything. */
   readonly hint?: string
-  /** The machines, keys and requests that a failure is about. Absent if it holds. */
+  /** The machines, keys and requests involved in the failure. Absent if the expectation holds. */
   readonly data?: ViolationData
   /** The number of client operations in a history that was found to be linearizable. */
   readonly operations?: number
@@ -56,7 +60,7 @@ export interface ExpectationResult {
 
 interface TrackedExpectation {
   readonly expectation: Expectation
-  /** One per assertion. Those of state assertions stay empty. */
+  /** One history for each assertion. The history of a state assertion stays empty. */
   readonly histories: History[]
   /** True once all events at the start of the window have been handled. */
   isOpen: boolean
@@ -89,7 +93,7 @@ export class ExpectationMonitor implements WorldSink {
   isDue = false
   private readonly tracked: readonly TrackedExpectation[]
   private pendingCount: number
-  /** The sources that have written to each host's journal. */
+  /** The programs and units that have written to each host's journal. */
   private readonly sources = new Map<string | null, Set<string>>()
   private readonly aliases: Map<string, readonly string[]>
 
@@ -258,7 +262,10 @@ export class ExpectationMonitor implements WorldSink {
     }
   }
 
-  /** Explains a journal assertion that had no lines to search, and fails it even under `never`. */
+  /**
+   * Fails an expectation whose journal assertion had no lines to search, and explains why. This
+   * includes a `never` expectation, which would otherwise pass without checking anything.
+   */
   private failIfJournalIsEmpty(result: ExpectationResult): ExpectationResult {
     const { expectation, holds, at } = result
     if (holds && expectation.timing.kind !== 'never') return result
@@ -319,8 +326,8 @@ function createPass(
 }
 
 /**
- * Fails a `by` without `from` that held before a fault in its window. It looks like a check of the
- * recovery, but would pass whatever the fault did.
+ * Fails a `by` expectation without `from` that already held before a fault in its window. Such an
+ * expectation appears to check the recovery, but would pass whatever the fault did.
  */
 function failIfPremature({
   expectation,
@@ -331,7 +338,8 @@ function failIfPremature({
   if (timing.kind !== 'by' || timing.from !== undefined || lastFault === null) return undefined
   const heldAt = result?.holds === true ? result.at : null
   if (heldAt === null || heldAt >= lastFault.at) return undefined
-  // A response belongs to its step, and a violation is permanent.
+  // Two kinds of assertion may hold early: one about a request, which is tied to the time of its
+  // step, and `violated`, which stays true once it holds.
   if (assertions.some((assertion) => 'id' in assertion || assertion.kind === 'violated')) {
     return undefined
   }
@@ -344,7 +352,7 @@ function failIfPremature({
   }
 }
 
-/** Fails a `never` that held only because there was nothing to look at in its window. */
+/** Fails a `never` expectation that held only because its window contained nothing to check. */
 function failIfVacuous(tracked: TrackedExpectation, now: SimTime): ExpectationResult | undefined {
   const { expectation, histories, wasObservable } = tracked
   const fail = (actual: string, hint: string): ExpectationResult => ({
@@ -368,7 +376,10 @@ function failIfVacuous(tracked: TrackedExpectation, now: SimTime): ExpectationRe
   return undefined
 }
 
-/** Describes the assertions that fail now: under `never` all, otherwise those that do not hold. */
+/**
+ * Describes the assertions that make the expectation fail: all of them under `never`, and otherwise
+ * those that do not hold.
+ */
 function describeFailure(
   tracked: TrackedExpectation,
   evaluation: Evaluation,

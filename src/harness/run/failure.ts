@@ -21,9 +21,9 @@ export interface RunFailure {
   readonly name: string
   /** A full sentence, without the location. */
   readonly message: string
-  /** What should have happened. Only failures of expectations and steps have it. */
+  /** The expected outcome. Present only for a failed expectation or step. */
   readonly expected?: string
-  /** What happened instead, with the whole output or value. Present together with `expected`. */
+  /** The actual outcome, with the complete output or value. Present together with `expected`. */
   readonly received?: string
   /** How to change the scenario, in an imperative sentence. */
   readonly hint?: string
@@ -31,7 +31,10 @@ export interface RunFailure {
   readonly at: SimTime
   /** Null if the failure has no line in a scenario file. */
   readonly location: SourceLocation | null
-  /** Up to eight events that led to the failure, oldest first. Only the first ten failures have any. */
+  /**
+   * Up to eight events that led to the failure, oldest first. Empty for all but the first ten
+   * failures of a run.
+   */
   readonly events: readonly TimelineEvent[]
 }
 
@@ -88,7 +91,7 @@ export function describeViolation(violation: Violation): FailureFacts {
   }
 }
 
-/** Returns the invariants whose violation the scenario asks for. */
+/** Returns the invariants that the scenario expects to be violated. */
 export const listExpectedViolations = ({ expect }: Scenario): readonly string[] =>
   expect
     .filter(({ timing }) => timing.kind !== 'never')

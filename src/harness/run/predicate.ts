@@ -3,7 +3,7 @@
  * of an event.
  */
 export class Predicate {
-  /** True if it can only become true in a listener. */
+  /** True if only an event listener can make the predicate true. See `SimulationLimits`. */
   readonly isEventDriven: boolean
   private readonly predicate: () => boolean
   private thrown: { readonly value: unknown } | undefined

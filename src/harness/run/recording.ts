@@ -77,7 +77,10 @@ export class Recording {
   }
 }
 
-/** Removes the expectations and allows every step to fail, for a run that departs from its script. */
+/**
+ * Removes the expectations and allows every step to fail. These checks no longer apply once actions
+ * have been added to a scenario or removed from it.
+ */
 export const withoutChecks = (scenario: Scenario): Scenario => ({
   ...scenario,
   steps: scenario.steps.map(({ check: _, ...step }) => step),

@@ -32,5 +32,5 @@ export interface RunView {
   diagnoses(): readonly Diagnosis[] | null
 }
 
-/** The machines that each `select` action so far has named. */
+/** The machines that each alias stands for, as bound by the `select` actions so far. */
 export type Aliases = ReadonlyMap<string, readonly string[]>

@@ -92,7 +92,7 @@ export interface Run {
   readonly registry: TokenView | null
   /** `passed` if `failures` is empty. Otherwise `failed`, with a sentence for each failure. */
   readonly verdict: Verdict
-  /** One for each reason of a failed verdict, in the same order. Empty if the run passed. */
+  /** The details of each reason of a failed verdict, in the same order. Empty if the run passed. */
   readonly failures: readonly RunFailure[]
   /** The counts that a report prints in its summary. */
   readonly totals: RunTotals
@@ -110,7 +110,10 @@ export interface RunCheck {
   readonly name: string
   /** True if the run never violated the invariant. */
   readonly holds: boolean
-  /** How many things the invariant had to check. 0 means that it did not apply to this run. */
+  /**
+   * The number of items, in `unit`, that the invariant checked. 0 means that it did not apply to
+   * this run.
+   */
   readonly checked: number
   /** What `checked` counts, as a plural noun such as "elections". */
   readonly unit: string

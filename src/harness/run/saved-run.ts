@@ -33,7 +33,7 @@ interface SavedScenario {
   readonly replay: { readonly yaml: string; readonly files: Readonly<Record<string, string>> }
 }
 
-/** The structure of a `SavedScenario`, as far as a run that is only viewed depends on it. */
+/** Validates the fields of a `SavedScenario` that are needed to view a saved run. */
 const savedScenarioSchema = z.object({
   name: z.string(),
   title: z.string(),
@@ -55,7 +55,7 @@ const savedScenarioSchema = z.object({
 const EDITED_WARNING =
   'The events do not match the hash in the footer, so the trace has been edited or damaged.'
 
-/** Something that an application under test logged, did or was exposed to. */
+/** A row in the timeline of an application test: a log line, a call or a fault. */
 export interface ApplicationLogRow {
   /** Virtual time, in microseconds since the start of the run. */
   readonly at: SimTime
@@ -142,7 +142,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
 
 function readSavedScenario({ header }: TraceFile, file: string): SavedScenario {
   const [issue] = savedScenarioSchema.safeParse(header.scenario).error?.issues ?? []
-  // `serializeTrace` wrote the rest as plain data.
+  // The fields that the schema does not cover are plain data that `serializeTrace` wrote.
   if (issue === undefined) return header.scenario as unknown as SavedScenario
   return throwIssue({
     code: 'TRACE_NO_HEADER',

@@ -18,8 +18,8 @@ export interface SimulationLimits {
    */
   readonly by?: SimTime
   /**
-   * Promises that the predicate can only become true in a listener. Idle periods without events for
-   * a listener are then fast-forwarded. Default: false.
+   * Set this if only an event listener can make the predicate true. The simulation can then
+   * fast-forward idle periods in which no listener would be called. Default: false.
    */
   readonly isEventDriven?: boolean
 }

@@ -327,8 +327,8 @@ export class Simulation implements RunView {
    * every response, with each request taking effect between its call and its response. Serializable
    * reads only have to match some past state.
    *
-   * This is the verdict of the invariants `kv-matches-model` and `revisions-increase`, which judge
-   * each cluster on its own, extended to clients that were served by several clusters.
+   * The result comes from the invariants `kv-matches-model` and `revisions-increase`, which check
+   * each cluster separately, and from a check of clients that were served by several clusters.
    */
   v3Linearizability(): LinearizabilityResult {
     return checkV3Linearizability(this.parts.checker)
@@ -350,7 +350,8 @@ export class Simulation implements RunView {
   }
 
   /**
-   * Returns the steps that failed or are pending, except those that these results cover.
+   * Returns the steps that failed or are still pending, except for requests whose outcome one of
+   * the given expectations checks.
    *
    * @internal
    */
@@ -431,8 +432,9 @@ export class Simulation implements RunView {
   }
 
   /**
-   * Runs to the end of the scenario. With `endsWithWorkload`, that may be before `endsAt`, but not
-   * before a step, or before an expectation that is due earlier than `endsAt`.
+   * Runs to the end of the scenario. A scenario with `endsWithWorkload` ends before `endsAt` if its
+   * workloads have finished, all steps have run, and no expectation with an earlier deadline is
+   * pending.
    * @throws {SimError} The codes of `runUntil`.
    */
   runToEnd({ maxEvents = MAX_EVENTS }: SimulationLimits = {}): StopReason {

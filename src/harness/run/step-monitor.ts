@@ -35,17 +35,23 @@ interface AppliedAction {
 }
 
 /**
- * Finds the steps that did not do their job: requests that failed or never finished, and actions
- * that had nothing to act on. Only steps with a `check` are examined.
+ * Finds the steps that failed: requests that returned an error or never finished, and actions that
+ * had no effect. Only steps with a `check` are examined.
  */
 export class StepMonitor implements WorldSink {
   private readonly scenario: Scenario
   private readonly view: RunView
   private readonly requests: Map<string, CheckedRequest>
   private readonly ineffective: FailureFacts[]
-  /** The `tamper-response` and `drop-message` actions so far, whose effect is only known at the end. */
+  /**
+   * The `tamper-response` and `drop-message` actions so far. Each waits for the nth matching
+   * message, so only the end of the run shows whether it had an effect.
+   */
   private readonly countingActions: AppliedAction[]
-  /** The arguments of `heal` that have had something to heal; undefined for none. */
+  /**
+   * The IDs of the faults injected so far. Contains undefined once there has been a link fault,
+   * which a `heal` without an ID ends.
+   */
   private readonly healable: Set<string | undefined>
 
   constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
@@ -96,14 +102,14 @@ export class StepMonitor implements WorldSink {
         }),
     )
     const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {
-      if (outcome === null || !isProblem(outcome)) return []
-      if (expectations.some((result) => covers(result, outcome))) return []
+      if (outcome === null || !isFailedOrStuck(outcome)) return []
+      if (expectations.some((result) => coversFailure(result, outcome))) return []
       return [describeRequestFailure(step, outcome, this.view, now)]
     })
     return [...this.ineffective, ...unmatched, ...requests].sort((a, b) => a.at - b.at)
   }
 
-  /** An action is recorded before it takes effect, so the view shows the state that it meets. */
+  /** An action is recorded before it takes effect, so the view still shows the state before it. */
   private checkEffect(action: Action, at: SimTime): void {
     if (isFault(action) && action.id !== undefined) this.healable.add(action.id)
     if (hasProperty(action, 'link')) this.healable.add(undefined)
@@ -116,7 +122,7 @@ export class StepMonitor implements WorldSink {
       this.ineffective.push(...this.describeNoEffect({ action, at }, reason))
   }
 
-  /** Returns nothing if the action is not from a step, or is allowed to fail. */
+  /** Returns an empty list if the action is not from a step, or its step is allowed to fail. */
   private describeNoEffect({ action, at }: AppliedAction, reason: string): readonly FailureFacts[] {
     const check = this.findStep(action, at)?.check
     if (check === undefined) return []
@@ -158,7 +164,10 @@ export class StepMonitor implements WorldSink {
     return machine === undefined ? undefined : explainNoEffectOn(machine, action, isBare)
   }
 
-  /** The step may name its machine by a role or an alias, which the applied action has replaced. */
+  /**
+   * Finds the step that an applied action came from. The step may name a role or an alias where the
+   * applied action names a machine.
+   */
   private findStep(action: Action, at: SimTime): ScenarioStep | undefined {
     const { steps, machines } = this.scenario
     const machineOf = (other: Action) => {
@@ -202,7 +211,7 @@ function explainNoEffectOn(
       return power === 'off' ? undefined : `${name} was already powered on`
     case 'crash':
     case 'stop': {
-      // On a machine that is off, these can still wipe the disk or prolong another outage.
+      // On a machine that is off, a crash or stop can still wipe the disk or prolong an outage.
       const isWipe = action.kind === 'crash' && action.disk === 'wiped'
       const isRedundant = power === 'off' && isPermanentFault(action) && !isWipe
       return isRedundant ? `${name} was already powered off` : undefined
@@ -221,27 +230,31 @@ function explainNoEffectOn(
   }
 }
 
-function isProblem(outcome: RequestOutcome): boolean {
+function isFailedOrStuck(outcome: RequestOutcome): boolean {
   if (outcome.isDisconnected || hasSucceeded(outcome)) return false
   return hasFailed(outcome) || getLifetime(outcome.action) !== 'listening'
 }
 
 /**
- * Returns true if an expectation accounts for a request's failure, or already reports it. One that
- * was satisfied before the request failed does neither.
+ * Returns true if an expectation allows for a request's failure, or has itself failed and so
+ * reports it. An expectation that was satisfied before the request failed does not cover the
+ * failure.
  */
-function covers({ expectation, holds, at }: ExpectationResult, outcome: RequestOutcome): boolean {
+function coversFailure(
+  { expectation, holds, at }: ExpectationResult,
+  outcome: RequestOutcome,
+): boolean {
   const { action, endedAt } = outcome
   const assertion = expectation.assertions.find((one) => 'id' in one && one.id === action.id)
   if (assertion === undefined) return false
   if (!holds) return true
-  // A pending `lock` or `elect` is waiting for its turn, which a scenario may be about.
+  // A scenario may intend a `lock` or `elect` to be still waiting when the run ends.
   if (!hasFailed(outcome)) return getLifetime(action) === 'holding'
   if (at !== null && endedAt !== null && at < endedAt) return false
   return expectation.timing.kind !== 'never' || describesSuccess(assertion)
 }
 
-/** Returns true if the assertion asks for nothing but a successful result. */
+/** Returns true if the assertion expects a successful result and checks nothing else. */
 function describesSuccess(assertion: Assertion): boolean {
   if (assertion.kind === 'command') return (assertion.exit ?? 0) === 0 && assertion.output === null
   if (assertion.kind !== 'response') return false

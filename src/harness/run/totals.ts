@@ -1,10 +1,10 @@
 import type { ExpectationResult } from './expectation-monitor.ts'
 
-/** How much a run checked. */
+/** Counts of the checks that a run performed. */
 export interface RunTotals {
-  /** The assertions of all expectations that were decided. */
+  /** The number of assertions in the expectations that were decided. */
   readonly assertions: number
-  /** The client operations that `linearizable` checked; 0 without that assertion. */
+  /** The number of client operations that `linearizable` checked; 0 without that assertion. */
   readonly operations: number
   /** The number of invariants that had something to check. */
   readonly invariants: number
@@ -22,7 +22,7 @@ export function countChecks({ expectations, checks }: CheckedRun): RunTotals {
   const idleInvariants = checks.filter(({ checked }) => checked === 0).map(({ name }) => name)
   return {
     assertions: decided.flatMap(({ expectation }) => expectation.assertions).length,
-    // Each check covers the whole history up to its time, so the counts do not add up.
+    // Each check covers the whole history up to its time, so take the largest count, not the sum.
     operations: Math.max(0, ...decided.map(({ operations = 0 }) => operations)),
     invariants: checks.length - idleInvariants.length,
     idleInvariants,

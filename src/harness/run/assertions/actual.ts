@@ -12,11 +12,11 @@ import { matchesOutput, trimFinalNewline } from './text.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
 
-/** What a run showed about an assertion that failed. */
+/** The actual outcome of a failed assertion, for its failure message. */
 export interface Observation {
   /** A clause that completes "Expected ..., but". */
   readonly actual: string
-  /** The whole value, quoted. Default: `values`, or `actual` if there are none. */
+  /** The complete actual value, quoted. Default: `values`, or `actual` if `values` is absent. */
   readonly received?: string
   /** See `ExpectationResult.observed`. */
   readonly values?: Readonly<Record<string, unknown>>
@@ -107,7 +107,7 @@ function observeRequest(
   return { actual, received, values }
 }
 
-/** Formats the whole result of a request with the keys that would assert it. */
+/** Formats the complete result of a request in the syntax of an expectation. */
 export function formatRequestResult(request: RequestOutcome, offset = 0): string {
   const { action, status, exitCode, failure } = request
   const text = trimFinalNewline(readOutput(request, offset))
@@ -197,8 +197,8 @@ export function describeEtcdFailures(view: RunView): string {
 }
 
 /**
- * Explains why a journal assertion had no lines to search. Undefined if it had some.
- * @param sources The sources that have written to each host's journal.
+ * Explains why a journal assertion had no lines to search. Returns undefined if there were lines.
+ * @param sources The programs and units that have written to each host's journal.
  */
 export function describeEmptyJournal(
   { on, source }: Of<'journal'>,

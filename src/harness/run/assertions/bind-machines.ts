@@ -4,7 +4,10 @@ import type { HistoryAssertion } from '../../scenario/timing.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import { followersOf, leaderOf } from './state.ts'
 
-/** Returns the machines that a name stands for now. A name that selects none is left as it is. */
+/**
+ * Resolves an alias or a role to the machines that it currently stands for. A machine name, or a
+ * role that no machine has, is returned unchanged.
+ */
 function machinesOf(name: string, aliases: Aliases, view: RunView): readonly string[] {
   const machines = aliases.get(name) ?? machinesWithRole(name, view)
   return machines.length === 0 ? [name] : machines
@@ -37,7 +40,10 @@ export function bindMachines(
   return expand(listed.on).map((on) => ({ ...listed, on }))
 }
 
-/** Replaces an alias in an assertion about events, if it stands for the machine of this event. */
+/**
+ * Replaces the alias in a history assertion with the machine of an event, if that machine is one of
+ * those that the alias stands for.
+ */
 export function bindAlias(
   assertion: HistoryAssertion,
   aliases: Aliases,

@@ -26,20 +26,25 @@ export function assertionHolds(
 ): boolean {
   const { timing } = evaluation
   if (assertion.kind === 'event' && assertion.count !== null) {
-    // One world event can add several matches, so `never` must not wait for the exact count.
+    // One world event can add several matches and skip the exact count, so `never` compares with
+    // `>=`.
     return timing.kind === 'never' ? count >= assertion.count : count === assertion.count
   }
   if (isHistoryAssertion(assertion)) return count > 0
-  return holdsNow(selectDeciding(assertion, evaluation), evaluation)
+  return holdsNow(bindToDecidingMachine(assertion, evaluation), evaluation)
 }
 
 type CurrentAssertion = Exclude<Assertion, HistoryAssertion>
 
 /**
- * Binds an assertion to the machine that decides it. With `on: followers` it must hold on all of
- * them, and under `never` on none.
+ * Binds an assertion about several machines, such as `on: followers`, to the machine that decides
+ * the result. The assertion must hold on all of the machines, or under `never` on none, so any
+ * machine that breaks this rule decides.
  */
-function selectDeciding(assertion: CurrentAssertion, evaluation: Evaluation): CurrentAssertion {
+function bindToDecidingMachine(
+  assertion: CurrentAssertion,
+  evaluation: Evaluation,
+): CurrentAssertion {
   const { view, aliases, timing } = evaluation
   const [first = assertion, ...others] = bindMachines(assertion, aliases, view)
   return others.find((bound) => holdsNow(bound, evaluation) === (timing.kind === 'never')) ?? first
@@ -63,7 +68,7 @@ function holdsNow(assertion: CurrentAssertion, evaluation: Evaluation): boolean 
           name === assertion.name && (assertion.on === null || machines.includes(assertion.on)),
       )
     case 'linearizable':
-      // An unknown result proves neither.
+      // An inconclusive check satisfies neither `linearizable: true` nor `linearizable: false`.
       return (
         evaluation.linearizability().kind === (assertion.expected ? 'linearizable' : 'violated')
       )
@@ -80,8 +85,8 @@ export const needsWholeTrace = ({ kind }: Assertion): boolean =>
   kind === 'diagnosed' || kind === 'linearizable'
 
 /**
- * Returns true if the assertion is evaluated only at the deadline: because that is expensive, or
- * because under `by` it would hold on the way to a different final value.
+ * Returns true if the assertion is evaluated only at the deadline. Either evaluating it is
+ * expensive, or under `by` it could hold early and be false later, as an exact event count can.
  */
 export function waitsForDeadline(assertion: Assertion, timing: Timing): boolean {
   if (needsWholeTrace(assertion)) return true
@@ -104,7 +109,7 @@ export function waitsForDeadline(assertion: Assertion, timing: Timing): boolean 
 export const NOT_RETAINED = 'it cannot be checked, because the start of the trace was not retained'
 
 /**
- * Describes what the run shows about an assertion now.
+ * Describes the current actual value of whatever an assertion checks.
  * @param since Formatted time since which the state has held, for `always` and `never`.
  */
 export function observeAssertion(
@@ -117,7 +122,7 @@ export function observeAssertion(
   if (isHistoryAssertion(unbound)) {
     return observeHistory(unbound, history, view, evaluation.aliases)
   }
-  const assertion = selectDeciding(unbound, evaluation)
+  const assertion = bindToDecidingMachine(unbound, evaluation)
   switch (assertion.kind) {
     case 'violated':
     case 'holds': {

@@ -14,15 +14,18 @@ import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scena
 import type { HistoryAssertion } from '../../scenario/timing.ts'
 import { matchesOutput, matchesText } from './text.ts'
 
-/** What the events so far mean for one history assertion. */
+/** The progress of one history assertion, after the events seen so far. */
 export interface History {
-  /** The number of matching events in the window. For a request, 1 if it currently matches. */
+  /**
+   * The number of matching events in the window. For an assertion about a request, 1 if the
+   * request's outcome currently matches, and otherwise 0.
+   */
   readonly count: number
-  /** The latest matching event. Null for a request. */
+  /** The latest matching event. Null for an assertion about a request. */
   readonly lastMatch: TraceRecord | null
   /** Null unless the assertion is about a request that has been sent. */
   readonly request: RequestOutcome | null
-  /** The length of the request's text when the window began. */
+  /** The length of the request's output or response body when the window began. */
   readonly offset: number
 }
 

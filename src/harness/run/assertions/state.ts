@@ -71,7 +71,7 @@ export function observeState(
     : { actual }
 }
 
-/** Returns the keys of an expectation that would describe the current state. */
+/** Returns the fields and values that an expectation would need to match the current state. */
 function readValues(assertion: StateAssertion, view: RunView): Record<string, unknown> {
   switch (assertion.kind) {
     case 'leader':
@@ -179,8 +179,8 @@ const STORELESS_ROLES: readonly MemberRole[] = [
 ]
 
 /**
- * Returns the value of a v3 key, or else of a v2 key. Null if there is neither, and undefined if
- * the machine runs no member.
+ * Returns the value of a key on a machine, looking in the v3 store first and then in the v2 store.
+ * Returns null if neither store has the key, and undefined if the machine runs no member.
  */
 export function valueOn(
   view: RunView,

@@ -20,8 +20,9 @@ export interface MermaidWindow {
  *
  * @example
  * ```ts
- * import { renderMermaid } from 'etcdsim'
- *  *
+ * import { renderMermaid, runScenario, seconds } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
  * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
  * const diagram = renderMermaid(run, { to: seconds(5) }).join('\n')
  * ```

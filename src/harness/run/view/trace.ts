@@ -27,7 +27,8 @@ export interface TraceOptions {
  */
 export function serializeTrace(run: Run, options: TraceOptions): Generator<string> {
   const { scenario, seed, bugs, fingerprint, end } = run
-  // The scenario of a saved run lacks its assertions, so what the file had is written again.
+  // The `scenario` of a saved run lacks its assertions, so write the `replay` that was read from
+  // its trace file.
   const { replay, applicationLog } = isSaved(run)
     ? run
     : {

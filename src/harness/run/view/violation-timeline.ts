@@ -2,8 +2,9 @@ import { buildTimeline, formatTimeline } from '../../../analysis/render/violatio
 import type { Run } from '../run.ts'
 
 /**
- * Explains a run's first violation, even an expected one, or else its earliest failure, in up to
- * nine timestamped lines. Returns an empty array if there is neither or no event led to it.
+ * Explains a run's first invariant violation, even an expected one, in up to nine timestamped
+ * lines. Without a violation, explains the earliest failure instead. Returns an empty array if the
+ * run has neither, or if no recorded event led to it.
  */
 export function explainFirstFailure({ violations, failures, trace }: Run): readonly string[] {
   const [violation] = violations
