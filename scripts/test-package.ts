@@ -32,7 +32,7 @@ try {
 
 const TYPESCRIPT_CONSUMER = `
 import fc from 'fast-check'
-import { type Run, runScenario } from 'etcdsim'
+import { type Run, runScenario, type Simulation } from 'etcdsim'
 import { faults } from 'etcdsim/fast-check'
 import { loadScenario } from 'etcdsim/node'
 import { seconds, simulate, type World } from 'etcdsim/testing'
@@ -51,6 +51,10 @@ loadScenario(1)
 simulate()
 // @ts-expect-error
 faults(true)
+
+// Members that are marked as internal are not declared.
+// @ts-expect-error
+export type Internal = Simulation['network']
 `
 
 /** Fails twice: the second run replays the first, through the command that its report prints. */
@@ -146,6 +150,18 @@ function checkTypes(project: string): void {
   exec(project, 'npx', '--no', 'tsc')
 }
 
+/** Runs after `checkTypes`, whose consumer imports every entry point. */
+function checkDeclarationsAreReached(project: string): void {
+  const reached = exec(project, 'npx', '--no', '--', 'tsc', '--listFilesOnly')
+  const folder = 'node_modules/etcdsim/dist/types'
+  const shipped = readdirSync(join(project, folder), { recursive: true, encoding: 'utf8' })
+  const declarations = shipped.filter((file) => file.endsWith('.d.ts'))
+  assert.deepEqual(
+    declarations.filter((file) => !reached.includes(`${folder}/${file}`)),
+    [],
+  )
+}
+
 function checkNodeTest(project: string): void {
   writeFileSync(join(project, 'app.test.js'), NODE_TEST)
   const run = (command: string) => exec(project, 'sh', '-c', `! ${command}`)
@@ -202,6 +218,7 @@ step('install into an empty project', () => {
 step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
 step('stack traces are readable', () => checkStackTrace(emptyProject))
 step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
+step('an entry point reaches every declaration', () => checkDeclarationsAreReached(emptyProject))
 step('a failed node:test prints a command that replays it', () => checkNodeTest(emptyProject))
 step('Jest runs applications', () => checkJest(emptyProject))
 followDocumentation()

@@ -34,7 +34,7 @@ export class RpcError extends Error {
   /** The gRPC status code, such as 14 (UNAVAILABLE) or 4 (DEADLINE_EXCEEDED). */
   readonly code: number
 
-  /** @internal */
+  /** Creates the error from a gRPC status. `text` becomes the message. */
   constructor({ code, text }: RpcStatus) {
     super(text)
     this.name = 'RpcError'

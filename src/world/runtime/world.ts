@@ -36,8 +36,8 @@ import { ScheduledSteps } from './scheduled-steps.ts'
 import type { WorldSink } from './trace-record.ts'
 import { type ArmedTrigger, bindEventMachine, Triggers } from './triggers.ts'
 import {
-  listFiles,
   findMachine,
+  listFiles,
   listMachines,
   listOpenPorts,
   listRunningMembers,

@@ -1,6 +1,6 @@
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import type { TraceRecord, WorldSink } from '../runtime/trace-record.ts'
+import type { TraceRecord } from '../runtime/trace-record.ts'
 
 /** Packets per block. A full block is sealed and can be shared by forks. */
 const BLOCK_SIZE = 4096
@@ -51,7 +51,7 @@ export type PacketLevel = 'last' | 'all'
  * `record` allocates only one block per 4096 packets. Once the retention limit is reached it reuses
  * the oldest block, unless a fork shares it.
  */
-export class PacketLog implements WorldSink {
+export class PacketLog {
   private sealed: Block[] = []
   /** The number of sealed blocks, from the oldest, that may be shared with a fork. */
   private shared = 0
