@@ -27,7 +27,7 @@ const SIGNATURES: readonly (readonly [FileFormat, (text: string) => boolean])[] 
     'scenario',
     (text) =>
       /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m.test(text) ||
-      /^\s*(?:#.*\s*)*\{[\s\S]*\bduration["']?\s*:/.test(text),
+      /^\s*(?:#.*\r?\n\s*)*\{[\s\S]*\bduration["']?\s*:/.test(text),
   ],
   // A cloud-config that lacks its header.
   [

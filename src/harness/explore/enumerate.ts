@@ -48,7 +48,10 @@ export interface StepFault {
 }
 
 /** A fault together with the step that it follows. */
-export type InjectedFault<F = StepFault> = F & { readonly step: RunStep }
+export type InjectedFault<F = StepFault> = F & {
+  /** The step after which the fault starts. */
+  readonly step: RunStep
+}
 
 /** Why a run did not pass: it `failed` a check, or it was `stuck` after the faults had ended. */
 export interface TrialProblem {

@@ -30,6 +30,7 @@ export interface RunbookFix {
   readonly kind: 'runbook'
   /** One sentence that names the runbook and the machine. */
   readonly text: string
+  /** The procedure to follow. */
   readonly runbook:
     | 'replace-member'
     | 'recover-from-quorum-loss'
