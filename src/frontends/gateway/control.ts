@@ -1,5 +1,6 @@
 import type { Server } from 'node:http'
-import { captureTime } from '../../harness/run/view/state.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import { captureState, captureTime } from '../../harness/run/view/state.ts'
 import { parseAdvanceRequest } from './control/advance.ts'
 import { parseJsonFields } from './control/body.ts'
 import { type ControlResponse, jsonResponse } from './control/response.ts'
@@ -9,9 +10,9 @@ import {
   type Route,
   type ServerOptions,
 } from './control/server.ts'
-import { buildStateResponse } from './control/state.ts'
 import { parseTraceQuery, streamTrace } from './control/trace.ts'
 import type { Controller } from './controller.ts'
+import { formatSpeed, type Speed } from './speed.ts'
 
 /** Creates the HTTP server of the control API. `GET /_sim/` lists its routes. */
 export function createControlServer(controller: Controller, options: ServerOptions): Server {
@@ -94,4 +95,35 @@ Fork the simulation, restore a fork, or restart the scenario:
   curl -X POST ${origin}/_sim/reset
 `
   return { status: 200, type: 'text/plain', body }
+}
+
+interface GatewayStatus {
+  readonly speed: Speed
+  /** Ports (`address:port`) that could not be opened because another process uses them. */
+  readonly portsInUse: ReadonlySet<string>
+}
+
+/** Builds the body of `GET /_sim/state`, with its fields in a fixed order. */
+function buildStateResponse(run: Simulation, { speed, portsInUse }: GatewayStatus): object {
+  const { scenario, etcdVersion, seed, time, date, machines, members, registry } = captureState(run)
+  return {
+    scenario,
+    etcdVersion,
+    seed,
+    speed: formatSpeed(speed),
+    time,
+    date,
+    events: run.eventCount,
+    lastSeq: run.trace.length,
+    fingerprint: run.fingerprint,
+    machines,
+    members,
+    ports: run.openPorts().map(({ host, addresses, port, mode }) => {
+      const isInUse = addresses.some((address) => portsInUse.has(`${address}:${port}`))
+      return { host, port, addresses, mode: isInUse ? 'in-use' : mode }
+    }),
+    registry,
+    violations: run.violations(),
+    diagnoses: run.diagnoses(),
+  }
 }

@@ -8,7 +8,6 @@ import {
   advanceTargetTime,
   validateDuration,
 } from './control/advance.ts'
-import { SerialQueue } from './control/serial-queue.ts'
 import type { Session } from './session.ts'
 import type { Speed } from './speed.ts'
 
@@ -183,4 +182,16 @@ function validateRequestName(name: string): void {
     message: `The name "${name}" is reserved for external requests.`,
     hint: 'Give the step another name, such as `as: first-read`, or omit "as".',
   })
+}
+
+/** Runs asynchronous tasks one at a time, in FIFO order. */
+class SerialQueue {
+  private last: Promise<unknown> = Promise.resolve()
+
+  /** Runs a task once all earlier ones have settled, whether or not they succeeded. */
+  enqueue<T>(task: () => T | Promise<T>): Promise<T> {
+    const done = this.last.then(task)
+    this.last = done.catch(() => undefined)
+    return done
+  }
 }

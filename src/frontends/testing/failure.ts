@@ -1,7 +1,11 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { inspect, stripVTControlCharacters } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
+import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
+import type { RunFailure } from '../../harness/run/failure.ts'
 import { addLeadingEvents } from '../../harness/run/failure.ts'
 import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
@@ -10,10 +14,9 @@ import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import { packageVersion } from '../../package.ts'
-import { toUserShell } from '../../platform.ts'
+import { toPortablePath, toUserShell } from '../../platform.ts'
 import { formatFaults } from './faults/fault.ts'
 import type { Replay, TestIdentity } from './replay.ts'
-import { describeError, type TestError } from './test-error.ts'
 import type { Timeline } from './timeline.ts'
 
 /** Directory for the scenario files of failed tests, relative to the working directory. */
@@ -237,4 +240,52 @@ function write(name: string, content: string | Buffer): string {
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, content)
   return path
+}
+
+/** A test's error, converted to the fields of a `RunFailure`. */
+type TestError = Pick<RunFailure, 'message' | 'expected' | 'received' | 'location' | 'hint'>
+
+/**
+ * Extracts the compared values and the source line from an error of `node:assert`, Vitest or Jest.
+ * @param message The original message.
+ * @param frames The frames of the original stack trace.
+ */
+function describeError(error: Error, message: string, frames: string): TestError {
+  const compared: unknown = 'matcherResult' in error ? error.matcherResult : error
+  const values =
+    typeof compared === 'object' &&
+    compared !== null &&
+    'expected' in compared &&
+    'actual' in compared
+      ? { expected: formatValue(compared.expected), received: formatValue(compared.actual) }
+      : {}
+  return {
+    message: stripVTControlCharacters(message).trim(),
+    ...values,
+    location: findSourceLocation(frames),
+  }
+}
+
+const formatValue = (value: unknown): string => inspect(value, { depth: 4, breakLength: 48 })
+
+/**
+ * Returns the source location of the first stack frame outside libraries, or null if its file
+ * cannot be read.
+ */
+function findSourceLocation(frames: string): TestError['location'] {
+  const frame = frames
+    .split('\n')
+    .find((text) => /:\d+:\d+\)?$/.test(text) && !/node_modules|node:/.test(text))
+  const [, path = '', row, col] = /at (?:.* \(|async )?(.+):(\d+):(\d+)\)?$/.exec(frame ?? '') ?? []
+  const position = { line: Number(row), column: Number(col) }
+  try {
+    const file = toPortablePath(
+      relative(process.cwd(), path.startsWith('file:') ? fileURLToPath(path) : path),
+    )
+    const source = createSourceText(file, readFileSync(file, 'utf8'))
+    if (position.line > lineCount(source)) return null
+    return { file, ...position, excerpt: formatCodeFrame(source, position) }
+  } catch {
+    return null
+  }
 }

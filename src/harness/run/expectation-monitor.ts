@@ -22,7 +22,6 @@ import {
   observeAssertion,
   waitsForDeadline,
 } from './assertions/evaluate.ts'
-import { collectFailureData } from './assertions/failure-data.ts'
 import { advanceHistory, canMatchKind, EMPTY_HISTORY, type History } from './assertions/history.ts'
 import { checkRunLinearizability } from './assertions/linearizable.ts'
 import type { Aliases, RunView } from './run-view.ts'
@@ -432,5 +431,26 @@ function createFailure(
     expected: formatFields(timing.kind === 'never' ? { never: fields } : fields, 'all'),
     received: [...new Set(received)].join(', '),
     observed,
+  }
+}
+
+/**
+ * Returns the machines, keys and requests that failed assertions refer to, in the format used by
+ * invariant violations.
+ */
+function collectFailureData(
+  assertions: readonly Assertion[],
+  { view, aliases, linearizability }: Evaluation,
+): ViolationData {
+  if (assertions.some(({ kind }) => kind === 'linearizable') && view.isTraceComplete) {
+    const verdict = linearizability()
+    if (verdict.kind === 'violated') return { requests: [verdict.operation], ...verdict.data }
+  }
+  return {
+    machines: assertions.flatMap((assertion) =>
+      'on' in assertion && assertion.on !== null ? (aliases.get(assertion.on) ?? assertion.on) : [],
+    ),
+    keys: assertions.flatMap((assertion) => ('key' in assertion ? (assertion.key ?? []) : [])),
+    requests: assertions.flatMap((assertion) => ('id' in assertion ? (assertion.id ?? []) : [])),
   }
 }

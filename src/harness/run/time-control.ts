@@ -5,7 +5,6 @@ import type { Action } from '../../world/runtime/action.ts'
 import type { World } from '../../world/runtime/world.ts'
 import type { RunEvents } from '../../world/trace/emitter.ts'
 import type { ExpectationMonitor } from './expectation-monitor.ts'
-import { Predicate } from './predicate.ts'
 import type { Recording } from './recording.ts'
 import type { RunView } from './run-view.ts'
 
@@ -164,4 +163,40 @@ function throwReentrantRun(): never {
     message: 'Cannot advance time from inside a listener or predicate.',
     hint: 'Use `schedule` instead, or run a `fork()`.',
   })
+}
+
+/**
+ * Wraps a user's predicate and defers its exception, so that the run loop never stops in the middle
+ * of an event.
+ */
+class Predicate {
+  /** True if only an event listener can make the predicate true. See `SimulationLimits`. */
+  readonly isEventDriven: boolean
+  private readonly predicate: () => boolean
+  private thrown: { readonly value: unknown } | undefined
+
+  constructor(predicate: () => boolean, isEventDriven: boolean) {
+    this.isEventDriven = isEventDriven
+    this.predicate = predicate
+  }
+
+  /** True if the predicate has thrown. */
+  get failed(): boolean {
+    return this.thrown !== undefined
+  }
+
+  /** Calls the predicate. Returns false if it throws. */
+  holds(): boolean {
+    try {
+      return this.predicate()
+    } catch (value) {
+      this.thrown = { value }
+      return false
+    }
+  }
+
+  /** Throws the deferred exception, if any. */
+  rethrow(): void {
+    if (this.thrown !== undefined) throw this.thrown.value
+  }
 }

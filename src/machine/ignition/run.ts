@@ -1,22 +1,27 @@
 // Simulates Ignition 2.17, which provisions a Flatcar machine on its first boot, and Butane 0.19,
 // which translates YAML configs to Ignition's JSON.
 //
-// `runIgnition` fetches the user-data, loads it (config.ts) and writes its files and units
-// (files.ts). Ignition JSON is parsed by read.ts. Butane YAML goes through butane.ts: decode,
-// validate, translate. Both produce a `TypedStruct` keyed by Butane's field names
-// (butane-schema.ts), which check.ts validates.
+// `runIgnition` fetches the user-data, loads it and writes its files and units (files.ts). Ignition
+// JSON is parsed by read.ts. Butane YAML goes through butane.ts: decode, validate, translate. Both
+// produce a `TypedStruct` keyed by Butane's field names (butane-schema.ts), which check.ts
+// validates.
 //
 // Log lines and report entries are upstream's, verbatim. Our own, more helpful checks are in
 // ../lint.
 
+import { memoizeLast } from '../../base/memoize.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { InitSystem } from '../../sim/host/system.ts'
+import type { TypedStruct } from '../cloudinit/decode.ts'
 import type { ProvisioningEvent } from '../cloudinit/event.ts'
+import { looksLikeIgnition } from '../cloudinit/user-data.ts'
 import type { UserDataSource } from '../cloudinit/user-data-source.ts'
 import type { AgentStep, Supervisor } from '../systemd/state.ts'
 import { enableUnit } from '../systemd/unit.ts'
-import { loadIgnitionConfig } from './config.ts'
+import { translateButane } from './butane.ts'
+import { formatReportEntry, locateEntry } from './butane-report.ts'
 import { type IgnitionFile, ignitionFiles } from './files.ts'
+import { formatIgnitionReport, parseIgnition } from './read.ts'
 
 /** Ignition's syslog identifier. */
 const IGNITION = 'ignition'
@@ -129,3 +134,45 @@ function stopBoot(system: InitSystem, reason: string): AgentStep {
   system.logAs('systemd', 'Reached target Emergency Mode.')
   return { kind: 'ended', code: 1 }
 }
+
+/** The result of loading user-data on a machine provisioned by Ignition. */
+type IgnitionConfig =
+  | { readonly kind: 'accepted'; readonly config: TypedStruct }
+  | {
+      readonly kind: 'rejected'
+      /** The error lines from Ignition or Butane. Never empty. */
+      readonly report: readonly string[]
+      /** 1-based line of the first error; 0 if unknown. */
+      readonly line: number
+    }
+
+/** Loads an Ignition config. A Butane config is also accepted and is translated first. */
+function loadIgnitionConfig(text: string): IgnitionConfig {
+  return looksLikeIgnition(text) ? loadJsonConfig(text) : loadButaneConfig(text)
+}
+
+function loadJsonConfig(text: string): IgnitionConfig {
+  const parsed = parseIgnition(text)
+  const hasErrors = parsed.kind === 'failed' || parsed.entries.some(({ kind }) => kind === 'error')
+  if (!hasErrors) return { kind: 'accepted', config: parsed.config }
+  const report = formatIgnitionReport(text, parsed).filter((line) => line.startsWith('error'))
+  return { kind: 'rejected', report, line: parseLineNumber(report[0] ?? '') }
+}
+
+/**
+ * Memoized because the machines of a cluster, and the worlds of a test, usually share one config.
+ */
+const loadButaneConfig = memoizeLast((text: string): IgnitionConfig => {
+  const { document, entries, result } = translateButane(text)
+  if (result.kind === 'translated') return { kind: 'accepted', config: result.config }
+  const errors = entries.filter(({ kind }) => kind === 'error')
+  const report =
+    document === undefined ? [] : errors.map((entry) => formatReportEntry(document, entry))
+  const [first] = errors
+  const at =
+    document === undefined || first === undefined ? undefined : locateEntry(document, first)
+  const line = at === undefined ? parseLineNumber(result.problem) : at.line + 1
+  return { kind: 'rejected', report: [...report, result.problem], line }
+})
+
+const parseLineNumber = (problem: string): number => Number(/line (\d+)/.exec(problem)?.[1] ?? 0)

@@ -1,5 +1,5 @@
+import { hashCombine, hashText } from '../../base/hash.ts'
 import type { TraceRecord } from '../runtime/trace-record.ts'
-import { TraceHash } from './trace-hash.ts'
 
 /** Version of the trace file format. Increment it when an old reader would misread a new file. */
 export const TRACE_SCHEMA = 2
@@ -100,4 +100,26 @@ export function serializeRecord(record: TraceRecord): string {
 /** JSON cannot represent infinity, so `NEVER` is written as "never". */
 function replaceInfinity(_name: string, value: unknown): unknown {
   return value === Number.POSITIVE_INFINITY ? 'never' : value
+}
+
+/**
+ * A hash of the serialized events of a trace. Unlike the fingerprint, it is not affected by
+ * packets, timers and PRNG draws that leave no record in the trace.
+ */
+class TraceHash {
+  private left = 0x243f6a88
+  private right = 0x85a308d3
+
+  /** Adds a serialized event. Order matters. */
+  add(line: string): void {
+    this.left = hashCombine(this.left, hashText(line))
+    this.right = hashCombine(this.right, hashText(line, this.left))
+  }
+
+  /** The hash as 16 lowercase hex digits. */
+  get text(): string {
+    return [this.left, this.right]
+      .map((lane) => (lane >>> 0).toString(16).padStart(8, '0'))
+      .join('')
+  }
 }

@@ -1,12 +1,13 @@
 import { appendFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { escapeOutput } from '../../../base/text/escape.ts'
+import type { RunTotals } from '../../../harness/run/totals.ts'
 import { toPortablePath } from '../../../platform.ts'
 import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines.ts'
-import { renderJobSummary } from './github-summary.ts'
-import { prettyReporter } from './pretty.ts'
+import { formatTotals, prettyReporter } from './pretty.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
-import { CheckTally } from './run-report.ts'
+import { formatEarlyStop, formatVersions, type JobResult } from './reporter.ts'
+import { CheckTally, formatChecked } from './run-report.ts'
 
 /**
  * Extends the pretty reporter with a GitHub Actions error annotation for each failing source line,
@@ -68,3 +69,49 @@ const escapeData = (text: string): string =>
 
 const escapeProperty = (text: string): string =>
   escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C')
+
+interface JobSummary {
+  readonly job: JobInfo
+  readonly end: JobResult
+  readonly count: Readonly<Record<'passed' | 'failed' | 'expected-failure', number>>
+  /** Null if nothing ran. */
+  readonly checked: RunTotals | null
+  readonly lines: readonly FailedLine[]
+}
+
+/** GitHub limits the summary of a step to 1 MB. */
+const MAX_ROWS = 100
+
+/**
+ * Renders a GitHub Actions job summary in Markdown: the totals, then a table of failures with their
+ * diagnoses.
+ */
+function renderJobSummary({ job, end, count, checked, lines }: JobSummary): string {
+  const stop = formatEarlyStop(job, end)
+  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\n${formatChecked(checked)}`}`
+  if (lines.length === 0) return `${totals}\n\n`
+  const rows = lines.slice(0, MAX_ROWS).map(renderRow)
+  const omitted = lines.length - rows.length
+  const more = omitted === 0 ? [] : ['', `... and ${omitted} more`]
+  const head = ['| scenario | seeds | reason | reproduce |', '| --- | --- | --- | --- |']
+  return `${[totals, '', ...head, ...rows, ...more].join('\n')}\n\n`
+}
+
+function renderRow(failed: FailedLine): string {
+  const { name, text, diagnoses, command } = failed
+  const reason = [text, ...diagnoses].map(escapeCell).join('<br>')
+  const reproCell =
+    command === undefined ? '' : `\`${command.replaceAll('|', '\\|').replace(/[`\n]/g, ' ')}\``
+  return `| ${escapeCell(name)} | ${escapeCell(formatFailingSeeds(failed))} | ${reason} | ${reproCell} |`
+}
+
+const MAX_CELL_LENGTH = 1000
+
+/** Escapes Markdown and HTML and collapses whitespace, for use in a table cell. */
+const escapeCell = (text: string): string =>
+  text
+    .slice(0, MAX_CELL_LENGTH)
+    .replace(/[\\`*_[\]|]/g, (char) => `\\${char}`)
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replace(/\s+/g, ' ')

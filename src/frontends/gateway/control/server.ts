@@ -1,8 +1,8 @@
 // The HTTP layer of the control API (`/_sim/`), whose routes are defined in ../control.ts.
 //
 // This file routes requests and rejects those from other hosts or from cross-origin web pages.
-// body.ts and response.ts read requests and write responses. advance.ts, state.ts and trace.ts
-// implement the routes of the same names. etcd has no counterpart to this API.
+// body.ts and response.ts read requests and write responses. advance.ts and trace.ts implement the
+// routes of the same names. etcd has no counterpart to this API.
 
 import {
   createServer,

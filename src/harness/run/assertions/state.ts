@@ -2,8 +2,7 @@
 //
 // This file handles assertions about the current state: roles, membership, the discovery registry
 // and keys. history.ts matches assertions about past events, and linearizable.ts checks client
-// histories. For a failed assertion, actual.ts describes what happened and failure-data.ts names the
-// machines, keys and requests involved.
+// histories. For a failed assertion, actual.ts describes what happened.
 
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'

@@ -6,12 +6,14 @@
 // validate.ts checks an action before it is scheduled. The other files implement the effects on
 // machines, hosts, links and clients.
 
+import type { Link } from '../../../sim/network/link.ts'
 import {
   addLinkFault,
   LINK_FAULT_KINDS,
   type LinkFault,
   removeLinkFault,
 } from '../../../sim/network/link-faults.ts'
+import { getOrCreateLink } from '../../../sim/network/state.ts'
 import type { Action, ActiveFault, Fault } from '../action.ts'
 import { hasProperty } from '../action-properties.ts'
 import type { Core } from '../core.ts'
@@ -32,7 +34,6 @@ import {
   updateFirewall,
   updateHostState,
 } from './hosts.ts'
-import { linksAcross, linksBetween } from './links.ts'
 import * as machines from './machines.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
@@ -207,4 +208,30 @@ function healFaults(
     const handler: AnyHandler = HANDLERS[action.kind]
     if ('heal' in handler) handler.heal(core, action as never, number)
   }
+}
+
+/** Returns the directed links from `from` to `to`. `*` means every other host. */
+function linksBetween(core: Core, from: string, to: string): readonly Link[] {
+  const links: Link[] = []
+  for (const sender of numbersOf(core, from)) {
+    for (const receiver of numbersOf(core, to)) {
+      if (sender !== receiver)
+        links.push(getOrCreateLink(core.network, core.prng, sender, receiver))
+    }
+  }
+  return links
+}
+
+function numbersOf(core: Core, name: string): readonly number[] {
+  if (name === '*') return core.machines.map((machine) => machine.number)
+  const number = core.hostNumbers.get(name)
+  return number === undefined ? [] : [number]
+}
+
+/** Returns the links between hosts of different groups, in both directions. */
+function linksAcross(core: Core, groups: readonly (readonly string[])[]): readonly Link[] {
+  return groups.flatMap((group, index) => {
+    const others = groups.filter((_, other) => other !== index).flat()
+    return group.flatMap((from) => others.flatMap((to) => linksBetween(core, from, to)))
+  })
 }
