@@ -38,8 +38,8 @@ export async function loadResolvedFile({
 export type ScenarioSource = (seed: string) => Scenario
 
 /**
- * Returns the source of a loaded scenario. A file is the same for every seed, whereas the fuzzer
- * generates another scenario for each.
+ * Returns the `ScenarioSource` of a loaded scenario. A scenario file is the same for every seed,
+ * whereas the fuzzer generates a different scenario for each seed.
  */
 export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSource> {
   return scenario.fuzz === undefined ? () => scenario : await loadFuzzer(scenario.fuzz)

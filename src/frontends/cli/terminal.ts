@@ -31,8 +31,8 @@ export interface ProcessIo {
   /** Number of CPU cores available to worker processes. Default: 1. */
   readonly cores?: number
   /**
-   * Starts a process that runs worker.ts, with an IPC channel and a pipe for stderr. If it is
-   * undefined, every task runs in this process.
+   * Starts a process that runs worker.ts, with an IPC channel and a pipe for stderr. If this
+   * function is undefined, every task runs in the current process.
    */
   readonly forkWorker?: (() => ChildProcess) | undefined
 }

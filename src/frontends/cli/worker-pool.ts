@@ -33,7 +33,10 @@ export interface TaskPool<Task, Result, Progress = never> {
   close(): Promise<void>
 }
 
-/** A task has no result. The message says why, as in "the worker process was killed by SIGKILL". */
+/**
+ * Thrown for a task that ended without a result. The message gives the reason, such as "the worker
+ * process was killed by SIGKILL".
+ */
 export class TaskLostError extends Error {}
 
 /** A message to a worker: first its settings, then one task at a time. */
@@ -54,7 +57,8 @@ export type WorkerMessage<Result = unknown, Progress = unknown> =
 
 /**
  * Opens a pool that runs up to `jobs` tasks at once. The caller must close it.
- * @throws {SimError} if `createHandler` rejects the settings. No worker has been started then.
+ * @throws {SimError} if `createHandler` rejects the settings. The settings are checked before any
+ *   worker starts.
  */
 export function openTaskPool<Settings, Task, Result, Progress>(
   { name, createHandler }: TaskKind<Settings, Task, Result, Progress>,
@@ -114,7 +118,10 @@ function createLocalExecutor<Task, Result, Progress>(
   }
 }
 
-/** Starts a worker for the first task, and another one for the next task if that worker exits. */
+/**
+ * Creates an executor that runs its tasks in one worker process. The worker starts with the first
+ * task, and is replaced for the next task if it exits.
+ */
 function createWorkerExecutor<Task, Result, Progress>(
   startWorker: () => ChildProcess,
 ): Executor<Task, Result, Progress> {
@@ -152,12 +159,18 @@ function createWorkerExecutor<Task, Result, Progress>(
   }
 }
 
-/** Sending fails only if the worker is gone, which `waitForExit` reports with a better reason. */
+/**
+ * Sends a message and ignores errors. Sending fails only if the worker has exited, which
+ * `waitForExit` reports with a better reason.
+ */
 function send(child: ChildProcess, message: ParentMessage): void {
   if (child.connected) child.send(message, () => undefined)
 }
 
-/** Resolves to how the process ended, once all of its messages and output have been received. */
+/**
+ * Resolves to a description of how the process exited, once all of its messages and output have
+ * been received.
+ */
 function waitForExit(child: ChildProcess): Promise<string> {
   return new Promise((resolve) => {
     child.on('error', (error) => resolve(`could not be started (${error.message})`))

@@ -30,7 +30,7 @@ function exitWithParent(parentPid: number): void {
   new Worker(poll, { eval: true, execArgv: [] }).unref()
 }
 
-/** Sending fails only if the parent is gone. */
+/** Sends a message and ignores errors. Sending fails only if the parent has exited. */
 function send(message: WorkerMessage): void {
   process.send?.(message, undefined, undefined, () => undefined)
 }

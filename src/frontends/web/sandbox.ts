@@ -35,8 +35,8 @@ export function parseSandboxName(name: string): Sandbox | undefined {
 }
 
 /**
- * Returns the sandbox that a run specifies, or undefined for any other run, including a file that
- * is named like a sandbox.
+ * Returns the size and version of the sandbox that `RunSpec.scenarioName` names. Returns undefined
+ * for any other scenario, including a file that is named like a sandbox.
  */
 export const sandboxOf = ({ scenarioName, file }: RunSpec): Sandbox | undefined =>
   file === undefined ? parseSandboxName(scenarioName) : undefined

@@ -137,7 +137,9 @@ export function formatQuorum(group: readonly string[]): string {
   return `${running * 2 > count ? 'quorum' : 'no quorum'} (${running} of ${count})`
 }
 
-/** The size and version of the sandbox, or undefined if the current run is not one. */
+/**
+ * The size and version of the current sandbox, or undefined if the current run is not a sandbox.
+ */
 export const sandbox = computed(() => sandboxOf(runSpec.value))
 
 /** Whether any file has been edited or opened in the page. Links cannot carry files. */

@@ -16,7 +16,9 @@ export interface BugsOptions {
 }
 
 interface BugSettings {
-  /** The `Date.now()` after which no run starts. Null without a time limit. */
+  /**
+   * The real time, as a `Date.now()` value, after which no run starts. Null without a time limit.
+   */
   readonly deadline: number | null
 }
 

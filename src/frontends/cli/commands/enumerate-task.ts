@@ -12,7 +12,9 @@ import type { TaskKind, TaskPool } from '../worker-pool.ts'
 export interface EnumerateSettings {
   readonly scenario: Scenario
   readonly options: Omit<ScenarioEnumerationOptions, 'shard' | 'onProgress' | 'shouldStop'>
-  /** The `Date.now()` after which no run starts. Null without a time limit. */
+  /**
+   * The real time, as a `Date.now()` value, after which no run starts. Null without a time limit.
+   */
   readonly deadline: number | null
 }
 
@@ -49,13 +51,13 @@ export async function enumerateInPool(
       }),
     ),
   )
-  // Every shard reports a scenario that fails without any fault.
-  const unfit = results.find(({ findings }) => findings[0]?.faults.length === 0)
+  // If the scenario fails without any fault, every shard reports that failure. Keep one copy.
+  const failsWithoutFaults = results.find(({ findings }) => findings[0]?.faults.length === 0)
   return {
     ...addUp(results),
     steps: results[0]?.steps ?? 0,
     isComplete: results.every(({ isComplete }) => isComplete),
-    findings: unfit?.findings ?? results.flatMap(({ findings }) => findings),
+    findings: failsWithoutFaults?.findings ?? results.flatMap(({ findings }) => findings),
   }
 }
 

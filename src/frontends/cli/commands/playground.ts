@@ -55,7 +55,8 @@ export async function playgroundCommand(
     return 0
   }
   const server = createServer(({ url, headers }, response) => {
-    // Reject any Host but loopback, or a web site could read the scenario through DNS rebinding.
+    // Accept only a loopback Host header. Otherwise a web site could read the scenario through DNS
+    // rebinding.
     const status = !isLoopbackAddress(headers.host ?? '') ? 403 : url === '/' ? 200 : 404
     response.writeHead(status, { 'Content-Type': 'text/html; charset=utf-8' })
     response.end(status === 200 ? html : '')

@@ -59,8 +59,9 @@ export function shimFetch(): void {
 }
 
 /**
- * Saves the global dispatcher. Returns a function that restores it and, if `setGlobalDispatcher`
- * has been called in between, assigns the new dispatcher to the given process only.
+ * Keeps `setGlobalDispatcher` from affecting other processes. Call this before a process's task,
+ * and call the returned function after the task. If the task replaced the global dispatcher, the
+ * returned function assigns the replacement to that process and restores the original.
  */
 export function watchGlobalDispatcher(): (process: AppProcess) => void {
   const shared: Dispatcher = Reflect.get(mainGlobal, GLOBAL_DISPATCHER)
