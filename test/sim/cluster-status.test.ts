@@ -77,6 +77,16 @@ describe('clusterStatus', () => {
     })
   })
 
+  test('takes identically configured single members for separate clusters', () => {
+    const first = member('m1', { members: listOf('m1') })
+    const second = { view: { ...first.view } }
+
+    expect(clusterStatus([first, second])).toMatchObject({
+      leader: first,
+      notFollowing: [second],
+    })
+  })
+
   test('does not take a deposed leader for the leader, even if it has more followers', () => {
     const successor = member('m3', { role: 'leader', leader: 'm3', term: 3 })
 

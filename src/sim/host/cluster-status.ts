@@ -79,13 +79,15 @@ export function clusterStatus<M extends Member>(members: readonly M[]): ClusterS
 }
 
 /**
- * Terms are comparable only within one cluster. The cluster ID is not enough to tell clusters apart,
- * because `--force-new-cluster` keeps it, so a rival must also have the leader on its member list.
+ * Terms are comparable only within one cluster, and the cluster ID is not enough to tell clusters
+ * apart: `--force-new-cluster` keeps the ID, and machines with identical flags compute the same one.
+ * So a rival must also have another name, and have the leader on its member list.
  */
 function leadsItsCluster(member: Member, members: readonly Member[]): boolean {
   const { role, clusterId, name } = member.view
   if (role !== 'leader') return false
-  const isRival = ({ view }: Member): boolean => view.clusterId === clusterId && lists(view, name)
+  const isRival = ({ view }: Member): boolean =>
+    view.clusterId === clusterId && view.name !== name && lists(view, name)
   return findLeader(members.filter((other) => other === member || isRival(other))) === member
 }
 

@@ -32,6 +32,7 @@ import type { SimTime } from '../../../base/time.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { putRequest } from '../../../etcd/client/v2-requests.ts'
+import { type ClusterStatus, clusterStatus, findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
 import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
@@ -182,8 +183,9 @@ function inspect(simulation: Simulation, facts: RunFacts, groups: Health['cluste
     const members = running.filter(
       ({ machine }) => group.includes(machine) && !facts.down.has(machine),
     )
-    const leader = findLeader(members)
-    const strangers = (leader?.members ?? [])
+    const status = clusterStatus(members)
+    const leader = status.leader?.view
+    const strangers = status.missing
       .filter(({ name }) => !members.some(({ view }) => view.name === name))
       .filter(({ peerUrl }) => findMachineByUrl(facts, peerUrl) === undefined)
       .filter(({ name }) => !facts.starts.some(({ config }) => config.name === name))
@@ -193,23 +195,12 @@ function inspect(simulation: Simulation, facts: RunFacts, groups: Health['cluste
       const kinds =
         views.length === 0
           ? [classifyAbsence(facts, machine, leader)]
-          : views.map(({ view }) => classifyMember(facts, machine, view, leader))
+          : views.map((member) => classifyMember(facts, member, status))
       return kinds.flatMap((kind) => (kind === undefined ? [] : [{ kind, machine }]))
     })
     return [...own, ...strangers]
   })
   return { clusters, problems }
-}
-
-/** Returns the leader that the most members follow. */
-function findLeader(members: readonly RunningMember[]): MemberView | undefined {
-  const followers = (leader: MemberView): number =>
-    members.filter(({ view }) => view.clusterId === leader.clusterId && view.leader === leader.name)
-      .length
-  return members
-    .map(({ view }) => view)
-    .filter(({ role }) => role === 'leader')
-    .toSorted((a, b) => followers(b) - followers(a) || b.term - a.term)[0]
 }
 
 function classifyAbsence(
@@ -233,16 +224,16 @@ function classifyAbsence(
 
 function classifyMember(
   facts: RunFacts,
-  machine: string,
-  view: MemberView,
-  leader: MemberView | undefined,
+  member: RunningMember,
+  status: ClusterStatus<RunningMember>,
 ): HealthProblem['kind'] | undefined {
+  const { machine, view } = member
+  const leader = status.leader?.view
   if (leader === undefined || view.leader === '') return 'no-leader'
-  const isListed = leader.members.some(({ name }) => name === view.name)
   const isOtherLeader = view.role === 'leader' && view !== leader
   if (view.clusterId !== null && view.clusterId !== leader.clusterId) return 'separate-cluster'
   if (isOtherLeader && view.members.length === 1) return 'separate-cluster'
-  if (isOtherLeader || view.leader !== leader.name || !isListed) return 'lagging'
+  if (!status.following.includes(member)) return 'lagging'
   if (view.isLearner) return 'learner'
   const hasPublished = view.members.some(
     ({ name, clientUrl }) => name === view.name && clientUrl !== '',
@@ -307,7 +298,7 @@ function probe(
       .members()
       .filter(({ machine }) => group.includes(machine) && !facts.down.has(machine))
   const before = members()
-  const leader = before.find(({ view }) => view.role === 'leader')
+  const leader = findLeader(before)
   const start = leader && runningEtcdOn(facts, leader.machine)
   if (leader === undefined || start === undefined) return []
   const call = { id: 'fix:probe', from: start.machine }
