@@ -28,6 +28,8 @@ const GROUPS = {
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
+/** The folders of `harness/run` that build on the engine instead of being part of it. */
+const ABOVE_ENGINE = '^src/harness/run/(fixes|view)/'
 
 const anyOf = (names) => `(${names.join('|')})`
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to })
@@ -90,6 +92,16 @@ module.exports = {
     ),
     // The engine runs any scenario, without knowing where the scenario came from.
     forbid('engine-knows-no-fuzzer', { path: '^src/harness/run/' }, { path: '^src/harness/fuzz/' }),
+    // Diagnosis is loaded only when a run needs it: see `Diagnoser` in run/simulation.ts.
+    forbid(
+      'engine-knows-no-diagnosis',
+      { path: '^src/harness/(scenario|fuzz|run)/', pathNot: ABOVE_ENGINE },
+      {
+        path: ['^src/analysis/diagnosis/', ABOVE_ENGINE],
+        pathNot: '^src/analysis/diagnosis/names\\.ts$',
+        dependencyTypesNot: ['type-only'],
+      },
+    ),
     // A checker that ran the code it checks could not find an error that all members share.
     forbid(
       'models-are-independent',

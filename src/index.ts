@@ -10,8 +10,10 @@
  * @module etcdsim
  */
 
+import { enableDiagnosis } from './harness/run/fixes/enable-diagnosis.ts'
+
 export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
-export type { HealthProblem } from './analysis/diagnosis/facts/facts.ts'
+export type { Health, HealthProblem } from './analysis/diagnosis/facts/facts.ts'
 export type { AdviceFix, EditFix, Fix, RunbookFix } from './analysis/diagnosis/fixes/fix.ts'
 export type {
   CheckerEvent,
@@ -70,7 +72,6 @@ export {
 export { checkDeterminism, type DeterminismResult } from './harness/run/determinism-check.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure } from './harness/run/failure.ts'
-export type { Health } from './harness/run/fixes/health.ts'
 export type { MemberUrls } from './harness/run/member-names.ts'
 export {
   type Run,
@@ -159,3 +160,6 @@ export type { MachineView, OpenPort, RunningMember } from './world/runtime/view.
 export type { EventKind, RunListener, TraceRecordOf } from './world/trace/emitter.ts'
 export type { IdlePeriod, Packet, PacketLevel, PacketLog } from './world/trace/packets.ts'
 export type { Trace } from './world/trace/trace-store.ts'
+
+// The library is synchronous, so it cannot load diagnosis on demand as the CLI does.
+enableDiagnosis()

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { Command, type Option } from 'commander'
 import { parse } from 'yaml'
-import { DIAGNOSIS_NAMES } from '../../src/analysis/diagnosis/registry.ts'
+import { DIAGNOSIS_NAMES } from '../../src/analysis/diagnosis/names.ts'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
 import { defineCommands } from '../../src/frontends/cli/command-definitions.ts'
 import { createTerminal } from '../../src/frontends/cli/terminal.ts'

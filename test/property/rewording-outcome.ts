@@ -1,8 +1,11 @@
+import { enableDiagnosis } from '../../src/harness/run/fixes/enable-diagnosis.ts'
 import { diagnoseAndVerify } from '../../src/harness/run/fixes/verified-diagnoses.ts'
 import { evaluateRun } from '../../src/harness/run/run.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import { explainFirstFailure } from '../../src/harness/run/view/violation-timeline.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
+
+enableDiagnosis()
 
 /**
  * Runs a scenario and returns `facts`, which must not depend on the wording of our messages, and

@@ -82,7 +82,6 @@ import { lostDisk } from './rules/storage/lost-disk.ts'
 import { sharedDataDir } from './rules/storage/shared-data-dir.ts'
 import { slowDisk } from './rules/storage/slow-disk.ts'
 import { wrongDataDir } from './rules/storage/wrong-data-dir.ts'
-import { unexplained } from './rules/unexplained.ts'
 
 /** Every diagnosis rule. If two findings rank equally, the one from the earlier rule is reported. */
 export const RULES: readonly DiagnosisRule[] = [
@@ -158,8 +157,3 @@ export const RULES: readonly DiagnosisRule[] = [
   lifetime,
   outOfSync,
 ]
-
-/** The names that a scenario can expect as a diagnosis, sorted. */
-export const DIAGNOSIS_NAMES: readonly string[] = [
-  ...new Set([...RULES, unexplained].flatMap(({ names }) => names)),
-].sort()

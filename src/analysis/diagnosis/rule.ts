@@ -1,12 +1,13 @@
 import { assert } from '../../base/assert.ts'
 import type { Fact, RunFacts } from './facts/facts.ts'
 import type { ProposedFix } from './fixes/fix.ts'
+import type { DiagnosisName } from './names.ts'
 import type { Symptom } from './symptom.ts'
 
 /** One kind of problem: its names, how to detect it and how to fix it. */
 export interface DiagnosisRule {
   /** Every name that the rule's findings can have. Scenario files refer to diagnoses by these names. */
-  readonly names: readonly string[]
+  readonly names: readonly DiagnosisName[]
   /** Whether the rule can return notes (`Finding.isNote`). Other rules do not run when there are no symptoms. */
   readonly hasNotes?: boolean
   /** Returns the possible causes. The engine reports only those that best explain the symptoms. */
@@ -73,6 +74,9 @@ export function runRule(
 ): readonly Finding[] {
   const findings = rule.detect(facts, symptoms)
   for (const { name } of findings)
-    assert(rule.names.includes(name), `the rule must list "${name}" in its names`)
+    assert(
+      rule.names.some((listed) => listed === name),
+      `the rule must list "${name}" in its names`,
+    )
   return findings
 }

@@ -8,6 +8,7 @@ import type { FuzzOptions, Scenario } from '../../harness/scenario/scenario.ts'
 import type { LoadedScenario } from '../../load-scenario.ts'
 import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../../package.ts'
 import { toPortablePath } from '../../platform.ts'
+import { loadDiagnosisIfAsserted } from './load-diagnosis.ts'
 import { pathKind } from './path-kind.ts'
 
 /** A resolved scenario argument. */
@@ -31,7 +32,9 @@ export async function loadResolvedFile({
     return { scenario: generate('1'), warnings: [], includedFiles: new Map() }
   }
   const { loadScenarioWithWarnings } = await import('../../load-scenario.ts')
-  return loadScenarioWithWarnings(path, displayName)
+  const loaded = loadScenarioWithWarnings(path, displayName)
+  await loadDiagnosisIfAsserted(loaded.scenario)
+  return loaded
 }
 
 /** Returns the scenario to run with a seed. */
@@ -42,6 +45,8 @@ export type ScenarioSource = (seed: string) => Scenario
  * whereas the fuzzer generates a different scenario for each seed.
  */
 export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSource> {
+  // A worker process receives its scenarios already parsed.
+  await loadDiagnosisIfAsserted(scenario)
   return scenario.fuzz === undefined ? () => scenario : await loadFuzzer(scenario.fuzz)
 }
 

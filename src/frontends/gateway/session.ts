@@ -1,4 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
+import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
@@ -138,6 +139,7 @@ export class Session {
   }
 
   private startSimulation(): Simulation {
+    enableDiagnosis()
     const endless = { ...this.scenario, endsAt: NEVER_ENDS }
     const { isRecording } = this.options
     return Simulation.start(endless, { retainEvents: RETAINED_EVENTS, keepSteps: isRecording })

@@ -4,6 +4,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import type { Micros } from '../../base/time.ts'
 import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../base/version.ts'
+import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -248,6 +249,7 @@ function startSimulation(cluster: number | Scenario, options: WorldOptions): Sim
     const bootAt = bootTimes[index]
     return bootAt === undefined ? machine : { ...machine, bootAt: toMicros(bootAt, 'boot time') }
   })
+  enableDiagnosis()
   return Simulation.start(withAppHosts({ ...scenario, machines }, hosts), {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),

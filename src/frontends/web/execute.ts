@@ -1,6 +1,7 @@
 import { firstDivergence } from '../../analysis/render/divergence.ts'
 import { SimError } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
+import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { evaluateRun, type Run, toVerdict } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
@@ -28,6 +29,7 @@ export interface Execution {
  * @throws {SimError} all codes of `buildScenario` and `readSavedRun`.
  */
 export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = false): Execution {
+  enableDiagnosis()
   const { faults, edits, seed } = spec
   const isChanged = faults.length > 0 || seed !== undefined || Object.keys(edits).length > 0
   const saved = isChanged ? undefined : readSavedRun(spec)

@@ -6,10 +6,12 @@
 // time-control.ts advances virtual time, and recording.ts turns external actions back into a
 // scenario. failure.ts describes why a run failed, and totals.ts how much it checked.
 //
-// assertions/ evaluates single assertions, fixes/ verifies suggested fixes on forks of a run, and
-// view/ renders and exports runs. saved-run.ts rebuilds a `Run` from a trace file.
+// assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file.
+// Two folders build on the engine: view/ renders runs, and fixes/ checks health and verifies fixes
+// on forks of a run. The engine reaches the latter only through `Diagnoser`.
 
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
+import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import {
   bindNarration,
@@ -35,9 +37,7 @@ import {
   listExpectedViolations,
   type RunFailure,
 } from './failure.ts'
-import { assessHealth, type Health } from './fixes/health.ts'
-import { diagnoseAndVerify } from './fixes/verified-diagnoses.ts'
-import { Simulation } from './simulation.ts'
+import { getDiagnoser, Simulation } from './simulation.ts'
 import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
 import { countChecks, listWarnings, type RunTotals } from './totals.ts'
 
@@ -137,8 +137,7 @@ export type Verdict =
  * @example
  * ```ts
  * import { runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
+ *  *
  * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'), { seed: 'another' })
  * if (run.verdict.kind === 'failed') throw new Error(run.verdict.reasons.join('\n'))
  * ```
@@ -179,9 +178,9 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
       if (diagnoses === undefined) diagnoses = snapshot.diagnoses()
       return diagnoses
     },
-    health: () => (snapshot.isTraceComplete ? assessHealth(snapshot) : null),
+    health: () => (snapshot.isTraceComplete ? getDiagnoser().assessHealth(snapshot) : null),
     verifyFixes() {
-      verified ??= snapshot.isTraceComplete ? diagnoseAndVerify(snapshot) : []
+      verified ??= snapshot.isTraceComplete ? getDiagnoser().diagnoseAndVerify(snapshot) : []
       return verified
     },
     verdict: toVerdict(failures),

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { diagnose } from '../../analysis/diagnosis/diagnosis.ts'
+import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import { INVARIANT_NAMES, startChecks } from '../../analysis/invariants/registry.ts'
 import { bindNarration, type NarrationStep } from '../../analysis/render/narration.ts'
@@ -12,10 +12,10 @@ import { readTrace } from '../../world/trace/ndjson-reader.ts'
 import { TraceStore } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { SerializedScenario } from '../scenario/serialize.ts'
-import { createDiagnosisContext } from './diagnosis-context.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { RunFailure } from './failure.ts'
 import { formatReproCommand, type Run, toVerdict } from './run.ts'
+import { getDiagnoser } from './simulation.ts'
 import { countChecks } from './totals.ts'
 
 /** The scenario as `serializeTrace` stores it in the trace header. */
@@ -106,8 +106,16 @@ export function parseSavedRun(text: string, file: string): SavedRun {
   // Transient events are not in the trace, so rechecking can report false violations. Keep those of
   // invariants that failed in the original run.
   const violations = checker.violations.filter(({ invariant }) => violated.has(invariant))
-  const context = createDiagnosisContext({ scenario, now: at, violations: () => violations })
-  const diagnoses = diagnose([...trace.unrepeated()], context)
+  let diagnoses: readonly Diagnosis[] | undefined
+  const diagnoseOnce = (): readonly Diagnosis[] => {
+    diagnoses ??= getDiagnoser().diagnose({
+      scenario,
+      now: at,
+      trace,
+      violations: () => violations,
+    })
+    return diagnoses
+  }
   return {
     scenario,
     seed: header.seed,
@@ -122,9 +130,11 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     })),
     violations,
     expectations: footer.verdicts.flatMap(toExpectationResults),
-    diagnoses,
+    get diagnoses() {
+      return diagnoseOnce()
+    },
     // There is no simulation on which to verify fixes.
-    verifyFixes: () => diagnoses,
+    verifyFixes: diagnoseOnce,
     health: () => null,
     narration: bindNarration(scenario.narration, trace),
     registry: null,

@@ -1,9 +1,11 @@
-import { type Diagnosis, diagnose } from '../../analysis/diagnosis/diagnosis.ts'
+import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
+import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { startChecks } from '../../analysis/invariants/registry.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
+import { assertDefined } from '../../base/assert.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
@@ -34,7 +36,6 @@ import { type Trace, TraceStore } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { compile, createWorldExtensions } from './compile.ts'
-import { createDiagnosisContext } from './diagnosis-context.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
@@ -339,9 +340,7 @@ export class Simulation implements RunView {
    * nothing is wrong; null if the start of the trace was discarded.
    */
   diagnoses(): readonly Diagnosis[] | null {
-    return this.isTraceComplete
-      ? diagnose([...this.trace.unrepeated()], createDiagnosisContext(this))
-      : null
+    return this.isTraceComplete ? getDiagnoser().diagnose(this) : null
   }
 
   /** Returns the results of the expectations. Those still pending count as failed. */
@@ -480,3 +479,29 @@ export class Simulation implements RunView {
     return new Simulation({ scenario, options: { ...options, seed }, ...copies }, this)
   }
 }
+
+/**
+ * The engine's only connection to diagnosis: functions of a run whose trace is complete. None of
+ * them advances the simulation.
+ *
+ * Diagnosis is large and most runs do not need it, so the engine does not import it. A front end
+ * calls `enableDiagnosis` (fixes/enable-diagnosis.ts) before it runs a scenario with a `diagnosis`
+ * assertion or asks for a run's diagnoses or health.
+ */
+export interface Diagnoser {
+  /** Needs only the parts of a simulation that a saved run also has. */
+  readonly diagnose: (
+    run: Pick<Simulation, 'scenario' | 'now' | 'trace' | 'violations'>,
+  ) => readonly Diagnosis[]
+  readonly diagnoseAndVerify: (simulation: Simulation) => readonly Diagnosis[]
+  readonly assessHealth: (simulation: Simulation) => Health
+}
+
+let diagnoser: Diagnoser | undefined
+
+export function setDiagnoser(implementation: Diagnoser): void {
+  diagnoser = implementation
+}
+
+export const getDiagnoser = (): Diagnoser =>
+  assertDefined(diagnoser, 'the front end has called enableDiagnosis')

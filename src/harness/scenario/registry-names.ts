@@ -1,4 +1,4 @@
-import { DIAGNOSIS_NAMES } from '../../analysis/diagnosis/registry.ts'
+import { DIAGNOSIS_NAMES } from '../../analysis/diagnosis/names.ts'
 import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
 import type { RegistryNames } from './resolve/context.ts'

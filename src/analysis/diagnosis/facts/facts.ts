@@ -268,3 +268,13 @@ export interface RunFacts extends DiagnosisContext {
   /** Each machine's first warning about a slow disk or an overloaded CPU. */
   readonly overloaded: ReadonlyMap<string, Fact>
 }
+
+/** The result of checking a cluster. */
+export interface Health {
+  /** True if there is exactly one cluster and `problems` is empty. */
+  readonly isHealthy: boolean
+  /** The machines of each intended cluster. Removed members and proxies are left out. */
+  readonly clusters: readonly (readonly string[])[]
+  /** What is wrong, at most one problem for each machine. */
+  readonly problems: readonly HealthProblem[]
+}

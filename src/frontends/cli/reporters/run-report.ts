@@ -9,6 +9,7 @@ import type { Run } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import { explainFirstFailure } from '../../../harness/run/view/violation-timeline.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
+import { loadDiagnosis } from '../load-diagnosis.ts'
 import { formatSeedList } from '../seed-range.ts'
 
 /** The result of one run. Plain JSON data, so that a worker process can send it. */
@@ -80,7 +81,12 @@ export interface RunReportInputs {
   readonly needsTraceHash: boolean
 }
 
-export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
+async function describeCauses(run: Run): Promise<readonly (readonly string[])[]> {
+  await loadDiagnosis()
+  return run.verifyFixes().map(formatDiagnosis)
+}
+
+export async function createRunReport(run: Run, inputs: RunReportInputs): Promise<RunReport> {
   const { scenario, seed, end, fingerprint, verdict, reproCommand, trace } = run
   const { determinism, comparison, seconds, needsTraceHash } = inputs
   const details = determinism === null ? [] : formatNondeterminism(determinism)
@@ -89,7 +95,7 @@ export function createRunReport(run: Run, inputs: RunReportInputs): RunReport {
   const runReasons = [...failures, ...remarks]
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const isExpected = outcome === 'expected-failure' || knownBug !== undefined
-  const diagnoses = reasons.length === 0 || isExpected ? [] : run.verifyFixes().map(formatDiagnosis)
+  const diagnoses = reasons.length === 0 || isExpected ? [] : await describeCauses(run)
   const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
   const timelineLines =
     timeline.length === 0

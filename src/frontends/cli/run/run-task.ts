@@ -57,7 +57,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunTaskResul
     const startedAt = performance.now()
     const run = runScenario(source(task.seed), options)
     const seconds = (performance.now() - startedAt) / 1000
-    const report = createRunReport(run, {
+    const report = await createRunReport(run, {
       determinism: settings.checkDeterminism ? checkDeterminism(run, options) : null,
       comparison: baseline?.compare(run) ?? null,
       seconds,

@@ -3,7 +3,12 @@
 // The absence of known symptoms proves nothing, so this looks at the members themselves: they must
 // agree on a cluster ID and a leader, apply a new write, and then hold the same data.
 
-import type { EtcdStart, HealthProblem, RunFacts } from '../../../analysis/diagnosis/facts/facts.ts'
+import type {
+  EtcdStart,
+  Health,
+  HealthProblem,
+  RunFacts,
+} from '../../../analysis/diagnosis/facts/facts.ts'
 import { flagValue } from '../../../analysis/diagnosis/facts/flags.ts'
 import {
   findIntendedClusters,
@@ -38,16 +43,6 @@ import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
 import { collectFacts, type HealthOptions } from './facts.ts'
 import { findUnreadableKeys, holds, PROBE_KEY, pollUntil, surveyDisks } from './survey.ts'
-
-/** The result of checking a cluster. */
-export interface Health {
-  /** True if there is exactly one cluster and `problems` is empty. */
-  readonly isHealthy: boolean
-  /** The machines of each intended cluster. Removed members and proxies are left out. */
-  readonly clusters: readonly (readonly string[])[]
-  /** What is wrong, at most one problem for each machine. */
-  readonly problems: readonly HealthProblem[]
-}
 
 /**
  * Checks the cluster of a simulation, on a fork. A cluster that is still starting or electing a

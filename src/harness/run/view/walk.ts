@@ -18,6 +18,7 @@ import {
 } from '../../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
 import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
+import { enableDiagnosis } from '../fixes/enable-diagnosis.ts'
 import { formatHealth } from '../fixes/health.ts'
 import type { Run } from '../run.ts'
 import { explainFirstFailure } from './violation-timeline.ts'
@@ -29,9 +30,8 @@ import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
  *
  * @example
  * ```ts
- * import { renderWalkthrough, runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
+ * import { renderWalkthrough } from 'etcdsim'
+ *  *
  * const run = runScenario(loadScenario('scenarios/stale-token.yaml'))
  * const text = renderWalkthrough(run, { width: 100, explain: true }).join('\n')
  * ```
@@ -51,6 +51,7 @@ export function renderWalkthroughSections(
 function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
   const isExplained = options.explain === true
+  enableDiagnosis()
   const diagnoses = isExplained ? run.verifyFixes() : (run.diagnoses ?? [])
   const health =
     isExplained && diagnoses.length === 0 && scenario.narration.steps.length === 0
