@@ -21,18 +21,32 @@ function choosePropertySeed(): string {
   throw new Error(`ETCDSIM_PROPERTY_SEED must be an integer or "random", not "${requested}".`)
 }
 
+/** Reads `ETCDSIM_PROPERTY_SCALE`: the factor by which `propertyRuns` multiplies run counts. */
+function choosePropertyScale(isLong: boolean): string {
+  const requested = process.env.ETCDSIM_PROPERTY_SCALE ?? (isLong ? '1' : '0.1')
+  if (Number(requested) > 0) return requested
+  throw new Error(`ETCDSIM_PROPERTY_SCALE must be a positive number, not "${requested}".`)
+}
+
 export default defineConfig(({ mode }) => {
   const isLong = mode === 'long'
   const seed = choosePropertySeed()
+  const scale = choosePropertyScale(isLong)
   if (isLong || seed !== DEFAULT_PROPERTY_SEED) {
-    console.error(`Property tests use ETCDSIM_PROPERTY_SEED=${seed}`)
+    console.error(
+      `Property tests use ETCDSIM_PROPERTY_SEED=${seed} ETCDSIM_PROPERTY_SCALE=${scale}`,
+    )
   }
   return {
     test: {
       root: fileURLToPath(new URL('..', import.meta.url)),
       include: ['test/**/*.test.ts'],
       exclude: isLong ? OTHER_SUITES : [...OTHER_SUITES, ...LONG_ONLY],
-      env: { ETCDSIM_SUITE: isLong ? 'long' : 'default', ETCDSIM_PROPERTY_SEED: seed },
+      env: {
+        ETCDSIM_SUITE: isLong ? 'long' : 'default',
+        ETCDSIM_PROPERTY_SEED: seed,
+        ETCDSIM_PROPERTY_SCALE: scale,
+      },
       globalSetup: ['test/support/temporary-folder.ts'],
       setupFiles: ['test/support/setup.ts'],
       testTimeout: 600_000,

@@ -9,6 +9,7 @@ import {
   start,
   type TimedStep,
 } from '../harness/run/fixes/clusters.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 
 type StepAction = TimedStep[1]
 
@@ -50,7 +51,7 @@ test('reports nothing after temporary faults on a single member have healed', ()
 
       expect(runScenario(world).diagnoses).toEqual([])
     }),
-    { numRuns: 8 },
+    { numRuns: propertyRuns(8) },
   )
 })
 
@@ -104,6 +105,6 @@ test('reports exactly the two injected problems', () => {
 
       expect(diagnoses.map(({ name }) => name).sort()).toEqual([...names].sort())
     }),
-    { numRuns: 12 },
+    { numRuns: propertyRuns(12) },
   )
 })

@@ -1,11 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ms } from '../../src/base/time.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 import { requestSequence, resolveIndexes } from './etcd-34-arbitraries.ts'
 import { forkCluster, MACHINES, type MachineName, type V2Response } from './etcd-34-cluster.ts'
 
 /** One tenth of the number of runs in `etcd-34.test.ts`. */
-const RUNS = Math.ceil(Number(process.env.ETCDSIM_PROPERTY_RUNS ?? 5000) / 10)
+const RUNS = propertyRuns(500)
 /** The duration depends on RUNS, and the test never waits for real time. */
 const NO_TIMEOUT = { timeout: 0 }
 

@@ -2,14 +2,15 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkV2Linearizability } from '../../src/analysis/linearizability/v2-checker.ts'
 import { ms } from '../../src/base/time.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 import { faultSchedule, resolveIndexes } from './etcd-34-arbitraries.ts'
 import { forkCluster, MACHINES, type SmallCluster } from './etcd-34-cluster.ts'
 
 /**
- * Number of fault schedules. For a long search, set `ETCDSIM_PROPERTY_RUNS=1000000` and an
+ * Number of fault schedules. For a long search, set `ETCDSIM_PROPERTY_SCALE=200` and an
  * `ETCDSIM_PROPERTY_SEED`. fast-check prints the seed and path of any counterexample.
  */
-const RUNS = Number(process.env.ETCDSIM_PROPERTY_RUNS ?? 5000)
+const RUNS = propertyRuns(5000)
 /** The duration depends on RUNS, and the test never waits for real time. */
 const NO_TIMEOUT = { timeout: 0 }
 

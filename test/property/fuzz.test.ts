@@ -4,6 +4,7 @@ import { ms, seconds } from '../../src/base/time.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/runtime/action.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3', 'm4'] as const
@@ -125,7 +126,7 @@ test('any fault schedule preserves the invariants and gives the same fingerprint
       expect(run.fingerprint).toBe(midway)
       expect(fork.fingerprint).toBe(rerun.fingerprint)
     }),
-    { numRuns: 60 },
+    { numRuns: propertyRuns(60) },
   )
 })
 
@@ -146,13 +147,13 @@ test('running members agree on a leader after network faults heal', () => {
       expect(leaders.size).toBe(1)
       expect([...leaders][0]).not.toBe('')
     }),
-    { numRuns: 40 },
+    { numRuns: propertyRuns(40) },
   )
 })
 
-test('staggered boots form a complete cluster without violations for 300 seeds', () => {
+test('staggered boots form a complete cluster without violations for any seed', () => {
   const staggeredBoots = createScenario('1', [0, 2000, 4000, 6000])
-  for (let seed = 1; seed <= 300; seed += 1) {
+  for (let seed = 1; seed <= propertyRuns(300); seed += 1) {
     const run = Simulation.start(staggeredBoots, { seed: String(seed) })
     run.runUntil(seconds(8))
     while (!allHaveLeader(run) && run.now < seconds(20)) run.runUntil(run.now + ms(500))

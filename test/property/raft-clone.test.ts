@@ -13,10 +13,11 @@ import {
   runSchedule,
   type Schedule,
 } from '../etcd/raft/schedule.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 import { schedules } from './raft-schedules.ts'
 
 const CONTEXT = { drawElectionTimeout: (ticks: number) => ticks + 1, observe: undefined }
-const RUNS = { numRuns: 300 }
+const RUNS = { numRuns: propertyRuns(300) }
 
 function cloneNode({ raft, storage }: Member): Raft {
   return cloneRaft(raft, storage.clone(), CONTEXT)

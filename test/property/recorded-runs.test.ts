@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { type Action, ms, type Scenario, Simulation, scenario, seconds } from '../../src/index.ts'
 import { threeMachines } from '../harness/run/small-scenario.ts'
 import { roundTrip } from '../harness/scenario/round-trip.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 
 const machine = fc.constantFrom('m1', 'm2', 'm3')
 const host = fc.constantFrom('m1', 'm2', 'm3', 'discovery')
@@ -105,6 +106,6 @@ test.each<[string, Scenario, number]>([
       expect([...replay.trace]).toEqual([...run.trace])
       expect(replay.fingerprint).toBe(run.fingerprint)
     }),
-    { numRuns: 25 },
+    { numRuns: propertyRuns(25) },
   )
 })

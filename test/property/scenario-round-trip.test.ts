@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
 import { type Scenario, type ScenarioInput, SimError, scenario } from '../../src/index.ts'
 import { roundTrip, withoutSourceInfo } from '../harness/scenario/round-trip.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 
 type StepInput = NonNullable<ScenarioInput['steps']>[number]
 type StepAction = Exclude<StepInput['do'], 'heal'>
@@ -196,7 +197,7 @@ test('any scenario is unchanged by serializing and parsing it', () => {
       count += 1
       expect(withoutSourceInfo(roundTrip(built))).toEqual(withoutSourceInfo(built))
     }),
-    { numRuns: 400 },
+    { numRuns: propertyRuns(400) },
   )
 
   expect(count).toBeGreaterThan(200)

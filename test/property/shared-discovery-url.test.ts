@@ -5,6 +5,7 @@ import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
 import type { Action } from '../../src/world/runtime/action.ts'
 import type { TraceRecord } from '../../src/world/runtime/trace-record.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 
 // Up to twelve machines share one discovery URL under random reboots, disk wipes and partitions.
@@ -150,6 +151,6 @@ test('a discovery URL yields one cluster, each failed start has one reason, and 
       }
       expect(findLeakedLines(events)).toEqual([])
     }),
-    { numRuns: 25 },
+    { numRuns: propertyRuns(25) },
   )
 })

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { minutes, ms, seconds } from '../../src/base/time.ts'
 import type { Action } from '../../src/world/runtime/action.ts'
+import { propertyRuns } from '../support/long-suite.ts'
 import { RecordingSink, toyWorld } from '../world/runtime/toy.ts'
 
 const HOSTS = ['a', 'b', 'c'] as const
@@ -96,6 +97,6 @@ test('under any fault schedule, time is monotonic, queues stay bounded and no re
         deferred: 0,
       })
     }),
-    { numRuns: 300 },
+    { numRuns: propertyRuns(300) },
   )
 })

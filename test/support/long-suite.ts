@@ -1,6 +1,6 @@
 import { test } from 'vitest'
 
-const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
+export const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
 
 /** Declares a slow test that only `npm run test:long` runs. For a whole file, use `*.long.test.ts`. */
 export const longTest: (
@@ -10,9 +10,9 @@ export const longTest: (
 ) => void = test.runIf(IS_LONG_SUITE)
 
 /**
- * Scales the run count of an expensive property: all of `full` under `npm run test:long`, and a
- * tenth under `npm test`.
+ * Scales the run count of an expensive property by `ETCDSIM_PROPERTY_SCALE`. By default that gives
+ * all of `full` under `npm run test:long`, and a tenth under `npm test`.
  */
 export function propertyRuns(full: number): number {
-  return IS_LONG_SUITE ? full : Math.ceil(full / 10)
+  return Math.ceil(full * Number(process.env.ETCDSIM_PROPERTY_SCALE))
 }

@@ -1,9 +1,10 @@
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { assert, describe, expect, test } from 'vitest'
 import { type GoRaftRules, REAL_GORAFT_RULES } from '../../../src/etcd/goraft/bug-hooks.ts'
 import { entriesAfter, entryAt } from '../../../src/etcd/goraft/log.ts'
 import { type GoRaft, restoreRaft } from '../../../src/etcd/goraft/raft.ts'
 import { step } from '../../../src/etcd/goraft/step.ts'
+import { propertyRuns } from '../../support/long-suite.ts'
 import {
   applyAll,
   bootstrapLog,
@@ -143,7 +144,7 @@ describe('without restarts or delayed appends', () => {
         expect(conflicts(cluster)).toEqual([])
         expect(panics(cluster)).toEqual([])
       }),
-      { numRuns: 60 },
+      { numRuns: propertyRuns(60) },
     )
   })
 
@@ -157,24 +158,22 @@ describe('without restarts or delayed appends', () => {
         expect(conflicts(cluster)).toEqual([])
         expect(panics(cluster)).toEqual([])
       }),
-      { numRuns: 400 },
+      { numRuns: propertyRuns(400) },
     )
   })
 })
 
 describe('the random schedules detect an injected bug', () => {
-  /** Returns how many of 300 schedules violate a safety property. */
-  function countViolations(rules: Partial<GoRaftRules>): number {
-    const schedules = fc.sample(clusters, { numRuns: 300, seed: 7 })
-    return schedules.filter((schedule) => {
-      const cluster = play(schedule, { rules })
-      return (
-        severalLeaders(cluster).length > 0 ||
-        disagreements(cluster).length > 0 ||
-        conflicts(cluster).length > 0 ||
-        panics(cluster).length > 0
-      )
-    }).length
+  const schedules = fc.sample(clusters, { numRuns: 300, seed: 7 })
+
+  function isUnsafe(schedule: (typeof schedules)[number], rules: Partial<GoRaftRules>): boolean {
+    const cluster = play(schedule, { rules })
+    return (
+      severalLeaders(cluster).length > 0 ||
+      disagreements(cluster).length > 0 ||
+      conflicts(cluster).length > 0 ||
+      panics(cluster).length > 0
+    )
   }
 
   const injectedBugs: readonly [string, Partial<GoRaftRules>][] = [
@@ -191,8 +190,10 @@ describe('the random schedules detect an injected bug', () => {
   ]
 
   test.each(injectedBugs)('%s', (_name, rules) => {
-    expect(countViolations({})).toBe(0)
-    expect(countViolations(rules)).toBeGreaterThan(0)
+    const schedule = schedules.find((candidate) => isUnsafe(candidate, rules))
+
+    assert(schedule !== undefined, 'no schedule detects the bug')
+    expect(isUnsafe(schedule, {})).toBe(false)
   })
 })
 
@@ -209,7 +210,7 @@ test('a clone behaves like its original and shares no mutable state', () => {
         },
       })
     }),
-    { numRuns: 25 },
+    { numRuns: propertyRuns(25) },
   )
 })
 

@@ -8,6 +8,7 @@ import type { WorldConfig } from '../../../../src/world/runtime/config.ts'
 import { World } from '../../../../src/world/runtime/world.ts'
 import { TraceStore } from '../../../../src/world/trace/trace-store.ts'
 import { IDLE_34 } from '../../../support/idle-34.ts'
+import { propertyRuns } from '../../../support/long-suite.ts'
 import { TOKEN, USER_DATA } from '../../../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
@@ -100,7 +101,7 @@ test.each([
         // Compare as a boolean, because diffing two whole traces would take minutes.
         expect(skipped === simulate(toWorldConfig(seed), schedule, times, true)).toBe(true)
       }),
-      { numRuns: 2 },
+      { numRuns: propertyRuns(2) },
     )
   },
   120_000,
