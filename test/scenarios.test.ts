@@ -7,12 +7,15 @@ import {
   runScenario,
   Simulation,
 } from '../src/node.ts'
+import { sampleCases } from './support/long-suite.ts'
 
 /** Extracts the parts of a run that must be equal between equivalent runs. */
 function comparableParts(run: Run) {
   const { fingerprint, end, expectations, violations, registry } = run
   return { fingerprint, end, expectations, violations, registry, events: [...run.trace] }
 }
+
+const FORKED_SCENARIOS = sampleCases(builtinScenarios())
 
 describe.each(builtinScenarios())('%s', (name) => {
   const scenario = loadScenario(`scenarios/${name}.yaml`, name)
@@ -37,18 +40,21 @@ describe.each(builtinScenarios())('%s', (name) => {
     await expect(`${transcript.join('\n')}\n`).toMatchFileSnapshot(`golden/${name}.txt`)
   })
 
-  test('gives the same result without a listener and when forked halfway', () => {
-    expect(received).toBe(run.trace.length)
-    const original = Simulation.start(scenario)
-    const start = original.runUntil(scenario.endsAt / 2)
-    const fork = original.fork()
+  test.runIf(FORKED_SCENARIOS.includes(name))(
+    'gives the same result without a listener and when forked halfway',
+    () => {
+      expect(received).toBe(run.trace.length)
+      const original = Simulation.start(scenario)
+      const start = original.runUntil(scenario.endsAt / 2)
+      const fork = original.fork()
 
-    for (const half of [fork, original]) {
-      const rest = half.runUntil(scenario.endsAt)
-      const end = { ...rest, events: start.events + rest.events }
-      expect(comparableParts(evaluateRun(half, end))).toEqual(comparableParts(run))
-    }
-  })
+      for (const half of [fork, original]) {
+        const rest = half.runUntil(scenario.endsAt)
+        const end = { ...rest, events: start.events + rest.events }
+        expect(comparableParts(evaluateRun(half, end))).toEqual(comparableParts(run))
+      }
+    },
+  )
 
   test('survives being sent to a worker process as JSON', () => {
     expect(JSON.parse(JSON.stringify(scenario))).toEqual(scenario)

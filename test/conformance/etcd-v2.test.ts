@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { sampleCases } from '../support/long-suite.ts'
 import { etcdV2 } from './etcd-v2/kind.ts'
 
 const FOLDER = new URL('../fixtures/etcd-v2/', import.meta.url)
@@ -10,7 +11,7 @@ const ALL = readdirSync(FOLDER)
   .sort()
 
 // A recorded value that no draw can produce throws, which also fails the test.
-test.each(ALL)('the simulation matches the etcd 3.4.23 recording %s', (name) => {
+test.each(sampleCases(ALL))('the simulation matches the etcd 3.4.23 recording %s', (name) => {
   const text = readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')
 
   expect(etcdV2.play(text, name)).toBeUndefined()

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { sampleCases } from '../support/long-suite.ts'
 import { v2Keys } from './v2-keys/kind.ts'
 
 const FOLDER = new URL('../fixtures/v2-keys/', import.meta.url)
@@ -7,7 +8,7 @@ const files = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
 const read = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
 
-test.each(files)('matches the recording %s', async (file) => {
+test.each(sampleCases(files))('matches the recording %s', async (file) => {
   expect(await v2Keys.play(read(file), file)).toBeUndefined()
 })
 

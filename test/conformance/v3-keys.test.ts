@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { sampleCases } from '../support/long-suite.ts'
 import { v3Keys } from './v3-keys/kind.ts'
 
 const FOLDER = new URL('../fixtures/v3-keys/', import.meta.url)
@@ -7,7 +8,7 @@ const files = readdirSync(FOLDER).filter((file) => file.endsWith('.json'))
 
 const read = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
 
-test.each(files)('matches the recording %s', (file) => {
+test.each(sampleCases(files))('matches the recording %s', (file) => {
   expect(v3Keys.play(read(file))).toBeUndefined()
 })
 

@@ -4,6 +4,7 @@ import { errorCodesIn } from '../../scripts/docs/error-codes.ts'
 import { EXAMPLES, REFERENCE_PAGES, requireEntries } from '../../scripts/docs/reference.ts'
 import { fieldsOf, fieldTable } from '../../scripts/docs/schema-tables.ts'
 import { parseScenario, runScenario, SimError } from '../../src/index.ts'
+import { sampleCases } from '../support/long-suite.ts'
 
 test.each(Object.entries(REFERENCE_PAGES))('docs/reference/%s is current', (file, generate) =>
   expect(generate()).toMatchFileSnapshot(`../../docs/reference/${file}`),
@@ -45,18 +46,21 @@ function problemsOf(text: string): readonly string[] {
   }
 }
 
-describe.each(Object.entries(EXAMPLES.steps))('the example of the step %s', (name, text) => {
-  test('passes', () => expect(problemsOf(text)).toEqual([]))
+describe.each(sampleCases(Object.entries(EXAMPLES.steps)))(
+  'the example of the step %s',
+  (name, text) => {
+    test('passes', () => expect(problemsOf(text)).toEqual([]))
 
-  test('does not pass without the step', () => {
-    const scenario: { steps: { do: object }[] } = parse(text)
-    const steps = scenario.steps.filter((step) => !(name in step.do))
+    test('does not pass without the step', () => {
+      const scenario: { steps: { do: object }[] } = parse(text)
+      const steps = scenario.steps.filter((step) => !(name in step.do))
 
-    expect(problemsOf(stringify({ ...scenario, steps }))).not.toEqual([])
-  })
-})
+      expect(problemsOf(stringify({ ...scenario, steps }))).not.toEqual([])
+    })
+  },
+)
 
-test.each(Object.entries({ ...EXAMPLES.assertions, ...EXAMPLES.operators }))(
+test.each(sampleCases(Object.entries({ ...EXAMPLES.assertions, ...EXAMPLES.operators })))(
   'the example of %s uses it and passes',
   (name, text) => {
     expect(parse(text).expect.flatMap(Object.keys)).toContain(name)

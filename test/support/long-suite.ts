@@ -1,6 +1,6 @@
 import { test } from 'vitest'
 
-export const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
+const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
 
 /** Declares a slow test that only `npm run test:long` runs. For a whole file, use `*.long.test.ts`. */
 export const longTest: (
@@ -8,6 +8,16 @@ export const longTest: (
   body: () => void | Promise<void>,
   timeoutMs?: number,
 ) => void = test.runIf(IS_LONG_SUITE)
+
+const SAMPLE_INTERVAL = 8
+
+/**
+ * Selects from many slow cases of one test: all of them under `npm run test:long`, and every eighth
+ * under `npm test`.
+ */
+export function sampleCases<T>(cases: readonly T[]): readonly T[] {
+  return IS_LONG_SUITE ? cases : cases.filter((_, index) => index % SAMPLE_INTERVAL === 0)
+}
 
 /**
  * Scales the run count of an expensive property by `ETCDSIM_PROPERTY_SCALE`. By default that gives

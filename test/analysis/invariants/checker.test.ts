@@ -3,6 +3,7 @@ import { causeChain } from '../../../src/analysis/invariants/causal-chain.ts'
 import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import { INVARIANT_NAMES } from '../../../src/analysis/invariants/registry.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
 import { appended, becameLeader, committed } from './raft-events.ts'
 
@@ -19,7 +20,7 @@ test('dispatches events to every subscribed invariant and counts what each check
   ])
 })
 
-test('checks transient events, and handles a day of SYNC entries in bounded memory', () => {
+longTest('checks transient events, and handles a day of SYNC entries in bounded memory', () => {
   const checker = new Checker()
   const envelope = { seq: 5, t: 0, machine: 'm1', cause: 0 }
   const day = 86_400 * 2

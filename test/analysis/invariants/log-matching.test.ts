@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { logMatching } from '../../../src/analysis/invariants/log-matching.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { appended, learnedClusterId, truncated } from './raft-events.ts'
 import { violationsOf } from './verdict.ts'
@@ -83,7 +84,7 @@ test('does not compare a restarted member by a truncation that never reached its
   expect(violationsOf(logMatching, run)).toEqual([])
 })
 
-test('accepts logs replicated from one leader, however far the followers lag', () => {
+longTest('accepts logs replicated from one leader, however far the followers lag', () => {
   const lag = fc.array(fc.tuple(fc.constantFrom('m2', 'm3'), fc.nat({ max: 40 })), {
     maxLength: 40,
   })

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>
 
@@ -17,7 +18,7 @@ const threeMembers = (steps: Steps, more: Partial<ScenarioInput> = {}) =>
 const eventsOf = (run: ReturnType<typeof runScenario>, kind: string) =>
   [...run.trace.of(new Set([kind]))].map(({ event }) => event)
 
-test('clients make the calls that need the result of an earlier one', () => {
+longTest('clients make the calls that need the result of an earlier one', () => {
   const mix = { kv: 2, lease: 4, lock: 1, election: 1, auth: 2 }
   const run = runScenario(
     threeMembers([{ at: '5s', do: { workload: { for: '2s', clients: 6, pause: '20ms', mix } } }]),

@@ -5,6 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { type Fault, simulate, type World } from '../../../src/frontends/testing/testing.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const SAVED_SCENARIO = '.etcdsim/two-clients.yaml'
 
@@ -114,7 +115,7 @@ test('a watch resumes on another member without missing events when its member s
   expect(received).toEqual(Array.from({ length: 25 }, (_, index) => index + 1))
 })
 
-test('a client notices that its member lost power only if keepalive is enabled', async () => {
+longTest('a client notices that its member lost power only if keepalive is enabled', async () => {
   const faults = ['m1', 'm2', 'm3'].map((machine, index) =>
     outage(machine, 'crash', 2 + 8 * index, 4),
   )
@@ -229,32 +230,36 @@ test('a client without options reaches the member on its own machine, in every w
   }
 })
 
-test('a failed test saves a scenario that replays its gRPC calls without the application', async () => {
-  const run = (): Promise<string> => {
-    let fingerprint = ''
-    const faults = [outage('leader', 'crash', 1, 4)]
-    const failing = simulate(3, { seed: 4, faults, name: 'two clients' }, async (world) => {
-      for (const machine of world.machines) {
-        world.start(machine, async () => {
-          const lease = new Etcd3({ hosts: world.endpoints }).lease(4)
-          await lease.put(machine).value('here')
-          const events = await world.v3(machine).watch('m', { prefix: true })
-          for await (const { key, type } of events) if (key !== machine && type === 'delete') break
-        })
-      }
-      await world.run('12s')
-      world.simulation.runUntil(world.simulation.now + 1)
-      fingerprint = world.simulation.fingerprint
-      throw new Error('Deliberate failure.')
-    })
-    return failing.catch((error: Error) => {
-      expect(error.message).toContain('npx etcdsim walk')
-      return fingerprint
-    })
-  }
+longTest(
+  'a failed test saves a scenario that replays its gRPC calls without the application',
+  async () => {
+    const run = (): Promise<string> => {
+      let fingerprint = ''
+      const faults = [outage('leader', 'crash', 1, 4)]
+      const failing = simulate(3, { seed: 4, faults, name: 'two clients' }, async (world) => {
+        for (const machine of world.machines) {
+          world.start(machine, async () => {
+            const lease = new Etcd3({ hosts: world.endpoints }).lease(4)
+            await lease.put(machine).value('here')
+            const events = await world.v3(machine).watch('m', { prefix: true })
+            for await (const { key, type } of events)
+              if (key !== machine && type === 'delete') break
+          })
+        }
+        await world.run('12s')
+        world.simulation.runUntil(world.simulation.now + 1)
+        fingerprint = world.simulation.fingerprint
+        throw new Error('Deliberate failure.')
+      })
+      return failing.catch((error: Error) => {
+        expect(error.message).toContain('npx etcdsim walk')
+        return fingerprint
+      })
+    }
 
-  const fingerprint = await run()
+    const fingerprint = await run()
 
-  expect(runScenario(loadScenario(SAVED_SCENARIO)).fingerprint).toBe(fingerprint)
-  expect(await run()).toBe(fingerprint)
-})
+    expect(runScenario(loadScenario(SAVED_SCENARIO)).fingerprint).toBe(fingerprint)
+    expect(await run()).toBe(fingerprint)
+  },
+)

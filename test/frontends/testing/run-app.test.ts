@@ -8,9 +8,10 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { faults } from '../../../src/frontends/testing/fast-check.ts'
 import { type App, type Fault, simulate } from '../../../src/frontends/testing/testing.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { runMixedApp } from './mixed-app.ts'
 
-test('concurrent application code is deterministic for the same seed and faults', async () => {
+longTest('concurrent application code is deterministic for the same seed and faults', async () => {
   const run = (seed: number, faults: readonly Fault[]) =>
     simulate(3, { seed, faults, etcdVersion: '3.4' }, async (world) => {
       const seen = await runMixedApp(world)

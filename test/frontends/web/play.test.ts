@@ -7,6 +7,7 @@ import { lintFile, type PlaygroundRun, play } from '../../../src/frontends/web/p
 import type { RunSpec } from '../../../src/frontends/web/run-spec.ts'
 import { exportRun } from '../../../src/frontends/web/save.ts'
 import { parseScenario, runScenario, serializeTrace } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const NAME = 'new-cluster'
 const CONFIG = 'user-data/new-cluster.cloud-config.yaml'
@@ -25,7 +26,7 @@ function playValid(spec: Partial<RunSpec>): PlaygroundRun {
 
 const POWER_CUT: Fault = { at: 12_000_000, action: 'crash', target: 'm1' }
 
-test('exports injected faults as a scenario with the same fingerprint and trace', () => {
+longTest('exports injected faults as a scenario with the same fingerprint and trace', () => {
   const faults: readonly Fault[] = [
     POWER_CUT,
     { at: 13_000_000, action: 'partition', target: 'm2~m3' },

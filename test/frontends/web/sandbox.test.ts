@@ -56,7 +56,7 @@ longTest(
   },
 )
 
-test('boots no machine if etcd refuses the new member, and asserts the refusal', () => {
+longTest('boots no machine if etcd refuses the new member, and asserts the refusal', () => {
   const spec = {
     scenarioName: 'sandbox',
     faults: session(['crash', 'm3'], ['add-member', 'm4~m1']),

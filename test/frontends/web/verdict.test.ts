@@ -88,7 +88,7 @@ test('shows a failed assertion at the response that it is about', () => {
   expect(result.passed).toEqual(['at: 19s, leader: any'])
 })
 
-test('saves the assertions, and delays those that follow a skipped week', () => {
+longTest('saves the assertions, and delays those that follow a skipped week', () => {
   const scenario = `${IDLE_MACHINE}expect: [{ at: 1ms, leader: none }, { at: 1s, leader: any }]`
   const faults = [{ at: 2000, action: 'skip-week', target: '' }] as const
   const { expectations } = runScenario(saveScenario({ edits: { scenario }, faults }))
@@ -106,7 +106,7 @@ describe('a trace', () => {
   const lines = [...serializeTrace(run, { version: '1.2.3' })]
   const trace = lines.join('\n')
 
-  test('opens on its own, with the original source line, and can be changed and saved', () => {
+  longTest('opens on its own, with the original source line, and can be changed and saved', () => {
     const { result, canRerun } = playValid({ trace })
     const faults = [{ at: 35_000_000, action: 'heal', target: '' }] as const
 

@@ -2,8 +2,9 @@ import { expect, test } from 'vitest'
 import { detectBug } from '../../../src/harness/explore/bug-detection.ts'
 import type { InjectedBug } from '../../../src/index.ts'
 import { findBugs } from '../../../src/world/bugs/registry.ts'
+import { longTest } from '../../support/long-suite.ts'
 
-test('a seed that also fails without the bug is not a find', () => {
+longTest('a seed that also fails without the bug is not a find', () => {
   const harmless: InjectedBug = {
     name: 'harmless',
     replaces: 'nothing',

@@ -3,10 +3,11 @@ import { bareCluster } from '../../../scripts/bench/users/cluster.ts'
 import { days, hours, minutes } from '../../../src/base/time.ts'
 import { Replay } from '../../../src/harness/run/replay.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const { scenario } = bareCluster(3)
 
-test('fast-forwarded events do not count towards maxEvents', () => {
+longTest('fast-forwarded events do not count towards maxEvents', () => {
   const run = Simulation.start(scenario)
 
   expect(run.runUntil(days(400), { maxEvents: 200_000 })).toMatchObject({ kind: 'time-reached' })
@@ -14,20 +15,24 @@ test('fast-forwarded events do not count towards maxEvents', () => {
   expect(run.eventCount).toBeGreaterThan(1_000_000_000)
 })
 
-test('retains the packets of idle periods only with packets: all, and otherwise lists the periods', () => {
-  const run = Simulation.start(scenario)
-  const complete = Simulation.start(scenario, { packets: 'all' })
+longTest(
+  'retains the packets of idle periods only with packets: all, and otherwise lists the periods',
+  () => {
+    const run = Simulation.start(scenario)
+    const complete = Simulation.start(scenario, { packets: 'all' })
 
-  run.runUntil(hours(1))
-  complete.runUntil(hours(1))
+    run.runUntil(hours(1))
+    complete.runUntil(hours(1))
 
-  expect(complete.fingerprint).toBe(run.fingerprint)
-  expect(complete.packets.idlePeriods).toEqual([])
-  const { idlePeriods } = run.packets
-  const isFastForwarded = (at: number) => idlePeriods.some(({ from, to }) => at > from && at <= to)
-  expect(idlePeriods.length).toBeGreaterThan(0)
-  expect([...run.packets]).toEqual([...complete.packets].filter(({ at }) => !isFastForwarded(at)))
-})
+    expect(complete.fingerprint).toBe(run.fingerprint)
+    expect(complete.packets.idlePeriods).toEqual([])
+    const { idlePeriods } = run.packets
+    const isFastForwarded = (at: number) =>
+      idlePeriods.some(({ from, to }) => at > from && at <= to)
+    expect(idlePeriods.length).toBeGreaterThan(0)
+    expect([...run.packets]).toEqual([...complete.packets].filter(({ at }) => !isFastForwarded(at)))
+  },
+)
 
 test('a replay can seek forwards by a month and back again', () => {
   const replay = new Replay(scenario)

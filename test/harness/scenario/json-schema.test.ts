@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { scenarioJsonSchema } from '../../../src/harness/scenario/schema.ts'
 import { builtinScenarios, parseScenario, scenario } from '../../../src/node.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 const validate = new Ajv2020({ strict: false, allErrors: true }).compile(scenarioJsonSchema())
 
@@ -15,7 +16,7 @@ function findInvalidPaths(yaml: string): readonly string[] {
   return [...new Set(paths)].sort()
 }
 
-test.each(builtinScenarios())('the JSON Schema accepts %s', (name) => {
+test.each(sampleCases(builtinScenarios()))('the JSON Schema accepts %s', (name) => {
   const file = new URL(`../../../scenarios/${name}.yaml`, import.meta.url)
 
   expect(findInvalidPaths(readFileSync(file, 'utf8'))).toEqual([])

@@ -1,16 +1,17 @@
 import { describe, expect, test } from 'vitest'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 import { builtinScenarios, loadScenario } from '../../../src/node.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
 describe('serializeScenario', () => {
-  test.each(builtinScenarios())('round-trips %s', (name) => {
+  test.each(sampleCases(builtinScenarios()))('round-trips %s', (name) => {
     const scenario = loadScenario(`scenarios/${name}.yaml`)
 
     expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
   })
 
-  test('moves thousands of steps to a steps file', () => {
+  longTest('moves thousands of steps to a steps file', () => {
     const scenario = loadScenario('scenarios/new-cluster.yaml')
     const steps = Array.from({ length: 20_000 }, (_, index) => ({
       at: index,
@@ -22,7 +23,7 @@ describe('serializeScenario', () => {
     expect(roundTrip(long).steps).toEqual(steps)
   })
 
-  test('keeps a scenario with hundreds of machines small enough to parse', () => {
+  longTest('keeps a scenario with hundreds of machines small enough to parse', () => {
     const scenario = loadScenario('scenarios/thirty-machines.yaml')
     const [machine] = scenario.machines
     const userData = `#cloud-config\n${'# filler\n'.repeat(400)}`

@@ -6,6 +6,7 @@ import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts
 import { DATASOURCES } from '../../../src/machine/cloudinit/datasource.ts'
 import { lintUserData } from '../../../src/machine/lint/lint.ts'
 import { decodeUserData, type Vector } from '../../conformance/cloud-config/vector.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { mutatedCloudConfig } from '../cloudinit/arbitrary-document.ts'
 import { EXAMPLE_CLOUD_CONFIG } from '../cloudinit/example-config.ts'
 
@@ -104,17 +105,20 @@ test('warns about each address variable if the datasource supplies no addresses'
   expect(codes).toEqual(['8 CLOUD_CONFIG_EMPTY_ADDRESS', '9 CLOUD_CONFIG_EMPTY_ADDRESS'])
 })
 
-test('reports an error for every rejected document, with issues in order and within the text', () => {
-  fc.assert(
-    fc.property(mutatedCloudConfig, (text) => {
-      const issues = lintUserData('user-data', text)
+longTest(
+  'reports an error for every rejected document, with issues in order and within the text',
+  () => {
+    fc.assert(
+      fc.property(mutatedCloudConfig, (text) => {
+        const issues = lintUserData('user-data', text)
 
-      const isRejected =
-        text.startsWith('#cloud-config\n') && parseCloudConfig(text).kind === 'failed'
-      if (isRejected) expect(issues.some(({ severity }) => severity === 'error')).toBe(true)
-      const lines = issues.map((issue) => issue.line ?? 0)
-      expect(lines).toEqual([...lines].sort((a, b) => a - b))
-      expect(Math.max(0, ...lines)).toBeLessThanOrEqual(text.split('\n').length)
-    }),
-  )
-})
+        const isRejected =
+          text.startsWith('#cloud-config\n') && parseCloudConfig(text).kind === 'failed'
+        if (isRejected) expect(issues.some(({ severity }) => severity === 'error')).toBe(true)
+        const lines = issues.map((issue) => issue.line ?? 0)
+        expect(lines).toEqual([...lines].sort((a, b) => a - b))
+        expect(Math.max(0, ...lines)).toBeLessThanOrEqual(text.split('\n').length)
+      }),
+    )
+  },
+)

@@ -14,7 +14,7 @@ import { createProgramTable } from '../../../src/world/runtime/programs.ts'
 import { World } from '../../../src/world/runtime/world.ts'
 import { RequestWorld } from '../../sim/network/request-world.ts'
 import { IDLE_34 } from '../../support/idle-34.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 import { NULL_SINK, RecordingSink, toyMachine } from './toy.ts'
 
 const HOSTS = ['a', 'b', 'c'] as const
@@ -291,7 +291,7 @@ test('referencedHosts returns only host names for every fault kind', () => {
   )
 })
 
-test('a fault expires on time even when idle periods are fast-forwarded', () => {
+longTest('a fault expires on time even when idle periods are fast-forwarded', () => {
   const slow = { kind: 'delay', from: 'm1', to: '*', byUs: ms(5), durationUs: minutes(8) } as const
   const simulate = (isComplete: boolean) => {
     const tape = new RecordingSink()

@@ -5,6 +5,7 @@ import { displayWidth } from '../../../../src/analysis/render/display-width.ts'
 import type { Narration } from '../../../../src/analysis/render/narration.ts'
 import type { WalkOptions } from '../../../../src/analysis/render/walk/options.ts'
 import { renderWalk } from '../../../../src/analysis/render/walk/walk.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { anyRun } from '../../../world/trace/arbitrary-event.ts'
 import { NARRATION, OPTIONS, TIMELINE } from '../timeline.ts'
 
@@ -228,7 +229,7 @@ test('prints only printable ASCII with --ascii', () => {
   )
 })
 
-test('renders the same text with and without colour', () => {
+longTest('renders the same text with and without colour', () => {
   fc.assert(
     fc.property(anyRun, anyOptions, (events, options) => {
       const colored = renderWalk(events, NARRATION, { ...options, color: true })

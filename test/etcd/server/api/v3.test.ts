@@ -181,17 +181,20 @@ test('revokes an expired lease with attached keys when authentication is enabled
   })
 })
 
-test('a fork with active leases, watches and locks has the same fingerprint as the original', () => {
-  const run = startMembers(3)
-  callRpc(run, 'm1', GRANT, { id: '1', ttl: 5 })
-  callRpc(run, 'm2', PUT, { key: 'a', value: '1', lease: '1' })
-  startCall(run, 'm3', WATCH, { createRequest: ALL })
-  startCall(run, 'm1', LOCK, { name: 'l', lease: '1' })
-  run.runUntil(run.now + seconds(1))
+longTest(
+  'a fork with active leases, watches and locks has the same fingerprint as the original',
+  () => {
+    const run = startMembers(3)
+    callRpc(run, 'm1', GRANT, { id: '1', ttl: 5 })
+    callRpc(run, 'm2', PUT, { key: 'a', value: '1', lease: '1' })
+    startCall(run, 'm3', WATCH, { createRequest: ALL })
+    startCall(run, 'm1', LOCK, { name: 'l', lease: '1' })
+    run.runUntil(run.now + seconds(1))
 
-  const fork = run.fork()
-  for (const simulation of [run, fork]) simulation.runUntil(run.scenario.endsAt - 1)
+    const fork = run.fork()
+    for (const simulation of [run, fork]) simulation.runUntil(run.scenario.endsAt - 1)
 
-  expect(fork.fingerprint).toBe(run.fingerprint)
-  expect(callRpc(run, 'm1', RANGE, ALL).messages[0]?.kvs).toEqual([])
-})
+    expect(fork.fingerprint).toBe(run.fingerprint)
+    expect(callRpc(run, 'm1', RANGE, ALL).messages[0]?.kvs).toEqual([])
+  },
+)

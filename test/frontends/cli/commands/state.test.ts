@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { captureState } from '../../../../src/harness/run/view/state.ts'
 import { Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, runCli, writeTempFile } from '../run-cli.ts'
 
 /** Runs `etcdsim state`, asserts that it succeeds and returns its output. */
@@ -33,7 +34,7 @@ test('marks a member whose keys differ from those of the leader', async () => {
   )
 })
 
-test('distinguishes two clusters that share a discovery token', async () => {
+longTest('distinguishes two clusters that share a discovery token', async () => {
   expect(await stateAt('split-brain')).toMatchInlineSnapshot(`
     "split-brain at 2m30s, seed 1
      machine  power  etcd      term  leader  log  committed  applied
@@ -76,7 +77,7 @@ test('shows members waiting in discovery, and the incomplete registry', async ()
   `)
 })
 
-test('shows no log for standbys and powered-off machines', async () => {
+longTest('shows no log for standbys and powered-off machines', async () => {
   const lines = (await stateAt('thirty-machines')).split('\n')
 
   expect(lines.filter((line) => /^ (machine|m5|m9|m10) /.test(line))).toMatchInlineSnapshot(`

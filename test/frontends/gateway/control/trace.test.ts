@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
 import { serializeRecord } from '../../../../src/world/trace/ndjson.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { type ControlHarness, startControlServer } from '../control-harness.ts'
 
 const opened: ControlHarness[] = []
@@ -51,7 +52,7 @@ test.each(['?from=x', '?from=-1', '?only=raft.became-laeder', '?folow'])(
   },
 )
 
-test('reports dropped events and returns the retained ones', async () => {
+longTest('reports dropped events and returns the retained ones', async () => {
   const control = await start()
   const { session } = control.gateway
   for (let count = 0; count < 110_000; count += 1) session.apply({ kind: 'heal' })

@@ -18,6 +18,7 @@ import {
 } from '../../../../src/node.ts'
 import { isFlowControl } from '../../../../src/sim/network/http.ts'
 import { GrpcCall } from '../../../support/grpc-client.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 let serving: ServedCluster | undefined
 let session: ClientHttp2Session | undefined
@@ -250,7 +251,7 @@ describe('a watcher that stops reading', () => {
   const revisionsOf = ({ messages }: GrpcCall<typeof WATCH>) =>
     messages.flatMap(({ events = [] }) => events.map(({ kv }) => kv?.modRevision))
 
-  test('receives every event once it reads again', async () => {
+  longTest('receives every event once it reads again', async () => {
     await open()
     const watch = await watchA()
     watch.stream.pause()
@@ -277,7 +278,7 @@ describe('a watcher that stops reading', () => {
     expect(watch.messages.at(-1)?.compactRevision).toBe(revisions.at(-1))
   })
 
-  test('is held back over the JSON gateway too', async () => {
+  longTest('is held back over the JSON gateway too', async () => {
     const port = await open()
     const watch = request({ host: '127.0.0.1', port, path: '/v3/watch', method: 'POST' })
     const [response] = await once(watch.end('{"create_request": {"key": "YQ=="}}'), 'response')
