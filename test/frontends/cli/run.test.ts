@@ -27,7 +27,7 @@ describe('reporters', () => {
         source: "   5 | duration: 5s\\n   6 | expect: [{ by: 3s, leader: m1 }]\\n     |          ^"
         reasons:
           - "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running."
-        fingerprint: "3c25fa600a3fa57f"
+        fingerprint: "HASH"
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
       # warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
@@ -50,8 +50,8 @@ describe('reporters', () => {
           </properties>
           <testcase classname="odd" name="seed 1" file="odd.yaml" time="T">
             <properties>
-              <property name="fingerprint" value="3c25fa600a3fa57f"/>
-              <property name="trace-hash" value="606bafc06373005a"/>
+              <property name="fingerprint" value="HASH"/>
+              <property name="trace-hash" value="HASH"/>
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
               <property name="idle-invariants" value="INVARIANTS"/>
@@ -66,13 +66,13 @@ describe('reporters', () => {
           </properties>
           <testcase classname="bad" name="seed 1" file="bad.yaml" time="T">
             <properties>
-              <property name="fingerprint" value="3c25fa600a3fa57f"/>
-              <property name="trace-hash" value="606bafc06373005a"/>
+              <property name="fingerprint" value="HASH"/>
+              <property name="trace-hash" value="HASH"/>
               <property name="assertions" value="1"/>
               <property name="operations" value="0"/>
               <property name="idle-invariants" value="INVARIANTS"/>
             </properties>
-            <failure message="bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running." type="failed">seed 1  5s  2 events  3c25fa600a3fa57f
+            <failure message="bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running." type="failed">seed 1  5s  2 events  HASH
       bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
         Expected: leader: &quot;m1&quot;
         Received: leader: &quot;none&quot;
@@ -92,7 +92,7 @@ describe('reporters', () => {
 
     expect(normalizeOutput(out)).toMatchInlineSnapshot(`
       "etcdsim X, Node Y
-      FAILED  bad                    seed 1  5s  2 events  3c25fa600a3fa57f
+      FAILED  bad                    seed 1  5s  2 events  HASH
         bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
           Expected: leader: "m1"
           Received: leader: "none"
@@ -149,7 +149,7 @@ describe('reports', () => {
     expect(err).toContain('[SCENARIO_BAD_DURATION]')
     expect(normalizeOutput(out)).toMatchInlineSnapshot(`
       "etcdsim X, Node Y
-      ok      good                   seed 1  5s  2 events  3c25fa600a3fa57f
+      ok      good                   seed 1  5s  2 events  HASH
       ::error file=invalid.yaml,line=5,col=11,title=invalid.yaml::Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
       ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]
       ::warning::good: The scenario has no assertions. Add \`expect\` to say what should happen.
@@ -174,8 +174,8 @@ describe('reports', () => {
           </properties>
           <testcase classname="good" name="seed 1" file="good.yaml" time="T">
             <properties>
-              <property name="fingerprint" value="3c25fa600a3fa57f"/>
-              <property name="trace-hash" value="606bafc06373005a"/>
+              <property name="fingerprint" value="HASH"/>
+              <property name="trace-hash" value="HASH"/>
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
               <property name="idle-invariants" value="INVARIANTS"/>
@@ -341,10 +341,10 @@ describe('traces', () => {
     expect(code).toBe(1)
     expect(normalizeOutput(out).replace(/\d+\.\d+\.\d+/g, 'X')).toMatchInlineSnapshot(`
       "etcdsim X, Node Y
-      ok      good                   seed 1  5s  2 events  3c25fa600a3fa57f
-      ok      odd                    seed 1  5s  2 events  3c25fa600a3fa57f
+      ok      good                   seed 1  5s  2 events  HASH
+      ok      odd                    seed 1  5s  2 events  HASH
       new      odd  seed 1   no baseline trace
-      FAILED  bad                    seed 1  5s  2 events  3c25fa600a3fa57f
+      FAILED  bad                    seed 1  5s  2 events  HASH
         bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
           Expected: leader: "m1"
           Received: leader: "none"

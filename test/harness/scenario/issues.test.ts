@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import {
   formatParseErrors,
+  maskNameLists,
   parse,
   withExpectation,
   withLines,
@@ -35,7 +36,7 @@ describe('malformed files', () => {
     ],
     ['no machines', withLines().replace(/machines:\n( {2}- .*\n)+/, 'machines:\n')],
   ])('%s', (_, text) => {
-    expect(formatParseErrors(text)).toMatchSnapshot()
+    expect(maskNameLists(formatParseErrors(text))).toMatchSnapshot()
   })
 })
 
@@ -58,20 +59,20 @@ describe('schema errors', () => {
       '  - { always: { followers: m1 } }',
     ].join('\n')
 
-    expect(formatParseErrors(text)).toMatchInlineSnapshot(`
+    expect(maskNameLists(formatParseErrors(text))).toMatchInlineSnapshot(`
       "a.yaml:1:1: Missing key "duration". Add it, for example \`duration: 70s\`. [SCENARIO_MISSING_KEY]
-      a.yaml:1:1: Unknown key "titel". Did you mean "title"? Use one of title, description, source, etcd-version, seed, fixed-seed, expected-failure, start, network, limits, discovery, cluster, machines, steps, steps-file, bugs, expect, narration, takeaway, duration, end-with-workload. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:1:1: Unknown key "titel". Did you mean "title"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
       a.yaml:3:7: Expected a string or a number, but found a list. Write \`seed: "1"\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:13: Expected a string, but found the number 1. Write \`name: m1\`. [SCENARIO_WRONG_TYPE]
-      a.yaml:5:42: Unknown key "boot". Use one of name, private-ipv4, public-ipv4, names, etcd-version, region, provider, machine-id, boot-at, user-data, datasources, bare, etcd. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:5:42: Unknown key "boot". Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
       a.yaml:7:19: Invalid value "heel". Did you mean "heal"? Use one of heal. [SCENARIO_WRONG_CHOICE]
-      a.yaml:8:21: Unknown key "sotp". Did you mean "stop"? Use one of boot, stop, reboot, wipe, backup-disk, restore-disk, pause, resume, respawn, upgrade, crash, slow-disk, full-disk, corrupt-disk, move-dir, copy-dir, kill, start, clock-skew, select, bug, partition, isolate, partition-oneway, block, firewall, heal, delay, packet-loss, duplicate, reorder, drop-message, host, discovery, create-token, drop-response, delay-response, put, get, delete, watch, curl, etcdutl, etcdctl, raw-request, send, disconnect, member, workload. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:8:21: Unknown key "sotp". Did you mean "stop"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
       a.yaml:9:5: Missing key "at". Add it, for example \`at: 30s\`. [SCENARIO_MISSING_KEY]
       a.yaml:9:19: Missing key "machine". Add it, for example \`machine: m1\`. [SCENARIO_MISSING_KEY]
       a.yaml:9:21: Unknown key "machin". Did you mean "machine"? Use one of machine, program, signal. [SCENARIO_UNKNOWN_KEY]
       a.yaml:10:49: Invalid value "broken". Use one of kept, unsynced-lost, torn, wiped. [SCENARIO_WRONG_CHOICE]
       a.yaml:11:28: Expected a mapping, but found the string m1. Write \`start: { machine: m1 }\`. [SCENARIO_WRONG_TYPE]
-      a.yaml:13:15: Unknown key "leeder". Did you mean "leader"? Use one of by, at, always, never, from, until, leader, leaders, followers, members, registry, discovery-state, on, source, journal, exit-code, program, response, status, body, output, failure, store, violated, holds, diagnosis, linearizable, event, count. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:13:15: Unknown key "leeder". Did you mean "leader"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
       a.yaml:14:28: Expected a list, but found the string m1. Write \`followers: [m2, m3]\`. [SCENARIO_WRONG_TYPE]"
     `)
   })
@@ -185,13 +186,13 @@ describe('semantic errors', () => {
     ],
     ['unknown bug from the start', withLines('bugs: [nobody]')],
   ])('%s', (_, text) => {
-    expect(formatParseErrors(text)).toMatchSnapshot()
+    expect(maskNameLists(formatParseErrors(text))).toMatchSnapshot()
   })
 
   test('rejects a registry assertion without a discovery service', () => {
     const text = withExpectation('{ by: 1s, registry: [m1] }').replace(/discovery:.*\n/, '')
 
-    expect(formatParseErrors(text)).toMatchInlineSnapshot(
+    expect(maskNameLists(formatParseErrors(text))).toMatchInlineSnapshot(
       `"a.yaml:9:15: "registry" requires a discovery service, but this scenario has none. Add \`discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }\`. [SCENARIO_NO_DISCOVERY]"`,
     )
   })

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
-import { parse, withLines, withStep } from './scenario-texts.ts'
+import { longTest } from '../../support/long-suite.ts'
+import { maskNameLists, parse, withLines, withStep } from './scenario-texts.ts'
 
 const SCENARIO = parse(withStep('{ at: 1s, do: { get: { key: /a, from: m1 } }, as: control-2 }'))
 
@@ -91,17 +92,17 @@ test('reports all errors at once, with their locations', () => {
     '-',
   ].join('\n')
 
-  expect(formatIssues(text)).toMatchSnapshot()
+  expect(maskNameLists(formatIssues(text))).toMatchSnapshot()
 })
 
 test.each(['', 'heel', '4', '{"kill": ', '{"kill": "m9"}', '{"partition": [["m1"]]}'])(
   'reports the location of an error in a single step: %s',
   (text) => {
-    expect(formatIssues(text)).toMatchSnapshot()
+    expect(maskNameLists(formatIssues(text))).toMatchSnapshot()
   },
 )
 
-test('reports at most 20 errors', () => {
+longTest('reports at most 20 errors', () => {
   const text = `[${Array(10_000).fill('{"kill": "m9"}').join(', ')}]`
 
   expect(formatIssues(text).split('\n')).toHaveLength(20)

@@ -41,3 +41,7 @@ export const withMember = (fields: string): string =>
     .replace('7119 }', '7119, size: 3 }')
 
 export const withExpectation = (line: string): string => withLines('expect:', `  - ${line}`)
+
+/** Masks each list of ten or more names, so that a new step or invariant changes no snapshot. */
+export const maskNameLists = (text: string): string =>
+  text.replace(/(?<=one of )(?:[\w-]+, ){9,}(?:[\w-]+|\.\.\.)/g, 'NAMES')
