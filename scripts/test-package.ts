@@ -1,5 +1,6 @@
 // Tests the packed tarball as a user would install it: in an empty project, by following the README
 // and the tutorials, and in each Node example.
+// `npm run test:package -- TARBALL` tests that tarball instead of building one.
 // Needs access to the npm registry. After a failure the temporary projects are kept for inspection.
 
 import assert from 'node:assert/strict'
@@ -118,7 +119,9 @@ function install(project: string, ...args: string[]): void {
 
 function step(title: string, action: () => void): void {
   console.log(`- ${title}`)
+  const startedAt = Date.now()
   action()
+  console.log(`  ${((Date.now() - startedAt) / 1000).toFixed(1)} s`)
 }
 
 function checkTimeline(project: string): void {
@@ -209,7 +212,14 @@ const tarball = join(workspace, `etcdsim-${packageVersion()}.tgz`)
 const emptyProject = join(workspace, 'empty')
 console.log(`Testing the package in ${workspace}`)
 
-step('pack', () => exec(PACKAGE_FOLDER, 'npm', 'pack', '--silent', '--pack-destination', workspace))
+const [givenTarball] = process.argv.slice(2)
+if (givenTarball === undefined) {
+  step('pack', () =>
+    exec(PACKAGE_FOLDER, 'npm', 'pack', '--silent', '--pack-destination', workspace),
+  )
+} else {
+  cpSync(givenTarball, tarball)
+}
 step('install into an empty project', () => {
   mkdirSync(emptyProject)
   writeFileSync(join(emptyProject, 'package.json'), '{ "private": true, "type": "module" }')
