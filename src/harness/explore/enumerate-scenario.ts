@@ -86,8 +86,9 @@ const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluste
  * @throws {SimError} ENUMERATION_NO_STEPS, and the codes of `Simulation.start`.
  * @example
  * ```ts
- * import { enumerateScenario } from 'etcdsim'
- *  *
+ * import { enumerateScenario, formatEnumeration } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
  * const scenario = loadScenario('scenarios/new-cluster.yaml')
  * const result = await enumerateScenario(scenario, { kinds: ['crash'], to: 2_000_000 })
  * const summary = formatEnumeration(result)

@@ -137,7 +137,8 @@ export type Verdict =
  * @example
  * ```ts
  * import { runScenario } from 'etcdsim'
- *  *
+ * import { loadScenario } from 'etcdsim/node'
+ *
  * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'), { seed: 'another' })
  * if (run.verdict.kind === 'failed') throw new Error(run.verdict.reasons.join('\n'))
  * ```

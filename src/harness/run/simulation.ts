@@ -71,8 +71,9 @@ interface Parts {
  * are integer microseconds since the start, such as `seconds(30)`.
  * @example
  * ```ts
- * import { Simulation } from 'etcdsim'
- *  *
+ * import { seconds, Simulation } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
  * const run = Simulation.start(loadScenario('scenarios/new-cluster.yaml'))
  * const leaders: (string | null)[] = []
  * run.on('raft.became-leader', ({ machine }) => leaders.push(machine))

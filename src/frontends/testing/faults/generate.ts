@@ -77,7 +77,8 @@ interface Choice {
  * ```ts
  * import fc from 'fast-check'
  * import { faults } from 'etcdsim/fast-check'
- *  *
+ * import { simulate } from 'etcdsim/testing'
+ *
  * await fc.assert(
  *   fc.asyncProperty(faults(3, { keepQuorum: true }), fc.nat(), (faults, seed) =>
  *     simulate(3, { seed, faults }, (world) => world.advance('1m')),

@@ -30,8 +30,9 @@ import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
  *
  * @example
  * ```ts
- * import { renderWalkthrough } from 'etcdsim'
- *  *
+ * import { renderWalkthrough, runScenario } from 'etcdsim'
+ * import { loadScenario } from 'etcdsim/node'
+ *
  * const run = runScenario(loadScenario('scenarios/stale-token.yaml'))
  * const text = renderWalkthrough(run, { width: 100, explain: true }).join('\n')
  * ```
