@@ -200,5 +200,5 @@ test('any scenario is unchanged by serializing and parsing it', () => {
     { numRuns: propertyRuns(400) },
   )
 
-  expect(count).toBeGreaterThan(200)
+  expect(count).toBeGreaterThan(propertyRuns(400) / 2)
 })
