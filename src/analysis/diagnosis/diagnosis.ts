@@ -23,7 +23,7 @@ import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'
 import { formatCommand } from './facts/rejected-requests.ts'
-import { advice, type Fix } from './fixes/fix.ts'
+import { type AdviceFix, advice, type Fix, type RunbookFix } from './fixes/fix.ts'
 import { isOneOf } from './one-of.ts'
 import type { Symptom } from './symptom.ts'
 import { elide, formatProblems, formatTime } from './text.ts'
@@ -62,7 +62,7 @@ export const diagnose = (
 
 export function toDiagnosis(incident: Omit<Incident, 'first'>): Diagnosis {
   const { cause, effects, resolvedAt, isHarmless = false } = incident
-  const { name, machine, machines, causeText, fix, seq, evidence = [] } = cause
+  const { name, machine, machines, causeText, seq, evidence = [] } = cause
   const seqs = [seq, ...evidence, ...effects.map((symptom) => symptom.seq)].filter(
     (eventSeq) => eventSeq > 0,
   )
@@ -74,11 +74,20 @@ export function toDiagnosis(incident: Omit<Incident, 'first'>): Diagnosis {
       resolvedAt === null || isHarmless
         ? causeText
         : `${causeText} This was resolved by ${formatTime(resolvedAt)}.`,
-    fix: fix.kind !== 'runbook' ? advice(fix.text) : resolvedAt === null ? fix : null,
+    fix: withoutEdit(incident),
     effects: formatEffects(effects, cause.at),
     resolvedAt,
     evidence: [...new Set(seqs)].sort((a, b) => a - b),
   }
+}
+
+/** Returns the fix to report if no edit is tried. A problem that is resolved needs no runbook. */
+export function withoutEdit({
+  cause: { fix },
+  resolvedAt,
+}: Omit<Incident, 'first'>): RunbookFix | AdviceFix | null {
+  if (fix.kind !== 'runbook') return advice(fix.text)
+  return resolvedAt === null ? fix : null
 }
 
 /**

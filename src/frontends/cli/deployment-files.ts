@@ -3,17 +3,13 @@ import { dirname, join, normalize } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { createSourceText, type SourceText } from '../../base/text/source.ts'
 import { detectFormat } from '../../harness/deployment/formats.ts'
+import { normalizeText } from '../../harness/run/fixes/diff.ts'
 import { readDocument } from '../../load-scenario.ts'
 import { toPortablePath } from '../../platform.ts'
 import { pathKind } from './path-kind.ts'
 
 export const readSource = (file: string): SourceText =>
-  createSourceText(
-    toPortablePath(normalize(file)),
-    readDocument(file)
-      .replace(/^\ufeff/, '')
-      .replaceAll('\r\n', '\n'),
-  )
+  createSourceText(toPortablePath(normalize(file)), normalizeText(readDocument(file)))
 
 /**
  * Reads a file that a deployment file refers to, such as Compose's `.env`. The file may be hidden

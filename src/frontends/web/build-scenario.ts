@@ -66,6 +66,8 @@ export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario
   const { edits, bugs = [] } = spec
   findBugs(bugs)
   const base = (SCENARIO_FILE in edits ? undefined : generateScenario(spec)) ?? parse(spec, library)
+  // Only the parsed scenario itself, not a copy, has a text that a fix can edit.
+  if (spec.seed === undefined && bugs.length === 0) return withFaults(base, spec.faults)
   const seed = spec.seed ?? base.seed
   return withFaults({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.faults)
 }

@@ -4,13 +4,14 @@
 //    An importer is a pure function from text to `Member`s. It interprets no template, and only
 //    the simplest shell commands.
 // 2. `topology.ts` adds the members that the files only mention, and gives every member an address.
-// 3. `to-scenario.ts` turns them into a scenario, without passwords (`redact.ts`).
+// 3. `to-scenario.ts` turns them into a scenario, without passwords (`base/text/redact.ts`).
 // 4. `diagnose.ts` runs it and maps each cause and fix back to a file and line. For a healthy
 //    cluster, `restarts.ts` tries restarts.
 //
 // Whatever the files do not say is an assumption. Whatever they say that is not simulated is a
 // limit of the verdict (`limits.ts`). Both are reported.
 
+import type { ConfigChange } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError } from '../../base/errors.ts'
 import { issueAt, type SourceText } from '../../base/text/source.ts'
 import type { Limit } from './limits.ts'
@@ -22,6 +23,12 @@ export interface Position {
 }
 
 export const formatPosition = ({ source, line }: Position): string => `${source.file}:${line}`
+
+export const lineChange = (
+  { source, line }: Position,
+  find: string,
+  put: string,
+): ConfigChange => ({ kind: 'line', file: source.file, line, find, put })
 
 /** An argument or a value, after variable expansion, and where it is written. */
 export interface Word {
@@ -81,7 +88,10 @@ export interface Obstacle {
   readonly name: string
   readonly at: Position
   readonly cause: string
+  /** One sentence. */
   readonly fix: string
+  /** The edit that `fix` describes, if it needs nothing that the files do not say. */
+  readonly changes?: readonly ConfigChange[]
   /** True if the deployment is not healthy even though its members serve. */
   readonly isFatal?: boolean
 }
@@ -96,8 +106,6 @@ export interface Deployment {
 }
 
 export interface ImportOptions {
-  /** Import the files as if the fix of every obstacle had been applied. */
-  readonly isCorrected: boolean
   /** Returns a file that `from` refers to by a relative path, or undefined if there is none. */
   readonly readRelative: (from: SourceText, path: string) => SourceText | undefined
 }

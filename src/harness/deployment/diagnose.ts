@@ -1,19 +1,22 @@
 import { type Diagnosis, toDiagnosis } from '../../analysis/diagnosis/diagnosis.ts'
-import { advice } from '../../analysis/diagnosis/fixes/fix.ts'
+import { edit } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
-import type { SourceText } from '../../base/text/source.ts'
+import { createSourceText, type SourceText } from '../../base/text/source.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import { normalizeText } from '../run/fixes/diff.ts'
 import { assessHealth, formatClusters, formatHealth } from '../run/fixes/health.ts'
-import { diagnoseAndVerify, findProblems, type Problem } from '../run/fixes/verified-diagnoses.ts'
+import {
+  diagnoseAndVerify,
+  findProblems,
+  type Problem,
+  toProposal,
+} from '../run/fixes/verified-diagnoses.ts'
+import { type EditableFiles, type Proposal, verifyEdits } from '../run/fixes/verify.ts'
 import { Simulation } from '../run/simulation.ts'
 import { scenario as buildScenario } from '../scenario/build.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import {
-  type ImportOptions,
-  type Obstacle,
-  type Position,
-  throwNotUnderstood,
-} from './deployment.ts'
+import { type ImportOptions, type Position, throwNotUnderstood } from './deployment.ts'
+import { locateInDeployment } from './edits.ts'
 import { importDeployment } from './import.ts'
 import type { Limit } from './limits.ts'
 import { checkRestarts, type RestartReport } from './restarts.ts'
@@ -42,6 +45,8 @@ export interface DeploymentReport {
 }
 
 export interface DiagnoseOptions extends Pick<ImportOptions, 'readRelative'> {
+  /** Returns the text of an imported file as it is on disk, with its own line endings. */
+  readonly readOriginal: (file: string) => string
   /** Overrides the version that the files name. */
   readonly etcdVersion?: EtcdVersion | undefined
 }
@@ -70,19 +75,10 @@ export function diagnoseScenario(
  */
 export function diagnoseFiles(
   sources: readonly SourceText[],
-  { readRelative, etcdVersion }: DiagnoseOptions,
+  options: DiagnoseOptions,
 ): DeploymentReport {
-  const boot = (isCorrected: boolean) => {
-    const deployment = importDeployment(sources, { readRelative, isCorrected })
-    const title = `The cluster of ${sources.map(({ file }) => file).join(', ')}`
-    return {
-      obstacles: deployment.obstacles,
-      ...bootCluster(toScenario(deployment, title, etcdVersion)),
-    }
-  }
-  const cluster = boot(false)
-  const { simulation, layout, health, obstacles } = cluster
-  const isUnintended = health.isHealthy && obstacles.some(({ isFatal }) => isFatal === true)
+  const cluster = bootFiles(sources, options)
+  const { simulation, layout, health, isHealthy } = cluster
   const report = {
     scenario: toValidScenario({
       ...layout,
@@ -90,10 +86,11 @@ export function diagnoseFiles(
     }),
     assumptions: layout.assumptions,
     limits: layout.limits,
-    isHealthy: health.isHealthy && !isUnintended,
-    health: isUnintended
-      ? `Not as configured: ${formatClusters(health.clusters)}.`
-      : formatHealth(health),
+    isHealthy,
+    health:
+      health.isHealthy && !isHealthy
+        ? `Not as configured: ${formatClusters(health.clusters)}.`
+        : formatHealth(health),
   }
   if (report.isHealthy)
     return {
@@ -105,13 +102,10 @@ export function diagnoseFiles(
           return finding && { at: finding.at, text: finding.cause }
         }),
     }
-  // An obstacle hides the errors in etcd's own configuration, so those are looked for without it.
-  const corrected = obstacles.length === 0 ? cluster : boot(true)
-  const findings = [
-    ...obstacles.map(toFinding),
-    ...(corrected.health.isHealthy ? [] : findCauses(corrected)),
-  ]
-  rejectUncertainFailure(findings, layout)
+  const proposals = listProposals(cluster)
+  rejectUncertainFailure(proposals, layout)
+  const fixes = verifyEdits(simulation, proposals, openFiles(sources, options, cluster))
+  const findings = proposals.map((proposal, index) => ({ ...proposal, fix: fixes[index] ?? null }))
   return { ...report, findings, checkRestarts: () => null }
 }
 
@@ -120,7 +114,7 @@ export function diagnoseFiles(
  * @throws {SimError} DEPLOYMENT_NOT_UNDERSTOOD.
  */
 function rejectUncertainFailure(
-  findings: readonly Finding[],
+  findings: readonly ProposedFinding[],
   { limits, members }: DeploymentScenario,
 ): void {
   const reasons = findings.map(({ name, at, cause }) => {
@@ -152,12 +146,43 @@ function runToEnd(scenario: Scenario): Simulation {
   return simulation
 }
 
-type BootedCluster = ReturnType<typeof bootCluster>
+type BootedCluster = ReturnType<typeof bootFiles>
 
-function bootCluster(layout: DeploymentScenario) {
+function bootFiles(sources: readonly SourceText[], { readRelative, etcdVersion }: DiagnoseOptions) {
+  const deployment = importDeployment(sources, { readRelative })
+  const { obstacles } = deployment
+  const title = `The cluster of ${sources.map(({ file }) => file).join(', ')}`
+  const layout = toScenario(deployment, title, etcdVersion)
   const simulation = runToEnd(toValidScenario(layout))
   const members = layout.members.map(({ name }) => name)
-  return { layout, simulation, members, health: assessHealth(simulation, { members }) }
+  const health = assessHealth(simulation, { members })
+  const isHealthy = health.isHealthy && !obstacles.some(({ isFatal }) => isFatal === true)
+  return { layout, simulation, members, obstacles, health, isHealthy }
+}
+
+function openFiles(
+  sources: readonly SourceText[],
+  options: DiagnoseOptions,
+  { layout, simulation }: BootedCluster,
+): EditableFiles {
+  const { readOriginal } = options
+  return {
+    ...locateInDeployment(layout, simulation.scenario, readOriginal),
+    readOriginal,
+    rerun(patched) {
+      const patch = (source: SourceText): SourceText => {
+        const text = patched.get(source.file)
+        return text === undefined ? source : createSourceText(source.file, normalizeText(text))
+      }
+      const readRelative: ImportOptions['readRelative'] = (from, path) => {
+        const source = options.readRelative(from, path)
+        return source && patch(source)
+      }
+      const cluster = bootFiles(sources.map(patch), { ...options, readRelative })
+      const remaining = cluster.isHealthy ? null : listProposals(cluster).map(({ name }) => name)
+      return { simulation: cluster.simulation, remaining }
+    },
+  }
 }
 
 /** The paths in the scenario's own errors mean nothing to someone who has not written it. */
@@ -175,20 +200,27 @@ function toValidScenario({ input, members }: DeploymentScenario): Scenario {
   }
 }
 
-const toFinding = ({ name, at, cause, fix }: Obstacle): Finding => ({
-  name,
-  at,
-  cause,
-  effects: [],
-  fix: advice(fix),
-})
+type ProposedFinding = Omit<Finding, 'fix'> & Proposal
 
-function findCauses({ simulation, layout, members }: BootedCluster): readonly Finding[] {
+/** What etcd does behind an obstacle is only a consequence, so obstacles are reported alone. */
+function listProposals(cluster: BootedCluster): readonly ProposedFinding[] {
+  if (cluster.obstacles.length === 0) return findCauses(cluster)
+  return cluster.obstacles.map(({ name, at, cause, fix, changes = [] }) => ({
+    name,
+    at,
+    cause,
+    effects: [],
+    fix: edit(fix, ...changes),
+  }))
+}
+
+function findCauses({ simulation, layout, members }: BootedCluster): readonly ProposedFinding[] {
   const restore = (text: string): string => restoreAddresses(text, layout)
   return findProblems(simulation, { members })
     .filter(({ resolvedAt }) => resolvedAt === null)
     .map((problem) => {
-      const { name, cause, effects, fix } = toDiagnosis(problem)
+      const { name, cause, effects } = toDiagnosis(problem)
+      const { fix } = toProposal(problem)
       return {
         name,
         at: locate(problem, layout),
@@ -204,8 +236,6 @@ const REQUIRED_BY: Readonly<Record<string, string>> = {
   'election-timeout': 'heartbeat-interval',
   'listen-peer-urls': 'initial-advertise-peer-urls',
   'advertise-client-urls': 'listen-client-urls',
-  'key-file': 'cert-file',
-  'peer-key-file': 'peer-cert-file',
   'initial-cluster-state': 'initial-cluster',
 }
 
@@ -219,13 +249,9 @@ function locate(
 ): Position | null {
   const given = members.filter(({ platform }) => platform.kind !== 'assumed')
   const flags = (fix.kind === 'edit' ? fix.changes : []).flatMap((change) => {
+    if (change.kind !== 'flags' && change.kind !== 'url') return []
     const member = given.find(({ name }) => name === change.machine)
-    const names =
-      change.kind === 'flags'
-        ? Object.keys(change.flags)
-        : change.kind === 'url'
-          ? [change.flag]
-          : []
+    const names = change.kind === 'flags' ? Object.keys(change.flags) : [change.flag]
     return member === undefined ? [] : names.map((flag) => ({ member, flag }))
   })
   const [setting] = [

@@ -1,4 +1,5 @@
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
+import { redactText } from '../../base/text/redact.ts'
 import type { SourceText } from '../../base/text/source.ts'
 import {
   type Deployment,
@@ -10,10 +11,9 @@ import { detectFormat, type FileFormat } from './formats.ts'
 import { throwShell } from './importers/command.ts'
 import { importCompose } from './importers/compose.ts'
 import { findLine } from './importers/environment.ts'
-import { findBrokenCommands, importHostFiles, joinBrokenCommands } from './importers/host.ts'
+import { findBrokenCommands, importHostFiles } from './importers/host.ts'
 import { importKubernetes } from './importers/kubernetes.ts'
 import { importUserData } from './importers/user-data.ts'
-import { redactText } from './redact.ts'
 
 /**
  * Imports the files of one cluster.
@@ -54,12 +54,10 @@ function importFiles(sources: readonly SourceText[], options: ImportOptions): De
   )
   const deployment = mergeDeployments([
     ...composed,
-    importKubernetes(ofFormat('kubernetes'), options),
+    importKubernetes(ofFormat('kubernetes')),
     { obstacles: ofFormat('systemd unit').flatMap(findBrokenCommands) },
     importHostFiles({
-      units: ofFormat('systemd unit').map((unit) =>
-        options.isCorrected ? joinBrokenCommands(unit) : unit,
-      ),
+      units: ofFormat('systemd unit'),
       environments: ofFormat('environment file'),
       configs: ofFormat('etcd configuration'),
     }),

@@ -1,9 +1,9 @@
 import { hostOf, portOf } from '../../base/address.ts'
+import { redactArgs, redactText, redactVariable } from '../../base/text/redact.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { MachineInput, ScenarioInput } from '../scenario/schema.ts'
 import type { Deployment } from './deployment.ts'
 import { type Limit, listLimits } from './limits.ts'
-import { redactArgs, redactText, redactVariable } from './redact.ts'
 import {
   getSetting,
   isReadByEtcd,

@@ -1,5 +1,6 @@
 import type { DiagnosisContext } from '../../analysis/diagnosis/facts/facts.ts'
 import { hasV3Api, V3_VERSIONS } from '../../base/version.ts'
+import { gateOfFlag } from '../../etcd/server/options/feature-gates.ts'
 import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import { FLAGS as FLAGS_04 } from '../../etcd/v04/options/flag-table.ts'
 import { lintDocument } from '../scenario/lint-document.ts'
@@ -51,6 +52,9 @@ export function createDiagnosisContext(
     discoveryHosts: discovery === null ? [] : [...discovery.names, discovery.ip],
     flags: [...(hasV3Api(etcdVersion) ? flagsOf(etcdVersion) : FLAGS_04).keys()],
     versionsWithFlag: (flag) => V3_VERSIONS.filter((version) => flagsOf(version).has(flag)),
+    installedVersion: (machine) =>
+      machines.find(({ name }) => name === machine)?.etcdVersion ?? etcdVersion,
+    gateOfFlag,
     bugs: scenario.bugs,
     fsyncUs: network.fsyncLatency.to,
     latencyUs(from, to) {

@@ -9,6 +9,7 @@ import { parseYaml, spanAt, toPlainValue, type YamlNode } from '../../base/text/
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario, SourceLocation } from './scenario.ts'
+import { SCENARIO_SOURCES, ScenarioSource } from './source.ts'
 import { validateScenario } from './validate.ts'
 import { findScenarioWarnings } from './warnings.ts'
 
@@ -57,13 +58,16 @@ export function parseScenarioWithWarnings(text: string, options: ParseOptions): 
     const { line, column } = spanAt(document, path)
     return { file: options.file, line, column, excerpt: formatCodeFrame(source, { line, column }) }
   }
+  const origin = new ScenarioSource(text, options)
   const result = validateScenario(toPlainValue(document), {
     ...options,
+    read: origin.read,
     locate,
     known: getRegistryNames(),
   })
   if (result.kind === 'invalid') throw new SimError(locateIssues(source, document, result.errors))
   const { scenario } = result
+  SCENARIO_SOURCES.set(scenario, origin)
   const warnings = locateIssues(source, document, result.warnings)
   return { scenario, warnings: [...warnings, ...findScenarioWarnings(options.file, scenario)] }
 }

@@ -52,6 +52,10 @@ export interface DiagnosisContext {
   readonly flags: readonly string[]
   /** Returns the simulated versions of etcd 3 that accept a flag. */
   readonly versionsWithFlag: (flag: string) => readonly EtcdVersion[]
+  /** Returns the version that is installed on a machine at the start of the run. */
+  readonly installedVersion: (machine: string) => EtcdVersion
+  /** Returns the feature gate that has replaced an `--experimental-*` flag, if one has. */
+  readonly gateOfFlag: (flag: string) => string | undefined
   /** The names of the bugs injected at the start of the run. */
   readonly bugs: readonly string[]
   /** The maximum fsync latency. */

@@ -1,4 +1,5 @@
 import { hostOf } from '../../../base/address.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import type { DiagnosisContext, EtcdStart, MemberEntry, RunFacts } from './facts.ts'
 
 /** Returns the newest etcd process that is running on a machine. */
@@ -82,4 +83,19 @@ export function involvedMachines(
     return own !== null && (isCaller || evidence.includes(seq)) ? [own] : []
   })
   return [machine, ...others]
+}
+
+/** Returns the version of etcd that was last started or installed on a machine. */
+export function versionOn({ events, installedVersion }: RunFacts, machine: string): EtcdVersion {
+  let installed = installedVersion(machine)
+  let started: EtcdVersion | undefined
+  for (const { event } of events) {
+    if (event.kind !== 'action.applied') continue
+    const { action } = event
+    if (action.kind !== 'upgrade' && action.kind !== 'start') continue
+    if (action.machine !== machine) continue
+    if (action.kind === 'upgrade') installed = action.etcdVersion
+    started = action.etcdVersion
+  }
+  return started ?? installed
 }

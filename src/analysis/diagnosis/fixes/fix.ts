@@ -54,7 +54,7 @@ export interface ProposedEdit extends Pick<EditFix, 'kind' | 'text'> {
   readonly changes: readonly ConfigChange[]
 }
 
-/** A change to the configuration of one machine. */
+/** A change to the configuration of one machine, or to a line that an importer has found. */
 export type ConfigChange =
   /** Sets or removes etcd's settings, whether they are flags, variables or keys of a file. */
   | { readonly kind: 'flags'; readonly machine: string; readonly flags: EtcdFlags }
@@ -70,6 +70,14 @@ export type ConfigChange =
   | {
       readonly kind: 'user-data'
       readonly machine: string
+      readonly find: string
+      readonly put: string
+    }
+  /** Replaces a string in one line. A newline in `put` separates two entries of a YAML map. */
+  | {
+      readonly kind: 'line'
+      readonly file: string
+      readonly line: number
       readonly find: string
       readonly put: string
     }

@@ -23,6 +23,10 @@ const GATES: ReadonlyMap<string, string> = new Map([
   ['TxnModeWriteWithSharedBuffer', 'experimental-txn-mode-write-with-shared-buffer'],
 ])
 
+/** Returns the gate that replaces a flag, or undefined if there is none. */
+export const gateOfFlag = (flag: string): string | undefined =>
+  [...GATES].find(([, replaced]) => replaced === flag)?.[0]
+
 function splitGates(text: string): readonly (readonly [gate: string, value: string | undefined])[] {
   return text
     .split(',')

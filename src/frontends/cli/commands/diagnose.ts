@@ -3,8 +3,9 @@ import { dirname, join } from 'node:path'
 import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
+import { redactText } from '../../../base/text/redact.ts'
 import { createSourceText, formatCodeFrame, lineText } from '../../../base/text/source.ts'
-import { capabilitiesOf, type EtcdVersion } from '../../../base/version.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { formatPosition, type Position } from '../../../harness/deployment/deployment.ts'
 import {
   type DeploymentReport,
@@ -14,8 +15,8 @@ import {
 } from '../../../harness/deployment/diagnose.ts'
 import { detectFormat } from '../../../harness/deployment/formats.ts'
 import type { Limit } from '../../../harness/deployment/limits.ts'
-import { redactText } from '../../../harness/deployment/redact.ts'
 import type { RestartReport } from '../../../harness/deployment/restarts.ts'
+import { listReleases } from '../../../harness/scenario/releases.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize.ts'
 import { findAssumptions } from '../../../harness/scenario/warnings.ts'
@@ -74,7 +75,7 @@ async function createReport(
     )
   }
   const { sources, skipped } = readDeploymentFiles(paths)
-  const report = diagnoseFiles(sources, { readRelative, etcdVersion })
+  const report = diagnoseFiles(sources, { readRelative, readOriginal: readDocument, etcdVersion })
   const notes = skipped.map(
     (file) => `${file} is not part of the deployment; its format is not recognized.`,
   )
@@ -100,11 +101,8 @@ function formatReport(
   { scenario, assumptions, limits, health, findings }: DeploymentReport,
   restarts: RestartReport | null,
 ): readonly string[] {
-  const versions = scenario.machines.map(
-    ({ etcdVersion = scenario.etcdVersion }) => capabilitiesOf(etcdVersion).release,
-  )
   return [
-    `Simulated ${formatNameList(scenario.machines.map(({ name }) => name))} on etcd ${formatNameList([...new Set(versions)])}.`,
+    `Simulated ${formatNameList(scenario.machines.map(({ name }) => name))} on etcd ${formatNameList(listReleases(scenario))}.`,
     ...formatList('Assumptions:', assumptions),
     ...formatList(
       'Not simulated:',

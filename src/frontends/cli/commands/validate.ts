@@ -110,7 +110,10 @@ function checkDeployment(file: string, all: readonly string[]): readonly Issue[]
   const others = all.map(readSource).filter(({ text }) => companions.includes(detectFormat(text)))
   const hint = `Run \`etcdsim diagnose ${quotePath(file)}\` for details.`
   try {
-    const { isHealthy, health, findings } = diagnoseFiles([source, ...others], { readRelative })
+    const { isHealthy, health, findings } = diagnoseFiles([source, ...others], {
+      readRelative,
+      readOriginal: readDocument,
+    })
     const issue = {
       severity: 'error',
       code: 'DEPLOYMENT_UNHEALTHY',

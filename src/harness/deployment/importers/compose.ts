@@ -1,3 +1,4 @@
+import { flagChange } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { hostOf, isIpAddress } from '../../../base/address.ts'
 import type { SourceText } from '../../../base/text/source.ts'
 import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
@@ -75,17 +76,15 @@ export function importCompose(source: SourceText, options: ImportOptions): Deplo
   const services =
     (root?.get('services').exists === true ? root.get('services') : root)?.entries ?? []
   const members = services.flatMap(([name, service]) => importService(file, name, service) ?? [])
-  const holds = options.isCorrected
-    ? []
-    : [
-        ...file.holds,
-        ...members.flatMap(findHostListeners),
-        ...services.flatMap(([name, service]) =>
-          findDeadlocks(members, new Map(services), name, service),
-        ),
-        ...findConflicts(file, members, new Map(services)),
-        ...findSeparateNetworks(members, new Map(services)),
-      ]
+  const holds = [
+    ...file.holds,
+    ...members.flatMap(findHostListeners),
+    ...services.flatMap(([name, service]) =>
+      findDeadlocks(members, new Map(services), name, service),
+    ),
+    ...findConflicts(file, members, new Map(services)),
+    ...findSeparateNetworks(members, new Map(services)),
+  ]
   return mergeDeployments([
     {
       members: members.map((member) => ({
@@ -380,6 +379,9 @@ function findHostListeners(member: Member): readonly Hold[] {
       at: setting.at,
       cause: `${setting.spelling} of ${member.name} has ${host}, an address of the host. A container cannot listen on it, so etcd exits.`,
       fix: `Listen on 0.0.0.0, and keep ${host} in the advertised URLs.`,
+      changes: [
+        flagChange(member.name ?? '', { [flag]: setting.text.replaceAll(host, '0.0.0.0') }),
+      ],
     }
   })
 }
@@ -495,7 +497,7 @@ function findConflicts(
       cause: `${owner} and ${waiter} both use the ${resource} on the host, so only one of them can run.`,
       fix:
         name === 'shared-data-dir'
-          ? 'Give each member a volume of its own. Keep the shared one for the member whose data it holds.'
+          ? 'Give each member a volume of its own, and keep the shared one for the member whose data it holds.'
           : `Publish ${waiter} on another port of the host.`,
     }
   })

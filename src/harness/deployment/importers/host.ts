@@ -1,7 +1,7 @@
 // The files of an etcd that runs directly on a host: a systemd unit with its drop-ins, an
 // environment file, and etcd's own configuration file. Each can also describe a member on its own.
 
-import { createSourceText, locationAt, type SourceText } from '../../../base/text/source.ts'
+import { locationAt, type SourceText } from '../../../base/text/source.ts'
 import { unwrapEtcdContainer } from '../../../machine/init/container.ts'
 import { type Command, expandCommand } from '../../../machine/systemd/commands.ts'
 import { loadUnit, type UnitDefinition } from '../../../machine/systemd/unit.ts'
@@ -118,9 +118,6 @@ export const findBrokenCommands = (source: SourceText): readonly Obstacle[] =>
     fix: 'End the line with a backslash.',
     isFatal: true,
   }))
-
-export const joinBrokenCommands = ({ file, text }: SourceText): SourceText =>
-  createSourceText(file, text.replace(BROKEN_COMMAND, ' \\'))
 
 /** A unit file, if it was given, followed by its drop-ins. */
 type UnitFiles = readonly [SourceText, ...SourceText[]]

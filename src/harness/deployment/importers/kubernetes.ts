@@ -1,8 +1,9 @@
 import { hostOf, portOf } from '../../../base/address.ts'
+import { REDACTED } from '../../../base/text/redact.ts'
 import { createSourceText, type SourceText } from '../../../base/text/source.ts'
 import {
   type Deployment,
-  type ImportOptions,
+  lineChange,
   type Member,
   mergeDeployments,
   type Obstacle,
@@ -18,7 +19,6 @@ import {
   createSetupLimit,
   type Limit,
 } from '../limits.ts'
-import { REDACTED } from '../redact.ts'
 import {
   findConfigPath,
   isReadByEtcd,
@@ -37,7 +37,7 @@ import {
   runsClient,
   runsEtcd,
 } from './command.ts'
-import { type Field, parseDocuments } from './yaml.ts'
+import { type Field, parseDocuments, setField } from './yaml.ts'
 
 /** Larger values are surely errors, and would take long to simulate. */
 const MAX_REPLICAS = 15
@@ -51,18 +51,12 @@ interface Workload {
   readonly pod: Field
   readonly container: Field
   readonly namespace: string
-  readonly isCorrected: boolean
   /** Distinguishes the addresses of several workloads. */
   readonly number: number
-  /** The headless Service that a corrected manifest would have. */
-  readonly assumedService?: string | undefined
 }
 
 /** Imports the pods that run the etcd server. Services and ConfigMaps may be in any of the files. */
-export function importKubernetes(
-  sources: readonly SourceText[],
-  { isCorrected }: ImportOptions,
-): Deployment {
+export function importKubernetes(sources: readonly SourceText[]): Deployment {
   const objects = sources
     .flatMap(parseDocuments)
     .flatMap((root) => (root.get('items').isList ? root.get('items').items : root))
@@ -73,9 +67,7 @@ export function importKubernetes(
       .get('spec', 'containers')
       .items.find((candidate) => runsEtcd(readCommand(candidate), candidate.get('image').word.text))
     const namespace = object.get('metadata', 'namespace').text ?? 'default'
-    return container === undefined
-      ? []
-      : { objects, object, pod, container, namespace, isCorrected }
+    return container === undefined ? [] : { objects, object, pod, container, namespace }
   })
   return mergeDeployments([
     ...workloads.map((workload, number) => importWorkload({ ...workload, number })),
@@ -148,7 +140,7 @@ const readCommand = (container: Field): readonly Word[] =>
 const isStatefulSet = ({ object }: Workload): boolean => object.get('kind').text === 'StatefulSet'
 
 function importWorkload(workload: Workload): Deployment {
-  const { object, isCorrected } = workload
+  const { object } = workload
   const name = object.get('metadata', 'name').text ?? 'etcd'
   const replicas = object.get('spec', 'replicas')
   const count = Number(replicas.text ?? 1)
@@ -170,15 +162,10 @@ function importWorkload(workload: Workload): Deployment {
     Array.from({ length: isStatefulSet(workload) ? MAX_REPLICAS : 0 }).findLastIndex((_, index) =>
       listed.some(({ url }) => hostOf(url).startsWith(`${nameOf(index)}.`)),
     ) + 1
-  const length = isCorrected && needed > 0 ? needed : count
-  const names = Array.from({ length }, (_, index) => nameOf(index))
+  const names = Array.from({ length: count }, (_, index) => nameOf(index))
   const missingService = first === undefined ? undefined : findMissingService(workload, first)
-  const assumedService = isCorrected ? missingService : undefined
-  const pods = mergeDeployments(
-    names.map((pod, index) => importPod({ ...workload, assumedService }, pod, index)),
-  )
-  const isStuck =
-    !isCorrected && first !== undefined && needsPeers(first) && hasServingProbe(workload, first)
+  const pods = mergeDeployments(names.map((pod, index) => importPod(workload, pod, index)))
+  const isStuck = first !== undefined && needsPeers(first) && hasServingProbe(workload, first)
   const ordered = isStuck ? findOrderedStart(workload, names) : []
   const hidden = isStuck ? findUnpublishedAddresses(workload) : []
   const members = pods.members.map((member, index) => ({
@@ -191,7 +178,9 @@ function importWorkload(workload: Workload): Deployment {
   // Every pod of a workload has the same obstacles.
   const obstacles = [
     ...pods.obstacles.slice(0, 1),
-    ...(needed > 0 && needed !== count ? [describeReplicas(replicas, count, needed)] : []),
+    ...(needed > 0 && needed !== count
+      ? [describeReplicas(object.get('spec'), count, needed)]
+      : []),
     ...(missingService === undefined ? [] : [describeMissingService(workload, missingService)]),
     ...ordered,
     ...hidden,
@@ -200,11 +189,12 @@ function importWorkload(workload: Workload): Deployment {
   return { ...pods, members, obstacles, limits: [...pods.limits, ...findPodLimits(workload)] }
 }
 
-const describeReplicas = ({ at }: Field, count: number, needed: number): Obstacle => ({
+const describeReplicas = (spec: Field, count: number, needed: number): Obstacle => ({
   name: count < needed ? 'too-few-replicas' : 'too-many-replicas',
-  at,
+  at: spec.get('replicas').at,
+  changes: setField(spec, 'replicas', `${needed}`),
   cause: `--initial-cluster lists ${needed} pods of the StatefulSet, but it has ${count < needed ? 'only ' : ''}${count}.`,
-  fix: `Set replicas: ${needed}.${count < needed ? '' : ' A running cluster grows only through "etcdctl member add".'}`,
+  fix: `Set replicas: ${needed}${count < needed ? '' : ', because a running cluster grows only through "etcdctl member add"'}.`,
 })
 
 /** If a pod's peer URL has the form `POD.SERVICE` but does not resolve, returns that Service's name. */
@@ -225,7 +215,7 @@ const describeMissingService = ({ object }: Workload, service: string): Obstacle
 })
 
 function importPod(workload: Workload, name: string, index: number): Deployment {
-  const { pod, container, namespace, number, isCorrected } = workload
+  const { pod, container, namespace, number } = workload
   const usesHostNetwork = pod.get('spec', 'hostNetwork').text === 'true'
   const address = `10.244.${number}.${index + 10}`
   const fields = new Map([
@@ -243,7 +233,7 @@ function importPod(workload: Workload, name: string, index: number): Deployment 
       : ['status.podIP', 'status.podIPs'].map((path) => [path, address] as const)),
   ])
   const variables = readEnvironment(workload, fields)
-  const command = readCommand(container).map((word) => expand(word, variables, isCorrected))
+  const command = readCommand(container).map((word) => expand(word, variables))
   const image = container.get('image').word
   const known = [...variables]
     .filter(([variable]) => isReadByEtcd(variable))
@@ -275,7 +265,7 @@ function importPod(workload: Workload, name: string, index: number): Deployment 
     imageTag: findImageTag(image.text),
     volumes: listPersistentMounts(workload),
     workingDir: container.get('workingDir').text ?? findImageWorkingDir(image.text),
-    isHeldBack: !isCorrected && refusals.length > 0,
+    isHeldBack: refusals.length > 0,
   }
   return {
     members: [member],
@@ -301,10 +291,8 @@ type Variable = Omit<Word, 'text'> & { readonly text: string | null }
 type Variables = ReadonlyMap<string, Variable>
 
 function readEnvironment(workload: Workload, fields: ReadonlyMap<string, string>): Variables {
-  const { container, isCorrected } = workload
+  const { container } = workload
   const variables = new Map<string, Variable>()
-  if (isCorrected)
-    variables.set('HOSTNAME', { text: fields.get('metadata.name') ?? null, at: container.at })
   for (const from of container.get('envFrom').items) {
     const reference = from.get('configMapRef', 'name')
     const map = findObject(workload, 'ConfigMap', reference.text)
@@ -318,8 +306,7 @@ function readEnvironment(workload: Workload, fields: ReadonlyMap<string, string>
     const name = entry.get('name').word.text
     const from = entry.get('valueFrom')
     const reference = from.get('configMapKeyRef')
-    if (!from.exists)
-      variables.set(name, expandLeniently(entry.get('value').word, variables, isCorrected))
+    if (!from.exists) variables.set(name, expandLeniently(entry.get('value').word, variables))
     else if (reference.exists) {
       const value = findObject(workload, 'ConfigMap', reference.get('name').text)?.get(
         'data',
@@ -361,13 +348,8 @@ const KUBERNETES_VARIABLE = /\$\$|\$\((\w+)\)/g
 const SHELL_VARIABLE = /\$\{(\w+)\}|\$(\w+)/g
 
 /** Kubernetes expands `$(NAME)` if the variable is defined, and leaves everything else as it is. */
-function expand({ text, at }: Word, variables: Variables, isCorrected: boolean): Word {
-  const written = isCorrected
-    ? text.replace(SHELL_VARIABLE, (match, braced, name = braced) =>
-        variables.has(name) ? `$(${name})` : match,
-      )
-    : text
-  const expanded = written.replace(KUBERNETES_VARIABLE, (match, name?: string) => {
+function expand({ text, at }: Word, variables: Variables): Word {
+  const expanded = text.replace(KUBERNETES_VARIABLE, (match, name?: string) => {
     if (name === undefined) return '$'
     const variable = variables.get(name)
     return variable === undefined ? match : requireValue(name, variable).text
@@ -376,26 +358,26 @@ function expand({ text, at }: Word, variables: Variables, isCorrected: boolean):
 }
 
 /** A variable that depends on an unknown one is an error only if etcd needs it. */
-function expandLeniently(word: Word, variables: Variables, isCorrected: boolean): Variable {
+function expandLeniently(word: Word, variables: Variables): Variable {
   const isUnknown = [...word.text.matchAll(KUBERNETES_VARIABLE)].some(
     ([, name = '']) => variables.get(name)?.text === null,
   )
-  return isUnknown ? { text: null, at: word.at } : expand(word, variables, isCorrected)
+  return isUnknown ? { text: null, at: word.at } : expand(word, variables)
 }
 
 function findShellVariables(words: readonly Word[], variables: Variables): readonly Obstacle[] {
-  return words.flatMap(({ text, at }) =>
+  const references = words.flatMap(({ text, at }) =>
     [...text.matchAll(SHELL_VARIABLE)].flatMap(([match, braced, name = braced ?? '']) =>
-      variables.has(name)
-        ? {
-            name: 'unexpanded-variable',
-            at,
-            cause: `No shell runs here, and Kubernetes expands only $(${name}), so etcd gets the text ${match}.`,
-            fix: `Write $(${name}) instead of ${match}, and likewise for any other variable.`,
-          }
-        : [],
+      variables.has(name) ? { at, match, name } : [],
     ),
   )
+  return references.slice(0, 1).map(({ at, match, name }) => ({
+    name: 'unexpanded-variable',
+    at,
+    cause: `No shell runs here, and Kubernetes expands only $(${name}), so etcd gets the text ${match}.`,
+    fix: `Write $(${name}) instead of ${match}, and likewise for any other variable.`,
+    changes: references.map((own) => lineChange(own.at, own.match, `$(${own.name})`)),
+  }))
 }
 
 /** The container has `HOSTNAME`, but Kubernetes expands only the variables of the manifest. */
@@ -449,9 +431,7 @@ function findHostnames(workload: Workload, name: string, index: number, domain: 
   const services = listServices(workload)
   const serviceNames = services.map((service) => service.get('metadata', 'name').word.text)
   const governing =
-    workload.assumedService ??
-    object.get('spec', 'serviceName').text ??
-    workload.pod.get('spec', 'subdomain').text
+    object.get('spec', 'serviceName').text ?? workload.pod.get('spec', 'subdomain').text
   const isAssumed =
     governing !== undefined && !objects.some((other) => other.get('kind').text === 'Service')
   const isHeadless = services.some(
@@ -461,9 +441,7 @@ function findHostnames(workload: Workload, name: string, index: number, domain: 
   )
   // Departure: a Service always leads to the first of its pods.
   const names = [
-    ...(isAssumed || isHeadless || workload.assumedService !== undefined
-      ? [`${findPodHostname(workload, name) ?? name}.${governing}`]
-      : []),
+    ...(isAssumed || isHeadless ? [`${findPodHostname(workload, name) ?? name}.${governing}`] : []),
     ...(index === 0 ? serviceNames : []),
   ]
   const suffixes = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.${domain}`]
@@ -544,19 +522,21 @@ function findOrderedStart(
       name: 'ordered-start',
       at: policy.at,
       cause: `${first} is not ready without a quorum, and the StatefulSet creates ${second} only once ${first} is ready.`,
-      fix: 'Set podManagementPolicy: Parallel. The field cannot be changed in place, so recreate the StatefulSet.',
+      fix: 'Set podManagementPolicy: Parallel, and recreate the StatefulSet, because the field cannot be changed in place.',
+      changes: setField(workload.object.get('spec'), 'podManagementPolicy', 'Parallel'),
     },
   ]
 }
 
 function findUnpublishedAddresses(workload: Workload): readonly Obstacle[] {
   const name = workload.object.get('spec', 'serviceName').text
-  const field = findObject(workload, 'Service', name)?.get('spec', 'publishNotReadyAddresses')
-  if (field === undefined || field.text === 'true') return []
+  const spec = findObject(workload, 'Service', name)?.get('spec')
+  if (spec === undefined || spec.get('publishNotReadyAddresses').text === 'true') return []
   return [
     {
       name: 'unready-pods-not-published',
-      at: field.at,
+      at: spec.get('publishNotReadyAddresses').at,
+      changes: setField(spec, 'publishNotReadyAddresses', 'true'),
       cause: `The Service ${name} has DNS records only for ready pods, and no pod is ready before it has found the others.`,
       fix: `Set publishNotReadyAddresses: true in the Service ${name}.`,
     },

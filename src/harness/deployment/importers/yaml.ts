@@ -1,7 +1,8 @@
+import type { ConfigChange } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { SimError } from '../../../base/errors.ts'
 import { createSourceText, locationAt, type SourceText } from '../../../base/text/source.ts'
 import { findYamlEntry, parseYaml, type YamlNode } from '../../../base/text/yaml.ts'
-import type { Position, Word } from '../deployment.ts'
+import { lineChange, type Position, type Word } from '../deployment.ts'
 
 /** A node of a YAML document that may be absent, so that optional fields need no checks. */
 export class Field {
@@ -85,4 +86,13 @@ export function parseDocuments(source: SourceText): readonly Field[] {
     if (issues.length > 0) throw new SimError(issues)
     return [new Field(padded, document, document.at.line)]
   })
+}
+
+/** Returns the change that sets a key of a map. A new key is added before the first one. */
+export function setField(map: Field, key: string, value: string): readonly ConfigChange[] {
+  const { text, at } = map.get(key)
+  if (text !== undefined) return [lineChange(at, `${key}: ${text}`, `${key}: ${value}`)]
+  return map.entries
+    .slice(0, 1)
+    .map(([first, field]) => lineChange(field.at, `${first}:`, `${key}: ${value}\n${first}:`))
 }

@@ -1,4 +1,4 @@
-import { type Diagnosis, toDiagnosis } from '../../../analysis/diagnosis/diagnosis.ts'
+import { type Diagnosis, toDiagnosis, withoutEdit } from '../../../analysis/diagnosis/diagnosis.ts'
 import {
   causeKey,
   explainSymptoms,
@@ -7,16 +7,48 @@ import {
 } from '../../../analysis/diagnosis/engine.ts'
 import type { Explanation } from '../../../analysis/diagnosis/ranking.ts'
 import { isMemberSymptom } from '../../../analysis/diagnosis/symptom.ts'
+import { parseScenario } from '../../scenario/parse.ts'
+import { SCENARIO_SOURCES } from '../../scenario/source.ts'
 import { createDiagnosisContext } from '../diagnosis-context.ts'
-import type { Simulation } from '../simulation.ts'
+import { Simulation } from '../simulation.ts'
 import { collectFacts, type HealthOptions } from './facts.ts'
-import { examine } from './health.ts'
+import { assessHealth, examine } from './health.ts'
+import { locateInScenario } from './scenario-text.ts'
+import { type EditableFiles, type Proposal, verifyEdits } from './verify.ts'
 
-/** Diagnoses a run. The simulation itself does not advance. */
-export const diagnoseAndVerify = (
-  simulation: Simulation,
-  options: HealthOptions = {},
-): readonly Diagnosis[] => findProblems(simulation, options).map(toDiagnosis)
+/**
+ * Diagnoses a run, and verifies the edits of its scenario file if it has one. The simulation itself
+ * does not advance.
+ */
+export function diagnoseAndVerify(simulation: Simulation): readonly Diagnosis[] {
+  const problems = findProblems(simulation, {})
+  const fixes = verifyEdits(simulation, problems.map(toProposal), openScenarioFiles(simulation))
+  return problems.map((problem, index) => ({ ...toDiagnosis(problem), fix: fixes[index] ?? null }))
+}
+
+/** Only the edit of an open problem is tried: a rerun would be healthy without any other. */
+export const toProposal = (problem: Problem): Proposal => ({
+  name: problem.cause.name,
+  fix: isOpen(problem) ? problem.cause.fix : withoutEdit(problem),
+})
+
+function openScenarioFiles({ scenario, options }: Simulation): EditableFiles | undefined {
+  const source = SCENARIO_SOURCES.get(scenario)
+  if (source === undefined) return undefined
+  return {
+    ...locateInScenario(scenario, source),
+    readOriginal: (file) => source.texts.get(file) ?? '',
+    rerun(patched) {
+      const simulation = Simulation.start(parseScenario(...source.withFiles(patched)), options)
+      simulation.runToEnd()
+      const remaining = findProblems(simulation, {})
+        .filter(isOpen)
+        .map(({ cause }) => cause.name)
+      const isHealthy = remaining.length === 0 && assessHealth(simulation).isHealthy
+      return { simulation, remaining: isHealthy ? null : remaining }
+    },
+  }
+}
 
 /** A cause, its effects, and whether it still applies. */
 export type Problem = Omit<Incident, 'first'>
@@ -39,7 +71,7 @@ export function findProblems(simulation: Simulation, options: HealthOptions): re
 }
 
 /** Whether a problem still has an effect at the end of the run. */
-export const isOpen = ({ resolvedAt, effects }: Problem): boolean =>
+const isOpen = ({ resolvedAt, effects }: Problem): boolean =>
   resolvedAt === null && effects.length > 0
 
 const hasSameCause = (problems: readonly Problem[], { cause }: Problem): boolean =>

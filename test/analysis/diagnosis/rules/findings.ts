@@ -24,6 +24,8 @@ export function factsOf(events: readonly TraceRecord[]): RunFacts {
       discoveryHosts: [],
       flags: [],
       versionsWithFlag: () => [],
+      installedVersion: () => '3.4',
+      gateOfFlag: () => undefined,
       bugs: [],
       fsyncUs: 0,
       latencyUs: () => 0,

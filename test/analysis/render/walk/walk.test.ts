@@ -184,7 +184,6 @@ test('shows a violation, a diagnosis and an unmatched step', () => {
      cause        The token of m2 is stale.
      effect       etcd on m2 exited at 12 s.
      fix          Generate a new token.
-                  verified: writes work again after 4.0 s
      fingerprint  0123456789abcdef after 12.000s
      try next     etcdsim walk stale-token
                   etcdsim walk new-cluster --explain --seed 42

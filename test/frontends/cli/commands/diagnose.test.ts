@@ -39,36 +39,23 @@ describe('deployments that were tried on real etcd', () => {
   })
 
   test.each([
-    ['compose-no-peer-listener.yml', 11, /ETCD_LISTEN_PEER_URLS|listen-peer-urls/],
-    ['compose-token-differs.yml', 20, /kv3.*token/],
-    ['compose-flag-and-variable.yml', 16, /ETCD_DATA_DIR/],
-    ['compose-unknown-hosts.yml', 12, /kv1/],
-    ['pod-no-peer-key.yaml', 23, /--peer-key-file/],
-    ['statefulset-shell-variable.yaml', 28, /\$\(POD\)/],
-    ['statefulset-ordered-start.yaml', 13, /podManagementPolicy: Parallel/],
-    ['config-timing.yml', 8, /election-timeout/],
-    ['unit-name-not-listed.service', 7, /db-1/],
-    ['env-lists-differ', 7, /ETCD_INITIAL_CLUSTER/],
-  ])('%s is wrong at line %i', async (name, line, text) => {
+    ['compose-no-peer-listener.yml', 11, 'edit', /ETCD_LISTEN_PEER_URLS|listen-peer-urls/],
+    ['compose-token-differs.yml', 20, 'edit', /kv3.*token/],
+    ['compose-flag-and-variable.yml', 16, 'edit', /ETCD_DATA_DIR/],
+    ['compose-unknown-hosts.yml', 12, 'edit', /kv1/],
+    ['pod-no-peer-key.yaml', 23, 'advice', /--peer-key-file/],
+    ['statefulset-shell-variable.yaml', 28, 'edit', /\$\(POD\)/],
+    ['statefulset-ordered-start.yaml', 13, 'edit', /podManagementPolicy: Parallel/],
+    ['config-timing.yml', 8, 'edit', /election-timeout/],
+    ['unit-name-not-listed.service', 7, 'edit', /db-1/],
+    ['env-lists-differ', 7, 'runbook', /--initial-cluster/],
+  ])('%s is wrong at line %i', async (name, line, kind, text) => {
     const { code, out } = await etcdsim('diagnose', join(FIXTURES, name), '--json')
 
     const { findings } = JSON.parse(out)
     expect(code).toBe(1)
-    expect(findings).toMatchObject([
-      { line, verification: expect.stringMatching(/^verified in simulation/i) },
-    ])
-    expect([findings[0].cause, findings[0].fix, ...findings[0].commands].join(' ')).toMatch(text)
-  })
-
-  test("the commands use the host's directories and the service's name", async () => {
-    const file = join(FIXTURES, 'compose-token-differs.yml')
-
-    const { out } = await etcdsim('diagnose', file)
-
-    expect(out).toContain(`mv ${FIXTURES}/kv3 ${FIXTURES}/kv3.old`)
-    expect(out).toContain(
-      `docker compose -f ${file} exec -T kv3 etcdctl endpoint health --endpoints=http://kv3:2379`,
-    )
+    expect(findings).toMatchObject([{ line, fix: { kind } }])
+    expect(JSON.stringify(findings)).toMatch(text)
   })
 
   test('spaces in --initial-cluster are removed, not added to the name', async () => {
@@ -78,8 +65,7 @@ describe('deployments that were tried on real etcd', () => {
 
     expect(JSON.parse(out).findings).toMatchObject([
       {
-        fix: 'Remove the spaces from --initial-cluster.',
-        verification: expect.stringMatching(/^verified/),
+        fix: { kind: 'edit', text: 'Remove the spaces from --initial-cluster.' },
       },
     ])
   })
@@ -328,7 +314,7 @@ describe('errors in how the platform starts etcd', () => {
 
     expect(code).toBe(1)
     expect(out).toContain(`[${name}]`)
-    expect(out).toContain('verified in simulation')
+    expect(out).toContain('\nFix: ')
   })
 
   test('containers that all advertise loopback addresses are not healthy', async () => {
@@ -348,28 +334,20 @@ describe('errors in how the platform starts etcd', () => {
 describe('the edits of a fix', () => {
   test.each([
     [
-      'a TLS section of a configuration file',
-      'data-dir: /data\nlisten-peer-urls: https://127.0.0.1:2380\npeer-transport-security:\n    cert-file: /peer.crt\n',
-      'add key-file: /peer.key under peer-transport-security',
-    ],
-    [
       'a boolean flag with a space',
       '[Service]\nExecStart=/usr/bin/etcd --enable-pprof false\n',
-      'remove --enable-pprof',
+      '+ExecStart=/usr/bin/etcd\n',
     ],
     [
       'several flags that are also variables',
       '[Service]\nEnvironment=ETCD_NAME=a ETCD_DATA_DIR=/d\nExecStart=/usr/bin/etcd --name=a --data-dir=/d\n',
-      'remove --data-dir',
+      '+ExecStart=/usr/bin/etcd\n',
     ],
   ])('%s', async (_, text, edit) => {
     const { out } = await diagnose({ 'etcd.conf': text }, '--json')
 
     expect(JSON.parse(out).findings).toMatchObject([
-      {
-        commands: expect.arrayContaining([expect.stringContaining(edit)]),
-        verification: expect.stringMatching(/^verified/),
-      },
+      { fix: { kind: 'edit', diff: expect.stringContaining(edit) } },
     ])
   })
 })

@@ -117,7 +117,7 @@ test.each<Row>([
     put('command: start', 'enable: true'),
     'user-data-error m1+m2',
   ],
-  ['units is nested under etcd', put('  units:\n', '    units:\n'), 'user-data-error m1+m2'],
+  ['units is nested under etcd', put('  units:\n', '    units:\n'), 'invalid-cloud-config m1+m2'],
   [
     'every machine advertises the address of m1',
     put('$private_ipv4', '10.10.10.1'),

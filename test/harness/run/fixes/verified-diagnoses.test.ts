@@ -261,25 +261,9 @@ test('--explain prints only the diagnosis for a scenario without narration', () 
      cause    m4 bootstrapped a new cluster instead of joining the existing one: it
               was started with --initial-cluster-state=new, which is the default.
      effect   m4 has not served clients since starting at 10 s.
-     fix      Changing the flags alone is not enough: etcd ignores them if the data
-              directory has a WAL. Keep the data of m1 to m3. Let m4 join with an
-              empty data directory and --initial-cluster-state=existing.
-                # On m4:
-                pkill -x etcd; while pgrep -x etcd; do sleep 1; done
-                mv m4.etcd m4.etcd.old
-                # Add --initial-cluster-state=existing
-                ETCD_INITIAL_CLUSTER=m1=http://10.10.10.1:2380,m2=http://10.10.10.\\
-    2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380 \\
-                  ETCD_LISTEN_PEER_URLS=http://0.0.0.0:2380 \\
-                  ETCD_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 \\
-                  ETCD_ADVERTISE_CLIENT_URLS=http://10.10.10.4:2379 \\
-                  ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.10.10.4:2380 \\
-                  ETCD_ENABLE_V2=true etcd --name=m4 \\
-                  --initial-cluster-state=existing &
-                until etcdctl endpoint health --endpoints=http://10.10.10.4:2379; \\
-                  do sleep 1; done
-              verified in simulation (etcd 3.4.23): m1 to m4 form one cluster and
-              are in sync
+     fix      Follow the runbook "Rejoin after a split brain"
+              (docs/runbooks/rejoin-after-split-brain.md), with m4 as the member
+              that rejoins.
 
      try next     etcdsim run a.yaml
     "

@@ -105,8 +105,10 @@ function hasInitialCluster(facts: RunFacts, machine: string): boolean {
 function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): ProposedFix {
   const others = all.filter(({ clusterId }) => clusterId !== majority.clusterId)
   const serving = others.find(({ machine }) => hasServed(facts, machine))
-  if (serving !== undefined && hasServed(facts, majority.machine))
-    return runbook('rejoin-after-split-brain', serving.machine)
+  if (serving !== undefined) {
+    const { machine } = hasServed(facts, majority.machine) ? serving : majority
+    return runbook('rejoin-after-split-brain', machine)
+  }
   const valueOn = ({ machine }: EtcdStart, flag: string) => {
     const launch = launchOf(facts, machine)
     return (launch && flagValue(launch, flag)) ?? null

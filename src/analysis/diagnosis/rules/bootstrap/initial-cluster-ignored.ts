@@ -48,6 +48,9 @@ export const initialClusterIgnored: DiagnosisRule = {
       apart.length === 0
         ? ''
         : ` ${formatNameList(apart)} bootstrapped a second cluster instead of joining.`
+    const rejoiner = group.find(
+      (machine) => !isOneOf(runningEtcdOn(facts, machine)?.clusterId, undefined, first.clusterId),
+    )
     const isOneCluster = ignoring.every(({ clusterId }) => clusterId === first.clusterId)
     const old = `still run their old cluster${isOneCluster ? '' : 's'}`
     return [
@@ -59,11 +62,11 @@ export const initialClusterIgnored: DiagnosisRule = {
         seq: first.seq,
         causeText: `etcd ignores --initial-cluster once it has a data directory, so ${formatNameList(machines)} ${machines.length === 1 ? 'still runs its old cluster' : old}, without the members that were added to the flag.${consequence}`,
         fix:
-          apart[0] === undefined
+          rejoiner === undefined
             ? advice(
                 'Add each new member with "member add", which is the only way to grow a cluster.',
               )
-            : runbook('rejoin-after-split-brain', apart[0]),
+            : runbook('rejoin-after-split-brain', rejoiner),
         explains: symptomsOn(symptoms, ...group).filter(
           (symptom) => isMemberSymptom(symptom) && !isOneOf(symptom.kind, 'exited', 'not-started'),
         ),

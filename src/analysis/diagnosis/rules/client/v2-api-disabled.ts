@@ -1,5 +1,5 @@
 import { capabilitiesOf } from '../../../../base/version.ts'
-import { runningEtcdOn } from '../../facts/members.ts'
+import { runningEtcdOn, versionOn } from '../../facts/members.ts'
 import { advice, editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
@@ -15,7 +15,7 @@ export const v2ApiDisabled: DiagnosisRule = {
       (machine): readonly Finding[] => {
         const start = runningEtcdOn(facts, machine)
         if (start === undefined || !start.config.traits.includes('v2-off')) return []
-        const { hasV2Api, release } = capabilitiesOf(facts.etcdVersion)
+        const { hasV2Api, release } = capabilitiesOf(versionOn(facts, machine))
         const removed = {
           causeText: `The client uses the v2 API, which etcd ${release} does not have, so every request returns "404 page not found".`,
           fix: advice('Switch the client to the v3 API, which etcdctl uses.'),

@@ -42,6 +42,10 @@ const IGNORED_CONFIG_CODES: ReadonlySet<string> = new Set([
   'BUTANE_EMPTY_SECTION',
 ])
 
+/** Whether a warning is about a `units` key that is ignored, because it is misplaced or misspelt. */
+export const hidesUnits = ({ code, data }: ConfigWarning): boolean =>
+  code.endsWith('_UNKNOWN_KEY') && [data.key, data.suggestion].includes('units')
+
 function explainedBy(
   { warnings }: RunFacts,
   machine: string,
@@ -55,7 +59,9 @@ function explainedBy(
     return []
   // An ignored setting does not prevent a unit from starting.
   const isSetting =
-    event.kind === 'config.warning' && /^coreos\.(?!units)/.test(String(event.data.path))
+    event.kind === 'config.warning' &&
+    /^coreos\.(?!units)/.test(String(event.data.path)) &&
+    !hidesUnits(event)
   return bootSymptoms(symptoms, machine).filter(({ kind }) => kind !== 'not-started' || !isSetting)
 }
 

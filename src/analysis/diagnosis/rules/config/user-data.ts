@@ -6,6 +6,7 @@ import { advice, type ConfigChange, edit, flagChange, userDataChange } from '../
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
+import { hidesUnits } from './invalid-cloud-config.ts'
 
 /** Code suffixes of the warnings that can break etcd, most serious first. */
 const SERIOUS_WARNINGS: readonly string[] = [
@@ -71,6 +72,8 @@ export const userDataError: DiagnosisRule = {
       const [warning] = own
         .filter((other) => rankOf(other) >= 0)
         .filter((other) => canExplain(other, first))
+        // If the list of units is ignored, that is the cause, and invalid-cloud-config reports it.
+        .filter(({ code }) => !code.endsWith('_NEVER_STARTED') || !own.some(hidesUnits))
         // An etcd that names its own error is not failing because of an unrelated line.
         .filter((other) => !hasOwnError || isNamed(other) || !isAboutOtherUnit(facts, other))
         .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))

@@ -50,9 +50,8 @@ function findRefusals({ events }: RunFacts, symptoms: readonly Symptom[]): reado
       const fixText = `Keep the data directory, go back to ${old}, and copy the v2 keys to the v3 API and delete them before you upgrade.`
       return [{ ...common, name: 'v2-data', causeText, fix: advice(fixText) }]
     }
-    const causeText = `${machine} runs etcd ${etcdVersion}, which is older than the rest of its cluster.`
-    const fixText =
-      'Keep the data directory and run the version of the other members. From etcd 3.6, "etcdctl downgrade enable" prepares a downgrade.'
+    const causeText = `${machine} runs etcd ${etcdVersion}, but its cluster is at ${clusterVersion === '' ? 'a newer version' : `version ${clusterVersion}`}.`
+    const fixText = `Keep the data directory and run ${old} again, then prepare the downgrade with "etcdctl downgrade enable" (etcd 3.6 and later).`
     return [{ ...common, name: 'downgraded-member', causeText, fix: advice(fixText) }]
   })
 }

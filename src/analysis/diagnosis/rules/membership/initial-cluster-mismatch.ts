@@ -1,9 +1,33 @@
+import type { Fact, RunFacts } from '../../facts/facts.ts'
 import { mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
+import { runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
 const isOrAre = ({ length }: readonly unknown[]): string => (length === 1 ? 'is' : 'are')
+
+const DEFAULT_PEER_URL = 'http://localhost:2380'
+
+/** Returns the restore that created a cluster, if that was left to use the default peer URL. */
+function findRestoredWithoutPeerUrl(
+  { events, succeededCommands }: RunFacts,
+  clusterId: string,
+): (Fact & { readonly machine: string }) | undefined {
+  const record = events.findLast(
+    ({ event }) => event.kind === 'snapshot.restored' && event.clusterId === clusterId,
+  )
+  const command = succeededCommands.findLast(
+    ({ name, via }) => name === 'snapshot restore' && via === record?.machine,
+  )
+  if (
+    record === undefined ||
+    command === undefined ||
+    command.flags.has('initial-advertise-peer-urls')
+  )
+    return undefined
+  return { machine: command.via, at: record.t, seq: record.seq }
+}
 
 /** A joining member's `--initial-cluster` does not match the cluster's member list. */
 export const initialClusterMismatch: DiagnosisRule = {
@@ -19,6 +43,22 @@ export const initialClusterMismatch: DiagnosisRule = {
       const isJoiner =
         config.bootstrapMode === 'existing' && config.peerUrls.some((url) => urls.includes(url))
       if (!isJoiner || extra.length + left.length === 0) return []
+      const restored = findRestoredWithoutPeerUrl(facts, clusterId)
+      if (restored !== undefined) {
+        return [
+          {
+            name: 'initial-cluster-mismatch',
+            machine: restored.machine,
+            otherMachines: [machine],
+            at: restored.at,
+            seq: restored.seq,
+            causeText: `The snapshot was restored on ${restored.machine} without a peer URL, so the member list has ${DEFAULT_PEER_URL} for ${restored.machine}, and ${machine} cannot join. A restore needs --name, --initial-cluster and --initial-advertise-peer-urls.`,
+            fix: runbook('restore-snapshot', restored.machine),
+            explains: symptomsOn(symptoms, machine, restored.machine),
+            isProven: true,
+          },
+        ]
+      }
       const differences = [
         ...(extra.length === 0
           ? []

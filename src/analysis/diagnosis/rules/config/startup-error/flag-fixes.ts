@@ -8,7 +8,7 @@ import type { ConfigChange } from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
 
 /** The explanation of a start-up error. The fix is an edit if `flags` or `changes` is set. */
-interface ErrorExplanation {
+export interface ErrorExplanation {
   /** False if the error could also be an effect of another problem. Default: true. */
   readonly isProven?: boolean
   readonly name: string

@@ -7,7 +7,6 @@
 import { hostOf, hostPortOf, portOf } from '../../../../../base/address.ts'
 import { formatNameList } from '../../../../../base/text/name-list.ts'
 import { findClosestName } from '../../../../../base/text/suggest.ts'
-import { capabilitiesOf } from '../../../../../base/version.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import { argumentValue, flagOfVariable } from '../../../facts/flags.ts'
 import { addressOf } from '../../../facts/members.ts'
@@ -24,6 +23,7 @@ import {
   withPorts,
 } from './flag-fixes.ts'
 import { FLAG_VALUE_PATTERNS } from './flag-value-errors.ts'
+import { describeFlagOfAnotherVersion } from './flag-versions.ts'
 import { INITIAL_CLUSTER_PATTERNS } from './initial-cluster-errors.ts'
 
 const CLIENT_PORT = { 'listen-client-urls': 'http://0.0.0.0:2379' } as const
@@ -122,17 +122,8 @@ const PATTERNS: readonly ErrorPattern[] = [
   {
     pattern: /flag provided but not defined: -+(\S+)/,
     describe(failure, [, flag = '']) {
-      const { facts, machine } = failure
-      const versions = facts.versionsWithFlag(flag)
-      if (versions.length > 0) {
-        return {
-          name: 'flag-of-another-version',
-          causeText: `etcd on ${machine} was started with --${flag}, which is valid in etcd ${versions.join(', ')}, but not in ${versions.includes(facts.etcdVersion) ? 'the version that runs there' : capabilitiesOf(facts.etcdVersion).release}.`,
-          fixParams: [flag],
-          fixText: 'Remove the flag, or run a version that has it.',
-          flags: { [flag]: null },
-        }
-      }
+      if (failure.facts.versionsWithFlag(flag).length > 0)
+        return describeFlagOfAnotherVersion(failure, flag)
       const near = findClosestName(flag, failure.facts.flags)
       const isFree = near !== undefined && configuredValue(failure, near) === ''
       return {
@@ -361,6 +352,7 @@ export const startupError: DiagnosisRule = {
     'flag-env-conflict',
     'missing-advertise-client-urls',
     'flag-of-another-version',
+    'v2-data',
     'unknown-flag',
     'no-bootstrap-member',
     'peers-unreachable',

@@ -1,0 +1,80 @@
+// Problems for which an earlier release printed a fix that lost data or went in a circle.
+
+import { expect, test } from 'vitest'
+import { loadScenario, runScenario, type ScenarioInput, scenario } from '../../../../src/node.ts'
+import { etcdsim } from '../../../frontends/cli/run-cli.ts'
+import { bareWorld, bootstrapSteps, start, type TimedStep } from './clusters.ts'
+
+const FIXTURES = 'test/fixtures/deployments'
+
+const diagnose = (input: ScenarioInput) => runScenario(scenario(input)).verifyFixes()
+const wiped = (machine: string) => ({ crash: { machine, disk: 'wiped' as const } })
+const upgrade = (machine: string, to: '3.5' | '3.6') => ({
+  at: '8s',
+  do: { upgrade: { machine, to } },
+})
+
+test.each([
+  ['restore-loses-last-write', 'recover-from-quorum-loss', /m2 lost its disk/],
+  ['survivor-without-writes', 'recover-from-quorum-loss', /m2 lost its disk/],
+  ['rollback-then-join', 'restore-snapshot', /without a peer URL.*http:\/\/localhost:2380 for m1/],
+])('%s needs the runbook %s, from m1', (name, runbook, cause) => {
+  expect(runScenario(loadScenario(`${FIXTURES}/${name}.yaml`)).verifyFixes()).toMatchObject([
+    { cause: expect.stringMatching(cause), fix: { kind: 'runbook', runbook, machine: 'm1' } },
+  ])
+})
+
+test('recovers from the survivor that served last, not from one that runs with older data', () => {
+  const steps: readonly TimedStep[] = [
+    ...bootstrapSteps(1, 2, 3, 4, 5),
+    [8, { kill: 'm1' }],
+    [12, { etcdctl: { run: 'put a 1', from: 'm2' } }],
+    [13, { kill: 'm2' }],
+    ...['m3', 'm4', 'm5'].map((machine): TimedStep => [13, wiped(machine)]),
+    [14, start(1, [1, 2, 3, 4, 5])],
+  ]
+
+  expect(runScenario(bareWorld(5, steps)).verifyFixes()).toMatchObject([
+    { fix: { runbook: 'recover-from-quorum-loss', machine: 'm2' } },
+  ])
+})
+
+test('an upgrade with v2 keys is taken back, and the report names the release that ran', async () => {
+  const { out } = await etcdsim('diagnose', `${FIXTURES}/upgrade-with-v2-keys.yaml`)
+
+  expect(out).toMatch(/^Simulated m1 on etcd 3\.5\.\d+ and 3\.6\.\d+\./)
+  expect(out).toMatch(
+    /\[v2-data\]\nCause: .* but not in 3\.6\.\d+\..*\nFix: Keep the data directory, go back to etcd 3\.5/s,
+  )
+  expect(out).not.toContain('verified')
+})
+
+test('a v2 request after an upgrade to 3.6 is not answered with --enable-v2', () => {
+  const steps = [upgrade('m1', '3.6'), { at: '14s', do: { get: { key: '/a', to: 'm1' } } }]
+
+  expect(diagnose({ 'etcd-version': '3.5', cluster: 1, steps, duration: '16s' })).toMatchObject([
+    {
+      cause: expect.stringMatching(/etcd 3\.6\.\d+ does not have/),
+      fix: { kind: 'advice', text: expect.stringMatching(/^Switch the client/) },
+    },
+  ])
+})
+
+test('members that all go from 3.6 to 3.5 are to run 3.6 again', () => {
+  const steps = ['m1', 'm2'].map((machine) => upgrade(machine, '3.5'))
+
+  expect(diagnose({ 'etcd-version': '3.6', cluster: 2, steps, duration: '16s' })).toMatchObject([
+    { fix: { text: expect.stringContaining('run etcd 3.6 again') } },
+  ])
+})
+
+test('a single member with a slow disk needs no longer election timeout', () => {
+  const steps = [
+    { at: '5s', do: { 'slow-disk': { machine: 'm1', by: '6s' } } },
+    { at: '8s', do: { etcdctl: 'put a 1' } },
+  ]
+
+  expect(diagnose({ cluster: 1, steps, duration: '20s' })).toMatchObject([
+    { fix: { text: 'Give m1 a fast, dedicated disk.' } },
+  ])
+})
