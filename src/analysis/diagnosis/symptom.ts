@@ -384,8 +384,7 @@ function detectSlowWrites(facts: RunFacts, start: EtcdStart): readonly SymptomOf
   const failedCall = findFailedCall(facts)
   if (failedCall !== undefined) {
     const { at, seq, id: call, slowed } = failedCall
-    // Attribute it to a member with a healthy disk, so that fix verification writes through that
-    // member.
+    // Attribute it to a member with a healthy disk: the slow disk is the cause, not the symptom.
     const { machine } = members.find((other) => other.machine !== slowed) ?? start
     return [{ ...took, at, seq, call, machine }]
   }

@@ -32,12 +32,6 @@ export const formatProblems = (problems: readonly HealthProblem[]): string =>
     })
     .join('; ')
 
-/** Names the first key and counts the others: `"orders" and 2 more keys`. */
-export function formatKeys([first, ...others]: readonly { readonly key: string }[]): string {
-  const more = others.length === 1 ? ' and 1 more key' : ` and ${others.length} more keys`
-  return `${JSON.stringify(first?.key)}${others.length === 0 ? '' : more}`
-}
-
 /** Elides the middle of a long error: Go errors start with the operation and end with the cause. */
 export const elide = (text: string): string =>
   text.length <= 200 ? text : `${text.slice(0, 70)} … ${text.slice(-100)}`

@@ -12,12 +12,15 @@ export const UNSAFE_CHARACTERS = /[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/gu
 const WORKFLOW_COMMAND = /:(?=:)(?<=^[^\S\n]*:)|#(?=#[a-z]*\[)/gim
 
 /**
- * Makes untrusted text safe to print to a terminal or a CI log. Tabs and newlines are kept.
+ * Makes untrusted text safe to print to a terminal or a CI log. Tabs and line endings are kept,
+ * including CRLF, without which a diff would not apply to a file that has it.
  * Everything unsafe becomes a `\uXXXX` escape, so JSON text still parses to the same value.
  */
 export const escapeOutput = (text: string): string =>
   text
-    .replace(UNSAFE_CHARACTERS, (char) => (char === '\n' || char === '\t' ? char : toEscape(char)))
+    .replace(UNSAFE_CHARACTERS, (char, offset: number) =>
+      /^(\t|\r?\n)/.test(text.slice(offset, offset + 2)) ? char : toEscape(char),
+    )
     .replace(WORKFLOW_COMMAND, toEscape)
 
 /** Returns the `\uXXXX` escape of one UTF-16 code unit, as JSON and YAML write it. */

@@ -210,7 +210,7 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
     .option('--all', 'show the cluster bootstrap even if the scenario collapses it')
     .option(
       '--explain',
-      'add a diagnosis with a verified fix, and notes on documented versus actual behaviour',
+      'add a diagnosis with its fix, and notes on documented versus actual behaviour',
     )
   addStyleOptions(command)
     .addOption(seedOption())

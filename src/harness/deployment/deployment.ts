@@ -67,10 +67,9 @@ export interface Volume {
 }
 
 /** What starts and stops a member. */
-export type Platform =
-  | { readonly kind: 'compose' | 'static-pod' | 'user-data' | 'assumed' }
-  | { readonly kind: 'kubernetes'; readonly namespace: string; readonly isStatefulSet: boolean }
-  | { readonly kind: 'systemd'; readonly unit: string }
+export interface Platform {
+  readonly kind: 'compose' | 'kubernetes' | 'static-pod' | 'systemd' | 'user-data' | 'assumed'
+}
 
 /** The network identity of a container. */
 export interface Container {

@@ -67,7 +67,6 @@ export interface FactsBuilder {
   readonly skews: Map<string, Fact & { readonly byUs: number }>
   lastActionAt: number
   hasLifetimes: boolean
-  auth: RunFacts['auth']
   readonly expiringKeys: Set<string>
   failedRequests: readonly ClientRequest[]
   failedCommands: readonly EtcdctlCommand[]
@@ -84,7 +83,6 @@ export interface FactsBuilder {
   readonly earlyExpiries: List<RunFacts['earlyExpiries']>
   readonly unitErrors: Map<string, readonly (Fact & { readonly text: string })[]>
   readonly stubUnits: Map<string, StubUnit>
-  readonly etcdUnits: Map<string, string>
   readonly changedUserData: Map<string, string>
   readonly warnings: List<RunFacts['warnings']>
   slowWrite: RunFacts['slowWrite']
@@ -134,7 +132,6 @@ export function createFactsBuilder({
     skews: new Map(),
     lastActionAt: 0,
     hasLifetimes: false,
-    auth: { isEnabled: false, rootPassword: '' },
     expiringKeys: new Set(),
     failedRequests: [],
     failedCommands: [],
@@ -150,7 +147,6 @@ export function createFactsBuilder({
     earlyExpiries: [],
     unitErrors: new Map(),
     stubUnits: new Map(),
-    etcdUnits: new Map(),
     changedUserData: new Map(),
     warnings: [],
     slowWrite: null,

@@ -266,8 +266,6 @@ function handleProcessStarted(
       builder.stubUnits.set(machine, { at, seq, unit, program })
     return
   }
-  if (unit === undefined) builder.etcdUnits.delete(machine)
-  else builder.etcdUnits.set(machine, unit)
   const service = builder.services.get(machine)
   const installed =
     service === undefined

@@ -236,8 +236,6 @@ export interface RunFacts extends DiagnosisContext {
   readonly writtenKeys: ReadonlyMap<string, string>
   /** When each v2 key was last written. */
   readonly v2WriteTimes: ReadonlyMap<string, SimTime>
-  /** What etcdctl commands have set. The password is empty if it is not known. */
-  readonly auth: { readonly isEnabled: boolean; readonly rootPassword: string }
   /** Whether any client has granted a lease or set a TTL. */
   readonly hasLifetimes: boolean
   /** The v2 keys that were last written with a TTL. */
@@ -254,8 +252,6 @@ export interface RunFacts extends DiagnosisContext {
   /** Unit failure messages from systemd and coreos-cloudinit, by machine. */
   readonly unitErrors: ReadonlyMap<string, readonly (Fact & { readonly text: string })[]>
   readonly stubUnits: ReadonlyMap<string, StubUnit>
-  /** The unit that last started etcd on each machine, unless a step has started one since. */
-  readonly etcdUnits: ReadonlyMap<string, string>
   /** The latest user-data of the machines that have booted with another one. */
   readonly changedUserData: ReadonlyMap<string, string>
   /** Validation warnings about the user-data that machines have applied. */

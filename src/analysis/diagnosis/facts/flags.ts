@@ -96,31 +96,6 @@ export function commandOfService(service: EtcdService): CommandLine {
   return { env: {}, args: settings.map(({ flag, value }) => `--${flag}=${value}`) }
 }
 
-/** Like `withFlags`, but edits the configuration file if the service has one. */
-export function withServiceFlags(service: EtcdService, flags: EtcdFlags): EtcdService {
-  const file = configFileOf(service)
-  if (file === undefined) return withFlags(service, flags)
-  const lines = Object.entries(flags).reduce(withFileSetting, file.lines)
-  return { ...service, files: { ...service.files, [file.path]: `${lines.join('\n')}\n` } }
-}
-
-function withFileSetting(
-  lines: readonly string[],
-  [flag, value]: readonly [string, string | null],
-): string[] {
-  const { section, key } = fileKeyOf(flag)
-  const settings = listFileSettings(lines)
-  const kept = lines.filter(
-    (line, index) => settings[index]?.flag !== flag && !line.startsWith(`${flag}:`),
-  )
-  if (value === null) return kept
-  if (section === null) return [...kept, `${key}: ${value}`]
-  const head = kept.findIndex((line) => line.startsWith(`${section}:`))
-  if (head < 0) return [...kept, `${section}:`, `  ${key}: ${value}`]
-  const next = kept.slice(head + 1).find((line) => /^ *[^\s#]/.test(line))
-  return kept.toSpliced(head + 1, 0, `${/^ +/.exec(next ?? '')?.[0] ?? '  '}${key}: ${value}`)
-}
-
 /** One `name=url` entry of an `--initial-cluster` value. */
 export interface ClusterEntry {
   readonly name: string

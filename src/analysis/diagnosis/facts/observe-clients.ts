@@ -5,14 +5,14 @@ import type { FactsBuilder, MachineFact } from './builder.ts'
 import type { ClientRequest, Fact } from './facts.ts'
 import { parseV2KeyRequest } from './parse-request.ts'
 
-/** Updates the facts with a finished HTTP request. Ignores the requests of fix verification. */
+/** Updates the facts with a finished HTTP request. Ignores the requests of the health check. */
 export function observeHttpRequest(
   builder: FactsBuilder,
   { action, http, status, failure, text }: RequestOutcome,
   end: Fact,
 ): void {
   const { id, from: via } = action
-  if (http === null || id.startsWith('fix:')) return
+  if (http === null || id.startsWith('health:')) return
   const { method, url, body: requestBody } = http.event
   const sent = { at: http.t, seq: http.seq, id, via, method, url, requestBody }
   const request: ClientRequest = { ...sent, status, failure, body: text.slice(0, 40) }

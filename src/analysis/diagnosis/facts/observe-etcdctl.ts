@@ -19,18 +19,17 @@ export function observeCommand(
   const command = { ...end, ...parsed, id, via, args, input, endpoints, output }
   builder.hasLifetimes ||= command.name === 'lease grant'
   if (exitCode === 0) recordSuccess(builder, command)
-  // Fix verification checks the results of its own commands.
-  else if (!id.startsWith('fix:')) recordFailure(builder, command)
+  // The health check examines the results of its own commands.
+  else if (!id.startsWith('health:')) recordFailure(builder, command)
 }
 
 function recordSuccess(builder: FactsBuilder, command: EtcdctlCommand): void {
   const { at, id, name, positionals, flags, output } = command
   const [key = '', value = ''] = positionals
-  const isVerification = id.startsWith('fix:')
+  const isHealthCheck = id.startsWith('health:')
   builder.succeededCommands.push(command)
-  if (!isVerification) discardEarlierFailures(builder, command)
-  recordAuth(builder, command)
-  if (name === 'put' && !isVerification) {
+  if (!isHealthCheck) discardEarlierFailures(builder, command)
+  if (name === 'put' && !isHealthCheck) {
     builder.writtenKeys.set(`v3 ${key}`, value)
     builder.lastWriteAt = at
   }
@@ -72,16 +71,6 @@ function commandType({ name }: EtcdctlCommand): string {
   const [verb = ''] = name.split(' ')
   if (isOneOf(verb, 'get', 'watch')) return 'read'
   return isOneOf(verb, 'member', 'lease', 'alarm') ? name : verb
-}
-
-function recordAuth(builder: FactsBuilder, { name, positionals, flags }: EtcdctlCommand): void {
-  if (isOneOf(name, 'auth enable', 'auth disable')) {
-    builder.auth = { ...builder.auth, isEnabled: name === 'auth enable' }
-  }
-  if (name !== 'user add') return
-  const [user, ...password] = (positionals[0] ?? '').split(':')
-  const rootPassword = flags.get('new-user-password') ?? password.join(':')
-  if (user === 'root' && rootPassword !== '') builder.auth = { ...builder.auth, rootPassword }
 }
 
 /**

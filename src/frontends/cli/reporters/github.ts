@@ -65,7 +65,7 @@ function toWorkspacePath(file: string, workspace: string | undefined): string {
 }
 
 const escapeData = (text: string): string =>
-  escapeOutput(text).replaceAll('%', '%25').replaceAll('\n', '%0A')
+  escapeOutput(text).replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A')
 
 const escapeProperty = (text: string): string =>
   escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C')

@@ -56,7 +56,7 @@ const directoryOf = (file: string): string => file.slice(0, file.length - baseNa
 const createMember = (at: Position, fields: Partial<Member>): Member => ({
   name: null,
   at,
-  platform: { kind: 'systemd', unit: 'etcd.service' },
+  platform: { kind: 'systemd' },
   container: null,
   args: [],
   env: new Map(),
@@ -237,7 +237,6 @@ function buildUnitMembers(sources: UnitFiles, findFiles: FindFiles, hostname: st
     return withConfigFile(
       createMember(start, {
         ...launch,
-        platform: { kind: 'systemd', unit: name },
         imageTag: imageTag === '' ? 'latest' : imageTag,
       }),
       findFiles,

@@ -255,9 +255,7 @@ function importPod(workload: Workload, name: string, index: number): Deployment 
   const member: Member = {
     name: isStaticPod ? null : name,
     at: container.at,
-    platform: isStaticPod
-      ? { kind: 'static-pod' }
-      : { kind: 'kubernetes', namespace, isStatefulSet: isStatefulSet(workload) },
+    platform: { kind: isStaticPod ? 'static-pod' : 'kubernetes' },
     container: usesHostNetwork ? null : { hostnames: dns.hostnames, address, ports: new Map() },
     args,
     env,

@@ -1,5 +1,6 @@
 import { createTwoFilesPatch, diffLines, FILE_HEADERS_ONLY } from 'diff'
 import type { EditFix } from '../../../analysis/diagnosis/fixes/fix.ts'
+import { escapeOutput } from '../../../base/text/escape.ts'
 import { REDACTED, redactText } from '../../../base/text/redact.ts'
 
 /** A file before and after an edit, exactly as on disk. */
@@ -54,8 +55,8 @@ export function formatDiff(
     })
   })
   const diff = diffs.join('')
-  // Control characters and bytes that are not UTF-8 do not survive a terminal.
-  if (/(?![\t\n\r])[\p{Cc}\p{Cs}\ufffd]/u.test(diff)) return undefined
+  // The terminal would escape control characters and bytes that are not UTF-8.
+  if (escapeOutput(diff) !== diff || diff.includes('\ufffd')) return undefined
   return { diff, directory: directory === '' ? '.' : directory }
 }
 

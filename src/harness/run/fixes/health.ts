@@ -296,7 +296,7 @@ function probe(
   const leader = findLeader(before)
   const start = leader && runningEtcdOn(facts, leader.machine)
   if (leader === undefined || start === undefined) return []
-  const call = { id: 'fix:probe', from: start.machine }
+  const call = { id: 'health:probe', from: start.machine }
   if (hasV3Api(facts.etcdVersion)) {
     const args = ['put', PROBE_KEY, '1', ...connectionTo(facts, start)]
     simulation.apply({ kind: 'etcdctl', ...call, args, input: '', endpoints: [], limitUs: null })

@@ -114,7 +114,7 @@ function replay(fork: Simulation, facts: RunFacts, { machine, program, path }: S
 function restore(fork: Simulation, facts: RunFacts, machine: string, file: string) {
   const path = `${READER}-${fork.trace.length}`
   const args = ['snapshot', 'restore', file, '--skip-hash-check', `--data-dir=${path}`]
-  const call = { id: 'fix:survey', from: machine, input: '', endpoints: [], limitUs: null }
+  const call = { id: 'health:survey', from: machine, input: '', endpoints: [], limitUs: null }
   const isRestored = () => fork.files().some((other) => other.path === `${path}${WAL}`)
   fork.apply({ kind: 'etcdctl', tool: 'etcdutl', ...call, args })
   if (!pollUntil(fork, isRestored, ms(300))) return undefined

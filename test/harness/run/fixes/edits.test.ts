@@ -55,9 +55,9 @@ describe.runIf(requirePatch())('patch applies the printed diff', () => {
   })
 
   test.each([['diagnose'], ['walk', '--explain']])(
-    'to inline user-data, with its indentation: %s',
+    'to inline user-data, with its indentation and CRLF: %s',
     async (...command) => {
-      const text = fixture('units-under-etcd.yaml')
+      const text = fixture('units-under-etcd.yaml').replaceAll('\n', '\r\n')
 
       expect(await patched({ 'a.yaml': text }, command)).toEqual([
         text.replace(/^ {2}( +(units:|- name: etcd|command:))/gm, '$1'),
@@ -137,9 +137,7 @@ describe('no diff is printed', () => {
   })
 
   test('if it would change the member list of members that serve', async () => {
-    const text = fixture('compose-healthy.yml')
-      .replaceAll('http://kv3:2380', 'http://typo:2380')
-      .replace('    volumes: ["./kv3:/data"]', '$&')
+    const text = fixture('compose-healthy.yml').replaceAll('http://kv3:2380', 'http://typo:2380')
 
     expect(await fixesOf({ 'compose.yml': text })).toMatchObject([
       { kind: 'advice', text: expect.stringContaining('kv3') },
