@@ -9,6 +9,7 @@ import { DIAGNOSIS_NAMES } from '../../src/analysis/diagnosis/names.ts'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
 import { defineCommands } from '../../src/frontends/cli/command-definitions.ts'
 import { createTerminal } from '../../src/frontends/cli/terminal.ts'
+import { OBSTACLE_NAMES } from '../../src/harness/deployment/deployment.ts'
 import { ASSERTION_KEYS, QUALIFIER_KEYS } from '../../src/harness/scenario/resolve/assertions.ts'
 import { TIMING_KEYS } from '../../src/harness/scenario/resolve/expectations.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
@@ -198,17 +199,23 @@ const invariantsPage = (): string =>
   )
 
 function diagnosesPage(): string {
+  const names = [...new Set([...DIAGNOSIS_NAMES, ...OBSTACLE_NAMES])].sort()
+  const sourceOf = (name: string) =>
+    [
+      ...(DIAGNOSIS_NAMES.includes(name) ? ['run'] : []),
+      ...(OBSTACLE_NAMES.some((other) => other === name) ? ['files'] : []),
+    ].join(', ')
   const describe = requireEntries(
     DESCRIPTIONS.diagnoses,
-    DIAGNOSIS_NAMES,
+    names,
     'descriptions.yaml under diagnoses',
   )
   return page(
     'Diagnoses',
-    'The causes that `etcdsim diagnose` and `etcdsim walk --explain` can [report](../guide/diagnoses.md), and that a scenario can expect with `diagnosis`. To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
+    'The causes that `etcdsim diagnose` and `etcdsim walk --explain` can [report](../guide/diagnoses.md). A scenario can expect those that are found in a run with `diagnosis`. The others are found by reading [deployment files](../guide/deployments.md). To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
     table(
-      ['Name', 'Cause'],
-      DIAGNOSIS_NAMES.map((name) => [code(name), escapeText(describe(name))]),
+      ['Name', 'Cause', 'Found in'],
+      names.map((name) => [code(name), escapeText(describe(name)), sourceOf(name)]),
     ),
   )
 }

@@ -349,18 +349,18 @@ function defineValidate({ program, terminal, setExitCode }: CommandContext): voi
 function defineDiagnose({ program, terminal, setExitCode }: CommandContext): void {
   program
     .command('diagnose')
-    .description('boot the cluster that deployment files describe, and explain what is wrong')
+    .description('explain what is wrong with a cluster, from its deployment files or its log')
     .showHelpAfterError(formatUsageHint(terminal, 'diagnose', 'compose.yml'))
     .argument(
-      '<FILE|DIR...>',
-      'the files of one cluster: Compose, Kubernetes, systemd units, ETCD_* variables, etcd configuration, cloud-config or Butane; or one scenario',
+      '[FILE|DIR...]',
+      'the files of one cluster: Compose, Kubernetes, systemd units, ETCD_* variables, etcd configuration, cloud-config or Butane; or one scenario; or logs of etcd (default: standard input, also written as -)',
     )
     .addOption(etcdVersionOption(terminal, 'simulate this version instead of the one in the files'))
     .option('--save <FILE>', 'also write the cluster as a scenario, without passwords')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
-      '\nExit codes: 0 one healthy cluster, 1 not so, 2 the files were not understood.',
+      '\nExit codes: 0 one healthy cluster, 1 not so, 2 the files were not understood.\nFor a log: 1 it has a known error message, 2 it has none.',
     )
     .action(async (paths: string[], options) => {
       const { diagnoseCommand } = await import('./commands/diagnose.ts')

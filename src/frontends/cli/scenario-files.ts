@@ -113,8 +113,8 @@ function listRecursively(folder: string): readonly string[] {
 }
 
 /**
- * Resolves a command-line argument: a path, the name of a built-in scenario, or a fuzz scenario
- * such as `fuzz:3.4`, which is generated and has no file.
+ * Resolves a command-line argument: a path, the name of a built-in scenario, `troubleshooting/NAME`,
+ * or a fuzz scenario such as `fuzz:3.4`, which is generated and has no file.
  * @throws {SimError} CLI_NO_SCENARIO.
  */
 export function resolveScenarioFile(arg: string): ResolvedFile {
@@ -125,6 +125,9 @@ export function resolveScenarioFile(arg: string): ResolvedFile {
   // Each injected bug has a built-in scenario that demonstrates it.
   const isBugScenario = /^bugs\/[a-z-]+$/.test(arg) && pathKind(builtinPath(arg)) === 'file'
   if (isBugScenario) return { path: builtinPath(arg), displayName: arg }
+  const example = join(PACKAGE_FOLDER, 'docs', `${arg}.yaml`)
+  if (/^troubleshooting\/[a-z0-9-]+$/.test(arg) && pathKind(example) === 'file')
+    return { path: example, displayName: arg }
   if (/^scenarios\/?$/.test(arg)) throwMissingDirectory(arg)
   const name = arg.replace(/^scenarios\//, '').replace(/\.ya?ml$/, '')
   const likely = suggestNames(name, builtins).map((candidate) => `"${candidate}"`)

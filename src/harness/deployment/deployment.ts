@@ -81,10 +81,26 @@ export interface Container {
   readonly ports: ReadonlyMap<string, string>
 }
 
+/** The names of the obstacles. `docs/reference/diagnoses.md` lists them with those of the rules. */
+export const OBSTACLE_NAMES = [
+  'address-not-local',
+  'host-port-conflict',
+  'missing-backslash',
+  'no-pod-dns-names',
+  'no-root-password',
+  'ordered-start',
+  'probe-port-closed',
+  'separate-networks',
+  'shared-data-dir',
+  'too-few-replicas',
+  'too-many-replicas',
+  'unexpanded-variable',
+  'unready-pods-not-published',
+] as const
+
 /** A mistake in how the platform runs etcd, which etcd's own configuration does not show. */
 export interface Obstacle {
-  /** A stable name, like that of a diagnosis. */
-  readonly name: string
+  readonly name: (typeof OBSTACLE_NAMES)[number]
   readonly at: Position
   readonly cause: string
   /** One sentence. */

@@ -81,6 +81,12 @@ function validateFormat(source: SourceText): void {
   const start = { source, line: 1 }
   const format = detectFormat(source.text)
   if (format === 'shell script') throwShell(start)
+  if (format === 'log')
+    throwNotUnderstood(
+      start,
+      'This is a log.',
+      'Pass logs to `etcdsim diagnose` without other files.',
+    )
   const tag = findLine(source, (line) => TEMPLATE_TAG.test(line))
   // Helm's output names the source of each object. Any braces in it are for another program.
   if (tag !== undefined && !/^# Source: /m.test(source.text)) {
@@ -96,7 +102,7 @@ function validateFormat(source: SourceText): void {
     throwNotUnderstood(
       start,
       'The format of this file is not recognized.',
-      'Pass a Compose file, a Kubernetes manifest, a systemd unit, a file of ETCD_* variables, an etcd configuration file, cloud-config, Butane or a scenario.',
+      'Pass a Compose file, a Kubernetes manifest, a systemd unit, a file of ETCD_* variables, an etcd configuration file, cloud-config, Butane, a scenario or a log of etcd.',
     )
   }
 }

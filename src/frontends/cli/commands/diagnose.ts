@@ -1,10 +1,15 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { redactText } from '../../../base/text/redact.ts'
-import { createSourceText, formatCodeFrame, lineText } from '../../../base/text/source.ts'
+import {
+  createSourceText,
+  formatCodeFrame,
+  lineText,
+  type SourceText,
+} from '../../../base/text/source.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { formatPosition, type Position } from '../../../harness/deployment/deployment.ts'
 import {
@@ -23,11 +28,12 @@ import { findAssumptions } from '../../../harness/scenario/warnings.ts'
 import { readDocument } from '../../../load-scenario.ts'
 import { builtinScenarios } from '../../../package.ts'
 import { quotePath } from '../../../platform.ts'
-import { readDeploymentFiles, readRelative } from '../deployment-files.ts'
+import { readDeploymentFiles, readInput, readRelative } from '../deployment-files.ts'
 import { pathKind } from '../path-kind.ts'
 import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
+import { diagnoseLogs } from './diagnose-log.ts'
 
 export interface DiagnoseCommandOptions {
   /** Overrides the etcd version that the deployment files specify. */
@@ -39,17 +45,23 @@ export interface DiagnoseCommandOptions {
 
 /**
  * Implements `etcdsim diagnose`. Returns 0 for one healthy cluster and 1 for anything else.
- * @throws {SimError} CLI_FILE_EXISTS, CLI_CANNOT_WRITE, and the codes of `diagnoseFiles` and
+ * @throws {SimError} CLI_FILE_EXISTS, CLI_CANNOT_WRITE, and the codes of `diagnoseFiles`, `diagnoseLogs` and
  *   `loadScenario`.
  */
 export async function diagnoseCommand(
-  paths: readonly string[],
+  args: readonly string[],
   options: DiagnoseCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { save, json = false } = options
   if (save !== undefined && existsSync(save)) throwFileExists(save)
-  const report = await createReport(paths, options)
+  const paths = args.length === 0 ? ['-'] : args
+  const inputs = await Promise.all(paths.map((path) => readInput(path, terminal)))
+  if (inputs.every(isLog)) {
+    if (save !== undefined || options.etcdVersion !== undefined) throwOptionOfLog()
+    return diagnoseLogs(inputs, json, terminal)
+  }
+  const report = await createReport(paths, inputs, options)
   const restarts = report.checkRestarts()
   if (save !== undefined) saveScenario(report.scenario, save)
   terminal.out(`${json ? toJson(report, restarts) : formatReport(report, restarts).join('\n')}\n`)
@@ -61,12 +73,16 @@ export async function diagnoseCommand(
   return report.isHealthy ? 0 : 1
 }
 
+const isLog = (input: SourceText | undefined): input is SourceText =>
+  input !== undefined && detectFormat(input.text) === 'log'
+
 async function createReport(
   paths: readonly string[],
+  inputs: readonly (SourceText | undefined)[],
   { etcdVersion }: DiagnoseCommandOptions,
 ): Promise<DeploymentReport> {
   const [first = ''] = paths
-  if (paths.length === 1 && isScenario(first)) {
+  if (paths.length === 1 && isScenario(first, inputs[0])) {
     if (etcdVersion !== undefined) throwVersionOfScenario(first)
     const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(first))
     return diagnoseScenario(
@@ -74,18 +90,24 @@ async function createReport(
       [...warnings, ...findAssumptions(first, scenario)].map(({ message }) => message),
     )
   }
-  const { sources, skipped } = readDeploymentFiles(paths)
-  const report = diagnoseFiles(sources, { readRelative, readOriginal: readDocument, etcdVersion })
+  const { sources, skipped } = readDeploymentFiles(paths, inputs)
+  // A pipe cannot be read a second time.
+  const readOriginal = (file: string): string => {
+    const isRegular = statSync(file, { throwIfNoEntry: false })?.isFile() === true
+    const piped = isRegular ? undefined : inputs.find((input) => input?.file === file)
+    return piped?.text ?? readDocument(file)
+  }
+  const report = diagnoseFiles(sources, { readRelative, readOriginal, etcdVersion })
   const notes = skipped.map(
     (file) => `${file} is not part of the deployment; its format is not recognized.`,
   )
   return { ...report, assumptions: [...notes, ...report.assumptions] }
 }
 
-function isScenario(path: string): boolean {
-  const kind = pathKind(path)
-  if (kind === 'missing') return builtinScenarios().includes(path)
-  return kind === 'file' && detectFormat(readDocument(path)) === 'scenario'
+function isScenario(path: string, input: SourceText | undefined): boolean {
+  if (input !== undefined) return path !== '-' && detectFormat(input.text) === 'scenario'
+  const isBuiltin = builtinScenarios().includes(path) || path.startsWith('troubleshooting/')
+  return isBuiltin && pathKind(path) === 'missing'
 }
 
 function saveScenario(scenario: Scenario, path: string): void {
@@ -196,6 +218,14 @@ function throwFileExists(file: string): never {
     code: 'CLI_FILE_EXISTS',
     message: `The file "${file}" already exists.`,
     hint: 'Choose another name for --save, or remove the file first.',
+  })
+}
+
+function throwOptionOfLog(): never {
+  return throwIssue({
+    code: 'CLI_BAD_COMMAND',
+    message: 'A log is not simulated, so --save and --etcd-version do not apply.',
+    hint: 'Leave the option out.',
   })
 }
 
