@@ -6,10 +6,15 @@ import { isClientTraffic, observeRecord, toRunFacts } from './facts/collect.ts'
 import type { DiagnosisContext, EtcdStart, RunFacts } from './facts/facts.ts'
 import { computeQuorum } from './facts/quorum.ts'
 import { isOneOf } from './one-of.ts'
-import { type Cause, chooseCauses, type Explanation, groupFindings } from './ranking.ts'
+import {
+  type Cause,
+  chooseCauses,
+  type Explanation,
+  groupFindings,
+  preferSpecific,
+} from './ranking.ts'
 import { RULES } from './registry.ts'
 import { runRule } from './rule.ts'
-import { startupError } from './rules/config/startup-error/startup-error.ts'
 import { unexplained } from './rules/unexplained.ts'
 import { detectSymptoms, type Symptom } from './symptom.ts'
 
@@ -31,17 +36,18 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   const rules = symptoms.length === 0 ? RULES.filter(({ hasNotes }) => hasNotes) : RULES
   const findings = rules.map((rule) => runRule(rule, facts, symptoms))
   // If etcd has said why it rejects its configuration, circumstances do not explain the exit.
-  const rejected = (findings[rules.indexOf(startupError)] ?? [])
+  const rejected = findings
+    .flatMap((own, index) => (rules[index]?.readsStartupErrors === true ? own : []))
     .flatMap(({ isProven, explains }) => (isProven === true ? explains : []))
     .filter(({ kind }) => isOneOf(kind, 'exited', 'not-started'))
-  const causes = groupFindings(findings).map((cause) =>
+  const causes = groupFindings(preferSpecific(findings)).map((cause) =>
     cause.isProven === true
       ? withQuorumEffects(facts, symptoms, cause)
       : { ...cause, explains: cause.explains.filter((symptom) => !rejected.includes(symptom)) },
   )
   const chosen = chooseCauses(causes, symptoms)
   const reported = new Set(chosen.flatMap(({ effects }) => effects))
-  // An unexplained violation is mentioned only so that no other cause is mistaken for its own.
+  // Report an unexplained violation only beside other causes, lest one of them be taken to explain it.
   const rest = symptoms.filter(
     (symptom) => !reported.has(symptom) && (symptom.kind !== 'violated' || chosen.length > 0),
   )
@@ -160,15 +166,15 @@ export function findIncidents(
 
 /** Whether the injected fault behind a cause is still active, with or without symptoms. */
 const isFaultActive = (
-  { name, seq }: Cause,
+  { isInjectedFault = false, seq }: Cause,
   { partitionedLinks, blocked, faults }: RunFacts,
 ): boolean =>
-  (name === 'slow-disk' && faults.some((fault) => fault.seq === seq)) ||
-  (name === 'partitioned' && [...partitionedLinks.values()].some((fact) => fact.seq === seq)) ||
-  (name === 'firewall' &&
-    [...blocked.values()].some((listenAddresses) =>
-      [...listenAddresses.values()].some((fact) => fact.seq === seq),
-    ))
+  isInjectedFault &&
+  [
+    ...faults,
+    ...partitionedLinks.values(),
+    ...[...blocked.values()].flatMap((dials) => [...dials.values()]),
+  ].some((fact) => fact.seq === seq)
 
 /**
  * Key reads and writes fix nothing, except that an etcdctl command may fix what made an earlier one
@@ -182,13 +188,9 @@ const mayFix = (action: Action, { failedCommands }: FactsBuilder): boolean =>
  * cluster is probably being set up or repaired.
  */
 function isReportable({ cause, effects }: Explanation, { failures }: RunFacts): boolean {
-  // These are normal while members are starting or being added, so they count only at the end of
-  // the run.
   if (
-    isOneOf(cause.name, 'not-running', 'member-add-rejected', 'member-remove-rejected') ||
-    effects.every(({ kind }) => kind === 'member-unavailable') ||
-    (cause.name === 'unexplained' &&
-      !effects.some(({ kind }) => isOneOf(kind, 'exited', 'not-started')))
+    cause.isNormalDuringSetup === true ||
+    effects.every(({ kind }) => kind === 'member-unavailable')
   )
     return false
   const isQuiet = ({ kind }: Symptom): boolean =>
@@ -199,7 +201,7 @@ function isReportable({ cause, effects }: Explanation, { failures }: RunFacts): 
 const isSuperset = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name && other.machines.every((machine) => cause.machines.includes(machine))
 
-/** A cluster-wide problem shows on whichever member receives a request. */
+/** Whether two causes are one cluster-wide problem, which may show on a different member each time. */
 const isSameProblem = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name &&
   cause.problemKey !== undefined &&
@@ -227,10 +229,10 @@ function updateIncidents(
   // fixed.
   const reported = causes.filter(
     ({ cause, effects }) =>
-      cause.name !== 'unexplained' || !effects.every(({ seq }) => explained.has(seq)),
+      cause.isUnexplained !== true || !effects.every(({ seq }) => explained.has(seq)),
   )
   for (const { cause, effects } of reported) {
-    if (cause.name !== 'unexplained') for (const { seq } of effects) explained.add(seq)
+    if (cause.isUnexplained !== true) for (const { seq } of effects) explained.add(seq)
   }
   const keys = new Set(reported.map(({ cause }) => causeKey(cause)))
   for (const [key, incident] of incidents) {
@@ -248,9 +250,7 @@ function updateIncidents(
     if (reported.some(({ cause }) => isSuperset(cause, incident.cause))) continue
     // An injected fault ends when it is healed. Report it as first detected, before any attempt to
     // fix it.
-    const resolvedAt = isOneOf(incident.cause.name, 'partitioned', 'firewall', 'slow-disk')
-      ? lastActionAt
-      : now
+    const resolvedAt = incident.cause.isInjectedFault === true ? lastActionAt : now
     incidents.set(`${key} ${incident.first.cause.seq}`, {
       ...incident,
       ...incident.first,

@@ -15,6 +15,24 @@ export interface Explanation {
   readonly effects: readonly Symptom[]
 }
 
+/** Takes from each general finding the symptoms that a specific, proven finding explains. */
+export function preferSpecific(
+  byRule: readonly (readonly Finding[])[],
+): readonly (readonly Finding[])[] {
+  const taken = new Set(
+    byRule
+      .flat()
+      .flatMap(({ isProven, isGeneral, explains }) => (isProven && !isGeneral ? explains : [])),
+  )
+  return byRule.map((findings) =>
+    findings.map((finding) =>
+      finding.isGeneral === true
+        ? { ...finding, explains: finding.explains.filter((symptom) => !taken.has(symptom)) }
+        : finding,
+    ),
+  )
+}
+
 /** Merges the findings of a rule that have the same fix: an error that several machines share is one problem. */
 export function groupFindings(byRule: readonly (readonly Finding[])[]): readonly Cause[] {
   const machines = new Set(byRule.flat().map(({ machine }) => machine))

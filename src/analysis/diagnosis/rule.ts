@@ -10,6 +10,11 @@ export interface DiagnosisRule {
   readonly names: readonly DiagnosisName[]
   /** Whether the rule can return notes (`Finding.isNote`). Other rules do not run when there are no symptoms. */
   readonly hasNotes?: boolean
+  /**
+   * Whether the rule reads the error with which etcd rejected its configuration. A finding that is
+   * not proven then cannot explain that exit.
+   */
+  readonly readsStartupErrors?: boolean
   /** Returns the possible causes. The engine reports only those that best explain the symptoms. */
   readonly detect: (facts: RunFacts, symptoms: readonly Symptom[]) => readonly Finding[]
 }
@@ -17,7 +22,7 @@ export interface DiagnosisRule {
 /** A possible cause. `at` and `seq` identify the event with which it began. */
 export interface Finding extends Fact {
   readonly name: string
-  /** The machine on which to fix it. */
+  /** The machine on which to fix the problem. */
   readonly machine: string
   /** Other machines involved. */
   readonly otherMachines?: readonly string[]
@@ -39,9 +44,22 @@ export interface Finding extends Fact {
    * outranks an earlier one.
    */
   readonly isProven?: boolean
-  /** Whether to report it even if it explains no symptom. */
+  /**
+   * Whether the finding says little more than the error message. It yields every symptom that a
+   * more specific, proven finding explains.
+   */
+  readonly isGeneral?: boolean
+  /** Whether the finding only states a symptom whose cause is not known. */
+  readonly isUnexplained?: boolean
+  /** Whether the cause is an injected fault. It lasts until it is healed, with or without symptoms. */
+  readonly isInjectedFault?: boolean
+  /** Whether the problem is normal while members start or are added, and counts only if it lasts. */
+  readonly isNormalDuringSetup?: boolean
+  /** The flag that has the mistake, if the fix is not an edit that names it. */
+  readonly flag?: string
+  /** Whether to report the finding even if it explains no symptom. */
   readonly isNote?: boolean
-  /** Sequence numbers of additional events that show it. */
+  /** Sequence numbers of additional events that show the cause. */
   readonly evidence?: readonly number[]
 }
 

@@ -12,6 +12,8 @@ function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] 
   const { machine, at, seq } = symptom
   const common = {
     name: 'unexplained',
+    isUnexplained: true,
+    isNormalDuringSetup: true,
     machine,
     at,
     seq,
@@ -20,7 +22,11 @@ function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] 
   }
   if (symptom.kind === 'waiting')
     return [
-      { ...common, causeText: `etcd on ${machine} is running but has not joined a cluster yet.` },
+      {
+        ...common,
+        fixParams: ['waiting'],
+        causeText: `etcd on ${machine} is running but has not joined a cluster yet.`,
+      },
     ]
   if (symptom.kind === 'violated') {
     const bugs = [...new Set([...facts.bugs, ...facts.injectedBugs])]
@@ -73,6 +79,7 @@ export const unexplained: DiagnosisRule = {
       return [
         {
           name: 'unexplained',
+          isUnexplained: true,
           machine,
           at,
           seq,

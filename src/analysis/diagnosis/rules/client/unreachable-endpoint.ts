@@ -26,6 +26,7 @@ export const unreachableEndpoint: DiagnosisRule = {
           {
             ...common,
             name: 'firewall',
+            isInjectedFault: true,
             causeText: `A firewall blocks ${request.via} from reaching ${address}, the client address of ${owner}.`,
             fixParams: [portOf(address), owner],
             fix: advice(`Open port ${portOf(address)} on ${owner} to its clients.`),
@@ -49,6 +50,7 @@ export const unreachableEndpoint: DiagnosisRule = {
         {
           ...common,
           name: 'not-running',
+          isNormalDuringSetup: true,
           causeText: `"${request.id}" was sent to ${machine}, where etcd has never been started.`,
           fix: advice(
             'Start etcd there, and enable its unit so that it starts at boot, or use a machine that runs it.',

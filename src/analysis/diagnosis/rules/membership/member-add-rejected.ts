@@ -36,7 +36,17 @@ export const memberAddRejected: DiagnosisRule = {
           : removeFirst(facts, joiner, dead, missing)
       const { at, seq } = request
       const explains = symptomsOn(symptoms, machine)
-      return [{ ...described, name: 'member-add-rejected', at, seq, explains, isProven: true }]
+      return [
+        {
+          ...described,
+          name: 'member-add-rejected',
+          at,
+          seq,
+          explains,
+          isProven: true,
+          isNormalDuringSetup: true,
+        },
+      ]
     })
   },
 }

@@ -23,6 +23,7 @@ export const memberRemoveRejected: DiagnosisRule = {
       )
       const common = {
         name: 'member-remove-rejected',
+        isNormalDuringSetup: true,
         at,
         seq,
         explains: [symptom],

@@ -20,6 +20,7 @@ export const memberUnavailable: DiagnosisRule = {
       return [
         {
           name: reason === 'partitioned' ? 'partitioned' : 'member-unavailable',
+          isInjectedFault: reason === 'partitioned',
           machine,
           at,
           seq,

@@ -84,6 +84,7 @@ function describeLinkFault({ faults }: RunFacts, machine: string): Description |
   const { at, seq, action } = fault
   return {
     name: action.kind === 'delay' ? 'slow-network' : 'partitioned',
+    isInjectedFault: action.kind !== 'delay',
     at,
     seq,
     causeText: `${machine} does not keep up with the cluster, because of ${formatFault(action)} at ${formatTime(at)}.`,
@@ -99,6 +100,7 @@ function describeSlowDisk({ faults }: RunFacts, machine: string): Description | 
   const { at, seq, action } = fault
   return {
     name: 'slow-disk',
+    isInjectedFault: true,
     at,
     seq,
     causeText: `${machine} does not keep up with the cluster, because each fsync has taken ${formatTime(action.byUs)} longer since ${formatTime(at)}.`,

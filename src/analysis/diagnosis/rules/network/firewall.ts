@@ -42,6 +42,7 @@ function diagnose(
   const port = portOf(address)
   return {
     name: 'firewall',
+    isInjectedFault: true,
     machine,
     causeText: `A firewall blocks ${machine} from reaching ${address}, the peer address of ${owner}.`,
     fix: advice(

@@ -21,6 +21,7 @@ export const partitioned: DiagnosisRule = {
       return [
         {
           name: 'partitioned',
+          isInjectedFault: true,
           machine,
           ...first,
           causeText: `${machine} has been partitioned from ${formatNameList([...others])} since ${formatTime(first.at)}.`,

@@ -44,6 +44,7 @@ export const slowDisk: DiagnosisRule = {
       return [
         {
           name: 'slow-disk',
+          isInjectedFault: true,
           machine,
           at,
           seq,
