@@ -1,79 +1,68 @@
-// Generates docs/troubleshooting/README.md from what the diagnosis rules say about the scenarios next
-// to it. `npm run test:long -- test/troubleshooting.long.test.ts --update` rewrites the page.
+// Generates docs/troubleshooting/README.md from the table of known messages and from what the rules
+// say about its scenarios. `npm run test:long -- test/troubleshooting.long.test.ts --update` rewrites the page.
 import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { loadScenario, runScenario, type Scenario } from '../src/node.ts'
+import {
+  findKnownMessage,
+  KNOWN_MESSAGES,
+  type KnownMessage,
+} from '../src/analysis/diagnosis/log-messages.ts'
+import { loadScenario, runScenario } from '../src/node.ts'
+import { etcdsim } from './frontends/cli/run-cli.ts'
 
 const FOLDER = 'docs/troubleshooting'
 
-/** The diagnosis that each scenario must get, and the outcome of its fix. */
-const EXPECTED: Readonly<Record<string, string>> = {
-  'corrupt-wal': 'corrupt-wal: works',
-  firewall: 'firewall: works',
-  'grown-by-flag': 'initial-cluster-ignored: works',
-  'holder-cut-off': 'renewal-failed: unverified',
-  'joiner-list-differs': 'initial-cluster-mismatch: works',
-  learner: 'learner-not-promoted: works',
-  'lists-differ': 'bootstrap-mismatch: works',
-  'lost-disk': 'lost-disk: works',
-  'majority-lost': 'quorum-lost: works',
-  'misspelt-flag': 'unknown-flag: works',
-  'new-addresses': 'quorum-lost: works',
-  'no-srv-records': 'no-srv-record: works',
-  'not-added': 'member-not-added: works',
-  'nothing-to-join': 'no-bootstrap-member: works',
-  'other-data-dir': 'wrong-data-dir: works',
-  'removed-flag': 'flag-of-another-version: works',
-  'same-name': 'duplicate-name-in-initial-cluster: works',
-  'tokens-differ': 'bootstrap-mismatch: works',
-  'typo-on-joiner': 'peer-url-mismatch: works',
-  'unknown-host-in-list': 'bootstrap-mismatch: works',
-}
-
-/** The message is the text that the scenario's first expectation looks for. */
-const messageOf = ({ expect: [first] }: Scenario): string =>
-  /(?:journal|contains): "?(.*?)"?(?: \}|,|$)/.exec(first?.text ?? '')?.[1] ?? ''
-
 const INTRODUCTION = `# Troubleshooting
 
-Find etcd's message below. Each cause has a scenario that reproduces it: \`etcdsim walk FILE --explain\` prints the
-commands for the fix. This page is generated from the [diagnoses](../guide/diagnoses.md) of those scenarios.
+Find etcd's message below, or let \`etcdsim diagnose\` [look up a whole log](../guide/deployments.md#logs). Each cause has a
+scenario that reproduces it: \`etcdsim walk troubleshooting/NAME --explain\` shows the cause and the fix. This page is generated
+from the [diagnoses](../guide/diagnoses.md) of those scenarios.
 `
 
-test('the troubleshooting page is current', async () => {
-  const sections = new Map<string, string[]>()
-  const found: Record<string, string> = {}
-  for (const file of readdirSync(FOLDER)
-    .filter((name) => name.endsWith('.yaml'))
-    .sort()) {
-    const scenario = loadScenario(`${FOLDER}/${file}`)
-    const run = runScenario(scenario)
-    const diagnoses = run.verifyFixes()
-    expect.soft(run.verdict, file).toEqual({ kind: 'passed' })
-    found[file.replace('.yaml', '')] = diagnoses
-      .map(
-        ({ name, fix }) =>
-          `${name}: ${fix?.kind === 'runbook' ? `${fix.runbook} ${fix.machine}` : fix?.kind}`,
-      )
-      .join(', ')
-    const lines = [
-      `### ${scenario.title}\n`,
-      `- **How to tell:** ${scenario.narration.description}`,
-      ...diagnoses.flatMap(({ cause, fix }) => [
-        `- **Example:** ${cause}`,
-        ...(fix === null
-          ? []
-          : [`- **Fix:** ${fix.text.replace(/"([^"]+)" \(docs(\S+)\)/, '[$1](..$2)')}`]),
-      ]),
-      `- **Scenario:** [${file}](${file})\n`,
-    ]
-    const message = messageOf(scenario)
-    sections.set(message, [...(sections.get(message) ?? []), lines.join('\n')])
-  }
-  const page = [...sections.keys()]
-    .sort()
-    .flatMap((message) => [`## \`${message}\`\n`, ...(sections.get(message) ?? [])])
+async function formatCause(known: KnownMessage, id: string, name: string): Promise<string> {
+  const file = `${FOLDER}/${id}.yaml`
+  const scenario = loadScenario(file)
+  const run = runScenario(scenario)
+  const diagnoses = run.verifyFixes()
+  expect.soft(run.verdict, id).toEqual({ kind: 'passed' })
+  expect.soft(diagnoses, id).toMatchObject([{ name }])
+  // The message is in a journal, or in the output of etcdctl that the scenario expects.
+  const journals = await Promise.all(
+    scenario.machines.map(
+      async (machine) => (await etcdsim('journal', file, '--machine', machine.name)).out,
+    ),
+  )
+  const lines = [...journals, ...scenario.expect.map(({ text }) => text)].join('\n').split('\n')
+  expect.soft(lines.map(findKnownMessage), id).toContain(known)
+  return [
+    `### ${scenario.title}\n`,
+    `- **How to tell:** ${scenario.narration.description}`,
+    ...diagnoses.flatMap(({ cause, fix }) => [
+      `- **Example:** ${cause}`,
+      ...(fix === null
+        ? []
+        : [`- **Fix:** ${fix.text.replace(/"([^"]+)" \(docs(\S+)\)/, '[$1](..$2)')}`]),
+    ]),
+    `- **Scenario:** [${id}](${id}.yaml)\n`,
+  ].join('\n')
+}
 
-  expect.soft(found).toEqual(EXPECTED)
-  await expect([INTRODUCTION, ...page].join('\n')).toMatchFileSnapshot(`../${FOLDER}/README.md`)
+test('every scenario belongs to a message', () => {
+  const files = KNOWN_MESSAGES.flatMap(({ causes }) =>
+    Object.keys(causes).map((id) => `${id}.yaml`),
+  )
+
+  expect(new Set(readdirSync(FOLDER))).toEqual(new Set([...files, 'README.md']))
+})
+
+test('the troubleshooting page is current', async () => {
+  const page = [INTRODUCTION]
+  const sortKey = ({ message }: KnownMessage) => message.toLowerCase().replace(/^-+/, '')
+  for (const known of KNOWN_MESSAGES.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))) {
+    page.push(`## \`${known.message}\`\n`)
+    for (const [id, name] of Object.entries(known.causes))
+      page.push(await formatCause(known, id, name))
+  }
+
+  await expect(page.join('\n')).toMatchFileSnapshot(`../${FOLDER}/README.md`)
 }, 300_000)

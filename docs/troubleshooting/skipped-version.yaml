@@ -5,5 +5,5 @@ cluster: 3
 steps:
   - { at: 8s, do: { upgrade: { machine: m3, to: "3.6" } } }
 expect:
-  - { by: 15s, on: m3, journal: "panic: unmarshal should never fail" }
+  - { by: 15s, on: m1, journal: "panic: not implemented" }
 duration: 15s

@@ -100,7 +100,7 @@ diagnoses:
   dead-cluster: A discovery URL has a `_state` key but no live members.
   discovery-ignored: A discovery setting is ignored because this etcd version does not have it.
   discovery-on-member: The discovery URL points at a machine that needs the same URL to bootstrap.
-  dns-failure: Members advertise host names that do not resolve.
+  dns-failure: A peer URL has a host name that does not resolve, or an invalid IP address.
   downgraded-member: A member runs an older etcd than the cluster version allows.
   duplicate-name: Two machines use the same member name.
   duplicate-name-in-initial-cluster: "`--initial-cluster` uses one name for two machines."
@@ -135,7 +135,7 @@ diagnoses:
   member-add-rejected: "`member add` was rejected because a member is down or has not started."
   member-name-changed: A machine rejoins under a new name with its old peer address (etcd 0.4).
   member-not-added: A machine tries to join without a prior `member add`.
-  member-not-started: A member was added, but etcd has never been started there.
+  member-not-started: A member was added, but etcd has never been started there, or has become a proxy.
   member-remove-rejected: "`member remove` was rejected because the remaining members would have no quorum."
   member-unavailable: A client uses an unavailable member while the others have a quorum.
   missing-advertise-client-urls: "`--listen-client-urls` is set without `--advertise-client-urls`."

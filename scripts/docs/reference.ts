@@ -202,7 +202,7 @@ function diagnosesPage(): string {
   const names = [...new Set([...DIAGNOSIS_NAMES, ...OBSTACLE_NAMES])].sort()
   const sourceOf = (name: string) =>
     [
-      ...(DIAGNOSIS_NAMES.includes(name) ? ['run'] : []),
+      ...(DIAGNOSIS_NAMES.some((other) => other === name) ? ['run'] : []),
       ...(OBSTACLE_NAMES.some((other) => other === name) ? ['files'] : []),
     ].join(', ')
   const describe = requireEntries(

@@ -110,6 +110,10 @@ export const KNOWN_MESSAGES: readonly KnownMessage[] = [
     pattern: /duplicated name (has|had) (already been )?registered|found duplicate name/,
     causes: { 'same-name-in-discovery': 'duplicate-name' },
   },
+  {
+    message: 'must register itself to discovery service as required',
+    causes: { 'dead-cluster': 'dead-cluster', 'discovery-unreachable': 'service-unreachable' },
+  },
 
   // Membership
   {
@@ -129,7 +133,11 @@ export const KNOWN_MESSAGES: readonly KnownMessage[] = [
     message: 'has already been bootstrapped',
     causes: { 'lost-disk': 'lost-disk', 'other-data-dir': 'wrong-data-dir' },
   },
-  { message: 'permanently removed from the cluster', causes: { removed: 'removed-member' } },
+  {
+    message: 'permanently removed from the cluster',
+    pattern: /permanently removed from the cluster|data-dir used by this member must be removed/,
+    causes: { removed: 'removed-member', 'forced-new-cluster': 'force-new-cluster-split' },
+  },
   { message: 'rpc not supported for learner', causes: { learner: 'learner-not-promoted' } },
   {
     message: 'newURLs should never fail',
@@ -138,7 +146,7 @@ export const KNOWN_MESSAGES: readonly KnownMessage[] = [
   },
   {
     message: 'fail joining the cluster via given peers',
-    causes: { 'peers-down': 'peers-unreachable' },
+    causes: { 'peers-down': 'peers-unreachable', 'stale-token': 'stale-token' },
   },
 
   // Data and versions
@@ -151,7 +159,7 @@ export const KNOWN_MESSAGES: readonly KnownMessage[] = [
   { message: 'database space exceeded', causes: { 'quota-reached': 'database-full' } },
   { message: 'detected disallowed custom content in v2store', causes: { 'v2-keys': 'v2-data' } },
   {
-    message: 'panic: unmarshal should never fail',
+    message: 'panic: not implemented',
     pattern: /panic: (unmarshal should never fail|not implemented)/,
     causes: { 'skipped-version': 'skipped-version' },
   },
@@ -163,6 +171,10 @@ export const KNOWN_MESSAGES: readonly KnownMessage[] = [
   },
 
   // Network and timing
+  {
+    message: 'leader.elected.at.same.term',
+    causes: { 'loopback-joiner': 'unreachable-peer-address' },
+  },
   {
     message: 'first record does not look like a TLS handshake',
     pattern: /first record does not look like a TLS handshake|HTTP response to HTTPS client/,

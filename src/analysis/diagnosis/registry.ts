@@ -9,7 +9,8 @@
 // - storage: lost, corrupt, shared or slow data directories
 //
 // To add a rule, export a `DiagnosisRule` from a new file in a topic folder and add it to `RULES`.
-// Scenario files can then expect its names. `rules/storage/lost-disk.ts` is a short example. A rule
+// Add its names to `names.ts` and scripts/docs/descriptions.yaml, and give each an input in
+// test/analysis/diagnosis/inputs.ts. `rules/storage/lost-disk.ts` is a short example. A rule
 // may match the output of the simulated programs, but never etcdsim's own messages.
 
 import type { DiagnosisRule } from './rule.ts'
@@ -38,7 +39,6 @@ import { tokenPlaceholder } from './rules/config/token-placeholder.ts'
 import { failedUnit, userDataError } from './rules/config/user-data.ts'
 import { versionMismatch } from './rules/config/version-mismatch.ts'
 import { alreadyRegistered } from './rules/discovery/already-registered.ts'
-import { deadCluster } from './rules/discovery/dead-cluster.ts'
 import { discoveryOnMember } from './rules/discovery/discovery-on-member.ts'
 import { fullCluster } from './rules/discovery/full-cluster.ts'
 import { incompleteCluster } from './rules/discovery/incomplete-cluster.ts'
@@ -49,7 +49,6 @@ import { serviceUnreachable } from './rules/discovery/service-unreachable.ts'
 import { splitBrain } from './rules/discovery/split-brain.ts'
 import { staleToken } from './rules/discovery/stale-token.ts'
 import { tokenMismatch } from './rules/discovery/token-mismatch.ts'
-import { tokenStateWithoutCluster } from './rules/discovery/token-state-without-cluster.ts'
 import { unknownToken } from './rules/discovery/unknown-token.ts'
 import { badPeerUrl } from './rules/membership/bad-peer-url.ts'
 import { forceNewCluster } from './rules/membership/force-new-cluster.ts'
@@ -66,9 +65,7 @@ import { removedMember } from './rules/membership/removed-member.ts'
 import { dnsFailure } from './rules/network/dns-failure.ts'
 import { firewall } from './rules/network/firewall.ts'
 import { httpProxy } from './rules/network/http-proxy.ts'
-import { loopbackAdvertised } from './rules/network/loopback-advertised.ts'
-import { loopbackJoiner } from './rules/network/loopback-joiner.ts'
-import { loopbackListeners } from './rules/network/loopback-listeners.ts'
+import { loopbackPeers } from './rules/network/loopback-peers.ts'
 import { lossyNetwork } from './rules/network/lossy-network.ts'
 import { partitioned } from './rules/network/partitioned.ts'
 import { peerAddressChanged } from './rules/network/peer-address-changed.ts'
@@ -83,7 +80,7 @@ import { sharedDataDir } from './rules/storage/shared-data-dir.ts'
 import { slowDisk } from './rules/storage/slow-disk.ts'
 import { wrongDataDir } from './rules/storage/wrong-data-dir.ts'
 
-/** Every diagnosis rule. If two findings rank equally, the one from the earlier rule is reported. */
+/** Every diagnosis rule. If two findings rank equally (`ranking.ts`), the earlier rule's is reported. */
 export const RULES: readonly DiagnosisRule[] = [
   versionMismatch,
   badPeerUrl,
@@ -95,7 +92,7 @@ export const RULES: readonly DiagnosisRule[] = [
   tokenMismatch,
   listenAddressMismatch,
   electionTimeoutTooShort,
-  loopbackJoiner,
+  loopbackPeers,
   discoveryOnMember,
   removedMember,
   rebootstrapped,
@@ -113,12 +110,10 @@ export const RULES: readonly DiagnosisRule[] = [
   memberRemoveRejected,
   forceNewCluster,
   dnsFailure,
-  loopbackListeners,
   peerPortMismatch,
   schemeMismatch,
   notInSrv,
   peerAddressChanged,
-  loopbackAdvertised,
   listensOnLoopback,
   unreachableEndpoint,
   wrongPort,
@@ -144,8 +139,6 @@ export const RULES: readonly DiagnosisRule[] = [
   serviceUnreachable,
   unreachablePeerAddress,
   firewall,
-  deadCluster,
-  tokenStateWithoutCluster,
   alreadyRegistered,
   incompleteCluster,
   splitBrain,

@@ -18,6 +18,7 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   'separate-cluster': (names) => `a separate cluster runs on ${names}`,
   diverged: (names) => `the data on ${names} differs from the leader's`,
   learner: (names) => `the learner on ${names} does not vote or serve writes`,
+  proxy: (names) => `a proxy runs on ${names} instead of the member that the cluster expects`,
   'peer-unreachable': (names) => `other members cannot connect to ${names}`,
   'client-unreachable': (names) => `nothing listens at the advertised client URL of ${names}`,
   'stranded-keys': (names) => `the cluster lacks keys that are on the disk of ${names}`,

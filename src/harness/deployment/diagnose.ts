@@ -244,7 +244,7 @@ const REQUIRED_BY: Readonly<Record<string, string>> = {
  * to. Otherwise returns where the member is described.
  */
 function locate(
-  { cause: { fix, machines } }: Problem,
+  { cause: { fix, machines, flag: culprit } }: Problem,
   { members }: DeploymentScenario,
 ): Position | null {
   const given = members.filter(({ platform }) => platform.kind !== 'assumed')
@@ -255,6 +255,11 @@ function locate(
     return member === undefined ? [] : names.map((flag) => ({ member, flag }))
   })
   const [setting] = [
+    ...given.flatMap((member) =>
+      culprit !== undefined && machines.includes(member.name)
+        ? (getSetting(member, culprit) ?? [])
+        : [],
+    ),
     ...flags.flatMap(({ member, flag }) => getSetting(member, flag) ?? []),
     ...flags.flatMap(({ member, flag }) => getSetting(member, REQUIRED_BY[flag] ?? flag) ?? []),
   ]

@@ -48,9 +48,9 @@ export function getSetting(member: Member, flag: string): Setting | undefined {
     const text = settings[index]?.value
     return text === undefined ? undefined : { text, at: { source, line: index + 1 }, spelling: key }
   }
-  const pattern = new RegExp(`^\\s*["']?${flag}["']?\\s*:\\s*["']?([^\\s"'#]*)`)
+  const pattern = new RegExp(`^\\s*["']?${flag}["']?\\s*:\\s*["']?([^"'#]*)`)
   const at = findLine(source, (line) => pattern.test(line))
-  const text = at && pattern.exec(source.text.split('\n')[at.line - 1] ?? '')?.[1]
+  const text = at && pattern.exec(source.text.split('\n')[at.line - 1] ?? '')?.[1]?.trim()
   return at && text ? { text, at, spelling: flag } : undefined
 }
 

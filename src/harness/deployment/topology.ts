@@ -94,15 +94,34 @@ function joinsLater(member: Member, all: readonly Member[]): boolean {
   )
 }
 
+/**
+ * Returns a member's `--initial-cluster` as it was probably meant: if the list has the member's name
+ * and its peer URL in different entries, their URLs are swapped back.
+ */
+function listIntendedCluster(member: Member): readonly ClusterEntry[] {
+  const entries = listInitialCluster(member)
+  const urls = listUrls(member, 'initial-advertise-peer-urls')
+  const named = entries.find(({ name }) => name === getSetting(member, 'name')?.text)
+  const advertised = entries.find(({ url }) => urls.includes(url))
+  if (named === undefined || advertised === undefined || named.name === advertised.name)
+    return entries
+  return entries.map((entry) => ({
+    name: entry.name,
+    url: (entry === named ? advertised : entry === advertised ? named : entry).url,
+  }))
+}
+
 /** Creates the members that are in `--initial-cluster`, but run on other hosts. */
 function assumeListedMembers(given: readonly Member[]): readonly Member[] {
   const assumed = new Map<string, Member>()
   for (const lister of given.filter((member) => describesOneHost(member, given))) {
-    const entries = listInitialCluster(lister)
+    const entries = listIntendedCluster(lister)
     const initialMembers = entries.filter(
       (entry) => !given.some((member) => isJoiner(member) && isEntryOf(member, entry)),
     )
     for (const entry of entries) {
+      // No host has an invalid IP address.
+      if (/^[\d.]+$/.test(hostOf(entry.url)) && !isIpv4(hostOf(entry.url))) continue
       if (assumed.has(entry.name) || given.some((member) => isEntryOf(member, entry))) continue
       const urls = entries.filter(({ name }) => name === entry.name).map(({ url }) => url)
       const list = `--initial-cluster=${initialMembers.map(({ name, url }) => `${name}=${url}`).join()}`
@@ -250,7 +269,7 @@ class NetworkPlan {
     )
     const entries =
       container === null
-        ? listInitialCluster(member).filter((entry) => isEntryOf(member, entry))
+        ? listIntendedCluster(member).filter((entry) => isEntryOf(member, entry))
         : []
     const written = [...urls, ...entries.map(({ url }) => url)]
       .map(hostOf)

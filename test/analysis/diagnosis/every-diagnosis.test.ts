@@ -15,9 +15,9 @@ test('every documented diagnosis has an input', () => {
 /** In the default suite: diagnoses that a more general one could hide. */
 const SPECIFIC = ['no-config-file', 'not-in-srv-records', 'dns-failure', 'hostname-in-listen-url']
 
-/** Their errors come from systemd or coreos-cloudinit, or are not understood. */
+/** Diagnoses whose effect quotes systemd, coreos-cloudinit, or a line of etcd that is not the error. */
 const NOT_IN_LOG =
-  /^(unexplained|required-unit-failed|config-not-applied|exec-start-pre-failed|missing-|unknown-specifier|user-data-error|invalid-cloud-config)/
+  /^(unexplained|force-new-cluster-split|required-unit-failed|config-not-applied|exec-start-pre-failed|missing-(program|environment-file)|unknown-specifier|user-data-error|invalid-cloud-config)/
 
 describe('diagnose reports', () => {
   for (const [name, input] of INPUTS) {
@@ -35,8 +35,31 @@ describe('diagnose reports', () => {
       ).toContain(name)
       // The troubleshooting page lists every fatal message that a rule explains.
       const { effects = [] } = findings.find((finding) => finding.name === name) ?? {}
-      const fatal = effects.filter((effect) => /^etcd .*\("/.test(effect) && !NOT_IN_LOG.test(name))
+      const fatal = effects.filter(
+        (effect) => /^etcd [^…]*\("[^…]*$/.test(effect) && !NOT_IN_LOG.test(name),
+      )
       expect(fatal.filter((effect) => findKnownMessage(effect) === undefined)).toEqual([])
     })
   }
+})
+
+describe('the cause is complete for', () => {
+  test.each([
+    [
+      'replacement-with-old-token.yaml',
+      null,
+      /m3 was added .* became a proxy.*without the discovery URL/,
+    ],
+    ['learner-blocks-join.yaml', null, /as a learner.*too many learner members.*member add m5/],
+    ['config-two-mistakes.yml', 4, /db1 and db3 are swapped.*spaces/],
+    ['srv-client-port.yaml', null, /not-in-srv-records/],
+    ['invalid-address.env', 4, /10\.0\.0\.256 is not a valid IP address/],
+  ])('%s', async (file, line, text) => {
+    const { code, out } = await etcdsim('diagnose', `test/fixtures/deployments/${file}`, '--json')
+
+    const { findings } = JSON.parse(out)
+    expect(findings).toMatchObject([{ line }])
+    expect(JSON.stringify(findings)).toMatch(text)
+    expect(code).toBe(1)
+  })
 })

@@ -125,7 +125,6 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'restore-disk: { machine: m3, of: m1 }',
     'boot: { machine: m3, etcd: { args: [--name=m3, --data-dir=m1.etcd] } }',
   ),
-  'dead-cluster': 'dead-cluster',
   'discovery-ignored': 'discovery-variable-ignored',
   'discovery-on-member': long(
     scenario(machines(machine(1, v3Discovery(TOKEN, '10.10.10.1')))),
@@ -142,11 +141,6 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'etcdctl: { run: put a 1, to: m2 }',
     'crash: [m2, m3]',
     'boot: { machine: m1, etcd: { args: [--name=m1, --force-new-cluster] } }',
-  ),
-  'force-new-cluster-split': scenario(
-    cluster(3),
-    'crash: m1',
-    'boot: { machine: m1, etcd: { args: [--name=m1, --force-new-cluster, --listen-peer-urls=http://10.10.10.1:2380] } }',
   ),
   'future-revision': scenario(cluster(1), 'etcdctl: get a --rev=99'),
   'incomplete-cluster': long(scenario(discovery(2) + machines(machine(1, v3Discovery()))), '40s'),
@@ -169,12 +163,12 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   ),
   'member-add-rejected': scenario(
     `${cluster(3)}\n${machines(machine(4, [], NOT_BOOTED))}`,
-    'crash: m3',
+    'kill: m3',
     'member: { add: m4, to: m1 }',
   ),
   'member-name-changed': 'new-name-same-address',
   'member-not-started': `${DEPLOYMENTS}/learner-blocks-join.yaml`,
-  'member-remove-rejected': scenario(cluster(3), 'crash: m3', 'member: { remove: m2, to: m1 }'),
+  'member-remove-rejected': scenario(cluster(3), 'kill: m3', 'member: { remove: m2, to: m1 }'),
   'member-unavailable': scenario(
     cluster(3),
     'crash: m3',
@@ -183,7 +177,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   'missing-environment-file': provisioned(
     butane('[Service]', 'EnvironmentFile=/etc/etcd.env', RUN_ETCD),
   ),
-  'missing-program': provisioned(butane('[Service]', 'ExecStart=/opt/bin/etcd')),
+  'missing-program': provisioned(butane('[Service]', 'ExecStart=/opt/bin/start-etcd')),
   'misspelt-token': scenario(
     discovery(2) + machines(machine(1, v3Discovery()), machine(2, v3Discovery(TOKEN.slice(0, -1)))),
   ),
@@ -275,7 +269,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   'token-state-without-cluster': 'token-state-without-cluster',
   unexplained: scenario(cluster(1, '--auth-token=nonsense')),
   'unknown-specifier': provisioned(butane('[Service]', `${RUN_ETCD} --name=%z`)),
-  'user-data-error': edited(CLOUD_CONFIG, 'command: start', 'enable: true'),
+  'user-data-error': edited(CLOUD_CONFIG, /addr: /g, 'addr: http://'),
   'v2-api-disabled': scenario(cluster(1), 'get: { key: /a, to: m1 }'),
   'wrong-api-version': scenario(V2_CLUSTER, 'etcdctl: put /a 1', 'get: { key: /a, to: m1 }'),
   'wrong-port': scenario(cluster(1), 'curl: { url: "http://10.10.10.1:4001/version" }'),

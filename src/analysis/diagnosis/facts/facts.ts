@@ -79,6 +79,7 @@ export interface HealthProblem {
    * - `separate-cluster`: it is in another cluster than the rest.
    * - `diverged`: it has applied the same entries as the leader, but its data differs.
    * - `learner`: it has not been promoted.
+   * - `proxy`: it is in the member list, but runs as a proxy.
    * - `peer-unreachable`, `client-unreachable`: it cannot be reached at the URL that it advertises.
    * - `stranded-keys`: its disk has keys that the cluster lacks.
    */
@@ -92,6 +93,7 @@ export interface HealthProblem {
     | 'separate-cluster'
     | 'diverged'
     | 'learner'
+    | 'proxy'
     | 'peer-unreachable'
     | 'client-unreachable'
     | 'stranded-keys'

@@ -59,7 +59,7 @@ export function withFlags<T extends CommandLine>(command: T, flags: EtcdFlags): 
 }
 
 /** A `key: value` line of a configuration file. */
-const FILE_SETTING = /^ *([a-z][\w-]*): +["']?([^\s"'#]+)/
+const FILE_SETTING = /^ *([a-z][\w-]*): +["']?([^\s"'#](?:[^"'#]*[^\s"'#])?)/
 
 /** The settings that a configuration file has in a section for clients and in one for peers. */
 const TLS_FLAG = /^(peer-)?(cert-file|key-file|client-cert-auth|trusted-ca-file|auto-tls)$/

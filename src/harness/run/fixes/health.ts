@@ -20,6 +20,8 @@ import {
   addressOf,
   findMachineByUrl,
   lastEtcdOn,
+  mainClusterId,
+  membersOf,
   runningEtcdOn,
 } from '../../../analysis/diagnosis/facts/members.ts'
 import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
@@ -169,8 +171,15 @@ const findSymptomProblems = (facts: RunFacts): readonly HealthProblem[] =>
 
 function inspect(simulation: Simulation, facts: RunFacts, groups: Health['clusters']): Condition {
   const running = simulation.members()
+  const listed = membersOf(facts, mainClusterId(facts)).map(({ url }) =>
+    findMachineByUrl(facts, url),
+  )
+  // A proxy is no member, unless the member list has its machine.
   const isProxy = (machine: string): boolean =>
-    running.some((own) => own.machine === machine && isOneOf(own.view.role, 'proxy', 'standby'))
+    running.some(
+      ({ machine: own, view: { role } }) =>
+        own === machine && (role === 'standby' || (role === 'proxy' && !listed.includes(machine))),
+    )
   const clusters = groups
     .map((group) => group.filter((machine) => !isRetired(facts, machine) && !isProxy(machine)))
     .filter((group) => group.length > 0)
@@ -224,6 +233,7 @@ function classifyMember(
 ): HealthProblem['kind'] | undefined {
   const { machine, view } = member
   const leader = status.leader?.view
+  if (view.role === 'proxy') return 'proxy'
   if (leader === undefined || view.leader === '') return 'no-leader'
   const isOtherLeader = view.role === 'leader' && view !== leader
   if (view.clusterId !== null && view.clusterId !== leader.clusterId) return 'separate-cluster'

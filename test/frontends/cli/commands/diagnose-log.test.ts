@@ -36,7 +36,7 @@ test('the printed command reproduces the cause', async () => {
 
   expect(await etcdsim(...command.split(' ').slice(1))).toMatchObject({
     code: 0,
-    out: expect.stringContaining('rejected the value'),
+    out: expect.stringContaining('Use http://10.10.10.1:2380'),
   })
 })
 

@@ -95,7 +95,8 @@ const inInitialCluster: DiagnosisRule['detect'] = (facts, symptoms) =>
       const [, listed] = LISTED_URL_NOT_ADVERTISED.exec(errorMessage) ?? []
       const clash = listed === undefined ? undefined : findNameClash(failure, listed)
       // A list with one name for several machines has its own rule.
-      if (clash === undefined || clash.ownName === configuredValue(failure, 'name')) return []
+      if (clash === undefined || clash.isSwap || clash.ownName === configuredValue(failure, 'name'))
+        return []
       const { machine, at, seq } = symptom
       const { owner, ownName } = clash
       return [

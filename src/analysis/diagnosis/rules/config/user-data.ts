@@ -96,6 +96,8 @@ export const userDataError: DiagnosisRule = {
           ),
           explains: affected,
           isProven: true,
+          // systemd's own message may show why the unit could not be loaded.
+          isGeneral: warning.code.endsWith('_UNIT_LOAD_FAILED'),
         },
       ]
     })

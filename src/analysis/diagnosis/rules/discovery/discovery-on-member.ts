@@ -1,13 +1,15 @@
 import { findMachineByUrl } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { exitSymptoms, symptomsOn } from '../../symptom.ts'
+import { symptomsOn } from '../../symptom.ts'
 
 /** The discovery URL points at a machine that needs the same URL to bootstrap. */
 export const discoveryOnMember: DiagnosisRule = {
   names: ['discovery-on-member'],
   detect: (facts, symptoms) =>
-    exitSymptoms(symptoms).flatMap(({ machine, start }): readonly Finding[] => {
+    symptoms.flatMap((symptom): readonly Finding[] => {
+      if (symptom.kind !== 'exited' && symptom.kind !== 'waiting') return []
+      const { machine, start } = symptom
       const { discovery } = start.config
       const owner = discovery === '' ? undefined : findMachineByUrl(facts, discovery)
       const isToJoin = facts.starts.some(

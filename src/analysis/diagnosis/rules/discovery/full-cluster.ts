@@ -6,6 +6,7 @@ import {
   isStaleV2Token,
 } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import { findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
@@ -25,7 +26,10 @@ export const fullCluster: DiagnosisRule = {
       const isFull = event.kind === 'discovery.failed' && event.reason === 'cluster-full'
       return isFull && machine !== null && !v2Machines.has(machine) ? [{ machine, seq }] : []
     })
-    const members = new Set(events.filter(isServing).map(({ machine }) => machine))
+    const members = new Set([
+      ...events.filter(isServing).map(({ machine }) => machine),
+      ...membersOf(facts, mainClusterId(facts)).map(({ url }) => findMachineByUrl(facts, url)),
+    ])
     const full = failures.filter(
       (attempt) =>
         attempt.reason === 'cluster-full' &&

@@ -3,12 +3,22 @@ import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { bootSymptoms, exitSymptoms } from '../../symptom.ts'
 
-/** A member that uses SRV discovery finds no record for its own peer URL. */
+/** A member that uses SRV discovery finds no records, or none for its own peer URL. */
 export const notInSrv: DiagnosisRule = {
-  names: ['not-in-srv-records'],
+  names: ['no-srv-record', 'not-in-srv-records'],
+  readsStartupErrors: true,
   detect: (facts, symptoms) =>
     exitSymptoms(symptoms).flatMap(({ start }): readonly Finding[] => {
       const { machine, config, at, seq } = start
+      const common = { machine, at, seq, explains: bootSymptoms(symptoms, machine), isProven: true }
+      const [, service] = /error querying DNS SRV records for (\S+)/.exec(start.errorMessage) ?? []
+      if (service !== undefined) {
+        const causeText = `${machine} uses DNS discovery (--discovery-srv), but there is no SRV record for ${service}.`
+        const fix = advice(
+          'Create SRV records for all members, or list the members in --initial-cluster instead.',
+        )
+        return [{ ...common, name: 'no-srv-record', causeText, fix }]
+      }
       const event = facts.events.findLast(
         (record) =>
           record.machine === machine &&
@@ -23,16 +33,12 @@ export const notInSrv: DiagnosisRule = {
       const found = event.peers.join(', ') || 'none'
       return [
         {
+          ...common,
           name: 'not-in-srv-records',
-          machine,
-          at,
-          seq,
           causeText: `No SRV record of ${event.domain} matches ${config.peerUrls.join(', ')}, which ${machine} advertises. Usable records: ${found}.`,
           fix: advice(
             `Give every member a record with the address and port of its --initial-advertise-peer-urls: _etcd-server-ssl._tcp for https${plain}.`,
           ),
-          explains: bootSymptoms(symptoms, machine),
-          isProven: true,
         },
       ]
     }),

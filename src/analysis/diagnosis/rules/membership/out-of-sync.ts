@@ -1,6 +1,6 @@
-import { portOf, schemeOf } from '../../../../base/address.ts'
+import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
 import type { EtcdStart, Fact, HealthProblem, RunFacts } from '../../facts/facts.ts'
-import { lastEtcdOn } from '../../facts/members.ts'
+import { findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
 import { advice, editFlags } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -23,13 +23,23 @@ export const outOfSync: DiagnosisRule = {
       if (symptom.kind !== 'unhealthy') return []
       const { machine, at, seq } = symptom
       const described = describe(facts, symptom.problem)
+      const rejectedAdds = symptoms.filter(
+        (other) =>
+          other.kind === 'command-failed' &&
+          other.command.output.includes('too many learner members') &&
+          isLearner(facts, machine),
+      )
       return described === undefined
         ? []
-        : [{ machine, at, seq, explains: [symptom], ...described }]
+        : [{ machine, at, seq, explains: [symptom, ...rejectedAdds], ...described }]
     }),
 }
 
-type Description = Pick<Finding, 'name' | 'causeText' | 'fix'> & Partial<Fact>
+/** @param machine A machine, or the host in the peer URL of a member that has none. */
+const isLearner = (facts: RunFacts, machine: string): boolean =>
+  [...facts.learners].some((url) => (findMachineByUrl(facts, url) ?? hostOf(url)) === machine)
+
+type Description = Pick<Finding, 'name' | 'causeText' | 'fix' | 'isInjectedFault'> & Partial<Fact>
 
 function describe(facts: RunFacts, { kind, machine }: HealthProblem): Description | undefined {
   const start = lastEtcdOn(facts, machine)
@@ -37,8 +47,18 @@ function describe(facts: RunFacts, { kind, machine }: HealthProblem): Descriptio
     case 'not-started':
       return {
         name: 'member-not-started',
-        causeText: `${machine} is in the member list, but etcd has never been started there. It counts towards quorum unless it is a learner.`,
+        causeText: isLearner(facts, machine)
+          ? `${machine} was added as a learner, but etcd has never been started there. Until it is promoted or removed, adding another learner fails with "too many learner members".`
+          : `${machine} is in the member list and counts towards quorum, but etcd has never been started there.`,
         fix: advice('Start it, or remove it from the cluster and from every --initial-cluster.'),
+      }
+    case 'proxy':
+      return {
+        name: 'member-not-started',
+        causeText: `${machine} was added to the cluster and counts towards quorum, but its etcd became a proxy${start?.config.discovery ? ', because the discovery token had already reached its size' : ''}.`,
+        fix: advice(
+          `Start ${machine} on an empty data directory, without the discovery URL or --proxy, and with the settings that "member add" printed.`,
+        ),
       }
     case 'disk-lost':
       return describeLostDisk(facts, machine)

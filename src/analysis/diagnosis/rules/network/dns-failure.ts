@@ -1,24 +1,63 @@
 import { hostOf, isIpAddress, isLocalAddress } from '../../../../base/address.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { addressOf, findMachineByUrl } from '../../facts/members.ts'
-import { edit, flagChange, replacePeerUrl } from '../../fixes/fix.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import { addressOf, findMachineByUrl, mainClusterId } from '../../facts/members.ts'
+import { computeQuorum } from '../../facts/quorum.ts'
+import { advice, edit, flagChange, replacePeerUrl } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
-/** Members advertise host names that do not resolve. */
+const isUnresolvedUrl = (facts: RunFacts, url: string): boolean =>
+  !isIpAddress(hostOf(url)) && !isLocalAddress(url) && findMachineByUrl(facts, url) === undefined
+
+/** Finds peer URLs in a member list that do not resolve, and that no running member advertises. */
+const findUnresolvedMembers: DiagnosisRule['detect'] = (facts, symptoms) =>
+  symptoms.flatMap((symptom): readonly Finding[] => {
+    const clusterId = symptom.kind === 'no-quorum' ? symptom.clusterId : mainClusterId(facts)
+    const { missing, present, needed } = computeQuorum(facts, clusterId)
+    const unresolved = missing.filter(({ listed }) => isUnresolvedUrl(facts, listed.url))
+    const { url = '', at = 0, seq = 0 } = unresolved[0]?.listed ?? {}
+    const host = hostOf(url)
+    const isEffect =
+      symptom.kind === 'no-quorum'
+        ? present.length + unresolved.length >= needed
+        : symptom.kind === 'unhealthy' && symptom.machine === host
+    if (url === '' || !isEffect) return []
+    const problem = /^[\d.]+$/.test(host)
+      ? `${host} is not a valid IP address, so etcd looks it up as a host name`
+      : `${host} does not resolve`
+    return [
+      {
+        name: 'dns-failure',
+        machine: present[0]?.machine ?? symptom.machine,
+        at,
+        seq,
+        flag: 'initial-cluster',
+        causeText: `The member list has the peer URL ${url}, but ${problem} ("no such host").`,
+        fix: advice(
+          `Make ${host} resolve, or correct it: with "member update" if the cluster has a quorum, and otherwise in every --initial-cluster, before a new bootstrap.`,
+        ),
+        explains: symptoms.filter(
+          (other) =>
+            other === symptom || (other.kind === 'waiting' && other.start.clusterId === clusterId),
+        ),
+        isProven: true,
+      },
+    ]
+  })
+
+/** A peer URL has a host name that does not resolve. */
 export const dnsFailure: DiagnosisRule = {
   names: ['dns-failure'],
   detect(facts, symptoms) {
     const { starts, etcdVersion } = facts
-    const isUnresolved = (url: string) =>
-      !isIpAddress(hostOf(url)) &&
-      !isLocalAddress(url) &&
-      findMachineByUrl(facts, url) === undefined
+    const isUnresolved = (url: string) => isUnresolvedUrl(facts, url)
     const lost = starts.filter(
       ({ exit, config }) => exit === null && config.peerUrls.some(isUnresolved),
     )
     const [first] = lost
-    if (!hasV3Api(etcdVersion) || first === undefined) return []
+    if (!hasV3Api(etcdVersion)) return []
+    if (first === undefined) return findUnresolvedMembers(facts, symptoms)
     const machines = [...new Set(lost.map(({ machine }) => machine))]
     const [url = ''] = first.config.peerUrls
     // Prefer a name that the machine does have, such as that of its Compose service.

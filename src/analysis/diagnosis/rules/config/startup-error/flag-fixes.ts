@@ -11,6 +11,8 @@ import type { Symptom } from '../../../symptom.ts'
 export interface ErrorExplanation {
   /** False if the error could also be an effect of another problem. Default: true. */
   readonly isProven?: boolean
+  readonly isGeneral?: boolean
+  readonly flag?: string
   readonly name: string
   readonly causeText: string
   readonly fixText: string

@@ -77,31 +77,4 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       }
     },
   },
-  {
-    pattern: /error querying DNS SRV records for (\S+)/,
-    describe: ({ machine }, [, service]) => ({
-      name: 'no-srv-record',
-      causeText: `${machine} uses DNS discovery (--discovery-srv), but there is no SRV record for ${service}.`,
-      fixText:
-        'Create SRV records for all members, or list the members in --initial-cluster instead.',
-    }),
-  },
-  {
-    pattern:
-      /error verifying flags, (?!conflicting|expected IP|--election-timeout\[\d+ms\] should)(.*?)\. See 'etcd --help'/,
-    describe({ machine }, [, reason = '']) {
-      // More specific patterns handle these errors.
-      if (
-        /invalid (?:boolean )?value|advertise-client-urls is required|multiple discovery/.test(
-          reason,
-        )
-      )
-        return undefined
-      return {
-        name: 'invalid-flag-value',
-        causeText: `etcd on ${machine} rejected its configuration: ${reason}.`,
-        fixText: 'Correct that setting, which "etcd --help" describes.',
-      }
-    },
-  },
 ]

@@ -1,5 +1,5 @@
 import { hostOf, portOf } from '../../../../../base/address.ts'
-import { addressOf, findMachineByUrl, mainClusterId } from '../../../facts/members.ts'
+import { addressOf, findMachineByUrl, lastEtcdOn, mainClusterId } from '../../../facts/members.ts'
 import { replacePeerUrl } from '../../../fixes/fix.ts'
 import {
   configuredValue,
@@ -15,19 +15,23 @@ export const LISTED_URL_NOT_ADVERTISED =
 
 /**
  * Detects that the URL listed under a member's name belongs to another machine (`owner`), while the
- * member's own URL is listed under the name `ownName`.
+ * member's own URL is listed under the name `ownName`. If `owner` has that name, the two entries
+ * are swapped.
  */
 export function findNameClash(
   failure: FailedStart,
   listed: string,
-): { readonly owner: string; readonly ownName: string } | undefined {
+): { readonly owner: string; readonly ownName: string; readonly isSwap: boolean } | undefined {
   const owner = findMachineByUrl(failure.facts, listed)
   const ownName = findOwnClusterEntry(failure, configuredValue(failure, 'initial-cluster'))?.split(
     '=',
   )[0]
-  return owner === undefined || owner === failure.machine || ownName === undefined
-    ? undefined
-    : { owner, ownName }
+  if (owner === undefined || owner === failure.machine || ownName === undefined) return undefined
+  return {
+    owner,
+    ownName,
+    isSwap: lastEtcdOn(failure.facts, owner)?.config.name === ownName.trim(),
+  }
 }
 
 /**
@@ -78,8 +82,20 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
     pattern: LISTED_URL_NOT_ADVERTISED,
     describe(failure, [, listed = '', advertised = '']) {
       const { facts, machine } = failure
-      // The duplicate-name rule reports this case.
-      if (listed.includes(',') || findNameClash(failure, listed) !== undefined) return undefined
+      const clash = findNameClash(failure, listed)
+      // The rules for duplicate names report these cases.
+      if (listed.includes(',') || clash?.isSwap === false) return undefined
+      if (clash !== undefined) {
+        const [name, other] = [configuredValue(failure, 'name'), clash.ownName.trim()]
+        const hasSpaces = /\s/.test(configuredValue(failure, 'initial-cluster'))
+        return {
+          name: 'peer-url-mismatch',
+          flag: 'initial-cluster',
+          causeText: `${name} and ${other} are swapped in --initial-cluster on ${machine}: it lists ${name} as ${listed}, and ${advertised}, which ${name} advertises, as ${other}.${hasSpaces ? ' It also contains spaces, which become part of the names.' : ''}`,
+          fixParams: ['swap'],
+          fixText: `Swap the two URLs${hasSpaces ? ' and remove the spaces' : ''}, unless this machine is meant to be ${other}, in which case its --name is wrong.`,
+        }
+      }
       if (listed === advertised.replace('http:', 'https:')) {
         return {
           name: 'peer-url-mismatch',

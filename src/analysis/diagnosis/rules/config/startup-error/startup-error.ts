@@ -38,7 +38,8 @@ const isClientAndPeerPort = (config: EtcdConfigured | null, port: string): boole
 const WITH_METADATA = `[Unit]\n${METADATA_DEPENDENCY}[Service]\nEnvironmentFile=/run/metadata/flatcar\n`
 
 /**
- * The errors with which etcd rejects its configuration.
+ * The errors with which etcd rejects its configuration. The first match wins, so a general pattern
+ * comes after the specific ones.
  *
  * Source: etcd v3.4.23, embed/config.go, etcdmain/config.go, pkg/flags/flag.go,
  * etcdserver/config.go.
@@ -196,6 +197,7 @@ const PATTERNS: readonly ErrorPattern[] = [
       }
       return {
         name: 'invalid-flag-value',
+        isGeneral: true,
         causeText: `etcd on ${failure.machine} cannot parse --initial-cluster "${cluster}": ${reason.replace(/: $/, '')}.`,
         fixParams: cluster.includes('=') ? [] : [list],
         fixText: `Put a member name before each URL, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
@@ -245,12 +247,22 @@ const PATTERNS: readonly ErrorPattern[] = [
   },
   {
     pattern: /multiple discovery or bootstrap flags are set/,
-    describe: ({ machine }) => ({
-      name: 'conflicting-bootstrap-flags',
-      causeText: `${machine} is configured with two bootstrap methods: --initial-cluster and --discovery.`,
-      fixText: 'Remove one of the two flags.',
-      flags: { discovery: null },
-    }),
+    describe(failure) {
+      const methods = [
+        'initial-cluster',
+        'discovery',
+        'discovery-srv',
+        'discovery-endpoints',
+      ].filter((flag) => configuredValue(failure, flag) !== '')
+      const names =
+        methods.length < 2 ? '' : `: ${formatNameList(methods.map((flag) => `--${flag}`))}`
+      return {
+        name: 'conflicting-bootstrap-flags',
+        causeText: `${failure.machine} is configured with more than one way to bootstrap${names}.`,
+        fixText: 'Keep only one of them.',
+        flags: Object.fromEntries(methods.slice(1).map((flag) => [flag, null])),
+      }
+    },
   },
   {
     pattern: /expected IP in URL for binding \((\w+:\/\/:\d+)\)/,
@@ -287,7 +299,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     }),
   },
   {
-    pattern: /open (\S+\.ya?ml): no such file or directory/,
+    pattern: /error verifying flags, open (\S+): no such file or directory/,
     describe: ({ machine }, [, file = '']) => ({
       name: 'no-config-file',
       causeText: `The configuration file ${file} does not exist on ${machine}.`,
@@ -332,6 +344,15 @@ const PATTERNS: readonly ErrorPattern[] = [
       fixText: 'Correct the path, or make sure that the file is installed before etcd starts.',
     }),
   },
+  {
+    pattern: /error verifying flags, (.*?)\. See 'etcd --help'/,
+    describe: ({ machine }, [, reason = '']) => ({
+      name: 'invalid-flag-value',
+      isGeneral: true,
+      causeText: `etcd on ${machine} rejected its configuration: ${reason}.`,
+      fixText: 'Correct that setting, which "etcd --help" describes.',
+    }),
+  },
 ]
 
 /**
@@ -343,7 +364,6 @@ export const startupError: DiagnosisRule = {
     'invalid-flag-value',
     'full-disk',
     'unexpected-argument',
-    'no-srv-record',
     'name-not-in-initial-cluster',
     'peer-url-mismatch',
     'duplicate-peer-url',
@@ -363,6 +383,7 @@ export const startupError: DiagnosisRule = {
     'no-config-file',
     'no-certificate',
   ],
+  readsStartupErrors: true,
   detect: (facts, symptoms) =>
     findFailedStarts(facts, symptoms).flatMap(
       ({ symptom, failure, errorMessage }): readonly Finding[] => {
