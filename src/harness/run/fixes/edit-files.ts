@@ -227,7 +227,9 @@ function editSettings(
       return isRename ? [] : existing.length === 0 ? undefined : existing.map(remove)
     // Every member has the same --initial-cluster, so no variable of one member belongs in it.
     const examples = flag === 'initial-cluster' ? existing : settings
-    const value = cluster.restoreAddresses(withVariables(wanted, machine, examples))
+    // An address that no variable holds becomes a host name, which may itself contain a variable.
+    const restored = cluster.restoreAddresses(withVariables(wanted, machine, examples))
+    const value = withVariables(restored, machine, examples)
     const rewrite = (setting: FileSetting) => ({
       ...rewriteSetting(cluster.read(setting.file), setting, flag, value),
       file: setting.file,
