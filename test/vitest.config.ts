@@ -53,8 +53,6 @@ export default defineConfig(({ mode }) => {
       hookTimeout: 600_000,
       // Load the sources once per worker instead of once per file. They hold no state between runs.
       isolate: false,
-      // A run allocates many short-lived objects. A larger young generation is collected less often.
-      execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
       maxWorkers: '100%',
       experimental: { fsModuleCache: true },
       coverage: {

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { sampleCases } from '../support/long-suite.ts'
 import { etcd04 } from './etcd-04/kind.ts'
 
 const FOLDER = new URL('../fixtures/etcd-0.4/', import.meta.url)
@@ -10,7 +11,7 @@ const ALL = readdirSync(FOLDER)
   .sort()
 
 describe('the simulation matches the etcd 0.4.9 recording', () => {
-  test.each(ALL)('%s', (name) => {
+  test.each(sampleCases(ALL))('%s', (name) => {
     const text = readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')
 
     expect(etcd04.play(text, name)).toBeUndefined()

@@ -1,22 +1,17 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
-import { longTest } from '../support/long-suite.ts'
+import { sampleCases } from '../support/long-suite.ts'
 import { etcdRelease } from './etcd-releases/kind.ts'
 
 const folderOf = (version: string): string =>
   fileURLToPath(new URL(`../fixtures/etcd-${version}`, import.meta.url))
 
-/** The recordings that `npm test` replays. The long suite replays all. */
-const QUICK =
-  /^(?:(?:3\.5\.16\/)?flags\/|.*listeners|health\/|discovery-srv\/|discovery-v3\/(?:three|size)|versions\/(?:roll|downgrade$)|v3-keys\/(?:gateway|auth-[12]|compaction))/
-
 describe.each(['3.5', '3.6'] as const)('etcd %s', (version) => {
   const driver = etcdRelease(version)
 
-  for (const { name, read } of driver.list(folderOf(version))) {
-    const declare = QUICK.test(name) ? test : longTest
-    declare(`matches the recording ${name}`, () => expect(driver.play(read())).toBeUndefined())
+  for (const { name, read } of sampleCases(driver.list(folderOf(version)))) {
+    test(`matches the recording ${name}`, () => expect(driver.play(read())).toBeUndefined())
   }
 })
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { RAFT_3_4, RAFT_LATEST, type RaftVersion } from '../../src/etcd/raft/version.ts'
+import { sampleCases } from '../support/long-suite.ts'
 import { playSchedule, raft34 } from './raft/schedule/kind.ts'
 
 const FOLDER = new URL('../fixtures/raft-3.4/', import.meta.url)
@@ -8,7 +9,7 @@ const schedules = readdirSync(FOLDER).filter((file) => file.endsWith('.ndjson'))
 
 const read = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
 
-test.each(schedules)('%s matches the raft library of etcd 3.4', (file) => {
+test.each(sampleCases(schedules))('%s matches the raft library of etcd 3.4', (file) => {
   expect(raft34.play(read(file), file)).toBeUndefined()
 })
 

@@ -10,10 +10,11 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
+import { longTest } from '../support/long-suite.ts'
 
-test('npm start reuses its bundle, but never after an edit', () => {
+longTest('npm start reuses its bundle, but never after an edit', () => {
   const root = mkdtempSync(join(tmpdir(), 'etcdsim-start-'))
   for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/start.js']) {
     cpSync(join(PACKAGE_FOLDER, file), join(root, file))

@@ -3,6 +3,7 @@ import { parseGoYaml } from '../../../src/base/go/yaml-parse.ts'
 import { decodeYamlDocument } from '../../../src/base/go/yaml-value.ts'
 import { parseCloudConfig } from '../../../src/machine/cloudinit/cloud-config.ts'
 import { translateButane } from '../../../src/machine/ignition/butane.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const lines = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => `${line(index)}\n`).join('')
@@ -39,7 +40,7 @@ test.each(['[', '{a: ', '- ', '? '])('rejects deeply nested %j', (opener) => {
   expect(parseGoYaml(opener.repeat(50_000))).toMatchObject({ code: 'too-deep' })
 })
 
-test('fails quickly on an unclosed quote that spans 100,000 lines', () => {
+longTest('fails quickly on an unclosed quote that spans 100,000 lines', () => {
   expect(parseGoYaml(`a: "${'x\n'.repeat(100_000)}`).kind).toBe('failed')
 })
 

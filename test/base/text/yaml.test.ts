@@ -4,7 +4,7 @@ import { formatIssue } from '../../../src/base/errors.ts'
 import { createSourceText } from '../../../src/base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../../src/base/text/text-length.ts'
 import { findYamlEntry, parseYaml, spanAt, toPlainValue } from '../../../src/base/text/yaml.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 
 const parse = (text: string) => parseYaml(createSourceText('f.yaml', text))
 const messages = (text: string) => parse(text).issues.map(formatIssue)
@@ -124,7 +124,7 @@ describe('malicious input', () => {
     expect(parse(text).issues.map((issue) => issue.code)).toEqual(['YAML_TOO_DEEP'])
   })
 
-  test('rejects exponential alias expansion', () => {
+  longTest('rejects exponential alias expansion', () => {
     const text = `a: &a [1,1,1,1,1,1,1,1,1,1]\n${[...'bcdefgh']
       .map(
         (name, at) =>

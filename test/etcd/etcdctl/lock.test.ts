@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { startMembers } from '../server/api/v3-world.ts'
 
 /** Recorded with etcdctl 3.4.23. */
@@ -56,7 +57,7 @@ test('a watch on a partitioned member violates no invariant', () => {
   expect(run.violations()).toEqual([])
 })
 
-test('a lock waiter notices its expired session only when its turn comes', () => {
+longTest('a lock waiter notices its expired session only when its turn comes', () => {
   const { run, ended } = startThenPartition('lock', 'l')
   run.runUntil(run.now + seconds(90))
   expect(ended).toEqual(['put 0 OK'])

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { RequestOp } from '../../../src/etcd/mvcc/request.ts'
 import { validateTxnRequest } from '../../../src/etcd/mvcc/validate.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const put = (key: string): RequestOp => ({
   requestPut: {
@@ -46,7 +47,7 @@ test.each([
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
 // Comparing every put with every delete would take a billion steps.
-test('validates 27,000 nested puts and as many deletes', () => {
+longTest('validates 27,000 nested puts and as many deletes', () => {
   const tree = (leaf: (key: string) => RequestOp): RequestOp[] =>
     range(30).map((a) =>
       nested(...range(30).map((b) => nested(...range(30).map((c) => leaf(`${a}/${b}/${c}`))))),

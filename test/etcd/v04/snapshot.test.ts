@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { Lab } from './lab.ts'
 
 // Snapshots, log compaction and snapshot transfer.
@@ -36,7 +37,7 @@ test('a member that fell behind the compacted log receives a snapshot and the la
   expect(lab.member(3).clusterId).toBe(lab.member(1).clusterId)
 })
 
-test('a new member receives a snapshot with the member list and can restart from it', () => {
+longTest('a new member receives a snapshot with the member list and can restart from it', () => {
   const lab = compactedClusterWithDeadMember()
 
   lab.start(4, FREQUENT_SNAPSHOTS)
@@ -51,7 +52,7 @@ test('a new member receives a snapshot with the member list and can restart from
   expect(lab.member(1).commitIndex - lab.member(4).commitIndex).toBeLessThanOrEqual(1)
 })
 
-test("installing a snapshot ends the member's watches", () => {
+longTest("installing a snapshot ends the member's watches", () => {
   const lab = compactedCluster((world) => {
     world.action({ kind: 'partition', groups: [['m1', 'm2'], ['m3']] })
   })

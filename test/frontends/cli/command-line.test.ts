@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { runCommandLine } from '../../../src/frontends/cli/command-line.ts'
 import { detectProgramName } from '../../../src/frontends/cli/program-name.ts'
 import { toPortablePath } from '../../../src/platform.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
 interface Outcome {
@@ -234,7 +235,7 @@ describe('walk', () => {
 })
 
 describe('walk without a scenario', () => {
-  test('lists the built-in scenarios with their takeaways', async () => {
+  longTest('lists the built-in scenarios with their takeaways', async () => {
     const { code, out } = await etcdsim('walk', '--width', '80')
     const lines = out.split('\n')
 

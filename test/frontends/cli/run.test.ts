@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { describe, expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
 import { etcdsim, IDLE_MACHINE, normalizeOutput, runCli, writeTempFile } from './run-cli.ts'
 
 const good = writeTempFile('good.yaml', IDLE_MACHINE)
@@ -273,7 +274,7 @@ describe('selecting and limiting runs', () => {
     expect(timed.out).toMatch(/stopped after 0 of 9 runs\n$/)
   })
 
-  test('--max-time runs seeds in rounds across scenarios', async () => {
+  longTest('--max-time runs seeds in rounds across scenarios', async () => {
     const { out } = await etcdsim('run', good, odd, '--seeds', '1..60', '--max-time', '1h')
 
     expect(
@@ -414,7 +415,7 @@ describe('fuzz', () => {
     return { reproCommand, fingerprint: stats.fingerprint }
   }
 
-  test('gives the same run as the fuzz scenario in its reproduce command', async () => {
+  longTest('gives the same run as the fuzz scenario in its reproduce command', async () => {
     const report = await reportOf('fuzz', '--etcd-version', '0.4', '--allow-quorum-loss')
 
     expect(report.reproCommand).toBe('etcdsim run fuzz:0.4:allow-quorum-loss --seed 3')

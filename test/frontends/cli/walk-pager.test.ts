@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Keyboard } from '../../../src/frontends/cli/terminal.ts'
 import { splitKeys } from '../../../src/frontends/cli/walk/pager-cursor.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { etcdsim, type Outcome, runCli } from './run-cli.ts'
 
 /**
@@ -125,21 +126,24 @@ test('splits buffered input into individual keys', () => {
   expect(splitKeys('\u001b[A\u001b[Ck')).toEqual(['\u001b[A', '\u001b[C', 'k'])
 })
 
-test('--cast writes a deterministic recording with virtual times and step markers', async () => {
-  const first = await etcdsim('walk', 'metadata-late', '--cast', '-')
-  const second = await etcdsim('walk', 'metadata-late', '--cast', '-')
-  const [header, ...events] = first.out
-    .trimEnd()
-    .split('\n')
-    .map((line) => JSON.parse(line))
-  const times = events.map(([at]) => at)
+longTest(
+  '--cast writes a deterministic recording with virtual times and step markers',
+  async () => {
+    const first = await etcdsim('walk', 'metadata-late', '--cast', '-')
+    const second = await etcdsim('walk', 'metadata-late', '--cast', '-')
+    const [header, ...events] = first.out
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    const times = events.map(([at]) => at)
 
-  expect(second).toEqual(first)
-  expect(header).toMatchObject({ version: 2, width: 80, title: expect.any(String) })
-  expect(times).toEqual([...times].sort((a, b) => a - b))
-  expect(times.at(-1)).toBeLessThan(120)
-  expect(events.filter(([, kind]) => kind === 'm').length).toBeGreaterThan(2)
-})
+    expect(second).toEqual(first)
+    expect(header).toMatchObject({ version: 2, width: 80, title: expect.any(String) })
+    expect(times).toEqual([...times].sort((a, b) => a - b))
+    expect(times.at(-1)).toBeLessThan(120)
+    expect(events.filter(([, kind]) => kind === 'm').length).toBeGreaterThan(2)
+  },
+)
 
 test('--cast reports an unwritable path', async () => {
   const { code, err } = await etcdsim('walk', 'new-cluster', '--cast', '/nowhere/a.cast')

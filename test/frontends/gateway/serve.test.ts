@@ -14,6 +14,7 @@ import {
   seconds,
   serve,
 } from '../../../src/node.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { loopbackRangeTest } from '../../support/platform.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'
 
@@ -44,7 +45,7 @@ const portOf = (url: string | undefined): number => Number(new URL(url ?? '').po
 const KEY = btoa('key')
 
 describe('ports', () => {
-  test('eight clusters run at once without configuration, each with its own data', async () => {
+  longTest('eight clusters run at once without configuration, each with its own data', async () => {
     const all = await Promise.all(Array.from({ length: 8 }, () => start()))
 
     for (const [n, { endpoints }] of all.entries())

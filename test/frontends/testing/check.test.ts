@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { check } from '../../../src/frontends/testing/fast-check.ts'
 import { type Fault, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
 const printed: string[] = []
@@ -99,7 +100,7 @@ describe('check', () => {
     expect((await messageOf(result)).match(/kind: 'delay'/g)).toHaveLength(1)
   })
 
-  test('with everyStep, tries each kind of fault at each call', async () => {
+  longTest('with everyStep, tries each kind of fault at each call', async () => {
     const options = {
       ...OPTIONS,
       everyStep: true,

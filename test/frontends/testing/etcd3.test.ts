@@ -99,21 +99,24 @@ async function watchCounter(world: World, options: Partial<IOptions>): Promise<r
   return received
 }
 
-test('a watch resumes on another member without missing events when its member stops', async () => {
-  const faults = [
-    outage('m1', 'stop', 2, 3),
-    outage('m2', 'stop', 10, 3),
-    outage('m3', 'stop', 18, 3),
-  ]
+longTest(
+  'a watch resumes on another member without missing events when its member stops',
+  async () => {
+    const faults = [
+      outage('m1', 'stop', 2, 3),
+      outage('m2', 'stop', 10, 3),
+      outage('m3', 'stop', 18, 3),
+    ]
 
-  const received = await simulate(3, { seed: 7, faults }, async (world) => {
-    const received = await watchCounter(world, {})
-    expect(world.linearizability()).toMatchObject({ kind: 'linearizable', operations: 25 })
-    return received
-  })
+    const received = await simulate(3, { seed: 7, faults }, async (world) => {
+      const received = await watchCounter(world, {})
+      expect(world.linearizability()).toMatchObject({ kind: 'linearizable', operations: 25 })
+      return received
+    })
 
-  expect(received).toEqual(Array.from({ length: 25 }, (_, index) => index + 1))
-})
+    expect(received).toEqual(Array.from({ length: 25 }, (_, index) => index + 1))
+  },
+)
 
 longTest('a client notices that its member lost power only if keepalive is enabled', async () => {
   const faults = ['m1', 'm2', 'm3'].map((machine, index) =>

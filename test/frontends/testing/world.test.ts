@@ -8,6 +8,7 @@ import { coverage, type Fault, simulate } from '../../../src/frontends/testing/t
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import { type Program, runScenario, type Scenario, scenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const FILES = ['.etcdsim/assertion.yaml', '.etcdsim/broken.yaml', '.etcdsim/custom-program.ndjson']
 
@@ -90,7 +91,7 @@ describe('a failed test saves', () => {
     )
   })
 
-  test('a scenario that violates the same invariant', async () => {
+  longTest('a scenario that violates the same invariant', async () => {
     const options = { seed: 3, etcdVersion: '0.4', bugs: ['assume-dead-means-new'] } as const
     const broken = simulate(splitBrain(), { ...options, name: 'broken' }, (world) => {
       world.advance('60s')
@@ -238,7 +239,7 @@ describe('faults', () => {
   })
 })
 
-test('random v2 workloads are linearizable for any boot times and faults', async () => {
+longTest('random v2 workloads are linearizable for any boot times and faults', async () => {
   const property = fc.asyncProperty(
     fc.nat(),
     bootTimes(3),

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { layoutStage, type Point, routeMessage } from '../../../src/frontends/web/layout.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const namesOf = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, position) => `m${position + 1}`)
@@ -11,7 +12,7 @@ const stages = fc.record({
   hasRegistry: fc.boolean(),
 })
 
-test('places machines inside the stage, below the registry and without overlap', () => {
+longTest('places machines inside the stage, below the registry and without overlap', () => {
   fc.assert(
     fc.property(stages, ({ width, count, hasRegistry }) => {
       const machines = namesOf(count)

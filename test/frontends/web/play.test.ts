@@ -84,7 +84,7 @@ test('runs a typed command and shows its response in the journal', () => {
   })
 })
 
-test('keeps the frames before a fault and generates captions after it', () => {
+longTest('keeps the frames before a fault and generates captions after it', () => {
   const [before, after] = [playValid({}).playback, playValid({ faults: [POWER_CUT] }).playback]
   const upTo = ({ frames }: typeof before) => frames.filter(({ t }) => t <= POWER_CUT.at)
 

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { detectBug } from '../../../src/harness/explore/bug-detection.ts'
 import type { InjectedBug } from '../../../src/index.ts'
 import { findBugs } from '../../../src/world/bugs/registry.ts'
@@ -19,7 +19,7 @@ longTest('a seed that also fails without the bug is not a find', () => {
   })
 })
 
-test('finds a bug that changes behaviour', () => {
+longTest('finds a bug that changes behaviour', () => {
   const [result] = findBugs(['half-is-a-majority']).map((bug) => detectBug(bug, { maxRuns: 20 }))
   expect(result?.found).toMatchObject({ target: 'fuzz:3.4' })
 })

@@ -12,7 +12,7 @@ import {
   Simulation,
   serializeScenario,
 } from '../../../src/index.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 const fuzz = (seed: number, etcdVersion: EtcdVersion = '3.4'): Scenario =>
   generateFuzzScenario({ etcdVersion, allowQuorumLoss: false }, `${seed}`)
@@ -61,11 +61,13 @@ longTest('some runs raise the cluster version while clients and faults are activ
   expect(upgrades.some(raisesVersion)).toBe(true)
 })
 
-test.each([
-  ['every request is answered in time', 'client.failed'],
-  ['leadership is transferred', 'raft.became-leader, machine'],
-  ['a member moves and another is removed', 'id: update'],
-])('a run without faults expects that %s, and fails with a slow network', (_, expected) => {
+test.each(
+  sampleCases([
+    ['every request is answered in time', 'client.failed'],
+    ['leadership is transferred', 'raft.became-leader, machine'],
+    ['a member moves and another is removed', 'id: update'],
+  ]),
+)('a run without faults expects that %s, and fails with a slow network', (_, expected) => {
   let seed = 1
   while (!fuzz(seed).expect.some(({ text }) => text.includes(expected))) seed += 1
   const scenario = fuzz(seed)
@@ -92,13 +94,13 @@ test('generates the same scenario from the same seed, and a different one from a
   expect(Simulation.start(fuzz(1), { seed: '2' }).scenario).toEqual(fuzz(2))
 })
 
-test('a fuzz run saved as a scenario file replays with the same fingerprint', () => {
+longTest('a fuzz run saved as a scenario file replays with the same fingerprint', () => {
   const { yaml, files } = serializeScenario(BUSY)
   const saved = parseScenario(yaml, { file: 'fuzz.yaml', read: (file) => files.get(file) })
   expect(finish(Simulation.start(saved)).fingerprint).toBe(original.fingerprint)
 })
 
-test('a fork in the middle of a workload continues like the original', () => {
+longTest('a fork in the middle of a workload continues like the original', () => {
   const run = Simulation.start(BUSY)
   run.runUntil(Math.floor(original.now / 2))
   const copies = [run.fork(), run]

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { bareCluster } from '../../../scripts/bench/users/cluster.ts'
 import { days, hours, minutes } from '../../../src/base/time.ts'
 import { Replay } from '../../../src/harness/run/replay.ts'
@@ -34,7 +34,7 @@ longTest(
   },
 )
 
-test('a replay can seek forwards by a month and back again', () => {
+longTest('a replay can seek forwards by a month and back again', () => {
   const replay = new Replay(scenario)
   replay.seek(minutes(1))
   const early = replay.machines()

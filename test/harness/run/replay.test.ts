@@ -1,7 +1,8 @@
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { Replay } from '../../../src/harness/run/replay.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 /** A write every second prevents fast-forwarding, so that the run spans several checkpoints. */
 const busy = scenario({
@@ -19,7 +20,7 @@ const stateOf = (replay: Replay) => ({
   members: replay.members().map(({ view }) => [view.role, view.term, view.commitIndex]),
 })
 
-test('seeking in any order gives the same state as only seeking forwards', () => {
+longTest('seeking in any order gives the same state as only seeking forwards', () => {
   const times = [50, 35, 45, 0, 15, 55, 48].map(seconds)
   const visit = (order: readonly number[]) => {
     const replay = new Replay(busy)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { NEVER } from '../../../src/base/time.ts'
 import { EventQueue } from '../../../src/sim/kernel/event-queue.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 import { compareEvents, type NaiveEvent, NaiveQueue } from './naive-queue.ts'
 
 const MAX_INT32 = 2 ** 31 - 1
@@ -172,7 +172,7 @@ describe('order', () => {
     }
   })
 
-  test('pops 100,000 simultaneous events in order', () => {
+  longTest('pops 100,000 simultaneous events in order', () => {
     const count = 100_000
     const queue = new EventQueue<number>()
     for (let position = 0; position < count; position += 1) {

@@ -4,6 +4,7 @@ import { compile } from '../../../src/harness/run/compile.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Action } from '../../../src/world/runtime/action.ts'
 import { World } from '../../../src/world/runtime/world.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
 import { freezeAll, sharedBetween } from './shared.ts'
 import { NULL_SINK, toyWorld } from './toy.ts'
@@ -78,7 +79,7 @@ const CASES: readonly Case[] = [
 ]
 
 describe.each(CASES)('$name', ({ create, forkTimes, end }) => {
-  test.each([...forkTimes])('forked at %i shares no mutable state with its fork', (at) => {
+  test.each(sampleCases(forkTimes))('forked at %i shares no mutable state with its fork', (at) => {
     const world = create()
     world.runUntil(at)
     const fork = world.fork(NULL_SINK)

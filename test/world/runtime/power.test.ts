@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
 import { hours, ms, seconds } from '../../../src/base/time.ts'
 import { RequestWorld } from '../../sim/network/request-world.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { eventsOfKind, RecordingSink, toyWorld } from './toy.ts'
 
-test('a long pause keeps the number of deferred packets bounded', () => {
+longTest('a long pause keeps the number of deferred packets bounded', () => {
   const sim = new RequestWorld().startServer().startClient()
   sim.run(seconds(1))
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Packet, PacketLog } from '../../../src/world/trace/packets.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const packet: fc.Arbitrary<Packet> = fc.record({
   at: fc.nat({ max: 2 ** 53 - 1 }).map((at) => at),
@@ -29,7 +30,7 @@ test('returns packets as they were recorded', () => {
   )
 })
 
-test('retains the last 2^20 packets and evicts the oldest first', () => {
+longTest('retains the last 2^20 packets and evicts the oldest first', () => {
   const packets = new PacketLog()
   const count = 2 ** 20 + 20_000
 

@@ -208,7 +208,7 @@ const anyOptions: fc.Arbitrary<WalkOptions> = fc
     })),
   }))
 
-test('never exceeds the line width', () => {
+longTest('never exceeds the line width', () => {
   fc.assert(
     fc.property(anyRun, anyOptions, (events, options) => {
       const widths = renderWalk(events, NARRATION, options).map((line) => displayWidth(line))

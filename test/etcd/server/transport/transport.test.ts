@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { NULL_SINK } from '../../../world/runtime/toy.ts'
 import { TransportWorld } from '../http-world.ts'
 
@@ -204,7 +205,7 @@ test('a graceful shutdown closes streams without an unexpected EOF', () => {
   ])
 })
 
-test('a fork with requests in flight runs identically to the original', () => {
+longTest('a fork with requests in flight runs identically to the original', () => {
   for (const forkAt of [0.05, 0.7, 3.2, 8.4, 12.05]) {
     const original = new TransportWorld(`fork ${forkAt}`).start(ALL)
     original.world.schedule(seconds(3), {

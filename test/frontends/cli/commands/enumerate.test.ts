@@ -10,7 +10,7 @@ test('lists the faults that leave the bootstrap stuck, by cause', async () => {
   expect(code).toBe(0)
 })
 
-test('exits with 1 and prints the fault if one creates a second cluster', async () => {
+longTest('exits with 1 and prints the fault if one creates a second cluster', async () => {
   const args = [
     '--kind',
     'crash',

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, runCli, TWO_REGIONS, writeTempFile } from '../run-cli.ts'
 
 const regions = writeTempFile('two-regions.yaml', TWO_REGIONS)
@@ -125,15 +126,18 @@ test('rejects invalid arguments with a hint', async () => {
   `)
 })
 
-test('mentions the first blocked connection if everything is reachable at the end', async () => {
-  const { out } = await etcdsim('reach', 'firewall')
+longTest(
+  'mentions the first blocked connection if everything is reachable at the end',
+  async () => {
+    const { out } = await etcdsim('reach', 'firewall')
 
-  expect(out.split('\n').slice(-3)).toMatchInlineSnapshot(`
+    expect(out.split('\n').slice(-3)).toMatchInlineSnapshot(`
     [
       "18 of 18 requests got a response.",
       "Earlier, at 4.975s, m2 could not reach m1. Use --at 4.975s for details.",
       "",
     ]
   `)
-  expect((await etcdsim('reach', 'firewall', '--at', '70s')).out).not.toContain('Earlier')
-})
+    expect((await etcdsim('reach', 'firewall', '--at', '70s')).out).not.toContain('Earlier')
+  },
+)

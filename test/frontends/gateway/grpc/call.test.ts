@@ -126,7 +126,7 @@ test("returns etcd's status code and message for a failed call", async () => {
   expect([status, text]).toEqual(['5', 'etcdserver: requested lease not found'])
 })
 
-test('rejects a transaction with 200,000 empty comparisons as etcd does', async () => {
+longTest('rejects a transaction with 200,000 empty comparisons as etcd does', async () => {
   await open()
 
   const { status, text } = await call('etcdserverpb.KV/Txn').finish(
@@ -136,7 +136,7 @@ test('rejects a transaction with 200,000 empty comparisons as etcd does', async 
   expect([status, text]).toEqual(['3', 'etcdserver: too many operations in txn request'])
 })
 
-test('the size limit of a message follows --max-request-bytes', async () => {
+longTest('the size limit of a message follows --max-request-bytes', async () => {
   const cluster = { size: 1, flags: ['--max-request-bytes=2200000'] }
   await open({ scenario: scenario({ cluster, duration: '10s' }), record: false })
   const put = (size: number) => call(PUT).finish({ ...A, value: 'v'.repeat(size) })
@@ -264,7 +264,7 @@ describe('a watcher that stops reading', () => {
     expectReplay()
   })
 
-  test('is cancelled if the events that it has not been sent are compacted', async () => {
+  longTest('is cancelled if the events that it has not been sent are compacted', async () => {
     await open()
     const watch = await watchA()
     watch.stream.pause()

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { Replay } from '../../../../src/harness/run/replay.ts'
 import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
 import { loadScenario, Simulation } from '../../../../src/node.ts'
+import { sampleCases } from '../../../support/long-suite.ts'
 
 const UNCHANGED = { changedAt: null, pauses: [], frameStarts: [] }
 
@@ -50,7 +51,7 @@ const STATES: ReadonlyMap<string, string> = new Map([
   ['pre-candidate', 'candidate'],
 ])
 
-test.each(['new-cluster', 'vote-lost-on-restart', 'reboot-leader', 'reboot-all'])(
+test.each(sampleCases(['new-cluster', 'vote-lost-on-restart', 'reboot-leader', 'reboot-all']))(
   'shows the same roles and terms as the simulation: %s',
   (name) => {
     const { frames } = playScenario(name, { isObserved: true })
