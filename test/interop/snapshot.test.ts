@@ -8,7 +8,7 @@ import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-snapshot-'))
 const FILE = join(folder, 'saved.db')
-const IP = '127.77.9.31'
+const IP = '127.77.6.31'
 
 let world: ServedWorld | undefined
 let real: RealMember | undefined
@@ -63,7 +63,7 @@ async function contents(client: string): Promise<readonly string[]> {
 }
 
 test('a real etcd restores the snapshot of a simulated member', async () => {
-  world = await serve(scenarioPath('three-members.yaml'), '--at', '10s', '--ip-prefix', '127.77.9')
+  world = await serve(scenarioPath('three-members.yaml'), '--at', '10s', '--ip-prefix', '127.77.6')
   const client = world.machines[1]?.client ?? ''
   await fill(client)
   for (const line of [

@@ -92,7 +92,7 @@ test.runIf(hasBuild)(
 async function startApiServer() {
   const world = await serve(scenarioPath('etcd-3.6.yaml'))
   const cwd = createFolder()
-  const address = '127.77.22.1'
+  const address = '127.77.23.1'
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   writeFileSync(join(cwd, 'sa.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }))
   writeFileSync(join(cwd, 'tokens.csv'), 'secret,admin,1,system:masters\n')

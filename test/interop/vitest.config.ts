@@ -7,13 +7,16 @@
 
 import { defineConfig } from 'vitest/config'
 
-/** Test files run one at a time, because they share ports and CPU. */
+/**
+ * Two files run at a time, because much of their duration is spent waiting for real timeouts. Each
+ * file must therefore listen on free ports, or on a 127.x.y prefix that no other file uses.
+ */
 export default defineConfig({
   test: {
     root: new URL('../..', import.meta.url).pathname,
     include: ['test/interop/**/*.test.ts'],
     globalSetup: ['test/support/temporary-folder.ts', 'test/interop/needed-programs.ts'],
-    fileParallelism: false,
+    maxWorkers: 2,
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },
