@@ -95,8 +95,8 @@ describe('without a command', () => {
                                      editors
         validate <FILE...>           check user-data, deployment and scenario files
                                      for errors
-        diagnose <FILE|DIR...>       boot the cluster that deployment files describe,
-                                     and explain what is wrong
+        diagnose [FILE|DIR...]       explain what is wrong with a cluster, from its
+                                     deployment files or its log
         serve [FILE]                 serve a simulated cluster to real clients on
                                      loopback addresses
         playground [FILE]            open a scenario, a trace or a sandbox in the
