@@ -13,7 +13,8 @@
 
 import type { ConfigChange } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError } from '../../base/errors.ts'
-import { issueAt, type SourceText } from '../../base/text/source.ts'
+import { redactText } from '../../base/text/redact.ts'
+import { createSourceText, issueAt, type SourceText } from '../../base/text/source.ts'
 import type { Limit } from './limits.ts'
 
 /** A line of an input file, counted from 1. */
@@ -138,6 +139,7 @@ export function throwNotUnderstood(
   message: string,
   hint: string,
 ): never {
-  const issue = { code: 'DEPLOYMENT_NOT_UNDERSTOOD', message, hint }
-  throw new SimError([issueAt(source, { line, column: 1 }, issue)])
+  const issue = { code: 'DEPLOYMENT_NOT_UNDERSTOOD', message: redactText(message), hint }
+  const redacted = createSourceText(source.file, redactText(source.text))
+  throw new SimError([issueAt(redacted, { line, column: 1 }, issue)])
 }

@@ -1,5 +1,4 @@
-import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
-import { redactText } from '../../base/text/redact.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { SourceText } from '../../base/text/source.ts'
 import {
   type Deployment,
@@ -23,20 +22,6 @@ export function importDeployment(
   sources: readonly SourceText[],
   options: ImportOptions,
 ): Deployment {
-  try {
-    return importFiles(sources, options)
-  } catch (thrown) {
-    throw thrown instanceof SimError ? new SimError(thrown.issues.map(redactIssue)) : thrown
-  }
-}
-
-/** Drops the excerpt, which may show the end of a password without its name. */
-const redactIssue = ({ excerpt: _, ...issue }: Issue): Issue => ({
-  ...issue,
-  message: redactText(issue.message),
-})
-
-function importFiles(sources: readonly SourceText[], options: ImportOptions): Deployment {
   for (const source of sources) validateFormat(source)
   const referenced = new Set<string>()
   const readRelative: ImportOptions['readRelative'] = (from, path) => {

@@ -90,9 +90,31 @@ function findDataDirLimits(member: Member): readonly Limit[] {
   return keepsData(member) === undefined ? [createRestartLimit(at, subject)] : []
 }
 
+/** Returns a limit if the image's release accepts settings that the simulated one rejects. */
+function findReleaseLimits({ imageTag, at }: Member): readonly Limit[] {
+  const [, major, minor, patch] = /^v?(\d+)\.(\d+)(?:\.(\d+))?/.exec(imageTag ?? '') ?? []
+  const limit = createLimit(at, `the flags of etcd ${imageTag}`)
+  if (major === '2' || (major === '3' && Number(minor) < 4))
+    return [
+      { ...limit, mayPrevent: ['flag-env-conflict', 'flag-of-another-version', 'unknown-flag'] },
+    ]
+  // Later releases of 3.4 have some of the flags of 3.5.
+  return major === '3' && minor === '4' && Number(patch) > 23
+    ? [{ ...limit, mayPrevent: ['flag-of-another-version'] }]
+    : []
+}
+
 /** Returns the limits of the importers and of the members' settings, one for each subject. */
-export function listLimits({ limits, members }: Deployment): readonly Limit[] {
-  const all = [...limits, ...members.flatMap(findFlagLimits), ...members.flatMap(findDataDirLimits)]
+export function listLimits(
+  { limits, members }: Deployment,
+  isVersionForced: boolean,
+): readonly Limit[] {
+  const all = [
+    ...limits,
+    ...members.flatMap(findFlagLimits),
+    ...members.flatMap(findDataDirLimits),
+    ...(isVersionForced ? [] : members.flatMap(findReleaseLimits)),
+  ]
   const keyOf = ({ subject, affectsRestarts }: Limit) => `${subject} ${affectsRestarts}`
   return all.filter((limit) => all.find((other) => keyOf(other) === keyOf(limit)) === limit)
 }

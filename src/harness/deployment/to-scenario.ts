@@ -103,7 +103,7 @@ export function toScenario(
     input,
     checks,
     assumptions: [...new Set(assumptions)],
-    limits: listLimits(deployment),
+    limits: listLimits(deployment, forced !== undefined),
   }
 }
 

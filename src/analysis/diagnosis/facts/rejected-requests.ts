@@ -1,4 +1,5 @@
 import { hostPortOf, isLoopbackAddress, portOf } from '../../../base/address.ts'
+import { REDACTED, redactText } from '../../../base/text/redact.ts'
 import { truncate } from '../../../base/text/truncate.ts'
 import type { ClientRequest, EtcdctlCommand, Fact, RunFacts } from './facts.ts'
 import { findMachineByUrl, mainClusterId, membersOf, runningEtcdOn } from './members.ts'
@@ -7,9 +8,9 @@ import { computeQuorum } from './quorum.ts'
 /** The only error that etcdctl prints when no endpoint responds. */
 export const ETCDCTL_TIMEOUT = /context deadline exceeded/
 
-/** Formats an etcdctl command line, truncating the arguments to 40 characters. */
+/** Formats an etcdctl command line, without passwords and with at most 40 characters of arguments. */
 export const formatCommand = ({ args }: Pick<EtcdctlCommand, 'args'>): string => {
-  const text = args.join(' ')
+  const text = redactText(args.join(' ')).replace(/(?<=\buser add \S+?:)\S+/, REDACTED)
   return `etcdctl ${truncate(text, 40)}`
 }
 

@@ -158,12 +158,12 @@ export function applyImageDefaults(
     const defaults = Object.entries(BITNAMI_DEFAULTS).map(
       ([name, text]) => [name, { text, at: image.at }] as const,
     )
-    const subject = `the start script of ${image.text}, apart from its default directory and client URLs`
+    const subject = `the start script of ${image.text}`
     return { env: new Map([...defaults, ...env]), limits: [createSetupLimit(image.at, subject)] }
   }
   const usesEntrypoint = command[0]?.text.startsWith('-') ?? true
   if (!usesEntrypoint || PLAIN_IMAGE.test(image.text)) return { env, limits: [] }
-  const subject = `the entrypoint of ${image.text}, which is assumed only to run etcd`
+  const subject = `the entrypoint of ${image.text}`
   return { env, limits: [createSetupLimit(image.at, subject)] }
 }
 

@@ -1,5 +1,6 @@
 import type { ConfigChange } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { SimError } from '../../../base/errors.ts'
+import { redactText } from '../../../base/text/redact.ts'
 import { createSourceText, locationAt, type SourceText } from '../../../base/text/source.ts'
 import { findYamlEntry, parseYaml, type YamlNode } from '../../../base/text/yaml.ts'
 import { lineChange, type Position, type Word } from '../deployment.ts'
@@ -83,7 +84,12 @@ export function parseDocuments(source: SourceText): readonly Field[] {
     linesBefore += part.split('\n').length - 1
     if (!/^\s*[^#\s]/m.test(part)) return []
     const { document, issues } = parseYaml(padded)
-    if (issues.length > 0) throw new SimError(issues)
+    // An excerpt may show the end of a password without the name that marks it as one.
+    const errors = issues.map(({ excerpt: _, ...issue }) => ({
+      ...issue,
+      message: redactText(issue.message),
+    }))
+    if (errors.length > 0) throw new SimError(errors)
     return [new Field(padded, document, document.at.line)]
   })
 }

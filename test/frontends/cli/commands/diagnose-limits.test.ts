@@ -105,6 +105,20 @@ describe('exits with 2 for', () => {
     ['a hook that may add the member', unit('ExecStartPre=/opt/join.sh', joiner), 'ExecStartPre='],
     ['a script with a condition', pod('command: [sh, -c, "test -d /d || exit; etcd"]'), 'A shell'],
     ['a flag from a command', unit('ExecStart=/bin/sh -c "etcd --name $(uname)"'), 'A shell'],
+    [
+      'a flag that only an older etcd has',
+      compose('image: etcd:v3.3.25', 'command: etcd --ca-file=ca'),
+      'the flags of etcd v3.3.25',
+    ],
+    [
+      'a name that only a link provides',
+      compose(
+        IMAGE,
+        'links: ["b:peer"]',
+        'command: etcd --name a --initial-advertise-peer-urls http://kv:2380 --initial-cluster a=http://kv:2380,b=http://peer:2380',
+      ),
+      '"links"',
+    ],
     ['a Quadlet file', '[Container]\nImage=quay.io/coreos/etcd\n[Service]\n', 'Quadlet'],
     [
       'a shell in a container of user-data',
@@ -165,9 +179,19 @@ test.each([
   ),
   compose(IMAGE, 'command: sh -c "etcdctl --user root:hunter2 version | cat; etcd"'),
   compose(IMAGE, 'environment: [ETCD_ROOT_PASSWORD=hunter2'),
+  unit(
+    'ExecStartPre=/usr/bin/etcdctl --user root:hunter2 member add a',
+    'ExecStart=/usr/bin/etcd --initial-cluster-state=existing',
+  ),
+  `cluster: 1
+steps:
+  - { at: 5s, do: { etcdctl: "get a --rev=9 --user=root:hunter2" } }
+  - { at: 6s, do: { kill: m1 } }
+duration: 7s
+`,
 ])('prints no password (%#)', async (input) => {
   const { code, text } = await diagnose(input)
 
-  expect(code).toBeGreaterThan(0)
+  expect(code).toBeLessThan(3)
   expect(text).not.toContain('hunter2')
 })

@@ -70,9 +70,9 @@ test('a specific error wins over the general one around it', () => {
 
 test('standard input may also be a deployment file', async () => {
   expect(await pipe('ETCD_NAME=a\n')).toMatchObject({ code: 0 })
-  expect(await pipe('ETCD_HEARTBEAT_INTERVAL=500\n')).toMatchObject({
+  expect(await pipe('ETCD_LISTEN_PEER_URLS=0.0.0.0:2380\n')).toMatchObject({
     code: 1,
-    out: expect.stringContaining('+ETCD_ELECTION_TIMEOUT=5000'),
+    out: expect.stringContaining('+ETCD_LISTEN_PEER_URLS=http://0.0.0.0:2380'),
   })
 })
 

@@ -102,7 +102,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         others.length === 0 ? '' : ` So are ${formatNameList(others.map((own) => `--${own}`))}.`
       return {
         name: 'flag-env-conflict',
-        causeText: `The flag --${flag} and the environment variable ${variable} are both set on ${failure.machine}, which etcd rejects as a conflict.${more}`,
+        causeText: `The flag --${flag} and the environment variable ${variable} are both set on ${failure.machine}, which etcd rejects since 3.4.${more}`,
         fixText: `Remove one of the two.`,
         ...(flags.some(([, value]) => value === '') ? {} : { flags: Object.fromEntries(flags) }),
       }
