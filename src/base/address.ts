@@ -37,10 +37,12 @@ export const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]
  */
 export const isIpAddress = (host: string): boolean => isIpv4(host) || isIpv6(withoutBrackets(host))
 
+const OCTET = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)'
+const IPV4 = new RegExp(`^(?:${OCTET}\\.){3}${OCTET}$`)
+
 /** Accepts dotted-decimal notation without leading zeros. */
 export function isIpv4(text: string): boolean {
-  const parts = text.split('.')
-  return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && +part < 256)
+  return IPV4.test(text)
 }
 
 function isIpv6(text: string): boolean {

@@ -30,7 +30,7 @@ export interface PendingEvent<P> extends ScheduledEvent {
  * Time is monotonic: no event can be pushed before `at`.
  *
  * Each pending event occupies a slot, and a binary heap orders the slots. Moving and comparing
- * numbers instead of objects makes a long run about 7% faster.
+ * numbers instead of objects makes a long run faster.
  */
 export class EventQueue<P> {
   /** Time of the last popped event; initially 0. */
@@ -159,17 +159,14 @@ export class EventQueue<P> {
     return slot
   }
 
-  /** Frees an event's slot, and fills its position with the last slot of the heap. */
+  /** Frees an event's slot, and closes the gap in the heap. */
   private remove(handle: number): void {
     const slot = slotOf(handle)
     this.events[slot] = undefined
     this.freeHandles.push((handle + SLOT_COUNT) & MAX_INT31)
     const last = this.heap.pop()
     if (last === undefined || last === slot) return
-    const position = this.positions[slot] ?? 0
-    const isBeforeParent = position > 0 && this.isBefore(last, this.slotAt(parentOf(position)))
-    if (isBeforeParent) this.siftUp(last, position)
-    else this.siftDown(last, position)
+    this.siftUp(last, this.moveVacancyToLeaf(this.positions[slot] ?? 0))
   }
 
   /** Stores a slot at the vacant position `from`, or nearer the root if its event is earlier. */
@@ -184,19 +181,22 @@ export class EventQueue<P> {
     this.store(slot, position)
   }
 
-  /** Stores a slot at the vacant position `from`, or nearer the leaves if its event is later. */
-  private siftDown(slot: number, from: number): void {
+  /**
+   * Fills the vacant position `from` with its earlier child, and so on down to a leaf. Returns the
+   * position of that leaf, which is then vacant. This takes about half the comparisons of sifting
+   * the last slot down, because that slot usually belongs near the leaves.
+   */
+  private moveVacancyToLeaf(from: number): number {
     const { size } = this
     let position = from
     for (let left = 2 * from + 1; left < size; left = 2 * position + 1) {
       const right = left + 1
       const isRightFirst = right < size && this.isBefore(this.slotAt(right), this.slotAt(left))
       const child = isRightFirst ? right : left
-      if (this.isBefore(slot, this.slotAt(child))) break
       this.store(this.slotAt(child), position)
       position = child
     }
-    this.store(slot, position)
+    return position
   }
 
   private isBefore(slot: number, otherSlot: number): boolean {
