@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../../src/base/time.ts'
-import { v3Send } from '../../../../src/etcd/client/v3-call.ts'
+import { v3Call, v3Send } from '../../../../src/etcd/client/v3-call.ts'
 import type { Simulation } from '../../../../src/harness/run/simulation.ts'
 import { longTest } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
@@ -198,3 +198,18 @@ longTest(
     expect(callRpc(run, 'm1', RANGE, ALL).messages[0]?.kvs).toEqual([])
   },
 )
+
+test('rejects a gRPC request whose body is JSON text', () => {
+  const run = startMembers(1)
+  const errors: unknown[] = []
+  run.on('client.chunk', ({ event }) => errors.push(event.grpc?.error))
+
+  const to = { host: '10.0.0.1', port: 2379 }
+  const call = v3Call({ id: 'text', from: 'operator', to, method: PUT, messages: [] })
+  run.apply({ ...call, body: '{"key":"YQ=="}' })
+  run.runUntil(run.now + seconds(1))
+
+  expect(errors).toEqual([
+    { code: 13, text: 'grpc: error unmarshalling request: not a PutRequest' },
+  ])
+})
