@@ -122,9 +122,6 @@ export const isMemberSymptom = ({ kind }: Symptom): boolean =>
     'unhealthy',
   )
 
-export const isRequestSymptom = ({ kind }: Symptom): boolean =>
-  isOneOf(kind, 'request-failed', 'command-failed')
-
 function detectInTrace(facts: RunFacts): readonly Symptom[] {
   const { starts, now, violated, earlyExpiries } = facts
   const machines = new Set(starts.map(({ machine }) => machine))

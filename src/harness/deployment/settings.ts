@@ -19,7 +19,7 @@ export const isReadByEtcd = (variable: string): boolean =>
 /** Returns the flag of an argument, or undefined if it is a value. */
 const flagOf = ({ text }: Word): string | undefined => /^--?([a-z][\w-]*)(?:=|$)/.exec(text)?.[1]
 
-export function findFlag({ args }: Launch, flag: string): Setting | undefined {
+function findFlag({ args }: Launch, flag: string): Setting | undefined {
   const index = args.findLastIndex((arg) => flagOf(arg) === flag)
   const arg = args[index]
   if (arg === undefined) return undefined
@@ -28,7 +28,7 @@ export function findFlag({ args }: Launch, flag: string): Setting | undefined {
   return { text, at: arg.at, spelling: `--${flag}` }
 }
 
-export function findVariable({ env }: Launch, flag: string): Setting | undefined {
+function findVariable({ env }: Launch, flag: string): Setting | undefined {
   const spelling = variableOf(flag)
   const word = env.get(spelling)
   return word === undefined || word.text === '' ? undefined : { ...word, spelling }

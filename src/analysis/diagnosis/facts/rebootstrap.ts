@@ -57,22 +57,3 @@ export function findAbandonedDataDir(facts: RunFacts, start: EtcdStart): string 
   const hasJoined = first.config.bootstrapMode === 'existing' && start.servingSince !== null
   return isLost || isRemoved || hasJoined ? undefined : was.config.dataDir
 }
-
-/**
- * Whether etcd takes the place of a member that has served clients, but without that member's log.
- * Its vote can elect a leader that lacks committed entries, which then overwrites them on the
- * others.
- */
-export function hasForgottenLog(facts: RunFacts, start: EtcdStart): boolean {
-  if (findAbandonedDataDir(facts, start) !== undefined) return true
-  const { machine, config, clusterId } = start
-  const disk = facts.lostDisks.findLast((lost) => lost.machine === machine && lost.seq < start.seq)
-  if (disk === undefined || (config.bootstrapMode === 'existing' && start.servingSince !== null))
-    return false
-  const was = facts.starts.findLast(
-    (other) => other.machine === machine && other.seq < disk.seq && other.servingSince !== null,
-  )
-  return (
-    was?.clusterId === clusterId && facts.memberLists.get(clusterId)?.get(was.id)?.removed === null
-  )
-}

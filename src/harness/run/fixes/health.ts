@@ -92,7 +92,7 @@ export function formatClusters(clusters: Health['clusters']): string {
 }
 
 /** The time for a start and a few elections. systemd waits 10 s before it restarts etcd. */
-export function settleTime({ starts, userData, services }: RunFacts): number {
+function settleTime({ starts, userData, services }: RunFacts): number {
   const electionUs = Math.max(0, ...starts.map(({ config }) => config.electionUs))
   return Math.max(
     seconds(10 + (services.size > 0 ? 5 : 0) + (userData.size > 0 ? 50 : 0)),
@@ -101,7 +101,7 @@ export function settleTime({ starts, userData, services }: RunFacts): number {
 }
 
 /** Whether systemd starts and restarts etcd on a machine. */
-export const hasUnit = ({ userData, services }: RunFacts, machine: string): boolean =>
+const hasUnit = ({ userData, services }: RunFacts, machine: string): boolean =>
   userData.has(machine) || services.has(machine)
 
 /** Longer than systemd waits before it restarts etcd. */
@@ -127,7 +127,7 @@ const ROUND_US = seconds(2)
  * Runs a simulation until its clusters are healthy, apart from members that were stopped on purpose,
  * or until waiting is pointless. Returns the problems that remain.
  */
-export function awaitHealth(simulation: Simulation, options: HealthOptions): Condition {
+function awaitHealth(simulation: Simulation, options: HealthOptions): Condition {
   let facts = collectFacts(simulation, options)
   const begin = simulation.now
   const deadline = begin + settleTime(facts)
@@ -268,7 +268,7 @@ const servesAdvertisedUrl = ({ config }: EtcdStart): boolean =>
   )
 
 /** Returns the client URL at which a machine reaches its own etcd. */
-export function localEndpoint(facts: RunFacts, { machine, config }: EtcdStart): string {
+function localEndpoint(facts: RunFacts, { machine, config }: EtcdStart): string {
   const [address = ''] = config.clientListen
   const launch = launchOf(facts, machine)
   const url = (launch && flagValue(launch, 'listen-client-urls')) ?? ''
@@ -276,7 +276,7 @@ export function localEndpoint(facts: RunFacts, { machine, config }: EtcdStart): 
 }
 
 /** Returns etcdctl's flags for reaching the etcd on a machine, with that etcd's own certificate. */
-export function connectionTo(facts: RunFacts, start: EtcdStart): readonly string[] {
+function connectionTo(facts: RunFacts, start: EtcdStart): readonly string[] {
   const endpoint = localEndpoint(facts, start)
   const launch = launchOf(facts, start.machine)
   if (launch === undefined || schemeOf(endpoint) === 'http') return [`--endpoints=${endpoint}`]

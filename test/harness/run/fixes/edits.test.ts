@@ -2,6 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path/posix'
 import { describe, expect, test } from 'vitest'
+import { SCENARIO_FILE } from '../../../../src/frontends/web/documents.ts'
+import { execute } from '../../../../src/frontends/web/execute.ts'
+import type { RunSpec } from '../../../../src/frontends/web/run-spec.ts'
 import { etcdsim } from '../../../frontends/cli/run-cli.ts'
 import { applyPrintedDiff, requirePatch } from '../../../support/patch.ts'
 
@@ -143,4 +146,27 @@ describe('no diff is printed', () => {
       { kind: 'advice', text: expect.stringContaining('kv3') },
     ])
   })
+})
+
+test('run diagnoses a failure only if it is unexpected', async () => {
+  const failing =
+    'cluster: { size: 1, flags: [--election-timeout=60000] }\nexpect: [{ by: 5s, leader: any }]\n'
+
+  expect((await runOn({ 'a.yaml': failing }, ['run'])).out).toContain('The edit is verified')
+  expect(
+    (await runOn({ 'a.yaml': `${failing}expected-failure: known\n` }, ['run'])).out,
+  ).not.toContain('Cause:')
+})
+
+test('the playground shows a diff of the scenario, unless the run differs from its text', () => {
+  const spec = {
+    scenarioName: 'a',
+    edits: { [SCENARIO_FILE]: fixture('units-under-etcd.yaml') },
+    faults: [],
+  }
+  const fixOf = (own: RunSpec) =>
+    execute(own, { scenarios: {}, files: {}, version: '' }).run.verifyFixes()[0]?.fix?.kind
+
+  expect(fixOf(spec)).toBe('edit')
+  expect(fixOf({ ...spec, seed: 'other' })).toBe('advice')
 })

@@ -72,12 +72,6 @@ const MEMBERSHIP_PROBLEMS: readonly ReportedProblem[] = [
     ],
   ],
   [
-    'a healthy member is removed before a failed one',
-    'member-remove-rejected m3+m2',
-    3,
-    [...THREE, [9, wiped('m3')], [15, etcdctl('member remove $m2')]],
-  ],
-  [
     'a joining member has the name of an existing one',
     'duplicate-name-in-initial-cluster m4',
     4,
@@ -310,6 +304,12 @@ describe('publicly reported problems', () => {
     const world = bareWorld(machines, [[0, start(1, [1])], ...steps])
 
     expect(summarize(world)).toEqual([cause])
+  })
+
+  test('a healthy member is removed before a failed one, which is to be replaced', () => {
+    const world = bareWorld(3, [...THREE, [9, wiped('m3')], [15, etcdctl('member remove $m2')]])
+
+    expect(summarize(world)).toEqual(['member-remove-rejected m3+m2', 'lost-disk m3'])
   })
 
   test('diagnoses invalid flag values', () => {

@@ -84,6 +84,7 @@ function describeMismatch(
         ? `${names} were started with the same --initial-cluster but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
         : `${names} were started with different values of --initial-cluster, so they bootstrapped ${clusterIds.size} clusters instead of one. The value ${formatDifference(initialMembers)}.`,
     fix: chooseFix(facts, initialMembers),
+    ...(majority.config.cluster === minority.config.cluster ? {} : { flag: 'initial-cluster' }),
     fixParams: all.map(({ clusterId }) => clusterId),
     explains: symptoms.filter(
       (symptom) =>

@@ -10,7 +10,10 @@ export const bootstrappedSeparately: DiagnosisRule = {
   detect(facts, symptoms) {
     const main = mainClusterId(facts)
     const urls = membersOf(facts, main).map(({ url }) => url)
-    const unstarted = computeQuorum(facts, main).missing.flatMap(({ reason, machine = '' }) =>
+    const { present, missing, needed } = computeQuorum(facts, main)
+    const completesQuorum = (machine: string): boolean =>
+      present.length + 1 >= needed && missing.some((member) => member.machine === machine)
+    const unstarted = missing.flatMap(({ reason, machine = '' }) =>
       reason === 'never-bootstrapped' ? [machine] : [],
     )
     const namesOthers = ({ config, bootstrapped }: EtcdStart): boolean =>
@@ -42,7 +45,10 @@ export const bootstrappedSeparately: DiagnosisRule = {
         explains: symptoms.filter(
           (symptom) =>
             symptom.machine === machine ||
-            ('clusterId' in symptom && symptom.clusterId === clusterId),
+            ('clusterId' in symptom && symptom.clusterId === clusterId) ||
+            (symptom.kind === 'no-quorum' &&
+              symptom.clusterId === main &&
+              completesQuorum(machine)),
         ),
       }
     })

@@ -2,6 +2,7 @@ import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
+import { isMemberSymptom } from '../../symptom.ts'
 
 /**
  * The election timeout is too short for the heartbeat interval, so followers keep starting
@@ -35,7 +36,10 @@ export const electionTimeoutTooShort: DiagnosisRule = {
             { [flag]: value },
           ),
           explains: symptoms.filter(
-            (other) => other.kind === 'frequent-elections' || other.kind === 'slow',
+            (other) =>
+              other.kind === 'frequent-elections' ||
+              other.kind === 'slow' ||
+              (isMemberSymptom(other) && members.some(({ machine }) => machine === other.machine)),
           ),
           isProven: true,
         },

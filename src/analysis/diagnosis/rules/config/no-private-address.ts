@@ -1,8 +1,8 @@
 import type { ConfigWarning } from '../../../../machine/cloudinit/event.ts'
-import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
+import { describeWarning } from '../../../../machine/lint/messages.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { type ConfigChange, edit, userDataChange } from '../../fixes/fix.ts'
+import { advice, edit } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 import { changesForWarning } from './user-data.ts'
@@ -31,9 +31,8 @@ function diagnose(
       name: 'no-private-address',
       machine,
       causeText: `Line ${event.line} of the cloud-config of ${machine} uses an address variable that the provider does not supply. ${describeWarning(event).message}`,
-      fix: edit(
+      fix: advice(
         `Put the IP address itself on line ${event.line}, or use a variable that this provider supports.`,
-        ...fillAddresses(facts, machine),
       ),
       ...fromEvidence(facts, [seq]),
       fixParams: [event.code, event.line],
@@ -56,7 +55,9 @@ function unknownVariable(
     causeText: `Line ${event.line} of the Butane config of ${machine} uses an address variable that is not in the platform's metadata. ${describeWarning(event).message}`,
     fix: edit(
       `Use this platform's variable on line ${event.line}, as listed by "etcdsim validate --provider NAME".`,
-      ...fillAddresses(facts, machine),
+      ...facts.warnings
+        .filter((own) => own.machine === machine && own.code === event.code)
+        .flatMap((own) => changesForWarning(own, facts)),
     ),
     ...fromEvidence(facts, [seq]),
     fixParams: [event.code, event.line],
@@ -74,18 +75,3 @@ const hasNoHost = ({ starts }: RunFacts, machine: string): boolean =>
         [...config.peerUrls, ...config.clientUrls, ...config.peerListen, errorMessage].join('\n'),
       ),
     )
-
-const isEmptyVariable = ({ code }: RunFacts['warnings'][number]): boolean =>
-  /_(?:EMPTY_ADDRESS|UNKNOWN_VARIABLE)$/.test(code)
-
-function fillAddresses(facts: RunFacts, machine: string): readonly ConfigChange[] {
-  const own = facts.addresses.get(machine)?.find((address) => address !== '') ?? ''
-  return facts.warnings
-    .filter((warning) => warning.machine === machine && isEmptyVariable(warning))
-    .flatMap((warning): readonly ConfigChange[] => {
-      const match = matchRule(warning)
-      if (match?.rule === 'EMPTY_ADDRESS')
-        return [userDataChange(machine, `$${match.data.variable}`, own)]
-      return changesForWarning(warning, facts)
-    })
-}

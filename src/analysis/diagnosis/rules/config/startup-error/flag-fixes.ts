@@ -18,6 +18,8 @@ export interface ErrorExplanation {
   readonly fixText: string
   readonly fixParams?: readonly unknown[]
   readonly problemKey?: string
+  /** Other machines that fail only because this one does. */
+  readonly dependants?: readonly string[]
   /** The flags to change on this machine. */
   readonly flags?: EtcdFlags
   /** Used instead of `flags` for any other edit. */

@@ -12,7 +12,7 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
   const { release } = capabilitiesOf(version)
   const versions = facts.versionsWithFlag(flag)
   const causeText = `etcd on ${machine} was started with --${flag}, which is valid in etcd ${versions.join(', ')}, but not in ${release}.`
-  const common = { name: 'flag-of-another-version', causeText, fixParams: [flag] }
+  const common = { name: 'flag-of-another-version', causeText, flag, fixParams: [flag] }
   const exists = (name: string) => facts.versionsWithFlag(name).includes(version)
   const value = configuredValue(failure, flag) || 'true'
 
@@ -46,6 +46,12 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
       fixText: `Keep the data directory, go back to etcd ${versions.at(-1)}, and copy the v2 keys to the v3 API and delete them before you upgrade without the flag.`,
     }
   }
+  // Without its way of finding the others, each member would bootstrap a cluster of its own.
+  if (flag.startsWith('discovery'))
+    return {
+      ...common,
+      fixText: 'List the members in --initial-cluster instead, or run a version that has the flag.',
+    }
   return {
     ...common,
     fixText: 'Remove the flag and do without what it configures, or run a version that has it.',

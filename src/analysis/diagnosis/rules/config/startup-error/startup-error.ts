@@ -233,6 +233,9 @@ const PATTERNS: readonly ErrorPattern[] = [
           isProven: false,
           causeText: `${machine} was given peers to join (${configuredValue(failure, 'peers')}), but no member is running. In etcd 0.4, one machine must start without peers to bootstrap the cluster.`,
           fixText: `Remove "peers" on ${machine} so that it bootstraps a cluster for the others to join.`,
+          dependants: facts.starts
+            .filter(({ errorMessage }) => errorMessage.includes('via given peers'))
+            .map((start) => start.machine),
           flags: { peers: null },
         }
       }
@@ -320,6 +323,7 @@ const PATTERNS: readonly ErrorPattern[] = [
         name: 'no-certificate',
         causeText: `${failure.machine} has --${prefix}${given}, but --${prefix}${missing} is missing.`,
         fixParams: [prefix, missing],
+        flag: `${prefix}${given}`,
         fixText: `Add --${prefix}${missing} with the path of that file, for example ${path}.`,
       }
     },
@@ -396,6 +400,7 @@ export const startupError: DiagnosisRule = {
             fixText,
             flags,
             changes = [],
+            dependants = [],
             isProven = true,
             fixParams = [],
             ...described
@@ -408,7 +413,9 @@ export const startupError: DiagnosisRule = {
               seq,
               isProven,
               fixParams: [index, ...fixParams],
-              explains: symptomsOn(symptoms, machine).filter(({ kind }) => kind !== 'no-quorum'),
+              explains: symptomsOn(symptoms, machine, ...dependants).filter(
+                ({ kind }) => kind !== 'no-quorum',
+              ),
               fix:
                 flags === undefined
                   ? edit(fixText, ...changes)
