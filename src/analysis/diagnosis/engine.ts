@@ -35,7 +35,7 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   const symptoms = detectSymptoms(facts)
   const rules = symptoms.length === 0 ? RULES.filter(({ hasNotes }) => hasNotes) : RULES
   const findings = rules.map((rule) => runRule(rule, facts, symptoms))
-  // If etcd has said why it rejects its configuration, circumstances do not explain the exit.
+  // If etcd has logged why it rejects its configuration, no unproven cause explains that exit.
   const rejected = findings
     .flatMap((own, index) => (rules[index]?.readsStartupErrors === true ? own : []))
     .flatMap(({ isProven, explains }) => (isProven === true ? explains : []))
@@ -47,7 +47,8 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   )
   const chosen = chooseCauses(causes, symptoms)
   const reported = new Set(chosen.flatMap(({ effects }) => effects))
-  // Report an unexplained violation only beside other causes, lest one of them be taken to explain it.
+  // An unexplained violation is reported only if there are other causes, which a reader could
+  // otherwise mistake for its explanation.
   const rest = symptoms.filter(
     (symptom) => !reported.has(symptom) && (symptom.kind !== 'violated' || chosen.length > 0),
   )

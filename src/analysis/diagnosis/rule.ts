@@ -45,8 +45,8 @@ export interface Finding extends Fact {
    */
   readonly isProven?: boolean
   /**
-   * Whether the finding says little more than the error message. It yields every symptom that a
-   * more specific, proven finding explains.
+   * Whether the finding says little more than the error message. It does not get a symptom
+   * that a more specific, proven finding explains.
    */
   readonly isGeneral?: boolean
   /** Whether the finding only states a symptom whose cause is not known. */

@@ -84,7 +84,7 @@ export type Symptom = Fact & { readonly machine: string } & (
     | { readonly kind: 'member-unavailable'; readonly id: string; readonly missing: MissingMember }
     | { readonly kind: 'expired-early'; readonly key: EarlyExpiry }
     | { readonly kind: 'violated'; readonly invariant: string }
-    /** A lease or TTL key ended although its holder wanted it, or outlived its TTL. */
+    /** A lease or TTL key expired although its holder tried to renew it, or outlived its TTL. */
     | { readonly kind: 'lifetime'; readonly anomaly: LifetimeAnomaly }
     /** A health check found a problem, and the trace shows no other symptom of the members. */
     | { readonly kind: 'unhealthy'; readonly problem: HealthProblem }
@@ -96,7 +96,7 @@ type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K 
 export function detectSymptoms(facts: RunFacts): readonly Symptom[] {
   const symptoms = detectInTrace(facts)
   const seen = symptoms.filter(isMemberSymptom)
-  // An exit of a second etcd, say, does not account for a problem on another machine.
+  // The health check adds nothing if the trace already shows a symptom on one of the same machines.
   const isCovered = facts.problems.some(({ machine }) => symptomsOn(seen, machine).length > 0)
   const unhealthy = facts.problems
     .filter(({ kind }) => kind !== 'stopped' && !isCovered)
@@ -450,7 +450,7 @@ function detectFailedRequests(facts: RunFacts): readonly SymptomOf<'request-fail
     (request): readonly SymptomOf<'request-failed'>[] => {
       const { at, seq, via, url, failure, status } = request
       if (status !== null && status >= 500) {
-        // The scenario demonstrates this refusal.
+        // A rejection that the scenario asserts is intended, and so is not a symptom.
         if (facts.assertedRequests.has(request.id)) return []
         const machine = findRejectedChangeTarget(facts, request)
         return machine === undefined ? [] : [{ kind: 'request-failed', at, seq, machine, request }]

@@ -15,7 +15,6 @@ import type { ConfigChange } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError } from '../../base/errors.ts'
 import { redactText } from '../../base/text/redact.ts'
 import { createSourceText, issueAt, type SourceText } from '../../base/text/source.ts'
-import type { Limit } from './limits.ts'
 
 /** A line of an input file, counted from 1. */
 export interface Position {
@@ -52,22 +51,14 @@ export interface Member {
   /** The tag of the container image, or null if the file names no version. */
   readonly imageTag: string | null
   /** The directories that outlive the container. Null if the member uses the disk of its host. */
-  readonly volumes: readonly Volume[] | null
+  readonly volumes: readonly string[] | null
   /** The working directory of the container. Undefined if it is not known. */
   readonly workingDir?: string | undefined
   /** True if the platform never starts the member; see `Obstacle`. */
   readonly isHeldBack?: boolean
 }
 
-/** A persistent directory of a container. */
-export interface Volume {
-  /** The path in the container. */
-  readonly inside: string
-  /** The path on the host, or null for a volume that the platform manages. */
-  readonly host: string | null
-}
-
-/** What starts and stops a member. */
+/** The system that starts a member. An `assumed` member is in no file. */
 export interface Platform {
   readonly kind: 'compose' | 'kubernetes' | 'static-pod' | 'systemd' | 'user-data' | 'assumed'
 }
@@ -112,7 +103,18 @@ export interface Obstacle {
   readonly isFatal?: boolean
 }
 
-/** What an importer finds in its files. */
+/** A part of the files that is not simulated. */
+export interface Limit {
+  readonly at: Position
+  /** A noun phrase, such as "the preStop hook". It quotes no command, which may hold a password. */
+  readonly subject: string
+  /** True if it could change what happens when a member restarts. */
+  readonly affectsRestarts: boolean
+  /** The names of the diagnoses that could be false alarms because it is not simulated. */
+  readonly mayPrevent: readonly string[]
+}
+
+/** The members that an importer finds, with the assumptions, obstacles and limits of their files. */
 export interface Deployment {
   readonly members: readonly Member[]
   /** Complete sentences. */

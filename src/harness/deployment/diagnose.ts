@@ -15,10 +15,9 @@ import { type EditableFiles, type Proposal, verifyEdits } from '../run/fixes/ver
 import { Simulation } from '../run/simulation.ts'
 import { scenario as buildScenario } from '../scenario/build.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type ImportOptions, type Position, throwNotUnderstood } from './deployment.ts'
+import { type ImportOptions, type Limit, type Position, throwNotUnderstood } from './deployment.ts'
 import { locateInDeployment } from './edits.ts'
 import { importDeployment } from './import.ts'
-import type { Limit } from './limits.ts'
 import { checkRestarts, type RestartReport } from './restarts.ts'
 import { getSetting } from './settings.ts'
 import { type DeploymentScenario, toScenario } from './to-scenario.ts'
@@ -51,7 +50,7 @@ export interface DiagnoseOptions extends Pick<ImportOptions, 'readRelative'> {
   readonly etcdVersion?: EtcdVersion | undefined
 }
 
-/** Runs a scenario to its end and diagnoses the cluster. Its expectations are not judged. */
+/** Runs a scenario to its end and diagnoses the cluster. Its expectations are not evaluated. */
 export function diagnoseScenario(
   scenario: Scenario,
   assumptions: readonly string[],
@@ -185,7 +184,7 @@ function openFiles(
   }
 }
 
-/** The paths in the scenario's own errors mean nothing to someone who has not written it. */
+/** Builds the scenario. An error in it is reported for the user's file, since the user has never seen the scenario. */
 function toValidScenario({ input, members }: DeploymentScenario): Scenario {
   try {
     return buildScenario(input)

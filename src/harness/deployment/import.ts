@@ -58,7 +58,7 @@ export function importDeployment(
   })
 }
 
-/** Helm, Jinja and ERB tags, and Terraform's `${var.name}`. Docker's `--format {{.ID}}` is none. */
+/** Helm, Jinja and ERB tags, and Terraform's `${var.name}`. Does not match Docker's `--format {{.ID}}`. */
 const TEMPLATE_TAG =
   /(?<!(?:--format|-f)[= ]["']?)\{\{[-\s]*[\w.$]|\{%|<%=|\$\{(?:var|local|each|count)\./
 

@@ -1,19 +1,8 @@
 // The limits of a verdict: whatever the files contain that is not simulated and could matter.
 
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
-import type { Deployment, Member, Position, Word } from './deployment.ts'
+import type { Deployment, Limit, Member, Position, Word } from './deployment.ts'
 import { getSetting, keepsData } from './settings.ts'
-
-/** A part of the files that is not simulated. */
-export interface Limit {
-  readonly at: Position
-  /** A noun phrase, such as "the preStop hook". It quotes no command, which may hold a password. */
-  readonly subject: string
-  /** True if it could change what happens when a member restarts. */
-  readonly affectsRestarts: boolean
-  /** The names of the diagnoses that could be false alarms because it is not simulated. */
-  readonly mayPrevent: readonly string[]
-}
 
 /** Returns a limit that can change neither the first start nor a restart. */
 export const createLimit = (at: Position, subject: string): Limit => ({

@@ -3,7 +3,7 @@
 
 import { fileKeyOf, listFileSettings, variableOf } from '../../analysis/diagnosis/facts/flags.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
-import type { Member, Volume, Word } from './deployment.ts'
+import type { Member, Word } from './deployment.ts'
 import { findLine } from './importers/environment.ts'
 
 type Launch = Pick<Member, 'args' | 'env'>
@@ -37,7 +37,7 @@ function findVariable({ env }: Launch, flag: string): Setting | undefined {
 export const findConfigPath = (launch: Launch): Setting | undefined =>
   findFlag(launch, 'config-file') ?? findVariable(launch, 'config-file')
 
-/** With a configuration file, etcd ignores its flags and variables. */
+/** Returns a setting from the configuration file if there is one, as etcd does, and otherwise from a flag or variable. */
 export function getSetting(member: Member, flag: string): Setting | undefined {
   if (member.configFile === null) return findFlag(member, flag) ?? findVariable(member, flag)
   const { source } = member.configFile
@@ -71,7 +71,7 @@ export const listInitialCluster = (member: Member): readonly ClusterEntry[] =>
     return name === undefined || url === undefined ? [] : { name, url }
   })
 
-/** Whether a new member needs another one for its first quorum. */
+/** Whether `--initial-cluster` lists other members, without which the member has no quorum. */
 export const needsPeers = (member: Member): boolean =>
   new Set(listInitialCluster(member).map(({ name }) => name)).size > 1
 
@@ -83,9 +83,8 @@ export function resolveDataDir(member: Member): string | undefined {
   return member.workingDir?.replace(/\/?$/, () => `/${path.replace(/^\.(\/|$)/, '')}`)
 }
 
-/** Returns the volume that contains a path of the container. */
-export const findVolume = ({ volumes }: Member, path: string): Volume | undefined =>
-  volumes?.find(({ inside }) => `${path}/`.startsWith(`${inside.replace(/\/$/, '')}/`))
+export const isInDirectory = (path: string, directory: string): boolean =>
+  `${path}/`.startsWith(`${directory.replace(/\/$/, '')}/`)
 
 /** Returns etcdctl's flags for reaching a member from its own machine. */
 export function listConnectionFlags(member: Member): readonly string[] {
@@ -100,5 +99,7 @@ export function listConnectionFlags(member: Member): readonly string[] {
 export function keepsData(member: Member): boolean | undefined {
   if (member.volumes === null || member.volumes.length === 0) return member.volumes === null
   const path = resolveDataDir(member)
-  return path === undefined ? undefined : findVolume(member, path) !== undefined
+  return path === undefined
+    ? undefined
+    : member.volumes.some((volume) => isInDirectory(path, volume))
 }

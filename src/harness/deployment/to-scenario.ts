@@ -2,8 +2,8 @@ import { hostOf, portOf } from '../../base/address.ts'
 import { redactArgs, redactText, redactVariable } from '../../base/text/redact.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import type { MachineInput, ScenarioInput } from '../scenario/schema.ts'
-import type { Deployment } from './deployment.ts'
-import { type Limit, listLimits } from './limits.ts'
+import type { Deployment, Limit } from './deployment.ts'
+import { listLimits } from './limits.ts'
 import {
   getSetting,
   isReadByEtcd,
@@ -123,7 +123,7 @@ function toMachine(member: PlacedMember, rewrite: Rewrite): MachineInput {
       : { files: { [configFile.path]: redactText(rewrite(configFile.source.text)) } }),
   }
   const userData = `${redactText(rewrite(member.at.source.text)).trimEnd()}\n`
-  // A cloud provider gives each machine a public address too. This range is for documentation.
+  // A cloud provider gives each machine a public address too. 203.0.113.0/24 is reserved for examples.
   const cloudAddress =
     platform.kind === 'user-data' ? `203.0.113.${privateIpv4?.split('.')[3]}` : undefined
   const publicAddress = publicIpv4 ?? cloudAddress
@@ -169,7 +169,7 @@ function toHealthCheck(member: PlacedMember, at: number, rewrite: Rewrite): Step
   }
 }
 
-/** What the scenario needs for the way in which the members find each other. */
+/** The discovery service or SRV records that the members' bootstrap method needs. */
 interface BootstrapSetup {
   readonly input: Partial<ScenarioInput>
   readonly assumptions: readonly string[]

@@ -82,7 +82,7 @@ const isEntryOf = (member: Member, { name, url }: ClusterEntry): boolean =>
   getSetting(member, 'name')?.text === name ||
   listUrls(member, 'initial-advertise-peer-urls').includes(url)
 
-/** A member with the state `existing` must be added first, unless the first members list it. */
+/** Whether a member needs `member add`: its state is `existing`, and no initial member lists it. */
 function joinsLater(member: Member, all: readonly Member[]): boolean {
   const initialMembers = all.filter((other) => !isJoiner(other))
   return (
@@ -152,7 +152,7 @@ function describesOneHost(member: Member, given: readonly Member[]): boolean {
 
 const DISCOVERY_FLAGS = ['discovery', 'discovery-token', 'discovery-endpoints']
 
-/** One host's file with a discovery token is tried in a cluster of three. */
+/** Creates two peers for a single host's file that uses a discovery token. */
 function assumeDiscoveryMembers(given: readonly Member[]): readonly Member[] {
   const [only, second] = given
   if (

@@ -228,7 +228,7 @@ function handleJournalLine(
     return
   }
   const errorLine = builder.processes.get(builder.lastProcess.get(machine) ?? 0)?.errorLine
-  // A process that exits without `etcd.failed` is quoted with its last line.
+  // If a process exits without `etcd.failed`, its last log line serves as the error message.
   if (errorLine?.isFatal === false && source.startsWith('etcd')) {
     errorLine.errorMessage = summarizeJsonLogLine(text) ?? text.replace(LOG_PREFIX, '')
   }

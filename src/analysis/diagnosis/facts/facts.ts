@@ -35,9 +35,9 @@ export interface DiagnosisContext {
   readonly services: ReadonlyMap<string, EtcdService>
   /** Machines that are known to be meant as one cluster. May be empty. */
   readonly members: readonly string[]
-  /** What a health check has found, if one was made. */
+  /** The problems that a health check found. Empty if none was made. */
   readonly problems: readonly HealthProblem[]
-  /** The IDs of the requests whose response the scenario has an expectation about. */
+  /** The IDs of the requests that have a `response` assertion. */
   readonly assertedRequests: ReadonlySet<string>
   /** Returns the first validation error in a machine's user-data, or undefined if there is none. */
   readonly findUserDataError: (machine: string) => Issue | undefined
@@ -254,7 +254,7 @@ export interface RunFacts extends DiagnosisContext {
   /** Unit failure messages from systemd and coreos-cloudinit, by machine. */
   readonly unitErrors: ReadonlyMap<string, readonly (Fact & { readonly text: string })[]>
   readonly stubUnits: ReadonlyMap<string, StubUnit>
-  /** The latest user-data of the machines that have booted with another one. */
+  /** The current user-data of each machine whose user-data a step has replaced. */
   readonly changedUserData: ReadonlyMap<string, string>
   /** Validation warnings about the user-data that machines have applied. */
   readonly warnings: readonly (Fact & ConfigWarning & { readonly machine: string })[]

@@ -15,48 +15,18 @@ export const flagOfVariable = (variable: string): string =>
     .toLowerCase()
     .replaceAll('_', '-')
 
-/** Finds a flag that is written as `--flag=value`, `--flag value` or `--flag`. */
-function findArgument(args: readonly string[], flag: string) {
+/** Returns the value of `--flag=value`, `--flag value` or `--flag`, ignoring the environment. */
+export function argumentValue({ args }: CommandLine, flag: string): string | undefined {
   const index = args.findLastIndex((arg) => /^--?([^=]+)/.exec(arg)?.[1] === flag)
   const [arg, next] = [args[index], args[index + 1]]
   if (arg === undefined) return undefined
-  if (arg.includes('=')) return { index, length: 1, value: arg.slice(arg.indexOf('=') + 1) }
-  return next === undefined || next.startsWith('-')
-    ? { index, length: 1, value: 'true' }
-    : { index, length: 2, value: next }
+  if (arg.includes('=')) return arg.slice(arg.indexOf('=') + 1)
+  return next === undefined || next.startsWith('-') ? 'true' : next
 }
-
-/** Returns the value of a flag on the command line, ignoring the environment. */
-export const argumentValue = ({ args }: CommandLine, flag: string): string | undefined =>
-  findArgument(args, flag)?.value
 
 /** Returns the value of a flag or of its environment variable, or undefined if neither is set. */
 export const flagValue = (command: CommandLine, flag: string): string | undefined =>
   argumentValue(command, flag) ?? command.env[variableOf(flag)]
-
-/**
- * Changes settings where they are made. If a setting is both a flag and a variable, which etcd
- * rejects, the variable remains only if it already has the new value. Null also removes a positional argument of that name.
- */
-export function withFlags<T extends CommandLine>(command: T, flags: EtcdFlags): T {
-  const env = { ...command.env }
-  let { args } = command
-  for (const [flag, value] of Object.entries(flags)) {
-    const found = findArgument(args, flag)
-    const variable = variableOf(flag)
-    // A command without arguments gets new settings as variables too.
-    if (found === undefined && value !== null && (variable in env || args.length === 0)) {
-      env[variable] = value
-      continue
-    }
-    const isInEnv = env[variable] === value
-    if (!isInEnv) delete env[variable]
-    const replacement = value === null || isInEnv ? [] : [`--${flag}=${value}`]
-    if (found !== undefined) args = args.toSpliced(found.index, found.length, ...replacement)
-    else args = value === null ? args.filter((arg) => arg !== flag) : [...args, ...replacement]
-  }
-  return { ...command, env, args }
-}
 
 /** A `key: value` line of a configuration file. */
 const FILE_SETTING = /^ *([a-z][\w-]*): +["']?([^\s"'#](?:[^"'#]*[^\s"'#])?)/

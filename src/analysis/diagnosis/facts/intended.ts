@@ -1,7 +1,7 @@
 import { schemeOf } from '../../../base/address.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts, StartAction } from './facts.ts'
-import { flagOfVariable, flagValue, parseInitialCluster, withFlags } from './flags.ts'
+import { flagOfVariable, flagValue, parseInitialCluster } from './flags.ts'
 import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
 
 /**
@@ -40,22 +40,15 @@ export function launchOf(facts: RunFacts, machine: string): StartAction | undefi
 /** `ETCD_NAME=value`, `--name=value` or `--name value`. */
 const WRITTEN_SETTING = /(?:\b(ETCD_\w+)=|\s--([a-z][\w-]*)(?:=| +(?!-)))"?([^\s"'\\]+)/g
 
-/**
- * Adds the settings in a machine's user-data that etcd does not report, such as the cluster token,
- * and turns those that it has as variables into variables.
- */
+/** Adds the settings in a machine's user-data that etcd does not report, such as the cluster token. */
 function withWrittenSettings(facts: RunFacts, loaded: StartAction): StartAction {
   const { machine } = loaded
   const userData = facts.changedUserData.get(machine) ?? facts.userData.get(machine) ?? ''
   const settings = [...userData.replace(/^\s*#.*/gm, '').matchAll(WRITTEN_SETTING)]
-  const env: Record<string, string> = {}
-  const flags: Record<string, string> = {}
-  for (const [, variable, flag = flagOfVariable(variable ?? ''), text = ''] of settings) {
-    if (!facts.flags.includes(flag)) continue
-    flags[flag] = flagValue(loaded, flag) ?? text
-    if (variable !== undefined) env[variable] = flags[flag]
-  }
-  return withFlags({ ...loaded, env }, flags)
+  const written = settings.flatMap(([, variable = '', flag = flagOfVariable(variable), text]) =>
+    facts.flags.includes(flag) && flagValue(loaded, flag) === undefined ? `--${flag}=${text}` : [],
+  )
+  return { ...loaded, args: [...loaded.args, ...written] }
 }
 
 function discoveryArgs({ discovery, traits }: EtcdStart['config']): readonly string[] {

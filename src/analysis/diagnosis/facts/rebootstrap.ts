@@ -52,7 +52,7 @@ export function findAbandonedDataDir(facts: RunFacts, start: EtcdStart): string 
   )
   if (was === undefined || first.config.storedMemberId !== '' || was.id === '') return undefined
   const isLost = facts.lostDisks.some((disk) => disk.machine === machine && disk.at >= was.at)
-  // A member that was removed is right to join with a new directory.
+  // After `member remove`, joining with an empty directory is the correct procedure.
   const isRemoved = facts.memberLists.get(was.clusterId)?.get(was.id)?.removed != null
   const hasJoined = first.config.bootstrapMode === 'existing' && start.servingSince !== null
   return isLost || isRemoved || hasJoined ? undefined : was.config.dataDir

@@ -90,7 +90,7 @@ export function disambiguateClusterId(
   return own === undefined ? event : { ...event, clusterId: own }
 }
 
-/** Finds serving members that are not in the oldest serving cluster of those meant to be with them. */
+/** Among machines that are meant to be one cluster, finds those that serve outside the oldest serving cluster. */
 export function findSeparateClusters(facts: RunFacts): readonly EtcdStart[] {
   const serving = facts.starts.filter(
     ({ exit, servingSince, clusterId }) =>

@@ -11,7 +11,11 @@ import {
   type SourceText,
 } from '../../../base/text/source.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { formatPosition, type Position } from '../../../harness/deployment/deployment.ts'
+import {
+  formatPosition,
+  type Limit,
+  type Position,
+} from '../../../harness/deployment/deployment.ts'
 import {
   type DeploymentReport,
   diagnoseFiles,
@@ -19,7 +23,6 @@ import {
   type Finding,
 } from '../../../harness/deployment/diagnose.ts'
 import { detectFormat } from '../../../harness/deployment/formats.ts'
-import type { Limit } from '../../../harness/deployment/limits.ts'
 import type { RestartReport } from '../../../harness/deployment/restarts.ts'
 import { listReleases } from '../../../harness/scenario/releases.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'

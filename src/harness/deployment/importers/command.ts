@@ -1,5 +1,11 @@
-import { type Obstacle, type Position, throwNotUnderstood, type Word } from '../deployment.ts'
-import { createSetupLimit, type Limit } from '../limits.ts'
+import {
+  type Limit,
+  type Obstacle,
+  type Position,
+  throwNotUnderstood,
+  type Word,
+} from '../deployment.ts'
+import { createSetupLimit } from '../limits.ts'
 import { isReadByEtcd } from '../settings.ts'
 import { type LookUpVariable, readShellScript, UNKNOWN_VALUE } from './shell.ts'
 

@@ -6,6 +6,7 @@ import {
   type Container,
   type Deployment,
   type ImportOptions,
+  type Limit,
   type Member,
   mergeDeployments,
   type Obstacle,
@@ -18,12 +19,11 @@ import {
   createLimit,
   createRestartLimit,
   createSetupLimit,
-  type Limit,
 } from '../limits.ts'
 import {
   findConfigPath,
-  findVolume,
   getSetting,
+  isInDirectory,
   isReadByEtcd,
   listInitialCluster,
   listUrls,
@@ -34,7 +34,6 @@ import { listPublishedUrls } from '../topology.ts'
 import {
   ALLOWS_NO_PASSWORD,
   applyImageDefaults,
-  baseName,
   findImageObstacles,
   findImageTag,
   findImageWorkingDir,
@@ -46,16 +45,14 @@ import {
 import { readVariables } from './environment.ts'
 import { type Field, parseDocuments } from './yaml.ts'
 
-/** Reads the fields of one Compose file, with its variables substituted. */
+/** The state of the import of one Compose file. */
 interface ComposeFile extends ImportOptions {
   readonly source: SourceText
   /** The variables of `.env`. */
   readonly variables: ReadonlyMap<string, Word>
-  /** Grows as defaults are used. */
+  /** One for each variable whose default has been used. */
   readonly assumptions: string[]
-  /** Grows as services are imported. */
   readonly holds: Hold[]
-  /** Grows as services are imported. */
   readonly limits: Limit[]
 }
 
@@ -154,9 +151,7 @@ function importService(file: ComposeFile, name: string, service: Field): Member 
     configFile: findMountedConfig(file, { args, env }, mounts),
     imageTag: findImageTag(lenientImage),
     workingDir: service.get('working_dir').text ?? findImageWorkingDir(lenientImage),
-    volumes: mounts
-      .filter(({ host }) => host !== '')
-      .map(({ host, inside }) => ({ inside, host: toHostPath(file.source, host) })),
+    volumes: mounts.filter(({ host }) => host !== '').map(({ inside }) => inside),
   }
 }
 
@@ -314,12 +309,6 @@ function readContainer(file: ComposeFile, name: string, service: Field): Contain
   }
 }
 
-/** A relative path starts at the Compose file. A plain name is a volume that Docker manages. */
-function toHostPath({ file }: SourceText, path: string): string | null {
-  if (!path.startsWith('.')) return /^[/~]/.test(path) ? path : null
-  return file.slice(0, file.length - baseName(file).length) + path.replace(/^\.\/(?=.)/, '')
-}
-
 interface Mount {
   /** A host path or the name of a volume. Empty for an anonymous volume or a tmpfs. */
   readonly host: string
@@ -344,9 +333,7 @@ function findMountedConfig(
   const setting = findConfigPath(launch)
   if (setting === undefined) return null
   const path = setting.text
-  const mount = mounts.find(
-    ({ inside }) => path === inside || path.startsWith(`${inside.replace(/\/$/, '')}/`),
-  )
+  const mount = mounts.find(({ inside }) => isInDirectory(path, inside))
   const source =
     mount &&
     file.readRelative(
@@ -364,7 +351,10 @@ function findMountedConfig(
 /** An obstacle that keeps the member `waiter` from running. */
 type Hold = Obstacle & { readonly waiter: string }
 
-/** The simulated machine stands for both container and host, so it could listen on the host's address. */
+/**
+ * Finds a container that listens on an address of its host. The simulation cannot show that error,
+ * because one machine stands for both the container and the host.
+ */
 function findHostListeners(member: Member): readonly Hold[] {
   const published = listPublishedUrls(member).map(hostOf)
   return ['listen-peer-urls', 'listen-client-urls'].flatMap((flag) => {
@@ -411,7 +401,7 @@ function findDeadlocks(
   })
 }
 
-/** The simulation has one network, so a member that cannot reach an earlier one is held back. */
+/** Finds members that share no network with an earlier peer. The simulation has only one network, so they are not started. */
 function findSeparateNetworks(
   members: readonly Member[],
   services: ReadonlyMap<string, Field>,
@@ -443,7 +433,7 @@ function findSeparateNetworks(
   })
 }
 
-/** Something on the host that only one container can use. */
+/** A port or data directory of the host, which only one container can use. */
 interface Claim {
   readonly name: 'host-port-conflict' | 'shared-data-dir'
   readonly resource: string
@@ -464,11 +454,11 @@ function listClaims(file: ComposeFile, member: Member, service: Field): readonly
   const [innermost] = service
     .get('volumes')
     .items.map((volume) => ({ volume, ...readMount(file, volume) }))
-    .filter((mount) => findVolume({ ...member, volumes: [mount] }, dataDir) !== undefined)
+    .filter((mount) => isInDirectory(dataDir, mount.inside))
     .toSorted((a, b) => b.inside.length - a.inside.length)
   if (innermost === undefined || innermost.host === '') return ports
   const { volume, host, inside } = innermost
-  // The value of a variable may be unknown.
+  // Two paths with variables may differ, even if their defaults are the same.
   if ((volume.text ?? volume.get('source').text)?.includes('$') === true) return ports
   const path = `${host}/${dataDir.slice(inside.length)}`.replace(/\/+(?=\/|$)/g, '')
   return [...ports, { name: 'shared-data-dir', resource: `data directory ${path}`, at: volume.at }]

@@ -2,7 +2,7 @@ import type { SourceText } from '../../../base/text/source.ts'
 import { parseEnvironmentFile } from '../../../machine/systemd/environment-file.ts'
 import type { Position, Word } from '../deployment.ts'
 
-/** Returns the last line that matches and is no comment, or undefined. */
+/** Returns the last line that matches and is not a comment, or undefined. */
 export function findLine(
   source: SourceText,
   matches: (line: string) => boolean,

@@ -7,6 +7,7 @@ import { type Command, expandCommand } from '../../../machine/systemd/commands.t
 import { loadUnit, type UnitDefinition } from '../../../machine/systemd/unit.ts'
 import {
   type Deployment,
+  type Limit,
   type Member,
   mergeDeployments,
   type Obstacle,
@@ -14,7 +15,7 @@ import {
   throwNotUnderstood,
   type Word,
 } from '../deployment.ts'
-import { createCommandLimit, createLimit, createRestartLimit, type Limit } from '../limits.ts'
+import { createCommandLimit, createLimit, createRestartLimit } from '../limits.ts'
 import { findConfigPath, getSetting, listInitialCluster, listUrls } from '../settings.ts'
 import { baseName, readLaunch, runsEtcd } from './command.ts'
 import { findLine, readVariables } from './environment.ts'
@@ -31,7 +32,7 @@ export function importHostFiles(files: HostFiles): Deployment {
   const findFiles: FindFiles = (kind, path, from) => {
     const named = files[kind].filter(({ file }) => baseName(file) === baseName(path))
     const beside = named.filter(({ file }) => directoryOf(file) === directoryOf(from.file))
-    // One unit and a file for each member, whatever their names, are that many members.
+    // If no file has the name in `path`, each given file of that kind is taken to be one member's copy.
     const found = [beside, named, files[kind]].find(({ length }) => length > 0) ?? []
     for (const source of found) used.add(source)
     return found
@@ -109,7 +110,7 @@ function throwMissingFile(at: Position, path: string): never {
 /** The end of a line that lacks a backslash, although the next line begins with a flag. */
 const BROKEN_COMMAND = /(?<=^[ \t]*(?:ExecStart=|-).*[^\\\s])[ \t\r]*(?=\n[ \t]*--?[a-z])/gm
 
-/** systemd starts etcd with the flags before the break, and only logs a warning about the rest. */
+/** Finds missing backslashes. systemd starts etcd with the flags before one, and only warns about the rest. */
 export const findBrokenCommands = (source: SourceText): readonly Obstacle[] =>
   [...source.text.matchAll(BROKEN_COMMAND)].map(({ index }) => ({
     name: 'missing-backslash',
@@ -254,7 +255,7 @@ function buildUnitMembers(sources: UnitFiles, findFiles: FindFiles, hostname: st
   }
 }
 
-/** A drop-in without its unit applies to a unit that only runs etcd. */
+/** Loads a unit with its drop-ins. If only drop-ins are given, the unit is assumed to run plain `etcd`. */
 function loadGivenUnit(
   name: string,
   sources: UnitFiles,

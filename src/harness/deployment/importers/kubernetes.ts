@@ -3,12 +3,12 @@ import { REDACTED } from '../../../base/text/redact.ts'
 import { createSourceText, type SourceText } from '../../../base/text/source.ts'
 import {
   type Deployment,
+  type Limit,
   lineChange,
   type Member,
   mergeDeployments,
   type Obstacle,
   throwNotUnderstood,
-  type Volume,
   type Word,
 } from '../deployment.ts'
 import {
@@ -17,7 +17,6 @@ import {
   createLimit,
   createRestartLimit,
   createSetupLimit,
-  type Limit,
 } from '../limits.ts'
 import {
   findConfigPath,
@@ -39,7 +38,7 @@ import {
 } from './command.ts'
 import { type Field, parseDocuments, setField } from './yaml.ts'
 
-/** Larger values are surely errors, and would take long to simulate. */
+/** A larger replica count is almost certainly an error, and would take long to simulate. */
 const MAX_REPLICAS = 15
 
 /** A Pod, StatefulSet or Deployment with an etcd container. */
@@ -51,7 +50,7 @@ interface Workload {
   readonly pod: Field
   readonly container: Field
   readonly namespace: string
-  /** Distinguishes the addresses of several workloads. */
+  /** The workload's index, which is the third byte of its pods' addresses. */
   readonly number: number
 }
 
@@ -355,7 +354,7 @@ function expand({ text, at }: Word, variables: Variables): Word {
   return { text: expanded, at }
 }
 
-/** A variable that depends on an unknown one is an error only if etcd needs it. */
+/** Like `expand`, but returns an unknown value instead of throwing: etcd may not need the variable. */
 function expandLeniently(word: Word, variables: Variables): Variable {
   const isUnknown = [...word.text.matchAll(KUBERNETES_VARIABLE)].some(
     ([, name = '']) => variables.get(name)?.text === null,
@@ -541,7 +540,7 @@ function findUnpublishedAddresses(workload: Workload): readonly Obstacle[] {
   ]
 }
 
-function listPersistentMounts({ object, pod, container }: Workload): readonly Volume[] {
+function listPersistentMounts({ object, pod, container }: Workload): readonly string[] {
   const volumes = pod
     .get('spec', 'volumes')
     .items.filter(
@@ -557,13 +556,7 @@ function listPersistentMounts({ object, pod, container }: Workload): readonly Vo
   return container
     .get('volumeMounts')
     .items.filter((mount) => names.includes(mount.get('name').text))
-    .map((mount) => ({
-      inside: mount.get('mountPath').word.text,
-      host:
-        volumes
-          .find((volume) => volume.get('name').text === mount.get('name').text)
-          ?.get('hostPath', 'path').text ?? null,
-    }))
+    .map((mount) => mount.get('mountPath').word.text)
 }
 
 function findConfigMapFile(

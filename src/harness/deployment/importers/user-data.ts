@@ -2,9 +2,15 @@ import { variableOf } from '../../../analysis/diagnosis/facts/flags.ts'
 import type { SourceText } from '../../../base/text/source.ts'
 import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
 import { lintButane } from '../../../machine/lint/butane.ts'
-import { type Deployment, type Member, throwNotUnderstood, type Word } from '../deployment.ts'
+import {
+  type Deployment,
+  type Limit,
+  type Member,
+  throwNotUnderstood,
+  type Word,
+} from '../deployment.ts'
 import { detectFormat } from '../formats.ts'
-import { createSetupLimit, type Limit } from '../limits.ts'
+import { createSetupLimit } from '../limits.ts'
 import { findLine } from './environment.ts'
 import { findUnitLimits } from './host.ts'
 
@@ -31,7 +37,7 @@ const DISCOVERY_SIZE = 3
  * Imports cloud-config, Butane or Ignition. The simulated machine is provisioned with the file
  * itself, so `args` and `env` hold only the settings that are needed to lay out the cluster.
  *
- * @param isOnlyFile A file with variables for its addresses is then used on several machines.
+ * @param isOnlyFile If true, a file with a discovery URL and address variables provisions several machines.
  */
 export function importUserData(source: SourceText, isOnlyFile: boolean): Deployment {
   if (detectFormat(source.text) === 'butane') validateButane(source)

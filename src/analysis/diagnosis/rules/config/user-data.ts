@@ -74,7 +74,7 @@ export const userDataError: DiagnosisRule = {
         .filter((other) => canExplain(other, first))
         // If the list of units is ignored, that is the cause, and invalid-cloud-config reports it.
         .filter(({ code }) => !code.endsWith('_NEVER_STARTED') || !own.some(hidesUnits))
-        // An etcd that names its own error is not failing because of an unrelated line.
+        // If etcd logged an error, a warning about another unit counts only if the error mentions its subject.
         .filter((other) => !hasOwnError || isNamed(other) || !isAboutOtherUnit(facts, other))
         .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
       if (warning === undefined) return []

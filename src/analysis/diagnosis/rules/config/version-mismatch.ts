@@ -62,7 +62,7 @@ const REPLACEMENTS: Readonly<Partial<Record<string, string>>> = {
   'discovery-token': 'a discovery URL (--discovery), or upgrade to etcd 3.6',
 }
 
-/** An unknown variable or key in a file is no error, so a member without its token bootstraps alone. */
+/** Finds members that bootstrapped alone because their version ignores the discovery variable that they set. */
 function findIgnoredDiscovery(facts: RunFacts, symptoms: readonly Symptom[]): readonly Finding[] {
   const findings = facts.events.flatMap(({ machine, t: at, seq, event }): readonly Finding[] => {
     if (event.kind !== 'etcd.setting-ignored' || machine === null) return []
@@ -70,7 +70,7 @@ function findIgnoredDiscovery(facts: RunFacts, symptoms: readonly Symptom[]): re
     const replacement = REPLACEMENTS[flag]
     const start = facts.starts.find((other) => other.machine === machine && other.seq > seq)
     if (replacement === undefined || start?.bootstrapped !== true) return []
-    // Other peers, or the discovery setting that this version does have, take its place.
+    // The ignored setting is harmless if the member lists peers or has another discovery setting.
     const { cluster, discovery } = start.config
     const isAlone = discovery === '' && cluster !== '' && !cluster.includes(',')
     if (!isAlone || runningEtcdOn(facts, machine)?.clusterId !== start.clusterId) return []

@@ -7,7 +7,7 @@ import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatFault, formatTime } from '../../text.ts'
 import { describeLostDisk } from '../storage/lost-disk.ts'
 
-/** Explains what only a health check shows: a member that is in the cluster, but of no use to it. */
+/** Explains what only a health check shows: a listed member that is not started, not in sync or not voting. */
 export const outOfSync: DiagnosisRule = {
   names: [
     'learner-not-promoted',

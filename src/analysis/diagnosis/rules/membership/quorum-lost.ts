@@ -41,7 +41,7 @@ function formatAvailability(facts: RunFacts, { members, present, missing }: Quor
   const [first, second] = present
   const listed = members.find(({ id }) => id === first?.id)
   const isCutOff = first && listed && !second && !isPeerReachable(facts, listed, first)
-  // If no member can dial another, one of them is no more available than the rest.
+  // If no member can dial another, report all of them as unreachable instead of one as available.
   if (isCutOff && missing.some(({ reason }) => reason === 'moved')) {
     const { machine, at, seq } = first
     const all = [...missing, { listed, machine, at, seq, reason: 'moved' as const }]

@@ -50,7 +50,7 @@ function diagnose(
     ),
     fixParams: [port],
     ...fromEvidence(facts, evidence),
-    // The fault, not the first mention of the address, is when the problem began.
+    // The problem began with the firewall fault, which may be later than the first evidence event.
     at: facts.faults.find(({ action }) => action.kind === 'firewall')?.at ?? 0,
     explains: symptoms.filter((symptom) => blocked.includes(symptom) || failed.includes(symptom)),
   }

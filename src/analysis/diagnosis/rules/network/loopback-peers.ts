@@ -20,7 +20,7 @@ const formatFlags04 = (facts: RunFacts, machine: string): string =>
 const toWildcardUrl = (url: string): string => `${schemeOf(url)}://0.0.0.0:${portOf(url)}`
 
 /** Returns the fields of a proven finding that begins with the start of a member. */
-const blame = ({ machine, at, seq }: EtcdStart, otherMachines: readonly string[] = []) => ({
+const fromStart = ({ machine, at, seq }: EtcdStart, otherMachines: readonly string[] = []) => ({
   name: NAME,
   machine,
   otherMachines,
@@ -43,7 +43,7 @@ const findJoiners: DiagnosisRule['detect'] = (facts, symptoms) =>
     if (hasV3Api(facts.etcdVersion) || bootstrapped || !isLocalAddress(url)) return []
     if (!isListed || explains.length === 0) return []
     return {
-      ...blame(start),
+      ...fromStart(start),
       causeText: `${machine} joined with ${url} as its peer address. The leader dials that address, receives its own messages as if from another leader, and exits.`,
       fixParams: ['joiner'],
       fix: advice(
@@ -73,7 +73,7 @@ const findRegistrations: DiagnosisRule['detect'] = (facts, symptoms) => {
     : ['Each machine that dials it reaches itself.', CLOUD_CONFIG_FIX]
   return [
     {
-      ...blame(first, machines),
+      ...fromStart(first, machines),
       causeText: `${formatNameList(machines)} ${machines.length === 2 ? 'both' : 'all'} advertise ${first.config.peerUrls[0]} as their peer address. ${effect}`,
       fixParams: ['registered'],
       fix: advice(`${fix}, and bootstrap again with a new discovery token.`),
@@ -97,7 +97,7 @@ const findLostQuorums: DiagnosisRule['detect'] = (facts, symptoms) =>
     const names = formatNameList(machines)
     const [peerUrl = ''] = first.config.peerUrls
     const common = {
-      ...blame(first, machines),
+      ...fromStart(first, machines),
       explains: [...new Set([symptom, ...symptomsOn(symptoms, ...machines)])],
     }
     if (areAdvertisers) {

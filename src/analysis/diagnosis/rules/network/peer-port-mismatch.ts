@@ -30,7 +30,7 @@ export const peerPortMismatch: DiagnosisRule = {
       const listen = `${schemeOf(url)}://${hostOf(address)}:${portOf(url)}`
       // One unreachable member can still dial its peers, but two cannot connect to each other.
       const isShared = all.filter((candidate) => candidate.start.clusterId === clusterId).length > 1
-      // The client port is taken, so the mistake must be in the URL.
+      // If the advertised port is the client port, the advertised URL is wrong and the listener is right.
       const isClientPort = config.clientListen.some((own) => portOf(own) === portOf(url))
       const advertised = `${schemeOf(url)}://${hostOf(url)}:${portOf(address)}`
       return {

@@ -58,7 +58,7 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
     describe({ machine, startAction }, [, word = '']) {
       const args = startAction?.args ?? []
       const flag = /^--?([\w-]+)$/.exec(args[args.indexOf(word) - 1] ?? '')?.[1]
-      // Without the word, "--flag false" would turn the flag on.
+      // Removing only "false" from "--flag false" would turn the flag on, so the fix removes both.
       if (flag !== undefined && word === 'false') {
         return {
           name: 'unexpected-argument',
