@@ -22,7 +22,7 @@ const GROUPS = {
   ],
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
   world: ['runtime', 'bugs', 'trace'],
-  analysis: ['models', 'invariants', 'linearizability', 'diagnosis', 'render'],
+  analysis: ['models', 'invariants', 'linearizability', 'requests', 'diagnosis', 'render'],
   harness: ['scenario', 'fuzz', 'run', 'explore', 'deployment'],
   frontends: ['wire', 'testing', 'gateway', 'web', 'cli'],
 }
@@ -77,7 +77,7 @@ module.exports = {
     // simulated programs, but must not run their code.
     forbid(
       'views-import-types-only',
-      { path: '^src/(world/trace|analysis/(diagnosis|render))/' },
+      { path: '^src/(world/trace|analysis/(requests|diagnosis|render))/' },
       {
         path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
         pathNot: [
@@ -86,6 +86,8 @@ module.exports = {
           // Pure functions of a record or of the members' views.
           '^src/world/runtime/(pattern|action-properties|host-roles)\\.ts$',
           '^src/sim/host/cluster-status\\.ts$',
+          // The parsers of etcdctl's arguments, which the trace records as they were written.
+          '^src/etcd/etcdctl/(command-line|id-variables)\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],
       },

@@ -2,7 +2,7 @@ import {
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
   updateOutcomes,
-} from '../../analysis/request-outcome.ts'
+} from '../../analysis/requests/outcome.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { minutes } from '../../base/time.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'

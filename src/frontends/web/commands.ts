@@ -5,7 +5,7 @@ import {
   hasFailed,
   REQUEST_EVENT_KINDS,
   readOutput,
-} from '../../analysis/request-outcome.ts'
+} from '../../analysis/requests/outcome.ts'
 import { seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Run } from '../../harness/run/run.ts'

@@ -4,7 +4,7 @@ import {
   REQUEST_EVENT_KINDS,
   type RequestOutcome,
   readOutput,
-} from '../../analysis/request-outcome.ts'
+} from '../../analysis/requests/outcome.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'

@@ -1,4 +1,4 @@
-import { REQUEST_EVENT_KINDS, requestIdOf } from '../../analysis/request-outcome.ts'
+import { REQUEST_EVENT_KINDS, requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../base/time.ts'
 import { type Classification, classifyRun } from '../../harness/explore/classify-run.ts'
 import type { RunFailure } from '../../harness/run/failure.ts'

@@ -2,7 +2,7 @@ import {
   collectOutcomes,
   hasSucceeded,
   REQUEST_EVENT_KINDS,
-} from '../../analysis/request-outcome.ts'
+} from '../../analysis/requests/outcome.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { Simulation } from '../../harness/run/simulation.ts'

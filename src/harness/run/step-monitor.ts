@@ -7,7 +7,7 @@ import {
   isSuccessStatus,
   type RequestOutcome,
   requestIdOf,
-} from '../../analysis/request-outcome.ts'
+} from '../../analysis/requests/outcome.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'

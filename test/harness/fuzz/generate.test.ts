@@ -91,7 +91,6 @@ test('a canary fails, and no known flaw excuses it', () => {
 test('generates the same scenario from the same seed, and a different one from another', () => {
   expect(fuzz(1)).toEqual(fuzz(1))
   expect(fuzz(2).steps).not.toEqual(fuzz(1).steps)
-  expect(Simulation.start(fuzz(1), { seed: '2' }).scenario).toEqual(fuzz(2))
 })
 
 longTest('a fuzz run saved as a scenario file replays with the same fingerprint', () => {

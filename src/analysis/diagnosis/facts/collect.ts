@@ -7,7 +7,7 @@ import { hasProperty, isFault } from '../../../world/runtime/action-properties.t
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isEtcd } from '../../../world/trace/is-etcd.ts'
-import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
+import { type RequestOutcome, updateOutcomes } from '../../requests/outcome.ts'
 import { isOneOf } from '../one-of.ts'
 import {
   type EventOf,

@@ -15,7 +15,7 @@ import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import type { RequestOutcome } from '../../request-outcome.ts'
+import type { RequestOutcome } from '../../requests/outcome.ts'
 import type { ParsedCommand } from './parse-request.ts'
 
 /** The time and sequence number of the trace record that shows a fact. */

@@ -1,6 +1,6 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
 import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
-import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
+import { type RequestOutcome, updateOutcomes } from '../../requests/outcome.ts'
 import type { MachineFact } from './builder.ts'
 import type { RunFacts } from './facts.ts'
 import {

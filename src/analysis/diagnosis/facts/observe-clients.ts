@@ -1,5 +1,5 @@
 import { seconds } from '../../../base/time.ts'
-import type { RequestOutcome } from '../../request-outcome.ts'
+import type { RequestOutcome } from '../../requests/outcome.ts'
 import { isOneOf } from '../one-of.ts'
 import type { FactsBuilder, MachineFact } from './builder.ts'
 import type { ClientRequest, Fact } from './facts.ts'

@@ -1,4 +1,4 @@
-import type { RequestOutcome } from '../../request-outcome.ts'
+import type { RequestOutcome } from '../../requests/outcome.ts'
 import { isOneOf } from '../one-of.ts'
 import type { FactsBuilder } from './builder.ts'
 import type { ClientRequest, EtcdctlCommand, Fact } from './facts.ts'

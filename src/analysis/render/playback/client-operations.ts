@@ -1,7 +1,7 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
 import type { RequestAction } from '../../../world/runtime/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
-import { type RequestOutcome, updateOutcomes } from '../../request-outcome.ts'
+import { type RequestOutcome, updateOutcomes } from '../../requests/outcome.ts'
 import { describeEtcdctlCall, formatEtcdctlExit, formatEtcdctlOutput } from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {

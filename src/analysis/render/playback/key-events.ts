@@ -5,7 +5,7 @@ import type { Fault } from '../../../world/runtime/action.ts'
 import { isFault } from '../../../world/runtime/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import { collectOutcomes, type RequestOutcome } from '../../request-outcome.ts'
+import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
 import {
   formatConnectionFailure,

@@ -5,7 +5,7 @@ import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
-import { collectOutcomes, type RequestOutcome } from '../../request-outcome.ts'
+import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
 import {
   describeEtcdctlCall,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { isNode, type Node, parseDocument } from 'yaml'
-import { isSuccessStatus } from '../../../analysis/request-outcome.ts'
+import { isSuccessStatus } from '../../../analysis/requests/outcome.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'

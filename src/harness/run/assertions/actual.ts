@@ -1,4 +1,4 @@
-import { hasFailed, type RequestOutcome, readOutput } from '../../../analysis/request-outcome.ts'
+import { hasFailed, type RequestOutcome, readOutput } from '../../../analysis/requests/outcome.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'

@@ -6,7 +6,7 @@ import {
   type RequestOutcome,
   readOutput,
   requestIdOf,
-} from '../../../analysis/request-outcome.ts'
+} from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { matchesPattern } from '../../../world/runtime/pattern.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { collectOutcomes } from '../../src/analysis/request-outcome.ts'
-import { runScenario, scenario, seconds } from '../../src/index.ts'
-import { factsOf } from './diagnosis/rules/findings.ts'
+import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
+import { runScenario, scenario, seconds } from '../../../src/index.ts'
+import { factsOf } from '../diagnosis/rules/findings.ts'
 
 const run = runScenario(
   scenario({

@@ -5,11 +5,11 @@
 // folds these and the events in between into a `RequestOutcome`. Assertions, diagnosis, renderers
 // and front ends read that record instead of pairing the events themselves.
 
-import type { SimTime } from '../base/time.ts'
-import { parseEtcdctlArgs } from '../etcd/etcdctl/command-line.ts'
-import { type ConnectionFailure, decodeUtf8, type Headers } from '../sim/network/http.ts'
-import { isRequestAction, type RequestAction } from '../world/runtime/action-properties.ts'
-import type { TraceEvent, TraceRecord } from '../world/runtime/trace-record.ts'
+import type { SimTime } from '../../base/time.ts'
+import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import { type ConnectionFailure, decodeUtf8, type Headers } from '../../sim/network/http.ts'
+import { isRequestAction, type RequestAction } from '../../world/runtime/action-properties.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 
 /** The state of an HTTP request or etcdctl command, after the events seen so far. */
 export interface RequestOutcome {
