@@ -14,8 +14,9 @@ import {
   rmSync,
   statSync,
   utimesSync,
+  writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
@@ -27,9 +28,12 @@ const CONFIGURATION = ['package.json', 'package-lock.json', 'tsconfig.json', 'sc
 /** A command that started before an edit may still load chunks from its own bundle. */
 const MAX_BUNDLES = 10
 
+/** A file in each bundle, with the hash of the bundle's other files. */
+const CHECKSUM_FILE = '.checksum'
+
 /** Leaves out hidden files, such as the lock files of editors. */
 function listFiles(folder) {
-  return readdirSync(join(ROOT, folder), { withFileTypes: true })
+  return readdirSync(folder, { withFileTypes: true })
     .filter(({ name }) => !name.startsWith('.'))
     .flatMap((entry) => {
       const path = join(folder, entry.name)
@@ -37,13 +41,29 @@ function listFiles(folder) {
     })
 }
 
+/** Hashes the content of the files, and their paths relative to `folder`. */
+function hashFiles(folder, paths) {
+  const hash = createHash('sha256')
+  for (const path of paths) hash.update(`\0${relative(folder, path)}\0`).update(readFileSync(path))
+  return hash.digest('hex').slice(0, 16)
+}
+
 /** Returns the folder for the bundle of the sources as they are now. It may not exist. */
 function locateBundle() {
-  const hash = createHash('sha256')
-  for (const path of [...CONFIGURATION, ...listFiles('src')]) {
-    hash.update(`\0${path}\0`).update(readFileSync(join(ROOT, path)))
-  }
-  return join(BUNDLES, hash.digest('hex').slice(0, 16))
+  const paths = [...CONFIGURATION.map((file) => join(ROOT, file)), ...listFiles(join(ROOT, 'src'))]
+  return join(BUNDLES, hashFiles(ROOT, paths))
+}
+
+const checksumOf = (bundle) => hashFiles(bundle, listFiles(bundle))
+
+/**
+ * Whether a bundle exists but has changed since it was built. For example, a power loss can leave
+ * empty files, which Node would run without an error.
+ */
+function isDamaged(bundle) {
+  if (!existsSync(bundle)) return false
+  const file = join(bundle, CHECKSUM_FILE)
+  return !existsSync(file) || readFileSync(file, 'utf8') !== checksumOf(bundle)
 }
 
 /** Creates `bundle` in one step, unless the sources change in the meantime. */
@@ -63,6 +83,7 @@ async function createBundle(bundle) {
       target: 'es2022',
       packages: 'external',
     })
+    writeFileSync(join(outdir, CHECKSUM_FILE), checksumOf(outdir))
     if (locateBundle() === bundle) renameSync(outdir, bundle)
   } catch (thrown) {
     // Another `npm start` may have created the same bundle first.
@@ -80,12 +101,30 @@ function removeLeastRecentlyUsed() {
   }
 }
 
-let bundle = locateBundle()
-while (!existsSync(bundle)) {
-  await createBundle(bundle)
-  bundle = locateBundle()
+/** Returns the folder of an intact bundle of the current sources, and builds it if necessary. */
+async function prepareBundle() {
+  let bundle = locateBundle()
+  if (isDamaged(bundle)) rmSync(bundle, { recursive: true, force: true })
+  while (!existsSync(bundle)) {
+    await createBundle(bundle)
+    bundle = locateBundle()
+  }
+  try {
+    utimesSync(bundle, new Date(), new Date())
+    removeLeastRecentlyUsed()
+  } catch {
+    // The bundle can be used even if the cache is read-only or belongs to another user.
+  }
+  return bundle
 }
-utimesSync(bundle, new Date(), new Date())
-removeLeastRecentlyUsed()
+
+const bundle = await prepareBundle().catch((thrown) => {
+  // An error with `errors` comes from esbuild, which has already printed them.
+  if (thrown.errors === undefined) {
+    console.error(`Cannot bundle the sources in ${BUNDLES}: ${thrown.message}`)
+    console.error('To run without a bundle, use `npx tsx src/frontends/cli/main.ts`.')
+  }
+  process.exit(1)
+})
 
 await import(pathToFileURL(join(bundle, 'main.js')).href)

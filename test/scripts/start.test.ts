@@ -4,6 +4,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  rmSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
@@ -14,8 +15,9 @@ import { expect } from 'vitest'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
 import { longTest } from '../support/long-suite.ts'
 
-longTest('npm start reuses its bundle, but never after an edit', () => {
-  const root = mkdtempSync(join(tmpdir(), 'etcdsim-start-'))
+/** Creates a checkout whose CLI prints the constant of src/n.ts and its first argument. */
+function createCheckout(): string {
+  const root = mkdtempSync(join(tmpdir(), 'etcdsim start-'))
   for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/start.js']) {
     cpSync(join(PACKAGE_FOLDER, file), join(root, file))
   }
@@ -27,12 +29,20 @@ longTest('npm start reuses its bundle, but never after an edit', () => {
     join(cli, 'main.ts'),
     "import { n } from '../../n.ts'; console.log(n, process.argv[2])",
   )
+  writeFileSync(join(root, 'src/n.ts'), 'export const n = 1')
+  return root
+}
+
+const start = (root: string) =>
+  spawnSync(process.execPath, [join(root, 'scripts/start.js'), 'argument'], { encoding: 'utf8' })
+
+longTest('npm start reuses its bundle, but never after an edit', () => {
+  const root = createCheckout()
   // Every version has the same size and modification time.
   const startWith = (value: string) => {
     writeFileSync(join(root, 'src/n.ts'), `export const n: number = ${value}`)
     utimesSync(join(root, 'src/n.ts'), 0, 0)
-    const args = [join(root, 'scripts/start.js'), 'argument']
-    const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+    const { status, stdout } = start(root)
     return [status, stdout, readdirSync(join(root, '.start')).length]
   }
 
@@ -42,4 +52,32 @@ longTest('npm start reuses its bundle, but never after an edit', () => {
     [0, '2 argument\n', 2],
     [1, '', 2],
   ])
+})
+
+longTest.each([
+  ['empty', (file: string) => writeFileSync(file, '')],
+  ['missing', (file: string) => rmSync(file)],
+])('npm start rebuilds a bundle in which a file is %s', (_, damage) => {
+  const root = createCheckout()
+  start(root)
+  const [bundle = ''] = readdirSync(join(root, '.start'))
+  damage(join(root, '.start', bundle, 'main.js'))
+
+  expect(start(root)).toMatchObject({ status: 0, stdout: '1 argument\n' })
+})
+
+longTest('npm start reports a syntax error without a stack trace', () => {
+  const root = createCheckout()
+  writeFileSync(join(root, 'src/n.ts'), 'export const n = ?')
+  const { stderr } = start(root)
+
+  expect(stderr).toContain('n.ts:1:17')
+  expect(stderr).not.toMatch(/^\s+at /m)
+})
+
+longTest('npm start names an alternative if it cannot write its bundle', () => {
+  const root = createCheckout()
+  writeFileSync(join(root, '.start'), '')
+
+  expect(start(root)).toMatchObject({ status: 1, stderr: expect.stringContaining('npx tsx') })
 })
