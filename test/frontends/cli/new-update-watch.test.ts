@@ -135,9 +135,9 @@ test('run --watch runs again when a file changes', async () => {
       out += text
     },
     err: () => {
-      if (out.includes('5s'))
-        writeFileSync(file, IDLE_MACHINE.replace('duration: 5s', 'duration: 7.5s'))
       if (out.includes('7.5s')) end()
+      else if (out.includes('5s'))
+        writeFileSync(file, IDLE_MACHINE.replace('duration: 5s', 'duration: 7.5s'))
     },
   })
 

@@ -289,6 +289,12 @@ describe('selecting and limiting runs', () => {
     ])
   })
 
+  test('a job of one run installs no signal handler, which would delay Ctrl-C', async () => {
+    const interrupted = () => Promise.resolve()
+
+    expect(await runCli(['run', 'new-cluster'], { interrupted })).toMatchObject({ code: 0 })
+  })
+
   test('an interrupted job reports its finished runs and exits with 1', async () => {
     const interrupted = () => Promise.resolve()
     const args = ['run', good, '--seeds', '1..9', '--reporter', 'junit']

@@ -124,10 +124,14 @@ async function runOnce(
     versions: { etcdsim: packageVersion(), node: process.versions.node },
     bugs,
   })
-  void terminal.interrupted?.().then(() => {
-    limits.interrupt()
-    return pool.close()
-  })
+  // A signal handler cannot run while this process is simulating. A job of one run has no partial
+  // results to report, so it installs no handler and a signal ends it at once.
+  if (plan.count > 1) {
+    void terminal.interrupted?.().then(() => {
+      limits.interrupt()
+      return pool.close()
+    })
+  }
   const reports = executePlan(plan, { pool, jobs, settings, limits, progress, resumeFile })
   const succeeded = await reportRuns(plan, reports, { reporter, limits }).finally(pool.close)
   if (loaded.invalidFiles.length > 0) return 2
