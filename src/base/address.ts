@@ -18,6 +18,9 @@ export function hostOf(address: string): string {
 export const portOf = (address: string): string =>
   hostPortOf(address).slice(hostOf(address).length + 1)
 
+/** Returns everything after the host and port of a URL: its path and query. */
+export const pathOf = (url: string): string => url.replace(/^[a-z]+:\/\/[^/]*/i, '')
+
 /** Returns the scheme of an address. The default is `http`. */
 export const schemeOf = (address: string): 'http' | 'https' =>
   address.startsWith('https:') ? 'https' : 'http'

@@ -4,6 +4,7 @@ import {
   isIpAddress,
   isLocalAddress,
   isLoopbackAddress,
+  pathOf,
   portOf,
 } from '../../src/base/address.ts'
 
@@ -43,4 +44,12 @@ test.each([
   ['http://:2380', false, false],
 ])('%s: loopback is %s, and local is %s', (address, isLoopback, isLocal) => {
   expect([isLoopbackAddress(address), isLocalAddress(address)]).toEqual([isLoopback, isLocal])
+})
+
+test.each([
+  ['http://[fd00::1]:2379/v2/keys/a?wait=true', '/v2/keys/a?wait=true'],
+  ['https://m1:2379', ''],
+  ['/version', '/version'],
+])('the path of %s is "%s"', (url, path) => {
+  expect(pathOf(url)).toBe(path)
 })

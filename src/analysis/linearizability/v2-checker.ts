@@ -6,6 +6,7 @@
 // to place requests with an unknown outcome; observed-values.ts prunes it. v3-checker.ts needs no
 // search at all.
 
+import { pathOf } from '../../base/address.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
 import {
@@ -396,7 +397,7 @@ class Search {
       if (value !== undefined && observed.isWrittenElsewhere({ ...value, at })) continue
       // Among identical requests, the earliest can stand in for any other.
       const { method, url, body } = operation
-      const same = `${method} ${url.replace(/^\w+:\/\/[^/]*/, '')} ${body}`
+      const same = `${method} ${pathOf(url)} ${body}`
       if (tried.has(same)) continue
       tried.add(same)
       this.steps += 1

@@ -1,4 +1,4 @@
-import { hostOf } from '../../base/address.ts'
+import { hostOf, pathOf } from '../../base/address.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { truncate } from '../../base/text/truncate.ts'
@@ -156,7 +156,7 @@ export function describeClientCall(
     readonly body: string
   } & GrpcPreview,
 ): ClientCall {
-  const path = request.url.replace(/^[a-z]+:\/\/[^/]*/, '')
+  const path = pathOf(request.url)
   const rpc = describeRpc(path, request)
   if (rpc !== undefined) return rpc
   if (!isKey(path)) {

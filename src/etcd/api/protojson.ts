@@ -12,14 +12,7 @@ import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
 import { decodePaddedBase64 } from './base64.ts'
 import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'
 import { literalOf, parseMarked } from './read-json.ts'
-import { MAX_MESSAGE_DEPTH, type MessageName } from './schema.ts'
-
-/** For each message with a protobuf `oneof`, the fields of which at most one may be set. */
-const ONE_OFS: Partial<Record<MessageName, readonly string[]>> = {
-  RequestOp: ['requestRange', 'requestPut', 'requestDeleteRange', 'requestTxn'],
-  WatchRequest: ['createRequest', 'cancelRequest', 'progressRequest'],
-  Compare: ['version', 'createRevision', 'modRevision', 'value', 'lease'],
-}
+import { MAX_MESSAGE_DEPTH, type MessageName, ONEOFS } from './schema.ts'
 
 interface Rewriter {
   /** The first error found while rewriting, if any. */
@@ -89,7 +82,7 @@ function rewriteMessage(rewriter: Rewriter, name: MessageName, value: unknown): 
     if (given.length > 1) reject(rewriter, `duplicate field "${field.name}"`)
     const raw = given.length === 0 ? null : value[given[0] ?? '']
     if (raw === null) continue
-    if (ONE_OFS[name]?.includes(field.property)) oneOfCount += 1
+    if (ONEOFS[name]?.includes(field.property)) oneOfCount += 1
     message[field.name] = field.isList
       ? rewriteList(rewriter, field, raw)
       : rewriteItem(rewriter, field, raw)

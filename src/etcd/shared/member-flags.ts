@@ -6,8 +6,11 @@ export interface InitialMember {
   readonly peerUrl: string
 }
 
+/** Each URL may be a comma-separated list, unless the member is used as an `InitialMember`. */
 export interface StaticMember extends InitialMember {
   readonly clientUrl: string
+  /** Default: `peerUrl`. */
+  readonly listenPeerUrl?: string
   /** Default: `clientUrl`. */
   readonly listenClientUrl?: string
 }
@@ -20,13 +23,13 @@ export const initialClusterFlag = (members: readonly InitialMember[]): string =>
  * @param initialCluster The members to list in `--initial-cluster`. Default: omit that flag.
  */
 export function staticMemberFlags(
-  { name, peerUrl, clientUrl, listenClientUrl = clientUrl }: StaticMember,
+  { name, peerUrl, clientUrl, listenPeerUrl = peerUrl, listenClientUrl = clientUrl }: StaticMember,
   initialCluster?: readonly InitialMember[],
 ): readonly string[] {
   return [
     `--name=${name}`,
     ...(initialCluster === undefined ? [] : [initialClusterFlag(initialCluster)]),
-    `--listen-peer-urls=${peerUrl}`,
+    `--listen-peer-urls=${listenPeerUrl}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
     `--listen-client-urls=${listenClientUrl}`,
     `--advertise-client-urls=${clientUrl}`,

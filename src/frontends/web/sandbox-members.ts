@@ -5,6 +5,7 @@ import {
 } from '../../analysis/requests/outcome.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
+import { initialClusterFlag } from '../../etcd/shared/member-flags.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { expandCluster } from '../../harness/scenario/resolve/cluster.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -65,11 +66,14 @@ function createJoiningMachine(
   const shape = expandCluster(machines.length + 1, etcdVersion).at(-1)
   if (template === undefined || shape === undefined) return undefined
   const { name } = shape
-  const members = [...peers, name].map((peer) => `${peer}=${peerUrlOf(peer, etcdVersion)}`)
+  const members = [...peers, name].map((peer) => ({
+    name: peer,
+    peerUrl: peerUrlOf(peer, etcdVersion),
+  }))
   const args = [
     ...(shape.etcd?.args ?? []).filter((arg) => !arg.startsWith('--initial-cluster=')),
     ...(hasV3Api(etcdVersion)
-      ? [`--initial-cluster=${members.join()}`, '--initial-cluster-state=existing']
+      ? [initialClusterFlag(members), '--initial-cluster-state=existing']
       : []),
   ]
   return {

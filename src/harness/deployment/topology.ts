@@ -1,6 +1,7 @@
 import { hostOf, isIpv4, isLocalAddress, portOf } from '../../base/address.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { DEFAULT_ETCD_VERSION, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
+import { initialClusterFlag, staticMemberFlags } from '../../etcd/shared/member-flags.ts'
 import { isValidHostname, isValidMachineName } from '../scenario/resolve/machines.ts'
 import type { Member, Word } from './deployment.ts'
 import { type ClusterEntry, getSetting, listInitialCluster, listUrls } from './settings.ts'
@@ -58,7 +59,7 @@ export function placeMembers(given: readonly Member[]): Topology {
       ),
       ...[...network.endpoints].map(
         ([written, simulated]) =>
-          `${written} leads to ${members.find(({ addresses }) => addresses.includes(simulated.split(':')[0] ?? ''))?.name}, and is simulated as ${simulated}.`,
+          `${written} leads to ${members.find(({ addresses }) => addresses.includes(hostOf(simulated)))?.name}, and is simulated as ${simulated}.`,
       ),
     ],
   }
@@ -124,7 +125,9 @@ function assumeListedMembers(given: readonly Member[]): readonly Member[] {
       if (/^[\d.]+$/.test(hostOf(entry.url)) && !isIpv4(hostOf(entry.url))) continue
       if (assumed.has(entry.name) || given.some((member) => isEntryOf(member, entry))) continue
       const urls = entries.filter(({ name }) => name === entry.name).map(({ url }) => url)
-      const list = `--initial-cluster=${initialMembers.map(({ name, url }) => `${name}=${url}`).join()}`
+      const list = initialClusterFlag(
+        initialMembers.map(({ name, url }) => ({ name, peerUrl: url })),
+      )
       assumed.set(
         entry.name,
         createAssumedMember(lister, entry.name, urls, [
@@ -186,11 +189,13 @@ function createAssumedMember(
   const [first = ''] = peerUrls
   const clientPort = Number(portOf(first)) - 1
   const args = [
-    `--name=${name}`,
-    `--initial-advertise-peer-urls=${peerUrls.join()}`,
-    `--listen-peer-urls=${[...new Set(listenUrls)].join()}`,
-    `--advertise-client-urls=http://${hostOf(first)}:${clientPort}`,
-    `--listen-client-urls=http://0.0.0.0:${clientPort}`,
+    ...staticMemberFlags({
+      name,
+      peerUrl: peerUrls.join(),
+      listenPeerUrl: [...new Set(listenUrls)].join(),
+      clientUrl: `http://${hostOf(first)}:${clientPort}`,
+      listenClientUrl: `http://0.0.0.0:${clientPort}`,
+    }),
     ...(first.startsWith('https:') ? ['--peer-auto-tls'] : []),
     ...flags,
   ]

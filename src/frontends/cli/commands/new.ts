@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path'
+import { hostOf } from '../../../base/address.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import {
   capabilitiesOf,
@@ -7,6 +8,7 @@ import {
   type EtcdVersion,
   hasV3Api,
 } from '../../../base/version.ts'
+import { type StaticMember, staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
 import { PACKAGE_FOLDER } from '../../../package.ts'
 import { quotePath, toPortablePath } from '../../../platform.ts'
 import { pathKind } from '../path-kind.ts'
@@ -49,22 +51,26 @@ duration: 30s
 const MINIMAL_MACHINES =
   'cluster: 3 # Members m1, m2 and m3. With flags: { size: 3, flags: [--snapshot-count=100] }'
 
-const formatMachine = (number: number): string => `
-  - name: m${number}
-    private-ipv4: 10.10.10.${number}
+const STATIC_MEMBERS = [1, 2, 3].map((number) => ({
+  name: `m${number}`,
+  peerUrl: `http://10.10.10.${number}:2380`,
+  clientUrl: `http://10.10.10.${number}:2379`,
+}))
+
+function formatMachine(member: StaticMember): string {
+  const args = staticMemberFlags(member, STATIC_MEMBERS).map((flag) => `        - ${flag}`)
+  return `
+  - name: ${member.name}
+    private-ipv4: ${hostOf(member.peerUrl)}
     etcd:
       args:
-        - --name=m${number}
-        - --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-        - --initial-advertise-peer-urls=http://10.10.10.${number}:2380
-        - --listen-peer-urls=http://10.10.10.${number}:2380
-        - --advertise-client-urls=http://10.10.10.${number}:2379
-        - --listen-client-urls=http://10.10.10.${number}:2379`
+${args.join('\n')}`
+}
 
 /**
  * A declaration of three machines that lists each member's flags, so that the user can edit them.
  */
-const STATIC_MACHINES = `machines:${[1, 2, 3].map(formatMachine).join('')}`
+const STATIC_MACHINES = `machines:${STATIC_MEMBERS.map(formatMachine).join('')}`
 
 export interface NewCommandOptions {
   /** The built-in scenario or file to copy. */

@@ -1,4 +1,4 @@
-import { portOf } from '../../../base/address.ts'
+import { hostOf, portOf } from '../../../base/address.ts'
 import { type Micros, seconds } from '../../../base/time.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { type MemberChange, toEtcdctlArgs } from '../../../etcd/client/member-change.ts'
@@ -29,11 +29,11 @@ export class Maintenance {
     const leader = this.findLeader()
     const revision = leader?.view.keys().v3?.revision
     if (leader === undefined || revision === undefined) return
-    const { hostname, port } = new URL(this.endpointOf(leader.machine))
+    const endpoint = this.endpointOf(leader.machine)
     const call = {
       id: this.nextId(),
       from: leader.machine,
-      to: { host: hostname, port: Number(port) },
+      to: { host: hostOf(endpoint), port: Number(portOf(endpoint)) },
     }
     this.scheduler.apply(
       v3Call({ ...call, method: 'etcdserverpb.KV/Compact', messages: [{ revision }] }),
@@ -165,7 +165,7 @@ export class Maintenance {
   }
 
   private addressOf(machine: string): string {
-    return new URL(clientUrl(this.scheduler.lagging.scenario, machine)).hostname
+    return hostOf(clientUrl(this.scheduler.lagging.scenario, machine))
   }
 
   /** Returns the client URL that a machine's member advertises, or else the default URL. */
