@@ -176,8 +176,8 @@ export function mayAccess(auth: AuthModel, name: string, { isWrite, range }: Acc
   const granted = (auth.users.get(name)?.roles ?? [])
     .flatMap((role) => auth.roles.get(role) ?? [])
     .filter(({ permType }) => permType !== (isWrite ? READ : WRITE))
-  // If any key is not granted, the first such key is the start of the range or the end of a
-  // permission, so only those keys need checking.
+  // A gap in the permissions can begin only at the start of the requested range, or where one
+  // permission ends. Checking those keys is therefore enough.
   const ends = granted.map(({ key, rangeEnd }) => (rangeEnd === '' ? `${key}\0` : rangeEnd))
   return [range.key, ...ends.filter((end) => containsKey(range, end))].every((key) =>
     granted.some((permission) => containsKey(permission, key)),

@@ -1,5 +1,5 @@
-// Updates the clients' `Knowledge` from v3 responses, and chooses the calls that follow from a
-// response or an error.
+// How the clients of a workload react to a v3 response or error: they record what they learned from
+// it (`Knowledge` in call.ts), and may make a follow-up call.
 
 import { type RpcErrorName, type RpcStatus, toRpcStatus } from '../api/errors.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'

@@ -34,7 +34,7 @@ const OPTIONS: Record<keyof ServeOptions, true> = {
   onError: true,
 }
 
-/** Implements `serve`. */
+/** Starts a simulated cluster on real ports, with its control API. This implements `serve`. */
 export async function startServer(options: ServeOptions): Promise<ServedCluster> {
   validateOptionNames(options)
   const { ipPrefix, controlHost = LOOPBACK, controlPort = 0, advertiseHost } = options

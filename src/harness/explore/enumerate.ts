@@ -159,8 +159,8 @@ export async function enumerateFaults<F = StepFault>(
     return { ...result, findings: [{ faults: [], outcome: baseline.outcome }] }
 
   /**
-   * Runs the subject with `fault` added to `earlier`, and then with each possible further fault.
-   * Returns false if the search was stopped.
+   * Runs the scenario or test with the faults in `earlier` plus `fault`. If a run may have more
+   * faults, recurses with each fault that can follow. Returns false if the search was stopped.
    */
   const tryFault = async (
     earlier: readonly InjectedFault<F>[],

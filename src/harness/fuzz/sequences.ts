@@ -312,7 +312,10 @@ export const SEQUENCES: readonly Sequence[] = [
   strandWrites,
 ]
 
-/** The sequences for clusters with short logs, each of which makes a member need a snapshot. */
+/**
+ * Fault sequences that leave a member so far behind that it needs a snapshot. They are used for
+ * clusters that keep few Raft log entries.
+ */
 export const SNAPSHOT_SEQUENCES: readonly Sequence[] = [
   leaveFollowerBehind,
   leaveFollowerBehind,

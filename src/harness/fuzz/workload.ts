@@ -9,7 +9,10 @@ import { type Cluster, clientUrlOf, memberFlags, peerUrlOf } from './cluster.ts'
 
 export type Mix = WorkloadConfig['mix']
 
-/** For each group of operations: the percentage of runs that use it, and its greatest weight. */
+/**
+ * For each group of operations, such as `txn`: the percentage of runs that use the group, and the
+ * upper limit of its random weight. The weight sets how often clients choose the group in a run.
+ */
 type FeatureOdds = readonly (readonly [
   feature: WorkloadFeature,
   percent: number,

@@ -73,8 +73,9 @@ export interface Run {
    */
   readonly diagnoses: readonly Diagnosis[] | null
   /**
-   * Returns the diagnoses, including those that need a health check. If the scenario was parsed
-   * from text, an edit is returned as a diff once the patched text has given a healthy cluster.
+   * Checks the cluster's health and returns all diagnoses, which can be more than `diagnoses` has.
+   * If a fix is an edit and the scenario was parsed from text, the edited text is simulated too. If
+   * that cluster is healthy, the fix includes the diff.
    * Empty if nothing is wrong. Takes up to three times as long as the run.
    */
   readonly verifyFixes: () => readonly Diagnosis[]

@@ -27,7 +27,7 @@ export interface RunUntilLimits {
   readonly maxEvents: number
   /** Deadline when running until a predicate holds. */
   readonly by: SimTime
-  /** See `SimulationLimits`. */
+  /** True if only an event listener can make the predicate true, so idle periods may be skipped. */
   readonly isEventDriven?: boolean
 }
 

@@ -144,7 +144,7 @@ export type Assertion =
   | { readonly kind: 'registry'; readonly machines: readonly string[] }
   /** Whether the discovery token's `_state` key exists. */
   | { readonly kind: 'state'; readonly exists: boolean }
-  /** A journal line matches. */
+  /** The journal has a line that `matcher` accepts. */
   | {
       readonly kind: 'journal'
       readonly on: string | null

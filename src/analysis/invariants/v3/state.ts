@@ -274,7 +274,10 @@ export interface V3State {
   anomaly: Violation | undefined
 }
 
-/** Size at which `puts`, `hashes`, `renewals` and `tokens` stop growing. Later entries are not checked. */
+/**
+ * The maximum size of the checker's maps `puts`, `hashes`, `renewals` and `tokens`, which bounds its
+ * memory. Once a map is full, new entries are not stored and the checks that need them are skipped.
+ */
 export const MAX_RETAINED = 8192
 
 export const cloneHistory = (history: History): History => ({

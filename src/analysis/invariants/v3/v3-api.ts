@@ -479,8 +479,10 @@ function checkResponse(context: Context, call: Call, event: ApiEventOf<'api.sent
 }
 
 /**
- * Checks the real-time order of revisions. A decrease between two clusters, or after a new
- * bootstrap, is not a violation by etcd, but it still makes the clients' history non-linearizable.
+ * Checks that a linearizable call returns no older revision than any response before the call began.
+ * If the older revision comes from another cluster, or from one that was bootstrapped again, etcd is
+ * not at fault. That is recorded as an anomaly, because the clients' history is still not
+ * linearizable.
  */
 function checkOrder(
   context: Context,

@@ -228,7 +228,8 @@ export function checkWatchDeadlines(context: Context): void {
   const { history, shadow, now } = context
   const { kv } = history.model
   const watchers = watchersOf(shadow)
-  // With more watchers than one sync round serves, some may starve, so deadlines are not checked.
+  // etcd catches up a limited number of unsynced watchers at a time. If there are more watchers than
+  // that, one may wait indefinitely, so the deadline for delivering events is not checked.
   const isTimed = watchers.length <= (shadow.settings.limits.watchersPerSync ?? WATCHERS_PER_SYNC)
   let needed = kv.compacted
   for (const watcher of watchers) {

@@ -100,10 +100,14 @@ function repeatLastClause(
 }
 
 /**
- * Chooses the view of each step from the events that its caption refers to. If those suggest no
- * view (a crash, for example), a step that contains a join request uses the Raft view, and any
- * other step uses the scenario's predominant view. Steps after the user changed the run use the
- * Raft view, unless they change the discovery registry.
+ * Chooses whether the playground shows each step in the cluster view or in the Raft view.
+ *
+ * The events that the step's caption refers to decide. Some events, such as a crash, fit both views.
+ * In that case:
+ * - A step that contains a join request uses the Raft view.
+ * - A step after the user changed the run, for example by injecting a fault, uses the cluster view
+ *   if the discovery registry changes, and otherwise the Raft view.
+ * - Any other step uses the view that is usual for this scenario.
  */
 function chooseViews(
   { captions, events, changedSeq }: StepSource,

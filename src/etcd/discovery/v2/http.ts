@@ -22,7 +22,7 @@ export const INVALID_URL_TIMER = 'v2-discovery-invalid-url'
 
 /** Covers a whole request, including redirects. Watches have no timeout. */
 const REQUEST_TIMEOUT_US = seconds(5)
-/** Affects only watches: other requests reach the request timeout first. */
+/** The time allowed for connecting. Only a watch can reach it, because it exceeds the request timeout. */
 const DIAL_TIMEOUT_US = seconds(30)
 const MAX_REDIRECTS = 10
 

@@ -264,8 +264,8 @@ function fail(
 }
 
 /**
- * Waits, then repeats the registration or the whole check. There is no practical limit on the
- * retries.
+ * Schedules a retry after a failed call. A failed registration is sent again. After a failed read,
+ * the client starts again by reading the cluster size. There is no practical limit on the retries.
  *
  * Source: v3discovery/discovery.go, logAndBackoffForRetry.
  */

@@ -26,8 +26,8 @@ export interface PlanRecord {
   /** The scenario files that could not be loaded. */
   readonly invalidFiles: readonly string[]
   /**
-   * The IDs of earlier jobs in the same file that this job supersedes, because their input has
-   * changed.
+   * The IDs of earlier jobs in this resume file that are out of date: they had invalid files, or
+   * the input of one of their scenarios has changed since.
    */
   readonly replaces: readonly string[]
 }

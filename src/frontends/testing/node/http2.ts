@@ -110,8 +110,8 @@ function destroyOnExit(
 ): void {
   const release = (): void => {
     resource.emit = () => true
-    // Destroy the resource in a microtask, after the process's other handles have stopped emitting
-    // events too.
+    // Destroying a session or stream can make related ones emit events. Wait for a microtask, by
+    // which time all handles of the ended process have been silenced like this one.
     queueMicrotask(() => resource.destroy())
   }
   const handle: Handle = { hasRef: () => false, release, ...extra }

@@ -42,7 +42,7 @@ export class GrpcConnection extends Duplex {
    * The start of an incoming frame, buffered until enough of the frame has arrived to inspect it.
    */
   private heldInput: Buffer = Buffer.alloc(0)
-  /** Incoming bytes to pass on before the next frame starts. */
+  /** How many bytes of the HTTP/2 preface or of the current incoming frame have yet to arrive. */
   private inputRemainder = PREFACE_BYTES
   private readonly streams = new Map<number, ServerHttp2Stream>()
   /**
