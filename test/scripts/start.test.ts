@@ -54,15 +54,15 @@ longTest('npm start reuses its bundle, but never after an edit', () => {
   ])
 })
 
-longTest.each([
-  ['empty', (file: string) => writeFileSync(file, '')],
-  ['missing', (file: string) => rmSync(file)],
-])('npm start rebuilds a bundle in which a file is %s', (_, damage) => {
+longTest('npm start rebuilds a bundle in which a file is empty or missing', () => {
   const root = createCheckout()
   start(root)
   const [bundle = ''] = readdirSync(join(root, '.start'))
-  damage(join(root, '.start', bundle, 'main.js'))
+  const file = join(root, '.start', bundle, 'main.js')
 
+  writeFileSync(file, '')
+  expect(start(root)).toMatchObject({ status: 0, stdout: '1 argument\n' })
+  rmSync(file)
   expect(start(root)).toMatchObject({ status: 0, stdout: '1 argument\n' })
 })
 
