@@ -1,4 +1,4 @@
-import { appendFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, lstatSync, rmSync, writeFileSync } from 'node:fs'
 import { throwIssue } from '../../base/errors.ts'
 
 export interface OutputFile {
@@ -16,12 +16,16 @@ export function writeOutputFile({ path, example }: OutputFile, text: string | Ui
 }
 
 /**
- * Checks up front that a file is writable, so that a long command does not fail at its end. Creates
- * the file if it is missing.
+ * Checks up front that a file is writable, so that a long command does not fail at its end. Leaves
+ * no empty file behind, because the command may still fail for another reason.
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
 export function checkWritable({ path, example }: OutputFile): void {
-  writeOrThrow({ path, example }, () => appendFileSync(path, ''))
+  writeOrThrow({ path, example }, () => {
+    const isNew = lstatSync(path, { throwIfNoEntry: false }) === undefined
+    appendFileSync(path, '')
+    if (isNew) rmSync(path)
+  })
 }
 
 function writeOrThrow({ path, example }: OutputFile, write: () => void): void {
