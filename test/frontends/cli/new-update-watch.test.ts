@@ -134,10 +134,10 @@ test('run --watch runs again when a file changes', async () => {
     out: (text) => {
       out += text
     },
-    err: () => {
+    err: (text) => {
+      if (!text.startsWith('Waiting for changes')) return
       if (out.includes('7.5s')) end()
-      else if (out.includes('5s'))
-        writeFileSync(file, IDLE_MACHINE.replace('duration: 5s', 'duration: 7.5s'))
+      else writeFileSync(file, IDLE_MACHINE.replace('duration: 5s', 'duration: 7.5s'))
     },
   })
 
