@@ -150,7 +150,7 @@ describe('no diff is printed', () => {
 
 test('run diagnoses a failure only if it is unexpected', async () => {
   const failing =
-    'cluster: { size: 1, flags: [--election-timeout=60000] }\nexpect: [{ by: 5s, leader: any }]\n'
+    'cluster: { size: 1, flags: [--election-timeout=60000] }\nexpect: [{ by: 5s, leader: any }]\nduration: 5s\n'
 
   expect((await runOn({ 'a.yaml': failing }, ['run'])).out).toContain('The edit is verified')
   expect(

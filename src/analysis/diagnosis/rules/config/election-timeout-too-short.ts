@@ -39,6 +39,8 @@ export const electionTimeoutTooShort: DiagnosisRule = {
             (other) =>
               other.kind === 'frequent-elections' ||
               other.kind === 'slow' ||
+              // etcd 0.4 gives up joining a cluster that keeps changing its leader.
+              (other.kind === 'exited' && other.start.errorMessage.startsWith('fail joining')) ||
               (isMemberSymptom(other) && members.some(({ machine }) => machine === other.machine)),
           ),
           isProven: true,
