@@ -5,9 +5,10 @@
 // folds these and the events in between into a `RequestOutcome`. Assertions, diagnosis, renderers
 // and front ends read that record instead of pairing the events themselves.
 
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
-import { type ConnectionFailure, decodeUtf8, type Headers } from '../../sim/network/http.ts'
+import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
 import { isRequestAction, type RequestAction } from '../../world/runtime/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 

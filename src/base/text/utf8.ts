@@ -45,3 +45,18 @@ export function escapedByteAt(text: string, at: number): number | undefined {
   const before = text.charCodeAt(at - 1)
   return before >= 0xd800 && before < 0xdc00 ? undefined : unit - SURROGATE_ESCAPE_BASE
 }
+
+/** Encodes text as UTF-8, with one character per byte. A lone surrogate becomes U+FFFD. */
+export function encodeUtf8(text: string): string {
+  if (!/[\x80-\uffff]/.test(text)) return text
+  let bytes = ''
+  for (const byte of new TextEncoder().encode(text)) bytes += String.fromCharCode(byte)
+  return bytes
+}
+
+/** Decodes UTF-8 that has one character per byte. An invalid sequence becomes U+FFFD. */
+export function decodeUtf8(bytes: string): string {
+  if (!/[\x80-\uffff]/.test(bytes)) return bytes
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
+  return decoder.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
+}

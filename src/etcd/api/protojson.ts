@@ -8,7 +8,7 @@
 
 import { nextJsonValue } from '../../base/go/json-syntax.ts'
 import { isJsonObject } from '../../base/json.ts'
-import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import { decodePaddedBase64 } from './base64.ts'
 import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'
 import { literalOf, parseMarked } from './read-json.ts'

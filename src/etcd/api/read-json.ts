@@ -1,7 +1,7 @@
 import { nextJsonValue, validateGoJson } from '../../base/go/json-syntax.ts'
 import { goQuote } from '../../base/go/quote.ts'
 import { isJsonObject } from '../../base/json.ts'
-import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
+import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import { decodePaddedBase64 } from './base64.ts'
 import { toRpcStatus } from './errors.ts'
 import { type FieldDescriptor, fieldsOf } from './field-descriptors.ts'

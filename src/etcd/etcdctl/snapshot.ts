@@ -4,8 +4,8 @@
 // Upstream: etcd v3.5.16, etcdctl/ctlv3/command/snapshot_command.go and etcdutl/etcdutl.
 
 import { goQuote } from '../../base/go/quote.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
-import { decodeUtf8 } from '../../sim/network/http.ts'
 import type { DatabaseSnapshot } from '../server/apply/v3/snapshot-db.ts'
 import { restoreDataDir } from '../server/boot/restore.ts'
 import { profileOf } from '../server/profile.ts'

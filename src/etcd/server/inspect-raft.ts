@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import {
   describeConfigEntry,
   type MachineResolver,
@@ -9,7 +10,6 @@ import {
   type RaftView,
   SYNC_ENTRY,
 } from '../../sim/host/raft-view.ts'
-import { decodeUtf8 } from '../../sim/network/http.ts'
 import type { Entry } from '../raft/log/entry.ts'
 import { firstIndex, lastIndex, readEntries, termAt } from '../raft/log/log.ts'
 import { categoryOf, type Message, type MessageKind, NONE } from '../raft/message.ts'

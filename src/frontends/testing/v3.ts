@@ -1,4 +1,5 @@
 import { assertDefined } from '../../base/assert.ts'
+import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { RpcStatus } from '../../etcd/api/errors.ts'
 import { completeMessage } from '../../etcd/api/message-forms.ts'
@@ -9,7 +10,6 @@ import {
   type ResponseOf,
 } from '../../etcd/api/methods.ts'
 import type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
-import { decodeUtf8, encodeUtf8 } from '../../sim/network/http.ts'
 import { decodeMessage, encodeMessage } from '../wire/grpc/protobuf.ts'
 import { type Duration, toMicros } from './duration.ts'
 import { GrpcClient } from './grpc-client.ts'

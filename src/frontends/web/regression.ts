@@ -5,6 +5,7 @@ import {
   type RequestOutcome,
   readOutput,
 } from '../../analysis/requests/outcome.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'
@@ -12,7 +13,6 @@ import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { decodeUtf8 } from '../../sim/network/http.ts'
 import { isRequestAction } from '../../world/runtime/action-properties.ts'
 
 /**

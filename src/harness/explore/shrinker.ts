@@ -1,6 +1,6 @@
 import { SimError } from '../../base/errors.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { ms, seconds } from '../../base/time.ts'
-import { decodeUtf8 } from '../../sim/network/http.ts'
 import { isDisruptive } from '../../world/runtime/action-properties.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'

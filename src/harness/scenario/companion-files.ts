@@ -1,8 +1,8 @@
 import { hashText } from '../../base/hash.ts'
 import { createSourceText } from '../../base/text/source.ts'
-import { decodeUtf8Lossless, escapedByteAt } from '../../base/text/utf8.ts'
+import { decodeUtf8Lossless, encodeUtf8, escapedByteAt } from '../../base/text/utf8.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
-import { type Bytes, encodeUtf8 } from '../../sim/network/http.ts'
+import type { Bytes } from '../../sim/network/http.ts'
 
 /** Longer strings are written to separate files. */
 const MAX_INLINE_STRING_LENGTH = 4096

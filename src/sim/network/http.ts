@@ -3,21 +3,6 @@ import type { ClientTls, HandshakeFailure } from './tls.ts'
 /** A byte string with one character per byte (0 to 255). Use `encodeUtf8` to convert text. */
 export type Bytes = string
 
-/** Encodes text as UTF-8. A lone surrogate becomes U+FFFD. */
-export function encodeUtf8(text: string): Bytes {
-  if (!/[\x80-\uffff]/.test(text)) return text
-  let bytes = ''
-  for (const byte of new TextEncoder().encode(text)) bytes += String.fromCharCode(byte)
-  return bytes
-}
-
-/** Decodes UTF-8. An invalid sequence becomes U+FFFD. */
-export function decodeUtf8(bytes: Bytes): string {
-  if (!/[\x80-\uffff]/.test(bytes)) return bytes
-  const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
-  return decoder.decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)))
-}
-
 /** A Raft message between peers. It is immutable and passed by reference, never serialized. */
 export interface PeerCall {
   readonly kind: 'peer-call'

@@ -7,9 +7,9 @@
 // `registry.ts` has the key layout.
 
 import { formatGoDuration } from '../../../base/go/duration.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Message } from '../../api/schema.ts'
 import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 import { emitEvent } from '../../shared/emit.ts'

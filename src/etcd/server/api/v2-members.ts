@@ -1,10 +1,9 @@
 import { validateGoJson } from '../../../base/go/json-syntax.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import type { System } from '../../../sim/host/system.ts'
 import {
   type Bytes,
-  decodeUtf8,
   type ExchangeId,
-  encodeUtf8,
   getHeader,
   type HttpRequest,
 } from '../../../sim/network/http.ts'

@@ -1,7 +1,7 @@
 import { hashText } from '../../../base/hash.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { ConfChange, ConfOperation } from '../../raft/conf-change.ts'
 import { applyConfChange } from '../../raft/node.ts'
 import { emitEvent } from '../../shared/emit.ts'

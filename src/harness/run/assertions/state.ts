@@ -4,9 +4,9 @@
 // and keys. history.ts matches assertions about past events, and linearizable.ts checks client
 // histories. For a failed assertion, actual.ts describes what happened.
 
+import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
-import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { RunView } from '../run-view.ts'

@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { parseUrl } from '../../../base/go/url.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import {
   type CallLimits,
   type ClientRequest,
@@ -11,7 +12,6 @@ import {
   putRequest,
   watchRequest,
 } from '../../../etcd/client/v2-requests.ts'
-import { decodeUtf8, encodeUtf8 } from '../../../sim/network/http.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName } from '../resolve/context.ts'

@@ -1,12 +1,7 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import {
-  decodeUtf8,
-  type Endpoint,
-  encodeUtf8,
-  type GrpcBody,
-  parseHttpMethod,
-} from '../../../sim/network/http.ts'
+import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
+import { type Endpoint, type GrpcBody, parseHttpMethod } from '../../../sim/network/http.ts'
 import { type CompanionFiles, canInline } from '../companion-files.ts'
 import { readIncludedFile } from '../included-file.ts'
 import { createIssue } from '../issues.ts'

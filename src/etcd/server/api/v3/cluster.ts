@@ -1,6 +1,6 @@
+import { decodeUtf8, encodeUtf8 } from '../../../../base/text/utf8.ts'
 import { NEVER } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { decodeUtf8, encodeUtf8 } from '../../../../sim/network/http.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { checkAdminPermission } from '../../../auth/permission.ts'
 import { computeAddedMemberId, parseDecimalId } from '../../ids.ts'

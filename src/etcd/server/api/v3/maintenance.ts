@@ -1,6 +1,6 @@
 import { sha256 } from '@noble/hashes/sha2.js'
+import { encodeUtf8 } from '../../../../base/text/utf8.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { encodeUtf8 } from '../../../../sim/network/http.ts'
 import { internalErrorMessage } from '../../../api/errors.ts'
 import type { MessageInit } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'

@@ -1,7 +1,7 @@
 import { hashSync } from 'bcryptjs'
 import { hashToHexId } from '../../../../base/hash.ts'
+import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { encodeVarint } from '../../../../base/varint.ts'
-import { decodeUtf8 } from '../../../../sim/network/http.ts'
 import type { AuthStore, Permission, User } from '../../../auth/store.ts'
 import type { Lessor } from '../../../lease/lessor.ts'
 import { encodeKeyValue, encodeRevision, encodeUint64BE } from '../../../mvcc/encoding.ts'
