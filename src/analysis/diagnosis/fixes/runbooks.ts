@@ -45,7 +45,12 @@ export function chooseRunbook(facts: RunFacts, machine: string): ProposedFix {
     .filter((start) => start.clusterId === clusterId && hasIntactData(facts, start))
     .filter(({ id }) => quorum.members.some((member) => member.id === id))
     .toSorted((a, b) => servedUntil(facts, quorum, b) - servedUntil(facts, quorum, a))
-  const others = new Set(holders.map((start) => start.machine).filter((own) => own !== machine))
+  // A member that the others cannot dial has its data, but does not help to reach a quorum.
+  const isMoved = (own: string) =>
+    quorum.missing.some((member) => member.machine === own && member.reason === 'moved')
+  const others = new Set(
+    holders.map((start) => start.machine).filter((own) => own !== machine && !isMoved(own)),
+  )
   if (others.size >= quorum.needed) return runbook('replace-member', machine)
   const [newest] = holders
   return newest === undefined

@@ -32,8 +32,11 @@ export interface WrittenSetting extends Span {
   readonly tail: string
 }
 
-/** An unquoted value ends at a comma or a bracket only if that belongs to a YAML flow collection. */
-const UNQUOTED = String.raw`(?:\$\{[^}\n]*\}|\[[\da-f:]+\]|,(?=[^\s"'-])|, +(?=(?!ETCD_)[\w.-]+=https?:|https?:)|[^\s"'\\,\]}])+`
+/**
+ * An unquoted value ends at a comma or bracket of a YAML flow collection. A comma and a space belong
+ * to the value only between two URLs or `name=URL` entries, which is a common mistake.
+ */
+const UNQUOTED = String.raw`(?:\$\{[^}\n]*\}|\[[\da-f:]+\]|,(?=[^\s"'-])|(?<=:\d+), +(?=(?:(?![A-Z_]+=)\w[\w.-]*=)?https?:)|[^\s"'\\,\]}])+`
 const VALUE = String.raw`(?:(?<quote>["'])(?<quoted>[^"'\n]*)\k<quote>|(?<unquoted>${UNQUOTED}))`
 const OPEN = `(?<open>["']|)`
 const CLOSE = String.raw`\k<open>`
@@ -118,7 +121,9 @@ function surroundingsOf(text: string, { from, to }: Span) {
 function formatLike(text: string, model: WrittenSetting, flag: string, value: string): string {
   const { form, head, separator, tail } = model
   const name = form === 'variable' ? variableOf(flag) : flag
-  const wouldSplit = surroundingsOf(text, model).isInFlowCollection && /[,[\]{}]/.test(value)
+  const wouldSplit =
+    (head.startsWith('{') || surroundingsOf(text, model).isInFlowCollection) &&
+    /[,[\]{}]/.test(value)
   if (form === 'flag' || separator === '=') {
     const open = /["']/.exec(head)?.[0] ?? ''
     if (flag === model.flag && separator !== '=' && separator !== '') {
@@ -162,7 +167,12 @@ export function addSetting(
   )
   const newLine = `${joinToNext ?? joinToPrevious ?? ''}\n${before}`
   const gap = isAlone ? newLine : isInFlowCollection ? ', ' : ' '
-  return { from: model.to, to: model.to, text: gap + formatLike(text, model, flag, value) }
+  const head = isAlone ? model.head : model.head.replace('Environment=', '')
+  return {
+    from: model.to,
+    to: model.to,
+    text: gap + formatLike(text, { ...model, head }, flag, value),
+  }
 }
 
 /** Removes a setting together with its line, or with the separator on one side. */
@@ -178,6 +188,9 @@ export function removeSetting(text: string, setting: WrittenSetting): Replacemen
       ? { from: lineStart - joinToPrevious.length - 1, to, text: '' }
       : { from: lineStart, to: Math.min(text.length, to + after.length + 1), text: '' }
   }
+  // The other variables on the line still need the directive.
+  if (setting.head.startsWith('Environment='))
+    return { from, to: to + (/^ */.exec(after)?.[0].length ?? 0), text: 'Environment=' }
   const gapBefore = /(?<=[^\s[{]),? +$/.exec(before)?.[0]
   if (gapBefore !== undefined && !/^\s*- +$|: +$/.test(before))
     return { from: from - gapBefore.length, to, text: '' }

@@ -39,6 +39,23 @@ test('recovers from the survivor that served last, not from one that runs with o
   ])
 })
 
+test('members that have all moved to other addresses need a recovery, not a replacement', () => {
+  expect(
+    runScenario(loadScenario('docs/troubleshooting/new-addresses.yaml')).verifyFixes(),
+  ).toMatchObject([{ fix: { runbook: 'recover-from-quorum-loss' } }])
+})
+
+test('a member that was added but never started needs a start, not a recovery', () => {
+  const steps: readonly TimedStep[] = [
+    ...bootstrapSteps(1),
+    [7, { member: { add: 'm2', from: 'm1' } }],
+  ]
+
+  expect(runScenario(bareWorld(2, steps)).verifyFixes()).toMatchObject([
+    { fix: { text: expect.stringMatching(/^Start etcd .* m2 at http/) } },
+  ])
+})
+
 test('an upgrade with v2 keys is taken back, and the report names the release that ran', async () => {
   const { out } = await etcdsim('diagnose', `${FIXTURES}/upgrade-with-v2-keys.yaml`)
 

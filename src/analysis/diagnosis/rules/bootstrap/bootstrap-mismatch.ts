@@ -4,7 +4,7 @@ import { seconds } from '../../../../base/time.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { flagValue } from '../../facts/flags.ts'
 import { intendedWith, launchOf } from '../../facts/intended.ts'
-import { hasServed, parseInitialClusterUrls } from '../../facts/members.ts'
+import { hasServed, isListed, parseInitialClusterUrls } from '../../facts/members.ts'
 import { edit, flagChange, type ProposedFix } from '../../fixes/fix.ts'
 import { runbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
@@ -110,6 +110,10 @@ function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): Proposed
     const { machine } = hasServed(facts, majority.machine) ? serving : majority
     return runbook('rejoin-after-split-brain', machine)
   }
+  // The cluster that serves has no place for a machine that its member list lacks.
+  const stranger = others.find((start) => !isListed(facts, majority.clusterId, start))
+  if (stranger !== undefined && hasServed(facts, majority.machine))
+    return runbook('rejoin-after-split-brain', stranger.machine)
   const valueOn = ({ machine }: EtcdStart, flag: string) => {
     const launch = launchOf(facts, machine)
     return (launch && flagValue(launch, flag)) ?? null

@@ -2,7 +2,6 @@ import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { editFlags } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { isMemberSymptom } from '../../symptom.ts'
 
 /**
  * The election timeout is too short for the heartbeat interval, so followers keep starting
@@ -39,9 +38,8 @@ export const electionTimeoutTooShort: DiagnosisRule = {
             (other) =>
               other.kind === 'frequent-elections' ||
               other.kind === 'slow' ||
-              // etcd 0.4 gives up joining a cluster that keeps changing its leader.
-              (other.kind === 'exited' && other.start.errorMessage.startsWith('fail joining')) ||
-              (isMemberSymptom(other) && members.some(({ machine }) => machine === other.machine)),
+              // etcd 0.4 gives up joining a cluster that has no stable leader.
+              (other.kind === 'exited' && other.start.errorMessage.includes('via given peers')),
           ),
           isProven: true,
         },

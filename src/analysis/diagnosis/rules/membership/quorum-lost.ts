@@ -68,5 +68,16 @@ function chooseFix(
       `${areIdle ? `Restart etcd on ${names}` : `Bring ${names} back`}: a member with its data directory intact rejoins automatically.`,
     )
   }
+  // Starting a member loses nothing, whereas a recovery can.
+  const unstarted = missing.filter(
+    ({ reason, machine: own }) =>
+      own !== undefined && isOneOf(reason, 'never-started', 'never-bootstrapped'),
+  )
+  if (unstarted.length > 0 && present.length + unstarted.length >= needed) {
+    const members = unstarted.map(({ machine: own, listed }) => `${own} at ${listed.url}`)
+    return advice(
+      `Start etcd with the peer URL that the member list has: ${formatNameList(members)}.`,
+    )
+  }
   return chooseRunbook(facts, missing[0]?.machine ?? machine)
 }
