@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { beforeAll, expect, test } from 'vitest'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
+import { SCENARIO_SOURCES } from '../../src/harness/scenario/source.ts'
 import { builtinScenarios, loadScenario, scenario } from '../../src/node.ts'
 import { rewordPlugin } from './reword-plugin.ts'
 import { runAndCollect } from './rewording-outcome.ts'
@@ -30,8 +31,9 @@ beforeAll(async () => {
 })
 
 function expectSameFacts(input: Scenario) {
-  const original = runAndCollect(input)
-  const reworded = runReworded(input)
+  const source = SCENARIO_SOURCES.get(input)
+  const original = runAndCollect(input, source)
+  const reworded = runReworded(input, source)
 
   expect(reworded.facts).toEqual(original.facts)
   // An unchanged message was missed by the plugin, so the comparison above would not cover it.

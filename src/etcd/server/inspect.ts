@@ -65,16 +65,6 @@ function inspectServer(server: Server): MemberView {
     maxMessageBytes: maxMessageBytes(config.v3),
     getV3: (key) => keyAt(backend.keys, key, backend.keys.revision)?.value,
     storedState: () => ({
-      id: server.id,
-      members: members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
-        return {
-          id,
-          name,
-          peerUrl: peerUrls[0] ?? '',
-          isLearner,
-          hasStarted: clientUrls.length > 0,
-        }
-      }),
       revision: backend.keys.revision,
       compactedRevision: backend.keys.compacted,
       keys: [...backend.keys.latest.values()].flatMap(({ change }) => {

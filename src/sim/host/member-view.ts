@@ -102,24 +102,8 @@ export interface MemberView {
   readonly maxMessageBytes?: number
 }
 
-/** An entry of the member list of etcd 3. */
-export interface StoredMember {
-  readonly id: string
-  /**
-   * The member's name. For a member that was added at run time, it is empty until the member
-   * starts.
-   */
-  readonly name: string
-  readonly peerUrl: string
-  readonly isLearner: boolean
-  /** Whether the member has ever published its client URLs. */
-  readonly hasStarted: boolean
-}
-
-/** The identity, member list and v3 keys of a member. */
+/** The v3 keys of a member. */
 export interface StoredState {
-  readonly id: string
-  readonly members: readonly StoredMember[]
   readonly revision: number
   readonly compactedRevision: number
   /** The existing keys, each with the revision of its last change. */

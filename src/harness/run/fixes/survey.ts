@@ -24,10 +24,6 @@ interface StoredKey {
 interface DataDir {
   readonly machine: string
   readonly path: string
-  /**
-   * A `damaged` directory has a database that can be restored, but etcd cannot start from it.
-   */
-  readonly condition: 'in-use' | 'idle' | 'damaged'
   readonly clusterId: string
   readonly appliedIndex: number
   /** Null for etcd 0.4. */
@@ -56,9 +52,7 @@ export function surveyDisks(simulation: Simulation, facts: RunFacts): Survey {
     const path = runningEtcdOn(facts, machine)?.config.dataDir
     // Without a leader, a restarted member has not applied the end of its log.
     const isCurrent = view.clusterId !== null && view.leader !== ''
-    return path === undefined || !isCurrent
-      ? []
-      : [toDataDir(facts, view, { machine, path, condition: 'in-use' })]
+    return path === undefined || !isCurrent ? [] : [toDataDir(facts, view, { machine, path })]
   })
   const log = hasV3Api(facts.etcdVersion) ? WAL : LOG_04
   const idle = simulation
@@ -105,7 +99,7 @@ function replay(fork: Simulation, facts: RunFacts, { machine, program, path }: S
   fork.runUntil(fork.now + POLL_US)
   pollUntil(fork, () => isReplayed() || own()?.programs.includes(program) !== true, seconds(3))
   const view = read()
-  const dir = view && toDataDir(facts, view, { machine, path, condition: 'idle' })
+  const dir = view && toDataDir(facts, view, { machine, path })
   fork.apply(kill)
   return dir
 }
@@ -138,12 +132,11 @@ function readIdleDirs(
       const last = facts.starts.findLast(
         (start) => start.machine === machine && start.clusterId !== '',
       )
-      return [{ ...database, path, condition: 'damaged', clusterId: last?.clusterId ?? '' }]
+      return [{ ...database, path, clusterId: last?.clusterId ?? '' }]
     }
     if (database.state.revision <= log.state.revision) return [log]
     const keys = [...database.keys, ...log.keys.filter(({ api }) => api === 'v2')]
-    const state = { ...database.state, id: log.state.id, members: log.state.members }
-    return [{ ...log, state, keys, history: database.history }]
+    return [{ ...log, state: database.state, keys, history: database.history }]
   })
 }
 
@@ -166,7 +159,6 @@ function inferDir04(facts: RunFacts, { machine, path }: StoredFileName): DataDir
   return {
     machine,
     path,
-    condition: 'idle',
     clusterId,
     appliedIndex: 0,
     state: null,
@@ -204,7 +196,7 @@ export function pollUntil(
 function toDataDir(
   facts: RunFacts,
   view: MemberView,
-  place: Pick<DataDir, 'machine' | 'path' | 'condition'>,
+  place: Pick<DataDir, 'machine' | 'path'>,
 ): DataDir {
   const state = view.storedState?.() ?? null
   const v3 = (state?.keys ?? [])
