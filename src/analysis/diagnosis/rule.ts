@@ -57,6 +57,8 @@ export interface Finding extends Fact {
   readonly isNormalDuringSetup?: boolean
   /** The flag that has the mistake, if the fix is not an edit that names it. */
   readonly flag?: string
+  /** The line of the machine's user-data that has the mistake, counted from 1. */
+  readonly userDataLine?: number
   /** Whether to report the finding even if it explains no symptom. */
   readonly isNote?: boolean
   /** Sequence numbers of additional events that show the cause. */

@@ -37,6 +37,16 @@ export const redactText = (text: string): string =>
       return isSecretName(name) ? `${name}${separator}${quote}${REDACTED}${quote}` : match
     })
 
+const SECRET_HINT =
+  /pass|pasw|pwd|secret|credential|private.key|(api|access|auth).?(key|token)|etcdctl_user|--user\b|user\W+add\b/i
+
+/**
+ * Whether a file may have a secret that `redactText` misses, for example on another line than its
+ * name, or in a block. Errs on the side of caution. Quote as little of such a file as possible.
+ */
+export const mayHaveSecret = (text: string): boolean =>
+  SECRET_HINT.test(text) || redactText(text) !== text
+
 export const redactVariable = (name: string, value: string): string =>
   isSecretName(name) ? REDACTED : redactText(value)
 

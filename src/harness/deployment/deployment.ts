@@ -13,8 +13,8 @@
 
 import type { ConfigChange } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError } from '../../base/errors.ts'
-import { redactText } from '../../base/text/redact.ts'
-import { createSourceText, issueAt, type SourceText } from '../../base/text/source.ts'
+import { mayHaveSecret, redactText } from '../../base/text/redact.ts'
+import { issueAt, type SourceText } from '../../base/text/source.ts'
 
 /** A line of an input file, counted from 1. */
 export interface Position {
@@ -142,6 +142,7 @@ export function throwNotUnderstood(
   hint: string,
 ): never {
   const issue = { code: 'DEPLOYMENT_NOT_UNDERSTOOD', message: redactText(message), hint }
-  const redacted = createSourceText(source.file, redactText(source.text))
-  throw new SimError([issueAt(redacted, { line, column: 1 }, issue)])
+  const { excerpt, ...withoutExcerpt } = issueAt(source, { line, column: 1 }, issue)
+  const isQuoted = excerpt !== undefined && !mayHaveSecret(source.text)
+  throw new SimError([isQuoted ? { ...withoutExcerpt, excerpt } : withoutExcerpt])
 }

@@ -1,4 +1,5 @@
 import { type Diagnosis, toDiagnosis } from '../../analysis/diagnosis/diagnosis.ts'
+import { flagOfVariable } from '../../analysis/diagnosis/facts/flags.ts'
 import { edit } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { createSourceText, type SourceText } from '../../base/text/source.ts'
@@ -240,27 +241,34 @@ const REQUIRED_BY: Readonly<Record<string, string>> = {
 
 /**
  * Returns the first line that the fix changes or, if it only adds settings, a line that they belong
- * to. Otherwise returns where the member is described.
+ * to. Otherwise returns the first setting that the cause names, or where the member is described.
  */
 function locate(
-  { cause: { fix, machines, flag: culprit } }: Problem,
+  { cause: { fix, machines, causeText, flag: culprit, userDataLine } }: Problem,
   { members }: DeploymentScenario,
 ): Position | null {
   const given = members.filter(({ platform }) => platform.kind !== 'assumed')
-  const flags = (fix.kind === 'edit' ? fix.changes : []).flatMap((change) => {
+  const affected = given.filter(({ name }) => machines.includes(name))
+  const [first = given[0]] = affected
+  if (first === undefined) return null
+  if (userDataLine !== undefined) return { source: first.at.source, line: userDataLine }
+  const changed = (fix.kind === 'edit' ? fix.changes : []).flatMap((change) => {
     if (change.kind !== 'flags' && change.kind !== 'url') return []
     const member = given.find(({ name }) => name === change.machine)
-    const names = change.kind === 'flags' ? Object.keys(change.flags) : [change.flag]
-    return member === undefined ? [] : names.map((flag) => ({ member, flag }))
+    if (member === undefined) return []
+    if (change.kind === 'url') return { member, flag: change.flag }
+    return Object.entries(change.flags)
+      .filter(([flag, value]) => getSetting(member, flag)?.text !== value)
+      .map(([flag]) => ({ member, flag }))
   })
+  const findSettings = (flag: string) =>
+    affected.flatMap((member) => getSetting(member, flag) ?? [])
+  const named = causeText.match(/(?<=--)[a-z][\w-]*|\bETCD_\w+/g) ?? []
   const [setting] = [
-    ...given.flatMap((member) =>
-      culprit !== undefined && machines.includes(member.name)
-        ? (getSetting(member, culprit) ?? [])
-        : [],
-    ),
-    ...flags.flatMap(({ member, flag }) => getSetting(member, flag) ?? []),
-    ...flags.flatMap(({ member, flag }) => getSetting(member, REQUIRED_BY[flag] ?? flag) ?? []),
+    ...(culprit === undefined ? [] : findSettings(culprit)),
+    ...changed.flatMap(({ member, flag }) => getSetting(member, flag) ?? []),
+    ...changed.flatMap(({ member, flag }) => getSetting(member, REQUIRED_BY[flag] ?? flag) ?? []),
+    ...named.map(flagOfVariable).flatMap(findSettings),
   ]
-  return (setting ?? given.find(({ name }) => machines.includes(name)) ?? given[0])?.at ?? null
+  return (setting ?? first).at
 }

@@ -1,5 +1,6 @@
 // The limits of a verdict: whatever the files contain that is not simulated and could matter.
 
+import { DIAGNOSIS_NAMES } from '../../analysis/diagnosis/names.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
 import type { Deployment, Limit, Member, Position, Word } from './deployment.ts'
 import { getSetting, keepsData } from './settings.ts'
@@ -39,6 +40,23 @@ export const createSetupLimit = (at: Position, subject: string): Limit => ({
   ],
 })
 
+/** The mistakes that no additional variable can correct. */
+const COMMAND_LINE_ERRORS: readonly string[] = [
+  'flag-env-conflict',
+  'flag-of-another-version',
+  'invalid-flag-value',
+  'unexpected-argument',
+  'unknown-flag',
+]
+
+/** Returns the limit for variables that were not seen, and may therefore hold any of etcd's settings. */
+export const createVariablesLimit = (at: Position, subject: string): Limit => ({
+  ...createRestartLimit(at, subject),
+  mayPrevent: [...DIAGNOSIS_NAMES, 'no-root-password', 'probe-port-closed'].filter(
+    (name) => !COMMAND_LINE_ERRORS.includes(name),
+  ),
+})
+
 /** Commands that change neither etcd's data nor its settings nor its member list. */
 const HARMLESS_COMMAND =
   /^(?:\S*\/)?(?:(?:mkdir|chown|chmod|chcon|restorecon|sleep|echo|true|test|ulimit|umask|set|sysctl|nslookup|getent|ping)\b|(?:docker|podman) (?:pull|stop|kill|rm(?!.* -\w*v))\b)[^>|`]*$/
@@ -60,7 +78,7 @@ export function createCommandLimit(at: Position, subject: string, command: reado
 
 /** The flags that the simulated etcd accepts without effect, and that can keep a real one from working. */
 const IGNORED_FLAGS =
-  /^wal-dir$|-allowed-(cn|hostname)$|crl-file$|^cipher-suites$|^tls-m..-version$|^raft-\w+-timeout$|memory-mlock$|^auth-token$|^discovery-(user|password|proxy)$/
+  /^wal-dir$|-allowed-(cn|hostname)$|crl-file$|^cipher-suites$|^tls-m..-version$|^raft-\w+-timeout$|memory-mlock$|^unsafe-no-fsync$|^auth-token$|^discovery-(user|password|proxy)$/
 
 const findFlagLimits = (member: Member): readonly Limit[] =>
   [...ALL_FLAGS.values()].flatMap(({ name, defaultValue }) => {

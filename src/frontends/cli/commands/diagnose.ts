@@ -3,13 +3,8 @@ import { dirname, join } from 'node:path'
 import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
-import { redactText } from '../../../base/text/redact.ts'
-import {
-  createSourceText,
-  formatCodeFrame,
-  lineText,
-  type SourceText,
-} from '../../../base/text/source.ts'
+import { mayHaveSecret } from '../../../base/text/redact.ts'
+import { formatCodeFrame, lineText, type SourceText } from '../../../base/text/source.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import {
   formatPosition,
@@ -146,12 +141,12 @@ const formatList = (heading: string, items: readonly string[]): readonly string[
 function formatFinding(finding: Finding): readonly string[] {
   const { name, at } = finding
   if (at === null) return ['', `[${name}]`, ...formatDiagnosis(finding)]
-  const source = createSourceText(at.source.file, redactText(at.source.text))
-  const column = lineText(source, at.line).search(/\S|$/) + 1
+  const { source, line } = at
+  const column = lineText(source, line).search(/\S|$/) + 1
   return [
     '',
     `${formatPosition(at)}: [${name}]`,
-    formatCodeFrame(source, { line: at.line, column, width: 120 }),
+    ...(mayHaveSecret(source.text) ? [] : [formatCodeFrame(source, { line, column, width: 120 })]),
     ...formatDiagnosis(finding),
   ]
 }

@@ -17,6 +17,7 @@ import {
   createLimit,
   createRestartLimit,
   createSetupLimit,
+  createVariablesLimit,
 } from '../limits.ts'
 import {
   findConfigPath,
@@ -121,7 +122,7 @@ function findPodLimits({ pod, container }: Workload): readonly Limit[] {
     ...container
       .get('envFrom')
       .items.flatMap((from) =>
-        ifPresent(from.get('secretRef'), createSetupLimit, 'the variables from a Secret'),
+        ifPresent(from.get('secretRef'), createVariablesLimit, 'the variables from a Secret'),
       ),
     // The kubelet restarts a container that fails one of these two probes.
     ...ifPresent(container.get('livenessProbe'), createRestartLimit, 'the liveness probe'),

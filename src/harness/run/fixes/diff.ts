@@ -1,7 +1,7 @@
 import { createTwoFilesPatch, diffLines, FILE_HEADERS_ONLY } from 'diff'
 import type { EditFix } from '../../../analysis/diagnosis/fixes/fix.ts'
 import { escapeOutput } from '../../../base/text/escape.ts'
-import { REDACTED, redactText } from '../../../base/text/redact.ts'
+import { mayHaveSecret, REDACTED, redactText } from '../../../base/text/redact.ts'
 
 /** A file before and after an edit, exactly as on disk. */
 export interface FileChange {
@@ -31,9 +31,6 @@ export function restoreText(original: string, edited: string): string {
 
 const CONTEXT_LINES = 3
 
-/** Errs on the side of caution: the secret may be on another line than its name, or in a block. */
-const MAY_HAVE_SECRET = /pass|pwd|secret|credential|private.key|(api|access|auth).?(key|token)/i
-
 /**
  * Formats a unified diff. A redacted line would not apply, so a file that may contain a secret gets
  * no context lines. Returns undefined if a changed line itself has a secret, or cannot be printed.
@@ -45,8 +42,7 @@ export function formatDiff(
   const directory = chooseDirectory(changes.map(({ file }) => file))
   const diffs = changes.map(({ file, before, after }) => {
     const path = file.slice(directory.length)
-    const context =
-      MAY_HAVE_SECRET.test(before) || redactText(before) !== before ? 0 : CONTEXT_LINES
+    const context = mayHaveSecret(before) ? 0 : CONTEXT_LINES
     // patch reads a name up to the first space, unless a tab and a label follow it.
     const [oldLabel, newLabel] = path.includes(' ') ? ['original', 'edited'] : []
     return createTwoFilesPatch(path, path, before, after, oldLabel, newLabel, {

@@ -247,7 +247,9 @@ function editSettings(
       )
     // etcd rejects a setting that is both a flag and a variable. The variable, which other machines
     // may share, stays if it has the right value.
-    const isVariableRight = existing.some((own) => own.form === 'variable' && own.value === value)
+    const isVariableRight = existing.some(
+      (own) => own.form === 'variable' && [value, wanted].includes(own.value ?? ''),
+    )
     const hasBoth = new Set(existing.map(({ form }) => form)).size > 1
     if (!hasBoth) return existing.map(rewrite)
     return existing.filter(({ form }) => (form === 'flag') === isVariableRight).map(remove)

@@ -141,5 +141,5 @@ function findDisplacedMembers(before: RunFacts, after: RunFacts): readonly strin
 function formatVerification({ scenario }: Simulation, displaced: readonly string[]): string {
   const result = `The edit is verified on etcd ${formatNameList(listReleases(scenario))}: read again and started with empty data directories, the patched text gives a healthy cluster.`
   if (displaced.length === 0) return result
-  return `${result} On ${formatNameList(displaced)}, etcd has never served a client but has stored the old settings, so move the data directory aside first.`
+  return `${result} In the simulation, etcd on ${formatNameList(displaced)} stored the old settings but never served a client. Only if yours did the same, move the data directory aside first.`
 }

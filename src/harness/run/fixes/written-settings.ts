@@ -25,7 +25,7 @@ export interface WrittenSetting extends Span {
   readonly form: 'flag' | 'variable' | 'key'
   readonly head: string
   readonly separator: string
-  /** The quote character around the value, or empty. */
+  /** The quote around the value, with its backslash if it is escaped, or empty. */
   readonly quote: string
   /** With variables unexpanded. Undefined for a boolean flag without a value. */
   readonly value: string | undefined
@@ -37,14 +37,17 @@ export interface WrittenSetting extends Span {
  * to the value only between two URLs or `name=URL` entries, which is a common mistake.
  */
 const UNQUOTED = String.raw`(?:\$\{[^}\n]*\}|\[[\da-f:]+\]|,(?=[^\s"'-])|(?<=:\d+), +(?=(?:(?![A-Z_]+=)\w[\w.-]*=)?https?:)|[^\s"'\\,\]}])+`
-const VALUE = String.raw`(?:(?<quote>["'])(?<quoted>[^"'\n]*)\k<quote>|(?<unquoted>${UNQUOTED}))`
+const VALUE = String.raw`(?:(?<quote>\\?["'])(?<quoted>[^"'\n]*)\k<quote>|(?<unquoted>${UNQUOTED}))`
 const OPEN = `(?<open>["']|)`
 const CLOSE = String.raw`\k<open>`
 const FLAG = String.raw`(?<name>[a-z][\w-]*)`
 /** ETCD_OPTS and ETCD_ARGS hold flags, which are found on their own. */
 const VARIABLE = String.raw`(?<name>ETCD_(?!OPTS\b|ARGS\b)\w+)`
-/** Between two arguments, on one line or as items of a YAML or JSON list. */
-const NEXT_ARGUMENT = String.raw`(?: +|, *|,?\n\s*(?:- +|(?=["'])))(?!["']?-)`
+/**
+ * Between a flag and its value, on one line or as items of a YAML or JSON list. A quoted command,
+ * as after `sh -c`, is not a value, because it has flags of its own.
+ */
+const NEXT_ARGUMENT = String.raw`(?: +|, *|,?\n\s*(?:- +|(?=["'])))(?!["']?-|["'][^"'\n]* -)`
 
 const spelling = (form: WrittenSetting['form'], pattern: string) => ({
   form,

@@ -67,7 +67,7 @@ function explainedBy(
 
 const autofix = (text: string, machine: string) => edit(text, { kind: 'autofix', machine })
 
-type Description = Pick<Finding, 'causeText' | 'fix' | 'fixParams'>
+type Description = Pick<Finding, 'causeText' | 'fix' | 'fixParams' | 'userDataLine'>
 
 /** Prefers the validator's message, because the parser's own line and message are often misleading. */
 function describeRejected(
@@ -82,6 +82,7 @@ function describeRejected(
       causeText: `The user-data of ${machine} is invalid, so none of it was applied and etcd was never started. Line ${line}: ${message}`,
       fix: autofix(hint, machine),
       fixParams: [code, line],
+      userDataLine: line,
     }
   }
   const location = event.line === 0 ? '' : `line ${event.line}: `
@@ -98,5 +99,6 @@ function describeIgnored(machine: string, event: ConfigWarning): Description {
     causeText: `Part of the user-data of ${machine} was ignored. Line ${event.line}: ${message}`,
     fix: autofix(hint, machine),
     fixParams: [event.code, event.line, JSON.stringify(event.data)],
+    userDataLine: event.line,
   }
 }

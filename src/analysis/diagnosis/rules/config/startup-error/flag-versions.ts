@@ -1,4 +1,5 @@
 import { capabilitiesOf } from '../../../../../base/version.ts'
+import type { EtcdFlags } from '../../../facts/flags.ts'
 import { hasServed, versionOn } from '../../../facts/members.ts'
 import { configuredValue, type ErrorExplanation, type FailedStart } from './flag-fixes.ts'
 
@@ -13,27 +14,24 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
   const versions = facts.versionsWithFlag(flag)
   const causeText = `etcd on ${machine} was started with --${flag}, which is valid in etcd ${versions.join(', ')}, but not in ${release}.`
   const common = { name: 'flag-of-another-version', causeText, flag, fixParams: [flag] }
-  const exists = (name: string) => facts.versionsWithFlag(name).includes(version)
   const value = configuredValue(failure, flag) || 'true'
 
-  const gate = facts.gateOfFlag(flag)
-  if (gate !== undefined && exists('feature-gates')) {
-    const setting = `${gate}=${value}`
-    const gates = [configuredValue(failure, 'feature-gates'), setting].filter((own) => own !== '')
+  const successor = findSuccessor(failure, flag)
+  if (successor !== undefined) {
+    // etcd reports only the first flag that it lacks.
+    const others = (failure.startAction?.args ?? []).flatMap((arg) => {
+      const other = /^--?([a-z][\w-]*)/.exec(arg)?.[1] ?? flag
+      return other === flag ? [] : (findSuccessor(failure, other) ?? [])
+    })
+    const fixText =
+      successor.flag === 'feature-gates'
+        ? `Replace the flag with its successor, --feature-gates=${successor.value}`
+        : `Use --${successor.flag}, which is its name in etcd ${version}`
+    const more = others.map((other) => `--${other.replaces} with --${other.flag}=${other.value}`)
     return {
       ...common,
-      fixText: `Replace the flag with its successor, --feature-gates=${setting}.`,
-      flags: { [flag]: null, 'feature-gates': gates.join(',') },
-    }
-  }
-  const renamed = flag.startsWith('experimental-')
-    ? flag.replace('experimental-', '')
-    : `experimental-${flag}`
-  if (exists(renamed)) {
-    return {
-      ...common,
-      fixText: `Use --${renamed}, which is its name in etcd ${version}.`,
-      flags: { [flag]: null, [renamed]: value },
+      fixText: `${fixText}${more.length === 0 ? '' : `, and replace ${more.join(', ')}`}.`,
+      flags: toFlags(failure, [successor, ...others]),
     }
   }
   // A member that has served the v2 API may hold v2 keys, whether or not the scenario wrote any.
@@ -57,4 +55,37 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
     fixText: 'Remove the flag and do without what it configures, or run a version that has it.',
     flags: { [flag]: null },
   }
+}
+
+/** The setting that takes the place of a flag in the version that ran. */
+interface Successor {
+  readonly replaces: string
+  readonly flag: string
+  readonly value: string
+}
+
+/** Returns undefined if the version that ran has the flag, or has nothing in its place. */
+function findSuccessor(failure: FailedStart, replaces: string): Successor | undefined {
+  const { facts, machine } = failure
+  const exists = (name: string) => facts.versionsWithFlag(name).includes(versionOn(facts, machine))
+  if (exists(replaces)) return undefined
+  const value = configuredValue(failure, replaces) || 'true'
+  const gate = facts.gateOfFlag(replaces)
+  if (gate !== undefined && exists('feature-gates'))
+    return { replaces, flag: 'feature-gates', value: `${gate}=${value}` }
+  const flag = replaces.startsWith('experimental-')
+    ? replaces.replace('experimental-', '')
+    : `experimental-${replaces}`
+  return exists(flag) ? { replaces, flag, value } : undefined
+}
+
+/** Returns the changes that put the successors in place. Feature gates are added to the existing ones. */
+function toFlags(failure: FailedStart, successors: readonly Successor[]): EtcdFlags {
+  const flags: Record<string, string | null> = {}
+  for (const { replaces, flag, value } of successors) {
+    const gates = flag === 'feature-gates' ? (flags[flag] ?? configuredValue(failure, flag)) : ''
+    flags[replaces] = null
+    flags[flag] = gates === '' ? value : `${gates},${value}`
+  }
+  return flags
 }

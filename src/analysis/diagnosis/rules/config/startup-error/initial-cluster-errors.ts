@@ -96,7 +96,10 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           fixText: `Swap the two URLs${hasSpaces ? ' and remove the spaces' : ''}, unless this machine is meant to be ${other}, in which case its --name is wrong.`,
         }
       }
-      if (listed === advertised.replace('http:', 'https:')) {
+      const hasPeerTls =
+        configuredValue(failure, 'peer-cert-file') !== '' ||
+        configuredValue(failure, 'peer-auto-tls') === 'true'
+      if (listed === advertised.replace('http:', 'https:') && !hasPeerTls) {
         return {
           name: 'peer-url-mismatch',
           causeText: `--initial-cluster lists ${machine} with https://, but it advertises ${advertised}. Without certificates, it serves plain HTTP.`,

@@ -99,7 +99,9 @@ const PATTERNS: readonly ErrorPattern[] = [
         .filter((own) => own !== flag && argumentValue({ env, args }, own) !== undefined)
       const flags = [flag, ...others].map((own) => [own, configuredValue(failure, own)] as const)
       const more =
-        others.length === 0 ? '' : ` So are ${formatNameList(others.map((own) => `--${own}`))}.`
+        others.length === 0
+          ? ''
+          : ` The same conflict exists for ${formatNameList(others.map((own) => `--${own}`))}.`
       return {
         name: 'flag-env-conflict',
         causeText: `The flag --${flag} and the environment variable ${variable} are both set on ${failure.machine}, which etcd rejects since 3.4.${more}`,
