@@ -12,7 +12,7 @@
 // limit of the verdict (`limits.ts`). Both are reported.
 
 import type { ConfigChange } from '../../analysis/diagnosis/fixes/fix.ts'
-import { SimError } from '../../base/errors.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
 import { mayHaveSecret, redactText } from '../../base/text/redact.ts'
 import { issueAt, type SourceText } from '../../base/text/source.ts'
 
@@ -142,7 +142,11 @@ export function throwNotUnderstood(
   hint: string,
 ): never {
   const issue = { code: 'DEPLOYMENT_NOT_UNDERSTOOD', message: redactText(message), hint }
-  const { excerpt, ...withoutExcerpt } = issueAt(source, { line, column: 1 }, issue)
-  const isQuoted = excerpt !== undefined && !mayHaveSecret(source.text)
-  throw new SimError([isQuoted ? { ...withoutExcerpt, excerpt } : withoutExcerpt])
+  throw new SimError([redactIssue(issueAt(source, { line, column: 1 }, issue), source)])
+}
+
+/** Removes passwords from an issue's message, and its excerpt if the file may have any. */
+export function redactIssue(issue: Issue, { text }: SourceText): Issue {
+  const { excerpt: _, ...withoutExcerpt } = issue
+  return mayHaveSecret(text) ? { ...withoutExcerpt, message: redactText(issue.message) } : issue
 }

@@ -2,6 +2,7 @@ import { type Diagnosis, toDiagnosis } from '../../analysis/diagnosis/diagnosis.
 import { flagOfVariable } from '../../analysis/diagnosis/facts/flags.ts'
 import { edit } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
+import { redactText } from '../../base/text/redact.ts'
 import { createSourceText, type SourceText } from '../../base/text/source.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { normalizeText } from '../run/fixes/diff.ts'
@@ -64,7 +65,14 @@ export function diagnoseScenario(
     limits: [],
     isHealthy: health.isHealthy,
     health: formatHealth(health),
-    findings: diagnoseAndVerify(simulation).map((diagnosis) => ({ ...diagnosis, at: null })),
+    findings: diagnoseAndVerify(simulation).map(({ name, cause, effects, fix }) => ({
+      name,
+      at: null,
+      // Unlike deployment files, a scenario is simulated with its passwords.
+      cause: redactText(cause),
+      effects: effects.map(redactText),
+      fix: fix && { ...fix, text: redactText(fix.text) },
+    })),
     checkRestarts: () => null,
   }
 }

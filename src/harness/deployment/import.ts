@@ -3,6 +3,7 @@ import type { SourceText } from '../../base/text/source.ts'
 import {
   type Deployment,
   type ImportOptions,
+  type Member,
   mergeDeployments,
   throwNotUnderstood,
 } from './deployment.ts'
@@ -13,6 +14,7 @@ import { findLine } from './importers/environment.ts'
 import { findBrokenCommands, importHostFiles } from './importers/host.ts'
 import { importKubernetes } from './importers/kubernetes.ts'
 import { importUserData } from './importers/user-data.ts'
+import { getSetting } from './settings.ts'
 
 /**
  * Imports the files of one cluster.
@@ -50,12 +52,31 @@ export function importDeployment(
       importUserData(source, sources.length === 1),
     ),
   ])
+  for (const member of deployment.members) rejectIpv6(member)
   if (deployment.members.length > 0) return deployment
   return throwIssue({
     code: 'DEPLOYMENT_NO_ETCD',
     message: `Nothing in ${sources.map(({ file }) => file).join(', ')} runs the etcd server.`,
     hint: 'Pass a file that has an etcd image or runs the etcd command.',
   })
+}
+
+/** Simulated machines have no IPv6 address, apart from the wildcard and loopback. */
+function rejectIpv6(member: Member): void {
+  for (const flag of [
+    'listen-peer-urls',
+    'listen-client-urls',
+    'initial-advertise-peer-urls',
+    'initial-cluster',
+  ]) {
+    const setting = getSetting(member, flag)
+    if (setting === undefined || !/\/\/\[(?!::1?\])[\da-f]*:/i.test(setting.text)) continue
+    throwNotUnderstood(
+      setting.at,
+      'IPv6 addresses are not simulated.',
+      'Replace them with IPv4 addresses or host names in a copy of the file.',
+    )
+  }
 }
 
 /** Helm, Jinja and ERB tags, and Terraform's `${var.name}`. Does not match Docker's `--format {{.ID}}`. */

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
-import { throwIssue } from '../../../base/errors.ts'
+import { SimError, throwIssue } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { mayHaveSecret } from '../../../base/text/redact.ts'
 import { formatCodeFrame, lineText, type SourceText } from '../../../base/text/source.ts'
@@ -10,6 +10,7 @@ import {
   formatPosition,
   type Limit,
   type Position,
+  redactIssue,
 } from '../../../harness/deployment/deployment.ts'
 import {
   type DeploymentReport,
@@ -82,7 +83,7 @@ async function createReport(
   const [first = ''] = paths
   if (paths.length === 1 && isScenario(first, inputs[0])) {
     if (etcdVersion !== undefined) throwVersionOfScenario(first)
-    const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(first))
+    const { scenario, warnings } = await loadWithoutSecrets(first, inputs[0])
     return diagnoseScenario(
       scenario,
       [...warnings, ...findAssumptions(first, scenario)].map(({ message }) => message),
@@ -100,6 +101,16 @@ async function createReport(
     (file) => `${file} is not part of the deployment; its format is not recognized.`,
   )
   return { ...report, assumptions: [...notes, ...report.assumptions] }
+}
+
+/** Loads a scenario. Its errors do not quote a file that may have a password. */
+async function loadWithoutSecrets(path: string, input: SourceText | undefined) {
+  try {
+    return await loadResolvedFile(resolveScenarioFile(path))
+  } catch (thrown) {
+    if (!(thrown instanceof SimError) || input === undefined) throw thrown
+    throw new SimError(thrown.issues.map((issue) => redactIssue(issue, input)))
+  }
 }
 
 function isScenario(path: string, input: SourceText | undefined): boolean {

@@ -15,7 +15,12 @@ import {
   throwNotUnderstood,
   type Word,
 } from '../deployment.ts'
-import { createCommandLimit, createLimit, createRestartLimit } from '../limits.ts'
+import {
+  createCommandLimit,
+  createLimit,
+  createRestartLimit,
+  createVariablesLimit,
+} from '../limits.ts'
 import { findConfigPath, getSetting, listInitialCluster, listUrls } from '../settings.ts'
 import { baseName, readLaunch, runsEtcd } from './command.ts'
 import { findLine, readVariables } from './environment.ts'
@@ -138,7 +143,7 @@ const UNKNOWN_HOSTNAME = 'unknown-hostname'
 
 function importUnit(sources: UnitFiles, findFiles: FindFiles): Deployment {
   const build = (hostname: string) => buildUnitMembers(sources, findFiles, hostname)
-  const { members, assumptions } = build(UNKNOWN_HOSTNAME)
+  const { members, assumptions, absentFile } = build(UNKNOWN_HOSTNAME)
   const named = members.map((member, index): Partial<Deployment> => {
     if (getSetting(member, 'name')?.text !== UNKNOWN_HOSTNAME) return { members: [member] }
     const urls = listUrls(member, 'initial-advertise-peer-urls')
@@ -150,7 +155,14 @@ function importUnit(sources: UnitFiles, findFiles: FindFiles): Deployment {
     }
   })
   const limits = members.length === 0 ? [] : sources.flatMap(findUnitLimits)
-  return mergeDeployments([{ assumptions, limits }, ...named])
+  const hook = limits.find(
+    ({ subject, affectsRestarts }) => subject === 'ExecStartPre=' && affectsRestarts,
+  )
+  const generated =
+    hook === undefined || absentFile === undefined
+      ? []
+      : [createVariablesLimit(hook.at, `the variables that may be written to ${absentFile}`)]
+  return mergeDeployments([{ assumptions, limits: [...limits, ...generated] }, ...named])
 }
 
 /** A setting of a unit, in a unit file, in YAML or in a JSON string. */
@@ -246,10 +258,12 @@ function buildUnitMembers(sources: UnitFiles, findFiles: FindFiles, hostname: st
   const ignored = unit.warnings.map(
     (warning) => `systemd ignores a line of ${first.file}: ${warning.replace(/^\S+ /, '')}`,
   )
+  const absentFile = missing?.slice(1)
   return {
     members,
+    absentFile,
     assumptions: [
-      ...(missing === undefined ? [] : [`${missing.slice(1)} does not exist.`]),
+      ...(absentFile === undefined ? [] : [`${absentFile} does not exist.`]),
       ...ignored,
     ],
   }

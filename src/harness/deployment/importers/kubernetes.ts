@@ -66,8 +66,9 @@ export function importKubernetes(sources: readonly SourceText[]): Deployment {
     const container = pod
       .get('spec', 'containers')
       .items.find((candidate) => runsEtcd(readCommand(candidate), candidate.get('image').word.text))
-    const namespace = object.get('metadata', 'namespace').text ?? 'default'
-    return container === undefined ? [] : { objects, object, pod, container, namespace }
+    if (container === undefined) return []
+    const namespace = findNamespace(object, container)
+    return { objects, object, pod, container, namespace }
   })
   return mergeDeployments([
     ...workloads.map((workload, number) => importWorkload({ ...workload, number })),
@@ -414,6 +415,23 @@ function listServices({ objects, pod }: Workload): readonly Field[] {
   })
 }
 
+/**
+ * Returns the namespace of a workload. A manifest without one can be applied to any, so the namespace
+ * on which its URLs agree is assumed, or else the default.
+ */
+function findNamespace(object: Field, container: Field): string {
+  const service = object.get('spec', 'serviceName').text
+  const values = container.get('env').items.map((entry) => entry.get('value').text ?? '')
+  const hosts = [...readCommand(container).map(({ text }) => text), ...values].flatMap((text) => [
+    ...text.matchAll(/\/\/[^.,:\s]+\.([^.,:\s]+)\.([a-z0-9-]+)(?=\.svc\b|:\d)/g),
+  ])
+  const [namespace, ...others] = new Set(
+    hosts.flatMap(([, own, label]) => (own === service && label !== 'svc' ? [label] : [])),
+  )
+  const agreed = others.length === 0 ? namespace : undefined
+  return object.get('metadata', 'namespace').text ?? agreed ?? 'default'
+}
+
 const DEFAULT_CLUSTER_DOMAIN = 'cluster.local'
 
 /** Returns the DNS domain on which the URLs agree, or else the default. No manifest declares the domain. */
@@ -450,7 +468,7 @@ function findHostnames(workload: Workload, name: string, index: number, domain: 
         ? [`The headless Service ${governing} exists, with publishNotReadyAddresses.`]
         : []),
       ...(names.length > 0 && !object.get('metadata', 'namespace').exists
-        ? ['The namespace is "default".']
+        ? [`The namespace is "${namespace}".`]
         : []),
       ...(domain === DEFAULT_CLUSTER_DOMAIN
         ? []

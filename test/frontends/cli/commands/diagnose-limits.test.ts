@@ -67,6 +67,10 @@ describe('restarts are not checked with', () => {
 describe('a working deployment survives a restart with', () => {
   test.each([
     ['an annotation in a variable', fixture('statefulset-annotation.yaml')],
+    [
+      'a namespace that only the URLs name',
+      fixture('statefulset-annotation.yaml').replaceAll('.$(SERVICE):', '.kv.infra.svc:'),
+    ],
     ['a relative data directory', fixture('compose-relative-data-dir.yml')],
     ['the default data directory', compose(IMAGE, 'volumes: ["data:/var/lib/etcd"]')],
     ['a working directory', compose('image: etcd', 'working_dir: /w', 'volumes: ["data:/w"]')],
@@ -118,6 +122,16 @@ describe('exits with 2 for', () => {
         'command: etcd --name a --initial-advertise-peer-urls http://kv:2380 --initial-cluster a=http://kv:2380,b=http://peer:2380',
       ),
       '"links"',
+    ],
+    ['an IPv6 address', 'ETCD_LISTEN_PEER_URLS=http://[fd00::1]:2380\n', 'IPv6'],
+    [
+      'a setting that a hook may write to an optional file',
+      unit(
+        'ExecStartPre=/opt/env.sh',
+        'EnvironmentFile=-/run/env',
+        'ExecStart=/usr/bin/etcd --listen-client-urls=http://0.0.0.0:2379',
+      ),
+      'written to /run/env',
     ],
     ['a Quadlet file', '[Container]\nImage=quay.io/coreos/etcd\n[Service]\n', 'Quadlet'],
     [
@@ -189,6 +203,8 @@ steps:
   - { at: 6s, do: { kill: m1 } }
 duration: 7s
 `,
+  'cluster: 1\nsteps: [{ at: 5s, typo: 1, do: { etcdctl: "--user root:hunter2 get a" } }]\nduration: 7s\n',
+  'cluster: { size: 1, flags: ["--listen-metrics-urls=tcp://bob:hunter2@a:1"] }\nduration: 7s\n',
 ])('prints no password (%#)', async (input) => {
   const { code, text } = await diagnose(input)
 
