@@ -34,9 +34,8 @@ try {
 const TYPESCRIPT_CONSUMER = `
 import fc from 'fast-check'
 import { type Run, runScenario, type Simulation } from 'etcdsim'
-import { faults } from 'etcdsim/fast-check'
 import { loadScenario } from 'etcdsim/node'
-import { seconds, simulate, type World } from 'etcdsim/testing'
+import { faults, seconds, simulate, type World } from 'etcdsim/testing'
 
 export const run: Run = runScenario(loadScenario('scenario.yaml'))
 export const property = fc.asyncProperty(faults(3), (faults) =>

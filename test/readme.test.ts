@@ -12,12 +12,7 @@ const all = readdirSync(GUIDE).sort().map(readGuidePage).join('\n')
 const snippets = [...all.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map((match) => match[1] ?? '')
 
 /** The `@example` blocks in the docstrings of the public API. */
-const examples = [
-  'index.ts',
-  'load-scenario.ts',
-  'frontends/testing/testing.ts',
-  'frontends/testing/fast-check.ts',
-]
+const examples = ['index.ts', 'load-scenario.ts', 'frontends/testing/testing.ts']
   .flatMap((list) => [
     list,
     ...[...readSource(list).matchAll(/^export .* from '.\/(.*)'$/gm)].map((m) =>
@@ -42,7 +37,6 @@ const withSource = (snippet: string): string =>
     .replaceAll("from 'etcdsim/node'", "from '../src/node.ts'")
     .replaceAll("from 'etcdsim'", "from '../src/index.ts'")
     .replaceAll("from 'etcdsim/testing'", "from '../src/frontends/testing/testing.ts'")
-    .replaceAll("from 'etcdsim/fast-check'", "from '../src/frontends/testing/fast-check.ts'")
     .replaceAll("'../src/election'", "'../docs/examples/leader-election/src/election.ts'")
     .replaceAll("'../src/tickets'", "'../docs/examples/distributed-lock/src/tickets.ts'")
 

@@ -2,7 +2,7 @@ import { build, type Metafile } from 'esbuild'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
 
 /**
- * Bundles the four library entry points, the CLI and its worker into `outdir`. Shared code goes into
+ * Bundles the three library entry points, the CLI and its worker into `outdir`. Shared code goes into
  * chunks, so that a command loads only what it uses. Dependencies stay external.
  */
 export async function bundlePackage(outdir: string): Promise<Metafile> {
@@ -12,7 +12,6 @@ export async function bundlePackage(outdir: string): Promise<Metafile> {
       index: 'src/index.ts',
       node: 'src/node.ts',
       testing: 'src/frontends/testing/testing.ts',
-      'fast-check': 'src/frontends/testing/fast-check.ts',
       etcdsim: 'src/frontends/cli/main.ts',
       worker: 'src/frontends/cli/worker.ts',
     },

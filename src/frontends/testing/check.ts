@@ -81,7 +81,7 @@ const MIN_FAULT_WINDOW_US = ms(100)
  *   in that world.
  * @example
  * ```ts
- * import { check } from 'etcdsim/fast-check'
+ * import { check } from 'etcdsim/testing'
  *
  * await check(3, { runs: 3 }, async (world) => {
  *   await world.runApp((machine) => world.v3(machine).put(machine, 'up').catch(() => undefined))

@@ -236,7 +236,7 @@ function validateFaultList(faults: readonly Fault[]): void {
   throwIssue({
     code: 'TESTING_BAD_FAULT',
     message: 'The faults option of simulate is not a list.',
-    hint: 'Pass a list of faults, or use check() from etcdsim/fast-check to generate them.',
+    hint: 'Pass a list of faults, or use check() from etcdsim/testing to generate them.',
   })
 }
 

@@ -19,9 +19,12 @@ export {
   type ScenarioEnumerationOptions,
 } from '../../harness/explore/enumerate-scenario.ts'
 export type { App, AppContext, AppOptions, RunAppOptions, Service, ServiceOptions } from './app.ts'
+export { type CheckOptions, type CheckResult, check } from './check.ts'
 export { type Coverage, coverage } from './coverage.ts'
 export { type Duration, days, hours, minutes, ms, seconds } from './duration.ts'
 export type { AppFaultAction, Fault, FaultAction, FaultTrigger } from './faults/fault.ts'
+export { type FaultOptions, faults } from './faults/generate.ts'
+export type { FaultKind } from './faults/kinds.ts'
 export type {
   EtcdctlResult,
   EtcdctlStep,
@@ -41,5 +44,4 @@ export {
   type V3Options,
   type WatchEvent,
 } from './v3.ts'
-export type { Workload, WorkloadRequest } from './workload.ts'
 export type { World } from './world.ts'

@@ -11,7 +11,6 @@ import { hasV3Api } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import {
   type App,
-  type AppContext,
   createService,
   RUN_APP_OPTIONS,
   type RunAppOptions,
@@ -37,7 +36,6 @@ import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
 import { currentProcess, outsideApps, type Runtime, throwOutsideApp } from './runtime/process.ts'
 import type { Scheduler } from './runtime/scheduler.ts'
 import { V3Client, type V3Options } from './v3.ts'
-import type { Workload } from './workload.ts'
 
 /** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
@@ -342,31 +340,6 @@ export class World {
       this.scheduler.fail(value)
       throw value
     }
-  }
-
-  /**
-   * Runs a workload from the host `operator`. Failed requests are ignored; use `linearizability` to
-   * check the responses.
-   */
-  runWorkload(workload: Workload, options: Pick<RunAppOptions, 'duration'> = {}): Promise<void> {
-    const clients = new Set(workload.map(({ client }) => client))
-    const runClient = async (client: number, { sleep, fetch }: AppContext): Promise<void> => {
-      const url = `${this.url(this.machines[client - 1] ?? `m${client}`)}/v2/keys`
-      for (const { after, method, key, body } of workload.filter(
-        (request) => request.client === client,
-      )) {
-        await sleep(after)
-        const form = body === '' ? {} : { body: new URLSearchParams(body) }
-        const signal = AbortSignal.timeout(10_000)
-        await fetch(`${url}${key}`, { method, ...form, signal })
-          .then((response) => response.text())
-          .catch(() => undefined)
-      }
-    }
-    const app: App = (_, client) => Promise.all([...clients].map((id) => runClient(id, client)))
-    // Each request takes at most 3 s of delay and 10 s of waiting.
-    const duration = toDuration(DEFAULT_TIMEOUT_US + workload.length * seconds(13))
-    return this.runApp(app, { duration, ...options, on: ['operator'] })
   }
 
   /**

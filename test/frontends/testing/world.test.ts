@@ -3,8 +3,7 @@ import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
 import { type Duration, toMicros } from '../../../src/frontends/testing/duration.ts'
-import { bootTimes, faults, v2Workload } from '../../../src/frontends/testing/fast-check.ts'
-import { coverage, type Fault, simulate } from '../../../src/frontends/testing/testing.ts'
+import { coverage, type Fault, faults, simulate } from '../../../src/frontends/testing/testing.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import { type Program, runScenario, type Scenario, scenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
@@ -237,22 +236,6 @@ describe('faults', () => {
         .some(({ action }) => action.kind === 'pause'),
     ).toBe(false)
   })
-})
-
-longTest('random v2 workloads are linearizable for any boot times and faults', async () => {
-  const property = fc.asyncProperty(
-    fc.nat(),
-    bootTimes(3),
-    faults(3),
-    v2Workload(),
-    (seed, bootTimes, faults, workload) =>
-      simulate(3, { seed, bootTimes, faults, etcdVersion: '3.4' }, async (world) => {
-        await world.runWorkload(workload)
-        expect(world.linearizability({ staleReads: true }).kind).toBe('linearizable')
-      }),
-  )
-
-  await fc.assert(property, { numRuns: 3 })
 })
 
 test('a crash of the leader hits the new leader, not a paused one that was deposed', async () => {

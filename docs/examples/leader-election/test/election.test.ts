@@ -1,4 +1,4 @@
-import { check } from 'etcdsim/fast-check'
+import { check } from 'etcdsim/testing'
 import { expect, test } from 'vitest'
 import { campaign, campaignWithoutDeadline } from '../src/election.ts'
 import { atMostOneLeader } from './property.ts'

@@ -76,8 +76,7 @@ interface Choice {
  * @example
  * ```ts
  * import fc from 'fast-check'
- * import { faults } from 'etcdsim/fast-check'
- * import { simulate } from 'etcdsim/testing'
+ * import { faults, simulate } from 'etcdsim/testing'
  *
  * await fc.assert(
  *   fc.asyncProperty(faults(3, { keepQuorum: true }), fc.nat(), (faults, seed) =>
