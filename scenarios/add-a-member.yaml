@@ -21,11 +21,11 @@ machines:
         - --listen-client-urls=http://10.10.10.4:2379
         - --advertise-client-urls=http://10.10.10.4:2379
 steps:
-  - { at: 12s, do: { etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1, from: operator } }, as: add }
-  - { at: 20s, do: { crash: m3 } }
-  - { at: 21s, do: { etcdctl: { run: put /colour green, to: m1, from: operator } }, as: three-of-four }
-  - { at: 22s, do: { crash: m4 } }
-  - { at: 23s, do: { etcdctl: { run: put /colour red, to: m1, from: operator } }, as: two-of-four }
+  - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1, from: operator }, as: add }
+  - { at: 20s, crash: m3 }
+  - { at: 21s, etcdctl: { run: put /colour green, to: m1, from: operator }, as: three-of-four }
+  - { at: 22s, crash: m4 }
+  - { at: 23s, etcdctl: { run: put /colour red, to: m1, from: operator }, as: two-of-four }
 expect:
   - { at: 11s, leader: m1, members: [m1, m2, m3] }
   - { at: 13s, response: add, output: { contains: added to cluster } }

@@ -12,70 +12,66 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", ETCD_QUOTA_BACKEND_BYTES: "40000" }
-        args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", ETCD_QUOTA_BACKEND_BYTES: "40000" }
+      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+    start:
+      machine: m3
+      env: *cluster
+      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - at: 15s
-    do: &write
-      etcdctl:
-        run: put /status
-        from: app
-        to: m1
-        input: >-
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
-          all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+    etcdctl: &write
+      run: put /status
+      from: app
+      to: m1
+      input: >-
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
+        all is well, all is well, all is well, all is well, all is well, all is well, all is well, all is well,
     as: status-1
-  - { at: 15.5s, do: *write, as: status-2 }
-  - { at: 16s, do: *write, as: status-3 }
-  - { at: 16.5s, do: *write, as: status-4 }
-  - { at: 17s, do: *write, as: status-5 }
-  - { at: 17.5s, do: *write, as: status-6 }
-  - { at: 18s, do: *write, as: status-7 }
-  - { at: 18.5s, do: *write, as: status-8 }
-  - { at: 19s, do: *write, as: status-9 }
-  - { at: 19.5s, do: *write, as: status-10, allow-failure: true }
-  - { at: 20s, do: *write, as: status-11 }
+  - { at: 15.5s, etcdctl: *write, as: status-2 }
+  - { at: 16s, etcdctl: *write, as: status-3 }
+  - { at: 16.5s, etcdctl: *write, as: status-4 }
+  - { at: 17s, etcdctl: *write, as: status-5 }
+  - { at: 17.5s, etcdctl: *write, as: status-6 }
+  - { at: 18s, etcdctl: *write, as: status-7 }
+  - { at: 18.5s, etcdctl: *write, as: status-8 }
+  - { at: 19s, etcdctl: *write, as: status-9 }
+  - { at: 19.5s, etcdctl: *write, as: status-10, allow-failure: true }
+  - { at: 20s, etcdctl: *write, as: status-11 }
 
-  - { at: 24s, do: { etcdctl: { run: put /other 1, from: app, to: m2 } }, as: other }
-  - { at: 25s, do: { etcdctl: { run: get /other, from: app, to: m2 } }, as: read }
-  - { at: 27s, do: { etcdctl: { run: del /status, from: app, to: m1 } }, as: delete }
-  - { at: 28s, do: { etcdctl: { run: put /other 1, from: app, to: m1 } }, as: no-help }
-  - { at: 31s, do: { etcdctl: { run: compaction 11, from: app, to: m1 } }, as: compact }
-  - { at: 32s, do: { etcdctl: { run: defrag --cluster, from: app, to: m1 } }, as: defrag }
-  - { at: 33s, do: { etcdctl: { run: alarm disarm, from: app, to: m1 } }, as: disarm }
-  - { at: 34s, do: { etcdctl: { run: put /other 1, from: app, to: m1 } }, as: works }
+  - { at: 24s, etcdctl: { run: put /other 1, from: app, to: m2 }, as: other }
+  - { at: 25s, etcdctl: { run: get /other, from: app, to: m2 }, as: read }
+  - { at: 27s, etcdctl: { run: del /status, from: app, to: m1 }, as: delete }
+  - { at: 28s, etcdctl: { run: put /other 1, from: app, to: m1 }, as: no-help }
+  - { at: 31s, etcdctl: { run: compaction 11, from: app, to: m1 }, as: compact }
+  - { at: 32s, etcdctl: { run: defrag --cluster, from: app, to: m1 }, as: defrag }
+  - { at: 33s, etcdctl: { run: alarm disarm, from: app, to: m1 }, as: disarm }
+  - { at: 34s, etcdctl: { run: put /other 1, from: app, to: m1 }, as: works }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: status-1, exit-code: 0 }

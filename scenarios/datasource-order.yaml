@@ -19,7 +19,7 @@ machines:
       - { provider: file, user-data: user-data/new-cluster.cloud-config.yaml }
       - { provider: ec2 }
 steps:
-  - { at: 15s, do: { reboot: m3 } }
+  - { at: 15s, reboot: m3 }
 expect:
   - { by: 3s, leader: m1 }
   - { by: 7s, leader: m1, followers: [m2] }

@@ -10,7 +10,7 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 7d3m, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 7d3m30s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 60s, do: { crash: m1 } }
+  - { at: 60s, crash: m1 }
 expect:
   - { by: 3s, leader: m1 }
   - { at: 7d2m, registry: [], discovery-state: started }

@@ -10,8 +10,8 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/discovery-variable.butane.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/discovery-variable.butane.yaml }
 steps:
-  - { at: 15s, do: { etcdctl: { run: put orders 42, from: m1 } }, as: write }
-  - { at: 17s, do: { etcdctl: { run: get orders, from: m2 } }, as: read }
+  - { at: 15s, etcdctl: { run: put orders 42, from: m1 }, as: write }
+  - { at: 17s, etcdctl: { run: get orders, from: m2 }, as: read }
 expect:
   - { by: 10s, journal: '"environment-variable":"ETCD_DISCOVERY=', on: m1 }
   - { at: 14s, members: [m1], on: m1 }

@@ -13,11 +13,11 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 24s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 18s, do: { curl: { url: "http://10.10.10.1:4001/version", from: m2, timeout: 3s } }, as: client-port }
-  - { at: 18.5s, do: { curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s } }, as: peer-port }
-  - { at: 22s, do: { firewall: { to: m1, port: 7001, action: reject } } }
-  - { at: 40s, do: { firewall: { to: m1, port: 7001, action: accept } } }
-  - { at: 40s, do: { curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s } }, as: opened }
+  - { at: 18s, curl: { url: "http://10.10.10.1:4001/version", from: m2, timeout: 3s }, as: client-port }
+  - { at: 18.5s, curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s }, as: peer-port }
+  - { at: 22s, firewall: { to: m1, port: 7001, action: reject } }
+  - { at: 40s, firewall: { to: m1, port: 7001, action: accept } }
+  - { at: 40s, curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s }, as: opened }
 expect:
   - { by: 3s, leader: m1 }
   - { by: 18s, exit-code: 1, on: m2 }

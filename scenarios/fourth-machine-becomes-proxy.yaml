@@ -13,9 +13,9 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m4, private-ipv4: 10.10.10.4, boot-at: 20s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 15s, do: { crash: m3 } }
-  - { at: 30s, do: { put: { key: /message, value: hello, from: m4 } }, as: through-proxy }
-  - { at: 40s, do: { reboot: m4 } }
+  - { at: 15s, crash: m3 }
+  - { at: 30s, put: { key: /message, value: hello, from: m4 }, as: through-proxy }
+  - { at: 40s, reboot: m4 }
 expect:
   - { by: 15s, members: [m1, m2, m3], on: m1 }
   - { never: { event: { kind: raft.applied, machine: m3 } }, from: 15s }

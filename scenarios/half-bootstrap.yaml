@@ -9,8 +9,8 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 3s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 30s, do: { kill: m2 } }
-  - { at: 50s, do: { curl: { url: "http://10.10.10.1:2379/health", from: m1, timeout: 5s } }, as: health }
+  - { at: 30s, kill: m2 }
+  - { at: 50s, curl: { url: "http://10.10.10.1:2379/health", from: m1, timeout: 5s }, as: health }
 expect:
   - { at: 20s, registry: [m1, m2] }
   - { at: 20s, journal: '"found-peers":2,"needed-peers":1', on: m1 }

@@ -12,10 +12,10 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 8s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m4, private-ipv4: 10.10.10.4, boot-at: 30s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /before, value: "1", from: m1 } }, as: before }
-  - { at: 20s, do: { crash: m3 } }
-  - { at: 40s, do: { curl: { url: "https://discovery.etcd.io/506f6c1bc729377252232a0121247119", from: m2 } }, as: listing }
-  - { at: 45s, do: { put: { key: /after, value: "2", from: m4 } }, as: after }
+  - { at: 15s, put: { key: /before, value: "1", from: m1 }, as: before }
+  - { at: 20s, crash: m3 }
+  - { at: 40s, curl: { url: "https://discovery.etcd.io/506f6c1bc729377252232a0121247119", from: m2 }, as: listing }
+  - { at: 45s, put: { key: /after, value: "2", from: m4 }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 41s, response: listing, status: 200, body: { matches: '"http://10.10.10.3:7001","expiration":"[^"]+","ttl":6047' } }

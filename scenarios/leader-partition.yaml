@@ -8,12 +8,12 @@ fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 10s, do: { etcdctl: { run: put /colour green, from: operator, to: m1 } }, as: green }
-  - { at: 15s, do: { partition: [[m1], [m2, m3]] } }
-  - { at: 15.1s, do: { etcdctl: { run: put /colour red, from: operator, to: m1, timeout: 10s } }, as: red }
-  - { at: 20s, do: { etcdctl: { run: put /colour blue, from: operator, to: m2 } }, as: blue }
-  - { at: 25s, do: heal }
-  - { at: 35s, do: { etcdctl: { run: get /colour, from: operator, to: m1 } }, as: read }
+  - { at: 10s, etcdctl: { run: put /colour green, from: operator, to: m1 }, as: green }
+  - { at: 15s, partition: [[m1], [m2, m3]] }
+  - { at: 15.1s, etcdctl: { run: put /colour red, from: operator, to: m1, timeout: 10s }, as: red }
+  - { at: 20s, etcdctl: { run: put /colour blue, from: operator, to: m2 }, as: blue }
+  - { at: 25s, heal: true }
+  - { at: 35s, etcdctl: { run: get /colour, from: operator, to: m1 }, as: read }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { by: 16s, from: 15s, event: { kind: raft.appended, machine: m1 } }

@@ -13,30 +13,27 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-        args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
+      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 15s, do: { etcdctl: { run: lease grant 10, from: worker, to: m2 } }, as: lease }
-  - { at: 15.5s, do: { etcdctl: { run: put /job worker --lease=$lease, from: worker, to: m2 } }, as: take }
-  - { at: 16s, do: { etcdctl: { run: lease keep-alive $lease, from: worker, to: m2 } }, as: renew }
-  - { at: 17s, do: { etcdctl: { run: watch /job, from: other, to: m3 } }, as: wait }
-  - { at: 20s, do: { crash: worker } }
-  - { at: 26s, do: { crash: m1 } }
-  - { at: 32s, do: { etcdctl: { run: get /job, from: other, to: m3 } }, as: still }
+    start:
+      machine: m3
+      env: *cluster
+      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+  - { at: 15s, etcdctl: { run: lease grant 10, from: worker, to: m2 }, as: lease }
+  - { at: 15.5s, etcdctl: { run: put /job worker --lease=$lease, from: worker, to: m2 }, as: take }
+  - { at: 16s, etcdctl: { run: lease keep-alive $lease, from: worker, to: m2 }, as: renew }
+  - { at: 17s, etcdctl: { run: watch /job, from: other, to: m3 }, as: wait }
+  - { at: 20s, crash: worker }
+  - { at: 26s, crash: m1 }
+  - { at: 32s, etcdctl: { run: get /job, from: other, to: m3 }, as: still }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: take, exit-code: 0 }

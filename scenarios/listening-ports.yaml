@@ -9,13 +9,13 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/flatcar-document.butane.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/flatcar-document.butane.yaml }
 steps:
-  - { at: 10s, do: { curl: { url: "http://10.10.10.1:4001/version", from: m2 } }, as: legacy-client }
-  - { at: 11s, do: { curl: { url: "http://10.10.10.1:7001/version", from: m2 } }, as: legacy-peer }
-  - { at: 12s, do: { curl: { url: "http://127.0.0.1:2379/version", from: m1 } }, as: local-client }
-  - { at: 13s, do: { curl: { url: "http://127.0.0.1:2380/version", from: m1 } }, as: local-peer }
-  - { at: 14s, do: { firewall: { to: m1, port: 2380, action: drop } } }
-  - { at: 15s, do: { curl: { url: "http://10.10.10.1:2379/version", from: m2 } }, as: client-port }
-  - { at: 16s, do: { curl: { url: "http://10.10.10.1:2380/version", from: m2, timeout: 2s } }, as: peer-port }
+  - { at: 10s, curl: { url: "http://10.10.10.1:4001/version", from: m2 }, as: legacy-client }
+  - { at: 11s, curl: { url: "http://10.10.10.1:7001/version", from: m2 }, as: legacy-peer }
+  - { at: 12s, curl: { url: "http://127.0.0.1:2379/version", from: m1 }, as: local-client }
+  - { at: 13s, curl: { url: "http://127.0.0.1:2380/version", from: m1 }, as: local-peer }
+  - { at: 14s, firewall: { to: m1, port: 2380, action: drop } }
+  - { at: 15s, curl: { url: "http://10.10.10.1:2379/version", from: m2 }, as: client-port }
+  - { at: 16s, curl: { url: "http://10.10.10.1:2380/version", from: m2, timeout: 2s }, as: peer-port }
 expect:
   - { at: 11s, response: legacy-client, status: 200 }
   - { at: 12s, response: legacy-peer, failure: refused }

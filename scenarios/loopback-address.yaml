@@ -9,8 +9,8 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/loopback-address.cloud-config.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/loopback-address.cloud-config.yaml }
 steps:
-  - { at: 20s, do: { curl: { url: "http://127.0.0.1:7001/version", from: m1, timeout: 3s } }, as: on-m1 }
-  - { at: 21s, do: { curl: { url: "http://127.0.0.1:7001/version", from: m2, timeout: 3s } }, as: on-m2 }
+  - { at: 20s, curl: { url: "http://127.0.0.1:7001/version", from: m1, timeout: 3s }, as: on-m1 }
+  - { at: 21s, curl: { url: "http://127.0.0.1:7001/version", from: m2, timeout: 3s }, as: on-m2 }
 expect:
   - { by: 3s, leader: m1 }
   - { by: 15s, exit-code: 1, on: m2 }

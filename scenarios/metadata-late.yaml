@@ -17,7 +17,7 @@ machines:
     datasources:
       - { provider: ec2, user-data: user-data/new-cluster.cloud-config.yaml, available: 307s }
 steps:
-  - { at: 320s, do: { reboot: m3 } }
+  - { at: 320s, reboot: m3 }
 expect:
   - { by: 3s, leader: m1 }
   - { at: 28s, registry: [m1] }

@@ -10,9 +10,9 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/v3-discovery.butane.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 8s, user-data: user-data/v3-discovery.butane.yaml }
 steps:
-  - { at: 3s, do: { etcdctl: { run: put message early, from: m1, timeout: 1s } }, as: too-early }
-  - { at: 15s, do: { etcdctl: { run: put message hello, from: m1 } }, as: write }
-  - { at: 16s, do: { etcdctl: { run: get message --print-value-only, from: m3 } }, as: read }
+  - { at: 3s, etcdctl: { run: put message early, from: m1, timeout: 1s }, as: too-early }
+  - { at: 15s, etcdctl: { run: put message hello, from: m1 }, as: write }
+  - { at: 16s, etcdctl: { run: get message --print-value-only, from: m3 }, as: read }
 expect:
   - { at: 7s, registry: [m1, m2] }
   - { at: 7s, response: too-early, exit-code: 1 }

@@ -23,8 +23,8 @@ machines:
     boot-at: 8s
     user-data: user-data/new-cluster.cloud-config.yaml
 steps:
-  - { at: 15s, do: { put: { key: /message, value: hello, from: m2 } }, as: write }
-  - { at: 16s, do: { get: { key: /message, from: m3 } }, as: read }
+  - { at: 15s, put: { key: /message, value: hello, from: m2 }, as: write }
+  - { at: 16s, get: { key: /message, from: m3 }, as: read }
 expect:
   - { by: 3s, leader: m1, members: [m1] }
   - { by: 7s, leader: m1, followers: [m2] }

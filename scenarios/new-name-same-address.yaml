@@ -11,35 +11,32 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, machine-id: f7a93d1f0cd4d318c9ad0b624afb9cf9, bare: true }
 steps:
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env:
-          ETCD_NAME: c72c63ffce6680737ea2b670456aaacd
-          ETCD_ADDR: 10.10.10.3:4001
-          ETCD_PEER_ADDR: 10.10.10.3:7001
-          ETCD_DISCOVERY: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
-  - { at: 15s, do: { crash: { machine: m3, disk: wiped } } }
-  - { at: 16s, do: { boot: m3 } }
+    start:
+      machine: m3
+      env:
+        ETCD_NAME: c72c63ffce6680737ea2b670456aaacd
+        ETCD_ADDR: 10.10.10.3:4001
+        ETCD_PEER_ADDR: 10.10.10.3:7001
+        ETCD_DISCOVERY: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
+  - { at: 15s, crash: { machine: m3, disk: wiped } }
+  - { at: 16s, boot: m3 }
   - at: 17s
-    do:
-      start:
-        machine: m3
-        env:
-          ETCD_NAME: f7a93d1f0cd4d318c9ad0b624afb9cf9
-          ETCD_ADDR: 10.10.10.3:4001
-          ETCD_PEER_ADDR: 10.10.10.3:7001
-          ETCD_DISCOVERY: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
-  - { at: 35s, do: { curl: { url: "http://10.10.10.1:7001/v2/admin/machines/c72c63ffce6680737ea2b670456aaacd", method: DELETE, from: m1 } }, as: removal }
+    start:
+      machine: m3
+      env:
+        ETCD_NAME: f7a93d1f0cd4d318c9ad0b624afb9cf9
+        ETCD_ADDR: 10.10.10.3:4001
+        ETCD_PEER_ADDR: 10.10.10.3:7001
+        ETCD_DISCOVERY: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
+  - { at: 35s, curl: { url: "http://10.10.10.1:7001/v2/admin/machines/c72c63ffce6680737ea2b670456aaacd", method: DELETE, from: m1 }, as: removal }
   - at: 40s
-    do:
-      start:
-        machine: m3
-        env:
-          ETCD_NAME: f7a93d1f0cd4d318c9ad0b624afb9cf9
-          ETCD_ADDR: 10.10.10.3:4001
-          ETCD_PEER_ADDR: 10.10.10.3:7001
-          ETCD_DISCOVERY: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
+    start:
+      machine: m3
+      env:
+        ETCD_NAME: f7a93d1f0cd4d318c9ad0b624afb9cf9
+        ETCD_ADDR: 10.10.10.3:4001
+        ETCD_PEER_ADDR: 10.10.10.3:7001
+        ETCD_DISCOVERY: https://discovery.etcd.io/506f6c1bc729377252232a0121247119
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { by: 34s, exit-code: 1, on: m3 }

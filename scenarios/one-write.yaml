@@ -8,9 +8,9 @@ fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 10s, do: { etcdctl: { run: put /colour green, to: m1, from: operator } }, as: write }
-  - { at: 12s, do: { etcdctl: { run: put /colour blue, to: m2, from: operator } }, as: forwarded }
-  - { at: 13s, do: { etcdctl: { run: get /colour, to: m3, from: operator } }, as: read }
+  - { at: 10s, etcdctl: { run: put /colour green, to: m1, from: operator }, as: write }
+  - { at: 12s, etcdctl: { run: put /colour blue, to: m2, from: operator }, as: forwarded }
+  - { at: 13s, etcdctl: { run: get /colour, to: m3, from: operator }, as: read }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { at: 11s, response: write, output: OK }

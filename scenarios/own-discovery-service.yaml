@@ -10,7 +10,7 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 8s, user-data: user-data/own-discovery.cloud-config.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 18s, user-data: user-data/own-discovery.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { host: { host: discovery, state: silent } } }
+  - { at: 15s, host: { host: discovery, state: silent } }
 expect:
   - { by: 8s, leader: m1 }
   - { by: 7s, event: { kind: http.responded, machine: m1, from: discovery-3, status: 307 } }

@@ -8,9 +8,9 @@ fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: { size: 3, flags: [--pre-vote=false] }
 steps:
-  - { at: 10s, do: { partition: [[m1, m2], [m3]] } }
-  - { at: 14s, do: { etcdctl: { run: put /colour blue, to: m1, from: operator } }, as: write }
-  - { at: 20s, do: heal }
+  - { at: 10s, partition: [[m1, m2], [m3]] }
+  - { at: 14s, etcdctl: { run: put /colour blue, to: m1, from: operator }, as: write }
+  - { at: 20s, heal: true }
 expect:
   - { always: { leaders: [m1] }, from: 9s, until: 20s }
   - { at: 15s, response: write, output: OK }

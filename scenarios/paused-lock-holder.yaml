@@ -13,40 +13,37 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-        args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
+      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 15s, do: { etcdctl: { run: lock pen --ttl=5, from: A, to: m1 } }, as: a1 }
-  - { at: 16s, do: { etcdctl: { run: lock pen --ttl=5, from: B, to: m2 } }, as: b1 }
-  - { at: 20s, do: { pause: A }, duration: 10s }
-  - { at: 28s, do: { etcdctl: { run: put /report "by B", from: B, to: m2 } }, as: b-writes }
-  - { at: 30s, do: { etcdctl: { run: put /report "by A", from: A, to: m1 } }, as: a-writes }
-  - { at: 31s, do: { etcdctl: { run: get /report, from: B, to: m2 } }, as: lost }
-  - { at: 32s, do: { disconnect: b1 } }
-  - { at: 33s, do: { etcdctl: { run: lock pen --ttl=5, from: A, to: m1 } }, as: a2 }
-  - { at: 34s, do: { etcdctl: { run: lock pen --ttl=5, from: B, to: m2 } }, as: b2 }
-  - { at: 36s, do: { pause: A }, duration: 10s }
+    start:
+      machine: m3
+      env: *cluster
+      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+  - { at: 15s, etcdctl: { run: lock pen --ttl=5, from: A, to: m1 }, as: a1 }
+  - { at: 16s, etcdctl: { run: lock pen --ttl=5, from: B, to: m2 }, as: b1 }
+  - { at: 20s, pause: A, duration: 10s }
+  - { at: 28s, etcdctl: { run: put /report "by B", from: B, to: m2 }, as: b-writes }
+  - { at: 30s, etcdctl: { run: put /report "by A", from: A, to: m1 }, as: a-writes }
+  - { at: 31s, etcdctl: { run: get /report, from: B, to: m2 }, as: lost }
+  - { at: 32s, disconnect: b1 }
+  - { at: 33s, etcdctl: { run: lock pen --ttl=5, from: A, to: m1 }, as: a2 }
+  - { at: 34s, etcdctl: { run: lock pen --ttl=5, from: B, to: m2 }, as: b2 }
+  - { at: 36s, pause: A, duration: 10s }
   - at: 44s
-    do: { etcdctl: { run: txn, from: B, to: m2, input: "version(\"pen/$b2\") > \"0\"\n\nput /report \"by B again\"\n\n\n" } }
+    etcdctl: { run: txn, from: B, to: m2, input: "version(\"pen/$b2\") > \"0\"\n\nput /report \"by B again\"\n\n\n" }
     as: b-writes-again
   - at: 46s
-    do: { etcdctl: { run: txn, from: A, to: m1, input: "version(\"pen/$a2\") > \"0\"\n\nput /report \"by A again\"\n\n\n" } }
+    etcdctl: { run: txn, from: A, to: m1, input: "version(\"pen/$a2\") > \"0\"\n\nput /report \"by A again\"\n\n\n" }
     as: a-is-late
-  - { at: 48s, do: { etcdctl: { run: get /report, from: B, to: m2 } }, as: kept }
+  - { at: 48s, etcdctl: { run: get /report, from: B, to: m2 }, as: kept }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: a1, output: { contains: pen/ } }

@@ -13,26 +13,24 @@ machines:
   - { name: m4, private-ipv4: 10.10.10.4, bare: true }
 steps:
   - at: 10s
-    do:
-      start:
-        machine: m4
-        env: { ETCD_DISCOVERY: *token, ETCD_ENABLE_V2: "true" }
-        args: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 13s, do: { put: { key: /message, value: hello, from: m4 } }, as: through-proxy }
-  - { at: 15s, do: { member: { add: m4, from: m1 } }, as: add }
-  - { at: 16s, do: { kill: { machine: m4, signal: SIGTERM } } }
-  - { at: 17s, do: { wipe: m4 } }
+    start:
+      machine: m4
+      env: { ETCD_DISCOVERY: *token, ETCD_ENABLE_V2: "true" }
+      args: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
+  - { at: 13s, put: { key: /message, value: hello, from: m4 }, as: through-proxy }
+  - { at: 15s, member: { add: m4, from: m1 }, as: add }
+  - { at: 16s, kill: { machine: m4, signal: SIGTERM } }
+  - { at: 17s, wipe: m4 }
   - at: 18s
-    do:
-      start:
-        machine: m4
-        env:
-          ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
-          ETCD_INITIAL_CLUSTER_STATE: existing
-          ETCD_ENABLE_V2: "true"
-        args: *m4
-  - { at: 24s, do: { crash: m3 } }
-  - { at: 28s, do: { get: { key: /message, from: m4, quorum: true } }, as: as-member }
+    start:
+      machine: m4
+      env:
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
+        ETCD_INITIAL_CLUSTER_STATE: existing
+        ETCD_ENABLE_V2: "true"
+      args: *m4
+  - { at: 24s, crash: m3 }
+  - { at: 28s, get: { key: /message, from: m4, quorum: true }, as: as-member }
 expect:
   - { at: 14s, journal: falling back to proxy, on: m4 }
   - { at: 14s, response: through-proxy, status: 201 }

@@ -11,64 +11,59 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster
-          ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-          ETCD_ENABLE_V2: "true"
-        args: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+        ETCD_ENABLE_V2: "true"
+      args: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 4s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 8s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 10s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
-  - { at: 15s, do: { crash: { machine: m1, disk: wiped } } }
-  - { at: 15s, do: { crash: { machine: m2, disk: wiped } } }
-  - { at: 20s, do: { get: { key: /colour, from: m3 } }, as: stale }
-  - { at: 20s, do: { put: { key: /colour, value: red, from: m3, timeout: 10s } }, as: refused }
-  - { at: 30s, do: { kill: { machine: m3, signal: SIGTERM } } }
-  - { at: 32s, do: { start: { machine: m3, env: *cluster, args: *m3 } } }
-  - { at: 42s, do: { get: { key: /colour, from: m3 } }, as: unserved }
-  - { at: 50s, do: { kill: { machine: m3, signal: SIGTERM } } }
-  - { at: 52s, do: { start: { machine: m3, env: { ETCD_ENABLE_V2: "true", ETCD_FORCE_NEW_CLUSTER: "true" }, args: *m3 } } }
-  - { at: 55s, do: { get: { key: /colour, from: m3 } }, as: rescued }
-  - { at: 55s, do: { curl: { url: "http://10.10.10.3:2379/v2/members", from: m3 } }, as: alone }
+    start:
+      machine: m3
+      env: *cluster
+      args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+  - { at: 10s, put: { key: /colour, value: green, from: m1 }, as: before }
+  - { at: 15s, crash: { machine: m1, disk: wiped } }
+  - { at: 15s, crash: { machine: m2, disk: wiped } }
+  - { at: 20s, get: { key: /colour, from: m3 }, as: stale }
+  - { at: 20s, put: { key: /colour, value: red, from: m3, timeout: 10s }, as: refused }
+  - { at: 30s, kill: { machine: m3, signal: SIGTERM } }
+  - { at: 32s, start: { machine: m3, env: *cluster, args: *m3 } }
+  - { at: 42s, get: { key: /colour, from: m3 }, as: unserved }
+  - { at: 50s, kill: { machine: m3, signal: SIGTERM } }
+  - { at: 52s, start: { machine: m3, env: { ETCD_ENABLE_V2: "true", ETCD_FORCE_NEW_CLUSTER: "true" }, args: *m3 } }
+  - { at: 55s, get: { key: /colour, from: m3 }, as: rescued }
+  - { at: 55s, curl: { url: "http://10.10.10.3:2379/v2/members", from: m3 }, as: alone }
   # Restart without the flag: every start with it would remove the other members again.
-  - { at: 56s, do: { kill: { machine: m3, signal: SIGTERM } } }
-  - { at: 57s, do: { start: { machine: m3, env: *cluster, args: *m3 } } }
-  - { at: 65s, do: { member: { add: m1, from: m3 } }, as: add-m1 }
-  - { at: 66s, do: { put: { key: /colour, value: red, from: m3, timeout: 10s } }, as: one-of-two }
-  - { at: 75s, do: { boot: m1 } }
+  - { at: 56s, kill: { machine: m3, signal: SIGTERM } }
+  - { at: 57s, start: { machine: m3, env: *cluster, args: *m3 } }
+  - { at: 65s, member: { add: m1, from: m3 }, as: add-m1 }
+  - { at: 66s, put: { key: /colour, value: red, from: m3, timeout: 10s }, as: one-of-two }
+  - { at: 75s, boot: m1 }
   - at: 76s
-    do:
-      start:
-        machine: m1
-        env:
-          ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m3=http://10.10.10.3:2380
-          ETCD_INITIAL_CLUSTER_STATE: existing
-          ETCD_ENABLE_V2: "true"
-        args: *m1
-  - { at: 85s, do: { put: { key: /colour, value: blue, from: m3 } }, as: two-of-two }
-  - { at: 86s, do: { member: { add: m2, from: m3 } }, as: add-m2 }
-  - { at: 87s, do: { boot: m2 } }
+    start:
+      machine: m1
+      env:
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m3=http://10.10.10.3:2380
+        ETCD_INITIAL_CLUSTER_STATE: existing
+        ETCD_ENABLE_V2: "true"
+      args: *m1
+  - { at: 85s, put: { key: /colour, value: blue, from: m3 }, as: two-of-two }
+  - { at: 86s, member: { add: m2, from: m3 }, as: add-m2 }
+  - { at: 87s, boot: m2 }
   - at: 88s
-    do:
-      start:
-        machine: m2
-        env:
-          ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-          ETCD_INITIAL_CLUSTER_STATE: existing
-          ETCD_ENABLE_V2: "true"
-        args: *m2
+    start:
+      machine: m2
+      env:
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+        ETCD_INITIAL_CLUSTER_STATE: existing
+        ETCD_ENABLE_V2: "true"
+      args: *m2
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 21s, response: stale, status: 200, body: { contains: green } }

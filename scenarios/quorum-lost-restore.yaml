@@ -10,71 +10,64 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
   - at: 0s
-    do:
-      start:
-        machine: m1
-        args: &m1 [--name=m1, --initial-advertise-peer-urls=http://10.10.10.1:2380, --advertise-client-urls=http://10.10.10.1:2379]
-        env: &cluster
-          ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
-          ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
-          ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+    start:
+      machine: m1
+      args: &m1 [--name=m1, --initial-advertise-peer-urls=http://10.10.10.1:2380, --advertise-client-urls=http://10.10.10.1:2379]
+      env: &cluster
+        ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
+        ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
   - at: 0s
-    do:
-      start:
-        machine: m2
-        args: &m2 [--name=m2, --initial-advertise-peer-urls=http://10.10.10.2:2380, --advertise-client-urls=http://10.10.10.2:2379]
-        env: *cluster
+    start:
+      machine: m2
+      args: &m2 [--name=m2, --initial-advertise-peer-urls=http://10.10.10.2:2380, --advertise-client-urls=http://10.10.10.2:2379]
+      env: *cluster
   - at: 0s
-    do:
-      start:
-        machine: m3
-        args: &m3 [--name=m3, --initial-advertise-peer-urls=http://10.10.10.3:2380, --advertise-client-urls=http://10.10.10.3:2379]
-        env: *cluster
-  - { at: 5s, do: { etcdctl: { run: put colour green, from: m3 } } }
-  - { at: 6s, do: { etcdctl: { run: snapshot save backup.db, from: m3 } }, as: save }
-  - { at: 7s, do: { etcdctl: { run: put colour blue, from: m3 } } }
-  - { at: 10s, do: { crash: { machine: m1, disk: wiped } } }
-  - { at: 10s, do: { crash: { machine: m2, disk: wiped } } }
-  - { at: 15s, do: { etcdctl: { run: put colour red, from: m3 } }, as: refused }
-  - { at: 25s, do: { kill: m3 } }
-  - { at: 25s, do: { boot: [m1, m2] } }
+    start:
+      machine: m3
+      args: &m3 [--name=m3, --initial-advertise-peer-urls=http://10.10.10.3:2380, --advertise-client-urls=http://10.10.10.3:2379]
+      env: *cluster
+  - { at: 5s, etcdctl: { run: put colour green, from: m3 } }
+  - { at: 6s, etcdctl: { run: snapshot save backup.db, from: m3 }, as: save }
+  - { at: 7s, etcdctl: { run: put colour blue, from: m3 } }
+  - { at: 10s, crash: { machine: m1, disk: wiped } }
+  - { at: 10s, crash: { machine: m2, disk: wiped } }
+  - { at: 15s, etcdctl: { run: put colour red, from: m3 }, as: refused }
+  - { at: 25s, kill: m3 }
+  - { at: 25s, boot: [m1, m2] }
   - at: 30s
-    do:
-      etcdutl:
-        from: m1
-        run: >-
-          snapshot restore backup.db --bump-revision=1000000 --mark-compacted
-          --name=m1 --data-dir=restored --initial-advertise-peer-urls=http://10.10.10.1:2380
-          --initial-cluster-token=restored --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+    etcdutl:
+      from: m1
+      run: >-
+        snapshot restore backup.db --bump-revision=1000000 --mark-compacted
+        --name=m1 --data-dir=restored --initial-advertise-peer-urls=http://10.10.10.1:2380
+        --initial-cluster-token=restored --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
   - at: 30s
-    do:
-      etcdutl:
-        from: m2
-        run: >-
-          snapshot restore backup.db --bump-revision=1000000 --mark-compacted
-          --name=m2 --data-dir=restored --initial-advertise-peer-urls=http://10.10.10.2:2380
-          --initial-cluster-token=restored --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+    etcdutl:
+      from: m2
+      run: >-
+        snapshot restore backup.db --bump-revision=1000000 --mark-compacted
+        --name=m2 --data-dir=restored --initial-advertise-peer-urls=http://10.10.10.2:2380
+        --initial-cluster-token=restored --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
   - at: 30s
-    do:
-      etcdutl:
-        from: m3
-        run: >-
-          snapshot restore backup.db --bump-revision=1000000 --mark-compacted
-          --name=m3 --data-dir=restored --initial-advertise-peer-urls=http://10.10.10.3:2380
-          --initial-cluster-token=restored --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+    etcdutl:
+      from: m3
+      run: >-
+        snapshot restore backup.db --bump-revision=1000000 --mark-compacted
+        --name=m3 --data-dir=restored --initial-advertise-peer-urls=http://10.10.10.3:2380
+        --initial-cluster-token=restored --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
   - at: 35s
-    do:
-      start:
-        machine: m1
-        args: *m1
-        env: &restored
-          ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
-          ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
-          ETCD_DATA_DIR: restored
-  - { at: 35s, do: { start: { machine: m2, args: *m2, env: *restored } } }
-  - { at: 35s, do: { start: { machine: m3, args: *m3, env: *restored } } }
-  - { at: 40s, do: { etcdctl: { run: get colour --print-value-only, from: m1 } }, as: read }
-  - { at: 41s, do: { etcdctl: { run: get colour --rev=3, from: m1 } }, as: old-revision }
+    start:
+      machine: m1
+      args: *m1
+      env: &restored
+        ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
+        ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
+        ETCD_DATA_DIR: restored
+  - { at: 35s, start: { machine: m2, args: *m2, env: *restored } }
+  - { at: 35s, start: { machine: m3, args: *m3, env: *restored } }
+  - { at: 40s, etcdctl: { run: get colour --print-value-only, from: m1 }, as: read }
+  - { at: 41s, etcdctl: { run: get colour --rev=3, from: m1 }, as: old-revision }
 expect:
   - { at: 21s, response: refused, exit-code: 1 }
   - { at: 40s, members: [m1, m2, m3], on: m3 }

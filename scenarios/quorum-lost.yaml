@@ -8,15 +8,15 @@ fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 9s, do: { etcdctl: { run: lease grant 10, to: m1, from: operator } }, as: lease }
-  - { at: 10s, do: { etcdctl: { run: put /job mine --lease=$lease, to: m1, from: operator } } }
-  - { at: 12s, do: { crash: [m2, m3] } }
-  - { at: 12.1s, do: { etcdctl: { run: put /colour red, to: m1, from: operator } }, as: write }
-  - { at: 18s, do: { etcdctl: { run: get /job, to: m1, from: operator } }, as: read }
-  - { at: 25s, do: { etcdctl: { run: get /job --consistency=s, to: m1, from: operator } }, as: overdue }
-  - { at: 26s, do: { boot: m2 } }
-  - { at: 32s, do: { etcdctl: { run: get /colour, to: m2, from: operator } }, as: committed }
-  - { at: 33s, do: { etcdctl: { run: watch /job, to: m1, from: operator } }, as: watch }
+  - { at: 9s, etcdctl: { run: lease grant 10, to: m1, from: operator }, as: lease }
+  - { at: 10s, etcdctl: { run: put /job mine --lease=$lease, to: m1, from: operator } }
+  - { at: 12s, crash: [m2, m3] }
+  - { at: 12.1s, etcdctl: { run: put /colour red, to: m1, from: operator }, as: write }
+  - { at: 18s, etcdctl: { run: get /job, to: m1, from: operator }, as: read }
+  - { at: 25s, etcdctl: { run: get /job --consistency=s, to: m1, from: operator }, as: overdue }
+  - { at: 26s, boot: m2 }
+  - { at: 32s, etcdctl: { run: get /colour, to: m2, from: operator }, as: committed }
+  - { at: 33s, etcdctl: { run: watch /job, to: m1, from: operator }, as: watch }
 expect:
   - { at: 11s, leader: m1, followers: [m2, m3] }
   - { at: 15s, leader: none }

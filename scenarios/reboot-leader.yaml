@@ -8,9 +8,9 @@ fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 10s, do: { crash: m1 } }
-  - { at: 14s, do: { etcdctl: { run: put /colour blue, to: m2, from: operator } }, as: meanwhile }
-  - { at: 16s, do: { boot: m1 } }
+  - { at: 10s, crash: m1 }
+  - { at: 14s, etcdctl: { run: put /colour blue, to: m2, from: operator }, as: meanwhile }
+  - { at: 16s, boot: m1 }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { never: { event: { kind: raft.became-candidate } }, from: 5s, until: 10.8s }

@@ -12,47 +12,43 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster
-          ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-          ETCD_ENABLE_V2: "true"
-        args: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
+        ETCD_ENABLE_V2: "true"
+      args: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+    start:
+      machine: m3
+      env: *cluster
+      args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   # Too early: a member must have been connected to all its peers for five seconds.
-  - { at: 9s, do: { member: { add: m4, from: m1 } }, as: too-early }
-  - { at: 10s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
-  - { at: 15s, do: { crash: { machine: m3, disk: wiped } } }
-  - { at: 20s, do: { member: { add: m4, from: m1 } }, as: add-first }
-  - { at: 21s, do: { member: { remove: m2, from: m1 } }, as: remove-a-living-one }
-  - { at: 22s, do: { member: { remove: m3, from: m1 } }, as: remove-the-dead-one }
-  - { at: 23s, do: { curl: { url: "http://10.10.10.1:2379/v2/members/44a8986e023c60e5", from: m1, method: DELETE } }, as: remove-it-again }
+  - { at: 9s, member: { add: m4, from: m1 }, as: too-early }
+  - { at: 10s, put: { key: /colour, value: green, from: m1 }, as: before }
+  - { at: 15s, crash: { machine: m3, disk: wiped } }
+  - { at: 20s, member: { add: m4, from: m1 }, as: add-first }
+  - { at: 21s, member: { remove: m2, from: m1 }, as: remove-a-living-one }
+  - { at: 22s, member: { remove: m3, from: m1 }, as: remove-the-dead-one }
+  - { at: 23s, curl: { url: "http://10.10.10.1:2379/v2/members/44a8986e023c60e5", from: m1, method: DELETE }, as: remove-it-again }
   - at: 24s
-    do: &start-m4
-      start:
-        machine: m4
-        env:
-          ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m4=http://10.10.10.4:2380
-          ETCD_INITIAL_CLUSTER_STATE: existing
-          ETCD_ENABLE_V2: "true"
-        args: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 30s, do: { member: { add: m4, from: m1 } }, as: add }
-  - { at: 31s, do: { member: { add: m3, from: m1 } }, as: add-another }
-  - { at: 32s, do: *start-m4 }
-  - { at: 40s, do: { put: { key: /colour, value: blue, from: m4 } }, as: after }
-  - { at: 42s, do: { curl: { url: "http://10.10.10.4:2379/v2/members", from: m4 } }, as: list }
+    start: &start-m4
+      machine: m4
+      env:
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m4=http://10.10.10.4:2380
+        ETCD_INITIAL_CLUSTER_STATE: existing
+        ETCD_ENABLE_V2: "true"
+      args: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
+  - { at: 30s, member: { add: m4, from: m1 }, as: add }
+  - { at: 31s, member: { add: m3, from: m1 }, as: add-another }
+  - { at: 32s, start: *start-m4 }
+  - { at: 40s, put: { key: /colour, value: blue, from: m4 }, as: after }
+  - { at: 42s, curl: { url: "http://10.10.10.4:2379/v2/members", from: m4 }, as: list }
 expect:
   - { at: 8.9s, leader: m1, followers: [m2, m3] }
   - { at: 9.1s, response: too-early, status: 500, body: { contains: Internal Server Error } }

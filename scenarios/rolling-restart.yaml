@@ -8,15 +8,15 @@ fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 10s, do: { reboot: m3 } }
-  - { at: 10.5s, do: { etcdctl: { run: put /step 1, to: m1, from: operator } }, as: first }
-  - { at: 15s, do: { reboot: m2 } }
-  - { at: 15.5s, do: { etcdctl: { run: put /step 2, to: m1, from: operator } }, as: second }
-  - { at: 20s, do: { reboot: m1 } }
-  - { at: 20.5s, do: { etcdctl: { run: put /step 3, to: m2, from: operator } }, as: third }
-  - { at: 25s, do: { stop: [m1, m2] }, duration: 10s }
-  - { at: 28s, do: { etcdctl: { run: put /step 4, to: m3, from: operator } }, as: hasty }
-  - { at: 42s, do: { etcdctl: { run: put /step 5, to: m3, from: operator } }, as: after }
+  - { at: 10s, reboot: m3 }
+  - { at: 10.5s, etcdctl: { run: put /step 1, to: m1, from: operator }, as: first }
+  - { at: 15s, reboot: m2 }
+  - { at: 15.5s, etcdctl: { run: put /step 2, to: m1, from: operator }, as: second }
+  - { at: 20s, reboot: m1 }
+  - { at: 20.5s, etcdctl: { run: put /step 3, to: m2, from: operator }, as: third }
+  - { at: 25s, stop: [m1, m2], duration: 10s }
+  - { at: 28s, etcdctl: { run: put /step 4, to: m3, from: operator }, as: hasty }
+  - { at: 42s, etcdctl: { run: put /step 5, to: m3, from: operator }, as: after }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { at: 11s, response: first, output: OK }

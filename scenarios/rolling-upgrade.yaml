@@ -6,13 +6,13 @@ seed: "1"
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 8s, do: { etcdctl: put release old }, as: before }
-  - { at: 10s, do: { upgrade: { machine: m1, to: "3.6" } } }
-  - { at: 15s, do: { upgrade: { machine: m2, to: "3.6" } } }
-  - { at: 22s, do: { etcdctl: put release mixed }, as: mixed }
-  - { at: 25s, do: { upgrade: { machine: m3, to: "3.6" } } }
-  - { at: 35s, do: { etcdctl: get release --print-value-only }, as: after }
-  - { at: 38s, do: { upgrade: { machine: m3, to: "3.5" } } }
+  - { at: 8s, etcdctl: put release old, as: before }
+  - { at: 10s, upgrade: { machine: m1, to: "3.6" } }
+  - { at: 15s, upgrade: { machine: m2, to: "3.6" } }
+  - { at: 22s, etcdctl: put release mixed, as: mixed }
+  - { at: 25s, upgrade: { machine: m3, to: "3.6" } }
+  - { at: 35s, etcdctl: get release --print-value-only, as: after }
+  - { at: 38s, upgrade: { machine: m3, to: "3.5" } }
 expect:
   - { by: 14s, journal: '"local-server-version":"3.6.14"', on: m1 }
   - { by: 24s, response: mixed, output: OK }

@@ -10,8 +10,8 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 10s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 21s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 500ms, do: { discovery: hanging } }
-  - { at: 20s, do: { discovery: up } }
+  - { at: 500ms, discovery: hanging }
+  - { at: 20s, discovery: up }
 expect:
   - { by: 8s, on: m1, exit-code: 1 }
   - { at: 8s, journal: "failed to join discovery cluster (context deadline exceeded)", on: m1 }

@@ -12,10 +12,10 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m4, private-ipv4: 10.10.10.4, boot-at: 32s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /kept, value: "1", from: m1 } }, as: before }
-  - { at: 20s, do: { discovery: silent } }
-  - { at: 25s, do: { reboot: m3 } }
-  - { at: 30s, do: { get: { key: /kept, from: m3 } }, as: after }
+  - { at: 15s, put: { key: /kept, value: "1", from: m1 }, as: before }
+  - { at: 20s, discovery: silent }
+  - { at: 25s, reboot: m3 }
+  - { at: 30s, get: { key: /kept, from: m3 }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 28.8s, journal: "Discovery encountered an error: 501: All the given peers are not reachable", on: m3, source: etcd }

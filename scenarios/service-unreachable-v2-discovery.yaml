@@ -10,8 +10,8 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 500ms, do: { discovery: refusing } }
-  - { at: 40s, do: { discovery: up } }
+  - { at: 500ms, discovery: refusing }
+  - { at: 40s, discovery: up }
 expect:
   - { at: 35s, journal: '"reason":"cluster status check","backoff":"32s"', on: m1 }
   - { at: 35s, registry: [] }

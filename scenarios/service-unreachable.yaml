@@ -11,9 +11,9 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 25s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 0s, do: { discovery: silent } }
-  - { at: 10s, do: { discovery: refusing } }
-  - { at: 20s, do: { discovery: up } }
+  - { at: 0s, discovery: silent }
+  - { at: 10s, discovery: refusing }
+  - { at: 20s, discovery: up }
 expect:
   - { by: 4s, exit-code: 1, on: m1 }
   - { by: 4s, journal: "501: All the given peers are not reachable", on: m1, source: etcd }

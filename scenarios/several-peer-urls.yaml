@@ -10,9 +10,9 @@ machines:
   - { name: m2, region: here, private-ipv4: 10.10.10.2, public-ipv4: 203.0.113.2, boot-at: 1s, user-data: user-data/two-peer-urls.butane.yaml }
   - { name: m3, region: there, private-ipv4: 10.10.10.3, public-ipv4: 203.0.113.3, boot-at: 2s, user-data: user-data/two-peer-urls.butane.yaml }
 steps:
-  - { at: 20s, do: { curl: { url: "http://10.10.10.1:2380/version", from: m3, timeout: 2s } }, as: private }
-  - { at: 23s, do: { curl: { url: "http://203.0.113.1:2380/version", from: m3 } }, as: public }
-  - { at: 25s, do: { etcdctl: { run: put /message hello, from: m3 } }, as: write }
+  - { at: 20s, curl: { url: "http://10.10.10.1:2380/version", from: m3, timeout: 2s }, as: private }
+  - { at: 23s, curl: { url: "http://203.0.113.1:2380/version", from: m3 }, as: public }
+  - { at: 25s, etcdctl: { run: put /message hello, from: m3 }, as: write }
 expect:
   - { at: 23s, response: private, failure: dial-timeout }
   - { at: 24s, response: public, status: 200 }

@@ -6,12 +6,12 @@ seed: "1"
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 8s, do: { etcdctl: put orders 42 }, as: before }
-  - { at: 10s, do: { upgrade: { machine: m3, to: "3.6" } } }
-  - { at: 16s, do: { etcdctl: put orders 43 --command-timeout=2s }, as: during }
-  - { at: 19s, do: { upgrade: { machine: m1, to: "3.6" } } }
-  - { at: 20s, do: { upgrade: { machine: m2, to: "3.6" } } }
-  - { at: 35s, do: { etcdctl: get orders --print-value-only }, as: after }
+  - { at: 8s, etcdctl: put orders 42, as: before }
+  - { at: 10s, upgrade: { machine: m3, to: "3.6" } }
+  - { at: 16s, etcdctl: put orders 43 --command-timeout=2s, as: during }
+  - { at: 19s, upgrade: { machine: m1, to: "3.6" } }
+  - { at: 20s, upgrade: { machine: m2, to: "3.6" } }
+  - { at: 35s, etcdctl: get orders --print-value-only, as: after }
 expect:
   - { by: 16s, event: { kind: etcd.version-refused, reason: unknown-request } }
   - { by: 19s, response: during, exit-code: 1 }

@@ -12,15 +12,15 @@ machines:
   - { name: m4, private-ipv4: 10.10.10.4, boot-at: 30s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m5, private-ipv4: 10.10.10.5, boot-at: 33s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 20s, do: { partition: [[m1, m2, m3], [m4, m5]] } }
-  - { at: 59s, do: { stop: m5 } }
-  - { at: 60s, do: { bug: assume-dead-means-new } }
-  - { at: 110s, do: { boot: m5 } }
-  - { at: 120s, do: { put: { key: /owner, value: old, from: m1 } }, as: old }
-  - { at: 120s, do: { put: { key: /owner, value: new, from: m5, redirects: 1 } }, as: new }
-  - { at: 130s, do: heal }
-  - { at: 140s, do: { get: { key: /owner, from: m2 } }, as: read-old }
-  - { at: 140s, do: { get: { key: /owner, from: m5 } }, as: read-new }
+  - { at: 20s, partition: [[m1, m2, m3], [m4, m5]] }
+  - { at: 59s, stop: m5 }
+  - { at: 60s, bug: assume-dead-means-new }
+  - { at: 110s, boot: m5 }
+  - { at: 120s, put: { key: /owner, value: old, from: m1 }, as: old }
+  - { at: 120s, put: { key: /owner, value: new, from: m5, redirects: 1 }, as: new }
+  - { at: 130s, heal: true }
+  - { at: 140s, get: { key: /owner, from: m2 }, as: read-old }
+  - { at: 140s, get: { key: /owner, from: m5 }, as: read-new }
 expect:
   - { at: 29s, leader: m1, followers: [m2, m3] }
   - { by: 59s, exit-code: 1, on: m4 }

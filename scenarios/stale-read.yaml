@@ -13,28 +13,25 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-        args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
+      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 12s, do: { etcdctl: { run: put /price 10, from: shop, to: m1 } }, as: ten }
-  - { at: 15s, do: { partition: [[m3], [m1, m2]] } }
-  - { at: 17s, do: { etcdctl: { run: put /price 12, from: shop, to: m1 } }, as: twelve }
-  - { at: 18s, do: { etcdctl: { run: get /price, from: client, to: m3 } }, as: careful }
-  - { at: 25s, do: { etcdctl: { run: get /price --consistency=s, from: client, to: m3 } }, as: fast }
+    start:
+      machine: m3
+      env: *cluster
+      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+  - { at: 12s, etcdctl: { run: put /price 10, from: shop, to: m1 }, as: ten }
+  - { at: 15s, partition: [[m3], [m1, m2]] }
+  - { at: 17s, etcdctl: { run: put /price 12, from: shop, to: m1 }, as: twelve }
+  - { at: 18s, etcdctl: { run: get /price, from: client, to: m3 }, as: careful }
+  - { at: 25s, etcdctl: { run: get /price --consistency=s, from: client, to: m3 }, as: fast }
 expect:
   - { at: 11s, leader: m1, followers: [m2, m3] }
   - { at: 18s, response: twelve, exit-code: 0 }

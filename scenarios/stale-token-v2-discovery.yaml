@@ -12,13 +12,13 @@ machines:
   - { name: m4, private-ipv4: 10.10.10.4, user-data: user-data/new-cluster.butane.yaml }
   - { name: m5, private-ipv4: 10.10.10.5, user-data: user-data/fallback-exit.butane.yaml }
 steps:
-  - { at: 20s, do: { stop: [m1, m2, m3] } }
-  - { at: 130s, do: { wipe: m1 } }
-  - { at: 140s, do: { boot: m1 } }
-  - { at: 142s, do: { boot: m5 } }
-  - { at: 144s, do: { boot: m4 } }
-  - { at: 180s, do: { curl: { url: "http://10.10.10.4:2379/v2/keys/a", from: m4, timeout: 5s } }, as: through-proxy }
-  - { at: 188s, do: { curl: { url: "https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3", from: m4 } }, as: listing }
+  - { at: 20s, stop: [m1, m2, m3] }
+  - { at: 130s, wipe: m1 }
+  - { at: 140s, boot: m1 }
+  - { at: 142s, boot: m5 }
+  - { at: 144s, boot: m4 }
+  - { at: 180s, curl: { url: "http://10.10.10.4:2379/v2/keys/a", from: m4, timeout: 5s }, as: through-proxy }
+  - { at: 188s, curl: { url: "https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3", from: m4 }, as: listing }
 expect:
   - { by: 15s, members: [m1, m2, m3], on: m1 }
   - { at: 170s, journal: "member has been registered with discovery service", on: m1 }

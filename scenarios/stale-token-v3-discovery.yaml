@@ -11,13 +11,13 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/v3-discovery.butane.yaml }
   - { name: m4, private-ipv4: 10.10.10.4, user-data: user-data/v3-discovery.butane.yaml }
 steps:
-  - { at: 8s, do: { etcdctl: { run: put orders 42, from: m1 } } }
-  - { at: 10s, do: { crash: { machine: m1, disk: wiped } } }
-  - { at: 10s, do: { crash: { machine: m2, disk: wiped } } }
-  - { at: 10s, do: { crash: { machine: m3, disk: wiped } } }
-  - { at: 20s, do: { boot: m4 } }
-  - { at: 24s, do: { boot: [m1, m2, m3] } }
-  - { at: 29s, do: { etcdctl: { run: get orders, from: m1 } }, as: read }
+  - { at: 8s, etcdctl: { run: put orders 42, from: m1 } }
+  - { at: 10s, crash: { machine: m1, disk: wiped } }
+  - { at: 10s, crash: { machine: m2, disk: wiped } }
+  - { at: 10s, crash: { machine: m3, disk: wiped } }
+  - { at: 20s, boot: m4 }
+  - { at: 24s, boot: [m1, m2, m3] }
+  - { at: 29s, etcdctl: { run: get orders, from: m1 }, as: read }
 expect:
   - { at: 23s, exit-code: 1, on: m4 }
   - { at: 23s, journal: "cluster is full", on: m4 }

@@ -13,7 +13,7 @@ machines:
   - { name: m4, private-ipv4: 10.10.10.4, boot-at: 30s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m5, private-ipv4: 10.10.10.5, boot-at: 32s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 20s, do: { crash: [m1, m2, m3] } }
+  - { at: 20s, crash: [m1, m2, m3] }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 50s, exit-code: 1, on: m4 }

@@ -11,9 +11,9 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/enabled-unit.cloud-config.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/enabled-unit.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /colour, value: green, from: m1 } }, as: before }
-  - { at: 20s, do: { reboot: m3 } }
-  - { at: 28s, do: { put: { key: /colour, value: blue, from: m2, timeout: 8s } }, as: after }
+  - { at: 15s, put: { key: /colour, value: green, from: m1 }, as: before }
+  - { at: 20s, reboot: m3 }
+  - { at: 28s, put: { key: /colour, value: blue, from: m2, timeout: 8s }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 25s, journal: "Rejoin with http://127.0.0.1:7001 instead of http://10.10.10.3:7001", on: m1 }

@@ -38,8 +38,8 @@ machines:
   - { name: m29, private-ipv4: 10.10.10.29, boot-at: 28s, user-data: user-data/auto-scaling.cloud-config.yaml }
   - { name: m30, private-ipv4: 10.10.10.30, boot-at: 29s, user-data: user-data/auto-scaling.cloud-config.yaml }
 steps:
-  - { at: 35s, do: { get: { key: /message, from: m1, to: m30, redirects: 0 } }, as: redirected }
-  - { at: 40s, do: { crash: m5 } }
+  - { at: 35s, get: { key: /message, from: m1, to: m30, redirects: 0 }, as: redirected }
+  - { at: 40s, crash: m5 }
 expect:
   - { by: 3s, leader: m1 }
   - { by: 12s, leader: m1, followers: [m2, m3, m4, m5, m6, m7, m8, m9] }

@@ -9,7 +9,7 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 1s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 5s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 0s, do: { drop-response: { from: m1, method: PUT, path: "*/_state", nth: 1 } } }
+  - { at: 0s, drop-response: { from: m1, method: PUT, path: "*/_state", nth: 1 } }
 expect:
   - { by: 5s, exit-code: 1, on: m1 }
   - { by: 5s, journal: Discovery found an initialized cluster but no reachable peers are registered, on: m1, source: etcd }

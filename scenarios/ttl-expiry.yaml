@@ -10,8 +10,8 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 5s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 0s, do: { partition: [[m1], [m2]] } }
-  - { at: 65s, do: { stop: m2 } }
+  - { at: 0s, partition: [[m1], [m2]] }
+  - { at: 65s, stop: m2 }
 expect:
   - { by: 3s, leader: m1, members: [m1] }
   - { by: 64s, exit-code: 1, on: m2 }

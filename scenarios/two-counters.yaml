@@ -13,38 +13,35 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-        args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
+      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 12s, do: { etcdctl: { run: put /visitors 7, from: web1, to: m1 } }, as: seven }
-  - { at: 15s, do: { etcdctl: { run: get /visitors, from: web1, to: m1 } }, as: read-1 }
-  - { at: 15s, do: { etcdctl: { run: get /visitors, from: web2, to: m2 } }, as: read-2 }
-  - { at: 16s, do: { etcdctl: { run: put /visitors 8, from: web1, to: m1 } }, as: write-1 }
-  - { at: 16.1s, do: { etcdctl: { run: put /visitors 8, from: web2, to: m2 } }, as: write-2 }
-  - { at: 18s, do: { etcdctl: { run: get /visitors, from: web1, to: m1 } }, as: lost }
+    start:
+      machine: m3
+      env: *cluster
+      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+  - { at: 12s, etcdctl: { run: put /visitors 7, from: web1, to: m1 }, as: seven }
+  - { at: 15s, etcdctl: { run: get /visitors, from: web1, to: m1 }, as: read-1 }
+  - { at: 15s, etcdctl: { run: get /visitors, from: web2, to: m2 }, as: read-2 }
+  - { at: 16s, etcdctl: { run: put /visitors 8, from: web1, to: m1 }, as: write-1 }
+  - { at: 16.1s, etcdctl: { run: put /visitors 8, from: web2, to: m2 }, as: write-2 }
+  - { at: 18s, etcdctl: { run: get /visitors, from: web1, to: m1 }, as: lost }
   # The mod revision of /visitors is 4.
   - at: 22s
-    do: { etcdctl: { run: txn, from: web1, to: m1, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" } }
+    etcdctl: { run: txn, from: web1, to: m1, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" }
     as: first
   - at: 22.1s
-    do: { etcdctl: { run: txn, from: web2, to: m2, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" } }
+    etcdctl: { run: txn, from: web2, to: m2, input: "mod(\"/visitors\") = \"4\"\n\nput /visitors 9\n\nget /visitors\n\n" }
     as: second
   - at: 23s
-    do: { etcdctl: { run: txn, from: web2, to: m2, input: "mod(\"/visitors\") = \"5\"\n\nput /visitors 10\n\nget /visitors\n\n" } }
+    etcdctl: { run: txn, from: web2, to: m2, input: "mod(\"/visitors\") = \"5\"\n\nput /visitors 10\n\nget /visitors\n\n" }
     as: again
 expect:
   - { at: 11s, leader: m1, followers: [m2, m3] }

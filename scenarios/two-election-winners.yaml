@@ -15,28 +15,25 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-        args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
+      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 15.2s, do: { etcdctl: { run: lock boss --ttl=5, from: A, to: m2 } }, as: a-leads }
-  - { at: 16s, do: { etcdctl: { run: lock boss --ttl=5, from: B, to: m1 } }, as: b-leads }
-  - { at: 20s, do: { partition: [[m2], [m1, m3]] } }
-  - { at: 30s, do: heal }
-  - { at: 32s, do: { etcdctl: { run: lock boss --ttl=5, from: A, to: m2 } }, as: a-waits }
+    start:
+      machine: m3
+      env: *cluster
+      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+  - { at: 15.2s, etcdctl: { run: lock boss --ttl=5, from: A, to: m2 }, as: a-leads }
+  - { at: 16s, etcdctl: { run: lock boss --ttl=5, from: B, to: m1 }, as: b-leads }
+  - { at: 20s, partition: [[m2], [m1, m3]] }
+  - { at: 30s, heal: true }
+  - { at: 32s, etcdctl: { run: lock boss --ttl=5, from: A, to: m2 }, as: a-waits }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: a-leads, output: { contains: boss/ } }

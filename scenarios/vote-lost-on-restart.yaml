@@ -11,34 +11,31 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
   - at: 0s
-    do:
-      start:
-        machine: m1
-        args: &m1 [-name, m1, -addr, "10.10.10.1:4001", -peer-addr, "10.10.10.1:7001", -max-retry-attempts, "1"]
+    start:
+      machine: m1
+      args: &m1 [-name, m1, -addr, "10.10.10.1:4001", -peer-addr, "10.10.10.1:7001", -max-retry-attempts, "1"]
   - at: 2s
-    do:
-      start:
-        machine: m2
-        args: [-name, m2, -addr, "10.10.10.2:4001", -peer-addr, "10.10.10.2:7001", -peers, "10.10.10.1:7001"]
+    start:
+      machine: m2
+      args: [-name, m2, -addr, "10.10.10.2:4001", -peer-addr, "10.10.10.2:7001", -peers, "10.10.10.1:7001"]
   - at: 4s
-    do:
-      start:
-        machine: m3
-        args: &m3 [-name, m3, -addr, "10.10.10.3:4001", -peer-addr, "10.10.10.3:7001", -peers, "10.10.10.1:7001", -max-retry-attempts, "1"]
+    start:
+      machine: m3
+      args: &m3 [-name, m3, -addr, "10.10.10.3:4001", -peer-addr, "10.10.10.3:7001", -peers, "10.10.10.1:7001", -max-retry-attempts, "1"]
   # m2's clock runs fast and m1's last heartbeat reaches m3 late, so m2's election timeout elapses first.
-  - { at: 19s, do: { clock-skew: { machine: m2, drift: 100000 } } }
-  - { at: 19s, do: { clock-skew: { machine: m3, drift: -100000 } } }
-  - { at: 19s, do: { delay-response: { from: m2, method: POST, path: /vote, by: 165ms } } }
-  - { at: 19.94s, do: { pause: m3 } }
-  - { at: 20s, do: { kill: m1 } }
-  - { at: 20.13s, do: { resume: m3 } }
-  - { at: 20.36s, do: { kill: { machine: m3, signal: SIGKILL } } }
-  - { at: 21s, do: { partition: [[m2], [m1, m3, discovery]] } }
-  - { at: 21s, do: { clock-skew: { machine: m2 } } }
-  - { at: 21s, do: { clock-skew: { machine: m3 } } }
-  - { at: 22s, do: { start: { machine: m1, args: *m1 } } }
-  - { at: 22s, do: { start: { machine: m3, args: *m3 } } }
-  - { at: 40s, do: heal }
+  - { at: 19s, clock-skew: { machine: m2, drift: 100000 } }
+  - { at: 19s, clock-skew: { machine: m3, drift: -100000 } }
+  - { at: 19s, delay-response: { from: m2, method: POST, path: /vote, by: 165ms } }
+  - { at: 19.94s, pause: m3 }
+  - { at: 20s, kill: m1 }
+  - { at: 20.13s, resume: m3 }
+  - { at: 20.36s, kill: { machine: m3, signal: SIGKILL } }
+  - { at: 21s, partition: [[m2], [m1, m3, discovery]] }
+  - { at: 21s, clock-skew: { machine: m2 } }
+  - { at: 21s, clock-skew: { machine: m3 } }
+  - { at: 22s, start: { machine: m1, args: *m1 } }
+  - { at: 22s, start: { machine: m3, args: *m3 } }
+  - { at: 40s, heal: true }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { by: 20.36s, event: { kind: raft.voted, machine: m3, term: 1 } }

@@ -13,35 +13,32 @@ machines:
 steps:
   # m1 is already campaigning when m2 starts, so m1 becomes the leader with any seed.
   - at: 0s
-    do:
-      start:
-        machine: m1
-        env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-        args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+    start:
+      machine: m1
+      env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
+      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
-    do:
-      start:
-        machine: m2
-        env: *cluster
-        args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+    start:
+      machine: m2
+      env: *cluster
+      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
-    do:
-      start:
-        machine: m3
-        env: *cluster
-        args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 15s, do: { etcdctl: { run: watch /stock, from: copier, to: m3 } }, as: first-day }
-  - { at: 16s, do: { etcdctl: { run: put /stock 100, from: shop, to: m1 } }, as: hundred }
-  - { at: 18s, do: { disconnect: first-day } }
-  - { at: 20s, do: { etcdctl: { run: put /stock 80, from: shop, to: m1 } }, as: eighty }
-  - { at: 21s, do: { etcdctl: { run: put /stock 60, from: shop, to: m1 } }, as: sixty }
-  - { at: 22s, do: { etcdctl: { run: put /stock 40, from: shop, to: m1 } }, as: forty }
-  - { at: 23s, do: { etcdctl: { run: compaction 5, from: shop, to: m1 } }, as: forget }
+    start:
+      machine: m3
+      env: *cluster
+      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+  - { at: 15s, etcdctl: { run: watch /stock, from: copier, to: m3 }, as: first-day }
+  - { at: 16s, etcdctl: { run: put /stock 100, from: shop, to: m1 }, as: hundred }
+  - { at: 18s, disconnect: first-day }
+  - { at: 20s, etcdctl: { run: put /stock 80, from: shop, to: m1 }, as: eighty }
+  - { at: 21s, etcdctl: { run: put /stock 60, from: shop, to: m1 }, as: sixty }
+  - { at: 22s, etcdctl: { run: put /stock 40, from: shop, to: m1 }, as: forty }
+  - { at: 23s, etcdctl: { run: compaction 5, from: shop, to: m1 }, as: forget }
   # The value 100 was written at revision 2.
-  - { at: 26s, do: { etcdctl: { run: watch /stock --rev=3, from: copier, to: m3 } }, as: go-on }
-  - { at: 29s, do: { etcdctl: { run: get /stock, from: copier, to: m3 } }, as: read-all }
-  - { at: 29.5s, do: { etcdctl: { run: watch /stock --rev=6, from: copier, to: m3 } }, as: resumed }
-  - { at: 31s, do: { etcdctl: { run: put /stock 20, from: shop, to: m1 } }, as: twenty }
+  - { at: 26s, etcdctl: { run: watch /stock --rev=3, from: copier, to: m3 }, as: go-on }
+  - { at: 29s, etcdctl: { run: get /stock, from: copier, to: m3 }, as: read-all }
+  - { at: 29.5s, etcdctl: { run: watch /stock --rev=6, from: copier, to: m3 }, as: resumed }
+  - { at: 31s, etcdctl: { run: put /stock 20, from: shop, to: m1 }, as: twenty }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 17s, response: first-day, output: "PUT\n/stock\n100\n" }

@@ -10,10 +10,10 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /kept, value: "1", from: m1 } }, as: before }
-  - { at: 20s, do: { crash: { machine: m3, disk: wiped } } }
-  - { at: 25s, do: { boot: m3 } }
-  - { at: 30s, do: { get: { key: /kept, from: m3 } }, as: after }
+  - { at: 15s, put: { key: /kept, value: "1", from: m1 }, as: before }
+  - { at: 20s, crash: { machine: m3, disk: wiped } }
+  - { at: 25s, boot: m3 }
+  - { at: 30s, get: { key: /kept, from: m3 }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 24s, members: [m1, m2, m3], on: m1 }

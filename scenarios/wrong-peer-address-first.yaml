@@ -12,8 +12,8 @@ machines:
   - { name: m2, region: there, private-ipv4: 10.10.10.2, public-ipv4: 203.0.113.2, boot-at: 4s, user-data: user-data/public-address.cloud-config.yaml }
   - { name: m3, region: there, private-ipv4: 10.10.10.3, public-ipv4: 203.0.113.3, boot-at: 8s, user-data: user-data/public-address.cloud-config.yaml }
 steps:
-  - { at: 31s, do: { curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s } }, as: private }
-  - { at: 31s, do: { curl: { url: "http://203.0.113.1:7001/version", from: m2, timeout: 3s } }, as: public }
+  - { at: 31s, curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s }, as: private }
+  - { at: 31s, curl: { url: "http://203.0.113.1:7001/version", from: m2, timeout: 3s }, as: public }
 expect:
   - { by: 3s, leader: m1, members: [m1] }
   - { by: 20s, exit-code: 1, on: m2 }

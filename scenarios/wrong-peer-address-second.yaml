@@ -10,9 +10,9 @@ machines:
   - { name: m2, region: there, private-ipv4: 10.10.10.2, public-ipv4: 203.0.113.2, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m3, region: here, private-ipv4: 10.10.10.3, public-ipv4: 203.0.113.3, boot-at: 10s, user-data: user-data/public-address.cloud-config.yaml }
 steps:
-  - { at: 3s, do: { put: { key: /before, value: "1", from: m1 } }, as: before }
-  - { at: 8s, do: { put: { key: /after, value: "2", from: m1, timeout: 5s } }, as: after }
-  - { at: 8s, do: { get: { key: /before, from: m1 } }, as: read }
+  - { at: 3s, put: { key: /before, value: "1", from: m1 }, as: before }
+  - { at: 8s, put: { key: /after, value: "2", from: m1, timeout: 5s }, as: after }
+  - { at: 8s, get: { key: /before, from: m1 }, as: read }
 expect:
   - { by: 3s, leader: m1 }
   - { at: 7s, response: before, status: 201 }

@@ -10,10 +10,10 @@ machines:
   - { name: m2, region: here, private-ipv4: 10.10.10.2, public-ipv4: 203.0.113.2, boot-at: 4s, user-data: user-data/public-address.cloud-config.yaml }
   - { name: m3, region: there, private-ipv4: 10.10.10.3, public-ipv4: 203.0.113.3, boot-at: 8s, user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
-  - { at: 15s, do: { put: { key: /message, value: hello, from: m1 } }, as: write }
-  - { at: 16s, do: { get: { key: /message, from: m3 } }, as: empty }
-  - { at: 20s, do: { crash: m2 } }
-  - { at: 22s, do: { put: { key: /message, value: again, from: m1, timeout: 5s } }, as: stuck }
+  - { at: 15s, put: { key: /message, value: hello, from: m1 }, as: write }
+  - { at: 16s, get: { key: /message, from: m3 }, as: empty }
+  - { at: 20s, crash: m2 }
+  - { at: 22s, put: { key: /message, value: again, from: m1, timeout: 5s }, as: stuck }
 expect:
   - { by: 7s, leader: m1, followers: [m2] }
   - { by: 11s, journal: joined the cluster via peer, on: m3, source: etcd }

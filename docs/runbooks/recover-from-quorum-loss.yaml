@@ -6,62 +6,59 @@ machines:
   - { name: m3, private-ipv4: 10.0.0.3, bare: true }
 steps:
   - at: 0s
-    do:
-      start:
-        machine: m1
-        args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
-        env: &m1
-          ETCD_NAME: m1
-          ETCD_DATA_DIR: /var/lib/etcd
-          ETCD_LISTEN_PEER_URLS: http://10.0.0.1:2380
-          ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.1:2380
-          ETCD_LISTEN_CLIENT_URLS: http://10.0.0.1:2379
-          ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.1:2379
+    start:
+      machine: m1
+      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      env: &m1
+        ETCD_NAME: m1
+        ETCD_DATA_DIR: /var/lib/etcd
+        ETCD_LISTEN_PEER_URLS: http://10.0.0.1:2380
+        ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.1:2380
+        ETCD_LISTEN_CLIENT_URLS: http://10.0.0.1:2379
+        ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.1:2379
   - at: 0s
-    do:
-      start:
-        machine: m2
-        args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
-        env: &m2
-          ETCD_NAME: m2
-          ETCD_DATA_DIR: /var/lib/etcd
-          ETCD_LISTEN_PEER_URLS: http://10.0.0.2:2380
-          ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.2:2380
-          ETCD_LISTEN_CLIENT_URLS: http://10.0.0.2:2379
-          ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.2:2379
+    start:
+      machine: m2
+      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      env: &m2
+        ETCD_NAME: m2
+        ETCD_DATA_DIR: /var/lib/etcd
+        ETCD_LISTEN_PEER_URLS: http://10.0.0.2:2380
+        ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.2:2380
+        ETCD_LISTEN_CLIENT_URLS: http://10.0.0.2:2379
+        ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.2:2379
   - at: 0s
-    do:
-      start:
-        machine: m3
-        args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
-        env: &m3
-          ETCD_NAME: m3
-          ETCD_DATA_DIR: /var/lib/etcd
-          ETCD_LISTEN_PEER_URLS: http://10.0.0.3:2380
-          ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.3:2380
-          ETCD_LISTEN_CLIENT_URLS: http://10.0.0.3:2379
-          ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.3:2379
-  - { at: 6s, do: { etcdctl: { run: put orders 42, from: m1 } } }
-  - { at: 14s, do: { etcdctl: { run: put recent 1, from: m1 } } }
-  - { at: 14.03s, do: { etcdctl: { run: put last 2, from: m1 } } }
-  - { at: 14.06s, do: { kill: m1 } }
-  - { at: 14.06s, do: { crash: { machine: m2, disk: wiped } } }
-  - { at: 14.06s, do: { crash: { machine: m3, disk: wiped } } }
-  - { at: 15s, do: { boot: [m2, m3] } }
+    start:
+      machine: m3
+      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      env: &m3
+        ETCD_NAME: m3
+        ETCD_DATA_DIR: /var/lib/etcd
+        ETCD_LISTEN_PEER_URLS: http://10.0.0.3:2380
+        ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.3:2380
+        ETCD_LISTEN_CLIENT_URLS: http://10.0.0.3:2379
+        ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.3:2379
+  - { at: 6s, etcdctl: { run: put orders 42, from: m1 } }
+  - { at: 14s, etcdctl: { run: put recent 1, from: m1 } }
+  - { at: 14.03s, etcdctl: { run: put last 2, from: m1 } }
+  - { at: 14.06s, kill: m1 }
+  - { at: 14.06s, crash: { machine: m2, disk: wiped } }
+  - { at: 14.06s, crash: { machine: m3, disk: wiped } }
+  - { at: 15s, boot: [m2, m3] }
   # The steps from 20s on are the commands of recover-from-quorum-loss.md.
-  - { at: 20s, do: { copy-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.copy } } }
-  - { at: 21s, do: { start: { machine: m1, env: *m1 } } }
-  - { at: 31s, do: { kill: { machine: m1, signal: SIGTERM } } }
-  - { at: 33s, do: { move-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.old } } }
-  - { at: 34s, do: { etcdutl: { run: "snapshot restore /var/lib/etcd.old/member/snap/db --skip-hash-check --data-dir=/var/lib/etcd --name=m1 --initial-advertise-peer-urls=http://10.0.0.1:2380 --initial-cluster=m1=http://10.0.0.1:2380 --initial-cluster-token=restored", from: m1 } } }
-  - { at: 35s, do: { start: { machine: m1, env: *m1 } } }
-  - { at: 40s, do: { etcdctl: { run: "member add m2 --learner --peer-urls=http://10.0.0.2:2380", from: m1 } } }
-  - { at: 41s, do: { start: { machine: m2, env: *m2, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", "--initial-cluster-state=existing"] } } }
-  - { at: 46s, do: { etcdctl: { run: "member promote $m2", from: m1 } } }
-  - { at: 52s, do: { etcdctl: { run: "member add m3 --learner --peer-urls=http://10.0.0.3:2380", from: m1 } } }
-  - { at: 53s, do: { start: { machine: m3, env: *m3, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } } }
-  - { at: 58s, do: { etcdctl: { run: "member promote $m3", from: m1 } } }
-  - { at: 64s, do: { etcdctl: { run: "endpoint health --cluster", from: m1 } } }
+  - { at: 20s, copy-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.copy } }
+  - { at: 21s, start: { machine: m1, env: *m1 } }
+  - { at: 31s, kill: { machine: m1, signal: SIGTERM } }
+  - { at: 33s, move-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 34s, etcdutl: { run: "snapshot restore /var/lib/etcd.old/member/snap/db --skip-hash-check --data-dir=/var/lib/etcd --name=m1 --initial-advertise-peer-urls=http://10.0.0.1:2380 --initial-cluster=m1=http://10.0.0.1:2380 --initial-cluster-token=restored", from: m1 } }
+  - { at: 35s, start: { machine: m1, env: *m1 } }
+  - { at: 40s, etcdctl: { run: "member add m2 --learner --peer-urls=http://10.0.0.2:2380", from: m1 } }
+  - { at: 41s, start: { machine: m2, env: *m2, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", "--initial-cluster-state=existing"] } }
+  - { at: 46s, etcdctl: { run: "member promote $m2", from: m1 } }
+  - { at: 52s, etcdctl: { run: "member add m3 --learner --peer-urls=http://10.0.0.3:2380", from: m1 } }
+  - { at: 53s, start: { machine: m3, env: *m3, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } }
+  - { at: 58s, etcdctl: { run: "member promote $m3", from: m1 } }
+  - { at: 64s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:
   - { at: 65s, members: [m1, m2, m3] }
   - { at: 65s, store: { orders: "42", recent: "1" }, on: m1 }

@@ -6,58 +6,55 @@ machines:
   - { name: m3, private-ipv4: 10.0.0.3, bare: true }
 steps:
   - at: 0s
-    do:
-      start:
-        machine: m1
-        args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
-        env: &m1
-          ETCD_NAME: m1
-          ETCD_DATA_DIR: /var/lib/etcd
-          ETCD_LISTEN_PEER_URLS: http://10.0.0.1:2380
-          ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.1:2380
-          ETCD_LISTEN_CLIENT_URLS: http://10.0.0.1:2379
-          ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.1:2379
+    start:
+      machine: m1
+      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      env: &m1
+        ETCD_NAME: m1
+        ETCD_DATA_DIR: /var/lib/etcd
+        ETCD_LISTEN_PEER_URLS: http://10.0.0.1:2380
+        ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.1:2380
+        ETCD_LISTEN_CLIENT_URLS: http://10.0.0.1:2379
+        ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.1:2379
   - at: 0s
-    do:
-      start:
-        machine: m2
-        args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
-        env: &m2
-          ETCD_NAME: m2
-          ETCD_DATA_DIR: /var/lib/etcd
-          ETCD_LISTEN_PEER_URLS: http://10.0.0.2:2380
-          ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.2:2380
-          ETCD_LISTEN_CLIENT_URLS: http://10.0.0.2:2379
-          ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.2:2379
+    start:
+      machine: m2
+      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      env: &m2
+        ETCD_NAME: m2
+        ETCD_DATA_DIR: /var/lib/etcd
+        ETCD_LISTEN_PEER_URLS: http://10.0.0.2:2380
+        ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.2:2380
+        ETCD_LISTEN_CLIENT_URLS: http://10.0.0.2:2379
+        ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.2:2379
   - at: 0s
-    do:
-      start:
-        machine: m3
-        args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
-        env: &m3
-          ETCD_NAME: m3
-          ETCD_DATA_DIR: /var/lib/etcd
-          ETCD_LISTEN_PEER_URLS: http://10.0.0.3:2380
-          ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.3:2380
-          ETCD_LISTEN_CLIENT_URLS: http://10.0.0.3:2379
-          ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.3:2379
-  - { at: 6s, do: { etcdctl: { run: put orders 42, from: m1 } } }
-  - { at: 8s, do: { etcdctl: { run: snapshot save backup.db, from: m1 } } }
-  - { at: 10s, do: { etcdctl: { run: put orders 0, from: m1 } } }
+    start:
+      machine: m3
+      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      env: &m3
+        ETCD_NAME: m3
+        ETCD_DATA_DIR: /var/lib/etcd
+        ETCD_LISTEN_PEER_URLS: http://10.0.0.3:2380
+        ETCD_INITIAL_ADVERTISE_PEER_URLS: http://10.0.0.3:2380
+        ETCD_LISTEN_CLIENT_URLS: http://10.0.0.3:2379
+        ETCD_ADVERTISE_CLIENT_URLS: http://10.0.0.3:2379
+  - { at: 6s, etcdctl: { run: put orders 42, from: m1 } }
+  - { at: 8s, etcdctl: { run: snapshot save backup.db, from: m1 } }
+  - { at: 10s, etcdctl: { run: put orders 0, from: m1 } }
   # The steps from 20s on are the commands of restore-snapshot.md.
-  - { at: 20s, do: { kill: { machine: m1, signal: SIGTERM } } }
-  - { at: 22s, do: { move-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.old } } }
-  - { at: 23s, do: { kill: { machine: m2, signal: SIGTERM } } }
-  - { at: 25s, do: { move-dir: { machine: m2, from: /var/lib/etcd, to: /var/lib/etcd.old } } }
-  - { at: 26s, do: { kill: { machine: m3, signal: SIGTERM } } }
-  - { at: 28s, do: { move-dir: { machine: m3, from: /var/lib/etcd, to: /var/lib/etcd.old } } }
-  - { at: 29s, do: { etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m1 --initial-advertise-peer-urls=http://10.0.0.1:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m1 } } }
-  - { at: 30s, do: { etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m2 --initial-advertise-peer-urls=http://10.0.0.2:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m2 } } }
-  - { at: 31s, do: { etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m3 --initial-advertise-peer-urls=http://10.0.0.3:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m3 } } }
-  - { at: 32s, do: { start: { machine: m1, env: *m1 } } }
-  - { at: 33s, do: { start: { machine: m2, env: *m2 } } }
-  - { at: 34s, do: { start: { machine: m3, env: *m3 } } }
-  - { at: 39s, do: { etcdctl: { run: "endpoint health --cluster", from: m1 } } }
+  - { at: 20s, kill: { machine: m1, signal: SIGTERM } }
+  - { at: 22s, move-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 23s, kill: { machine: m2, signal: SIGTERM } }
+  - { at: 25s, move-dir: { machine: m2, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 26s, kill: { machine: m3, signal: SIGTERM } }
+  - { at: 28s, move-dir: { machine: m3, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 29s, etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m1 --initial-advertise-peer-urls=http://10.0.0.1:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m1 } }
+  - { at: 30s, etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m2 --initial-advertise-peer-urls=http://10.0.0.2:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m2 } }
+  - { at: 31s, etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m3 --initial-advertise-peer-urls=http://10.0.0.3:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m3 } }
+  - { at: 32s, start: { machine: m1, env: *m1 } }
+  - { at: 33s, start: { machine: m2, env: *m2 } }
+  - { at: 34s, start: { machine: m3, env: *m3 } }
+  - { at: 39s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:
   - { at: 40s, members: [m1, m2, m3] }
   - { at: 40s, store: { orders: "42" }, on: m1 }

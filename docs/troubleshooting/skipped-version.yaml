@@ -3,7 +3,7 @@ description: "The data, or another member, is two or more minor versions away fr
 etcd-version: "3.4"
 cluster: 3
 steps:
-  - { at: 8s, do: { upgrade: { machine: m3, to: "3.6" } } }
+  - { at: 8s, upgrade: { machine: m3, to: "3.6" } }
 expect:
   - { by: 15s, on: m1, journal: "panic: not implemented" }
 duration: 15s

@@ -33,7 +33,7 @@ machines:
           - name: etcd.service
             command: start
 steps:
-  - { at: 1s, do: { partition: [ [ m1 ], [ m2 ] ] }, duration: 30s }
+  - { at: 1s, partition: [ [ m1 ], [ m2 ] ], duration: 30s }
 bugs:
   - assume-dead-means-new
 duration: 11.025889s

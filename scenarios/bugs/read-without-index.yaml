@@ -9,12 +9,12 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, bare: true }
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
-  - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 0s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } } }
-  - { at: 6s, do: { partition: [ [ m1 ], [ m2, m3 ] ] }, duration: 4s }
-  - { at: 8s, do: { etcdctl: { run: put colour red, from: operator, to: m2 } } }
-  - { at: 9s, do: { etcdctl: { run: get colour, from: operator, to: m1 } } }
+  - { at: 0s, start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
+  - { at: 0s, start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
+  - { at: 0s, start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", --enable-v2=true ] } }
+  - { at: 6s, partition: [ [ m1 ], [ m2, m3 ] ], duration: 4s }
+  - { at: 8s, etcdctl: { run: put colour red, from: operator, to: m2 } }
+  - { at: 9s, etcdctl: { run: get colour, from: operator, to: m1 } }
 bugs:
   - read-without-index
 expect:

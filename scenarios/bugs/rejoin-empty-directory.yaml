@@ -67,7 +67,7 @@ machines:
                   ExecStart=
                   ExecStart=/usr/lib/coreos/etcd-wrapper $ETCD_OPTS --enable-v2=true --listen-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --listen-client-urls=http://0.0.0.0:2379 --initial-advertise-peer-urls=http://${COREOS_EC2_IPV4_LOCAL}:2380 --advertise-client-urls=http://${COREOS_EC2_IPV4_LOCAL}:2379 --discovery=https://discovery.etcd.io/506f6c1bc729377252232a0121247119
 steps:
-  - { at: 10s, do: { crash: { machine: m3, disk: wiped } }, duration: 1s }
+  - { at: 10s, crash: { machine: m3, disk: wiped }, duration: 1s }
 bugs:
   - rejoin-empty-directory
 expect:

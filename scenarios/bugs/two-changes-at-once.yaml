@@ -9,15 +9,15 @@ machines:
   - { name: m2, private-ipv4: 10.10.10.2, bare: true }
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }
 steps:
-  - { at: 0s, do: { start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" ] } } }
-  - { at: 0s, do: { start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" ] } } }
-  - { at: 0s, do: { start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" ] } } }
-  - { at: 8s, do: { slow-disk: { machine: m2, by: 300ms } } }
-  - { at: 8s, do: { slow-disk: { machine: m3, by: 300ms } } }
-  - { at: 8s, do: { etcdctl: { run: member remove $m2, to: m1 } } }
-  - { at: 8s, do: { etcdctl: { run: member remove $m3, to: m1 } }, allow-failure: true }
-  - { at: 8.1s, do: { partition-oneway: { from: m1, to: "*" } } }
-  - { at: 9s, do: { etcdctl: put colour red }, allow-failure: true }
+  - { at: 0s, start: { machine: m1, program: etcd, env: {}, args: [ --name=m1, --listen-peer-urls=http://10.10.10.1:2380, --initial-advertise-peer-urls=http://10.10.10.1:2380, --listen-client-urls=http://10.10.10.1:2379, --advertise-client-urls=http://10.10.10.1:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" ] } }
+  - { at: 0s, start: { machine: m2, program: etcd, env: {}, args: [ --name=m2, --listen-peer-urls=http://10.10.10.2:2380, --initial-advertise-peer-urls=http://10.10.10.2:2380, --listen-client-urls=http://10.10.10.2:2379, --advertise-client-urls=http://10.10.10.2:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" ] } }
+  - { at: 0s, start: { machine: m3, program: etcd, env: {}, args: [ --name=m3, --listen-peer-urls=http://10.10.10.3:2380, --initial-advertise-peer-urls=http://10.10.10.3:2380, --listen-client-urls=http://10.10.10.3:2379, --advertise-client-urls=http://10.10.10.3:2379, "--initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" ] } }
+  - { at: 8s, slow-disk: { machine: m2, by: 300ms } }
+  - { at: 8s, slow-disk: { machine: m3, by: 300ms } }
+  - { at: 8s, etcdctl: { run: member remove $m2, to: m1 } }
+  - { at: 8s, etcdctl: { run: member remove $m3, to: m1 }, allow-failure: true }
+  - { at: 8.1s, partition-oneway: { from: m1, to: "*" } }
+  - { at: 9s, etcdctl: put colour red, allow-failure: true }
 bugs:
   - two-changes-at-once
 duration: 12s

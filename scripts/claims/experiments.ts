@@ -37,7 +37,7 @@ const WEEK_SECONDS = 7 * 24 * 60 * 60
 
 const curl = (at: string, url: string, as: string): Step => ({
   at,
-  do: { curl: { url, from: 'm1', timeout: '1s' } },
+  curl: { url, from: 'm1', timeout: '1s' },
   as,
   'allow-failure': true,
 })
@@ -147,7 +147,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
       ...threeMachines(platform),
       steps: [
         curl('15s', `http://10.10.10.2:${platform.peerPort}/version`, 'open'),
-        { at: '16s', do: { firewall: { to: 'm2', port: platform.peerPort, action: 'drop' } } },
+        { at: '16s', firewall: { to: 'm2', port: platform.peerPort, action: 'drop' } },
         curl('16s', `http://10.10.10.2:${platform.peerPort}/version`, 'closed'),
       ],
       expect: [BOOTSTRAPPED, { at: '16s', response: 'open', status: 200 }],
@@ -269,7 +269,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     description: 'm3 loses power, and a fourth machine boots.',
     build: (platform) => ({
       ...threeMachines(platform, 20),
-      steps: [{ at: '16s', do: { crash: 'm3' } }],
+      steps: [{ at: '16s', crash: 'm3' }],
       duration: '40s',
     }),
     conditions: {
@@ -300,9 +300,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
         steps: [
           {
             at: '18s',
-            do: {
-              etcdctl: { run: 'member add m4 --peer-urls=http://10.10.10.4:2380', from: 'm1' },
-            },
+            etcdctl: { run: 'member add m4 --peer-urls=http://10.10.10.4:2380', from: 'm1' },
             as: 'add',
           },
         ],
@@ -319,7 +317,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     description: 'All members lose power, and a new machine boots with their token.',
     build: (platform) => ({
       ...threeMachines(platform, 20),
-      steps: [{ at: '16s', do: { crash: THREE } }],
+      steps: [{ at: '16s', crash: THREE }],
       duration: '60s',
     }),
     conditions: {
@@ -346,9 +344,9 @@ export const EXPERIMENTS: readonly Experiment[] = [
     build: (platform) => ({
       ...threeMachines(platform, 20),
       steps: [
-        { at: '16s', do: { partition: [THREE, ['m4']] } },
-        ...THREE.map((machine): Step => ({ at: '45s', do: { crash: { machine, disk: 'wiped' } } })),
-        { at: '46s', do: { boot: THREE } },
+        { at: '16s', partition: [THREE, ['m4']] },
+        ...THREE.map((machine): Step => ({ at: '45s', crash: { machine, disk: 'wiped' } })),
+        { at: '46s', boot: THREE },
       ],
       duration: '70s',
     }),
@@ -359,7 +357,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     description: 'All members lose power, and a new machine boots after seven days.',
     build: (platform) => ({
       ...threeMachines(platform, WEEK_SECONDS + 60),
-      steps: [{ at: '16s', do: { crash: THREE } }],
+      steps: [{ at: '16s', crash: THREE }],
       duration: '7d90s',
     }),
     conditions: {
@@ -404,7 +402,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
     description: 'Three machines boot while the discovery service drops all packets.',
     build: (platform) => ({
       ...threeMachines(platform),
-      steps: [{ at: '900ms', do: { discovery: 'silent' } }],
+      steps: [{ at: '900ms', discovery: 'silent' }],
       expect: [{ by: '20s', event: { kind: 'process.started', machine: 'm3', program: 'etcd' } }],
       duration: '20s',
     }),
@@ -464,7 +462,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
         steps: [
           {
             at: '25s',
-            do: { etcdctl: { run: 'put /a 1', from: 'm3' } },
+            etcdctl: { run: 'put /a 1', from: 'm3' },
             as: 'write',
             'allow-failure': true,
           },

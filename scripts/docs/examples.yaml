@@ -5,23 +5,23 @@ steps:
   boot: |
     cluster: 3
     steps:
-      - { at: 10s, do: { crash: m3 } }
-      - { at: 20s, do: { boot: m3 } }
+      - { at: 10s, crash: m3 }
+      - { at: 20s, boot: m3 }
     expect:
       - { at: 35s, followers: [m3] }
     duration: 35s
   stop: |
     cluster: 3
     steps:
-      - { at: 10s, do: { stop: leader }, as: old }
+      - { at: 10s, stop: leader, as: old }
     expect:
       - { by: 11s, from: old, event: { kind: raft.became-leader } }
     duration: 15s
   reboot: |
     cluster: 1
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 15s, do: { reboot: m1 } }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 15s, reboot: m1 }
     expect:
       - { by: 30s, from: 15s, event: { kind: machine.powered-on } }
       - { at: 30s, store: { /a: "1" }, on: m1 }
@@ -29,25 +29,25 @@ steps:
   wipe: |
     cluster: 1
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 15s, do: { crash: m1 }, duration: 2s }
-      - { at: 16s, do: { wipe: m1 } }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 15s, crash: m1, duration: 2s }
+      - { at: 16s, wipe: m1 }
     expect:
       - { at: 30s, store: { /a: null }, on: m1 }
     duration: 30s
   pause: |
     cluster: 3
     steps:
-      - { at: 10s, do: { pause: leader }, as: old, duration: 5s }
+      - { at: 10s, pause: leader, as: old, duration: 5s }
     expect:
       - { by: 15s, from: old, event: { kind: raft.became-leader } }
     duration: 20s
   resume: |
     cluster: 1
     steps:
-      - { at: 10s, do: { pause: m1 } }
-      - { at: 12s, do: { etcdctl: { run: put /a 1, to: m1, timeout: 1s } }, as: r }
-      - { at: 12.5s, do: { resume: m1 } }
+      - { at: 10s, pause: m1 }
+      - { at: 12s, etcdctl: { run: put /a 1, to: m1, timeout: 1s }, as: r }
+      - { at: 12.5s, resume: m1 }
     expect:
       - { at: 13s, response: r, output: OK }
     duration: 15s
@@ -55,26 +55,26 @@ steps:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 1s, do: { start: { machine: m1, args: [--name=m1] } } }
-      - { at: 5s, do: { kill: m1 } }
-      - { at: 6s, do: { respawn: m1 } }
+      - { at: 1s, start: { machine: m1, args: [--name=m1] } }
+      - { at: 5s, kill: m1 }
+      - { at: 6s, respawn: m1 }
     expect:
       - { at: 10s, leader: m1 }
     duration: 10s
   upgrade: |
     cluster: { size: 3, version: "3.5" }
     steps:
-      - { at: 10s, do: { upgrade: { machine: m1, to: "3.6" } } }
-      - { at: 20s, do: { upgrade: { machine: m2, to: "3.6" } } }
-      - { at: 30s, do: { upgrade: { machine: m3, to: "3.6" } } }
+      - { at: 10s, upgrade: { machine: m1, to: "3.6" } }
+      - { at: 20s, upgrade: { machine: m2, to: "3.6" } }
+      - { at: 30s, upgrade: { machine: m3, to: "3.6" } }
     expect:
       - { by: 45s, from: 30s, event: { kind: cluster.version-changed, to: { contains: "3.6" } } }
     duration: 45s
   crash: |
     cluster: 1
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 11s, do: { crash: { machine: m1, disk: unsynced-lost } }, duration: 5s }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 11s, crash: { machine: m1, disk: unsynced-lost }, duration: 5s }
     expect:
       - { at: 12s, leader: none }
       - { at: 30s, store: { /a: "1" }, on: m1 }
@@ -82,31 +82,31 @@ steps:
   slow-disk: |
     cluster: 1
     steps:
-      - { at: 10s, do: { slow-disk: { machine: m1, by: 2s } } }
-      - { at: 12s, do: { etcdctl: { run: put /a 1, to: m1, timeout: 1s } }, as: r }
+      - { at: 10s, slow-disk: { machine: m1, by: 2s } }
+      - { at: 12s, etcdctl: { run: put /a 1, to: m1, timeout: 1s }, as: r }
     expect:
       - { at: 14s, response: r, exit-code: 1 }
     duration: 15s
   full-disk: |
     cluster: 1
     steps:
-      - { at: 0s, do: { full-disk: m1 } }
+      - { at: 0s, full-disk: m1 }
     expect:
       - { by: 10s, from: 0s, journal: no space left on device }
     duration: 10s
   corrupt-disk: |
     cluster: 3
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 15s, do: { crash: m3 }, duration: 2s }
-      - { at: 16s, do: { corrupt-disk: m3 } }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 15s, crash: m3, duration: 2s }
+      - { at: 16s, corrupt-disk: m3 }
     expect:
       - { at: 40s, diagnosis: corrupt-wal, on: m3 }
     duration: 40s
   kill: |
     cluster: 1
     steps:
-      - { at: 10s, do: { kill: m1 } }
+      - { at: 10s, kill: m1 }
     expect:
       - { at: 15s, leader: none }
       - { at: 25s, leader: m1 }
@@ -115,34 +115,34 @@ steps:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 1s, do: { start: { machine: m1, args: [--name=m1] } } }
+      - { at: 1s, start: { machine: m1, args: [--name=m1] } }
     expect:
       - { at: 5s, leader: m1 }
     duration: 5s
   clock-skew: |
     cluster: { size: 1, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 10s, do: { put: { key: /a, value: "1", ttl: 60, to: m1 } } }
-      - { at: 11s, do: { clock-skew: { machine: m1, by: 2m } } }
+      - { at: 10s, put: { key: /a, value: "1", ttl: 60, to: m1 } }
+      - { at: 11s, clock-skew: { machine: m1, by: 2m } }
     expect:
       - { by: 15s, from: 11s, event: { kind: store.expired, key: /a } }
     duration: 15s
   select: |
     cluster: 3
     steps:
-      - { at: 10s, do: { select: { role: follower, as: chosen } } }
-      - { at: 11s, do: { reboot: chosen } }
+      - { at: 10s, select: { role: follower, as: chosen } }
+      - { at: 11s, reboot: chosen }
     expect:
       - { at: 30s, followers: [chosen] }
     duration: 30s
   bug: |
     cluster: 3
     steps:
-      - { at: 0s, do: { bug: read-without-index } }
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 11s, do: { partition: [[m1], [m2, m3]] } }
-      - { at: 15s, do: { etcdctl: { run: put /a 2, to: m2, timeout: 1s } }, as: write }
-      - { at: 16s, do: { etcdctl: { run: get /a, to: m1, timeout: 1s } }, as: r }
+      - { at: 0s, bug: read-without-index }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 11s, partition: [[m1], [m2, m3]] }
+      - { at: 15s, etcdctl: { run: put /a 2, to: m2, timeout: 1s }, as: write }
+      - { at: 16s, etcdctl: { run: get /a, to: m1, timeout: 1s }, as: r }
     expect:
       - { at: 18s, response: r, output: "/a\n1" }
       - { at: 18s, violated: revisions-increase }
@@ -150,9 +150,9 @@ steps:
   partition: |
     cluster: 3
     steps:
-      - { at: 10s, do: { partition: [[m1], [m2, m3]] } }
-      - { at: 15s, do: { etcdctl: { run: put /a 1, to: m1, timeout: 1s } }, as: minority }
-      - { at: 15s, do: { etcdctl: { run: put /a 2, to: m2, timeout: 1s } }, as: majority }
+      - { at: 10s, partition: [[m1], [m2, m3]] }
+      - { at: 15s, etcdctl: { run: put /a 1, to: m1, timeout: 1s }, as: minority }
+      - { at: 15s, etcdctl: { run: put /a 2, to: m2, timeout: 1s }, as: majority }
     expect:
       - { at: 17s, response: minority, exit-code: 1 }
       - { at: 17s, response: majority, output: OK }
@@ -160,7 +160,7 @@ steps:
   isolate: |
     cluster: 3
     steps:
-      - { at: 10s, do: { isolate: leader }, as: old, duration: 5s }
+      - { at: 10s, isolate: leader, as: old, duration: 5s }
     expect:
       - { by: 15s, from: old, event: { kind: raft.became-leader } }
       - { at: 25s, followers: [old] }
@@ -168,48 +168,48 @@ steps:
   partition-oneway: |
     cluster: 3
     steps:
-      - { at: 10s, do: { partition-oneway: { from: leader, to: "*" } } }
+      - { at: 10s, partition-oneway: { from: leader, to: "*" } }
     expect:
       - { by: 15s, from: 10s, event: { kind: raft.became-leader } }
     duration: 15s
   block: |
     cluster: 1
     steps:
-      - { at: 10s, do: { block: { from: operator, to: m1, port: 2379 } } }
-      - { at: 11s, do: { curl: { url: "http://10.10.10.1:2379/health", connect-timeout: 1s } }, as: r }
+      - { at: 10s, block: { from: operator, to: m1, port: 2379 } }
+      - { at: 11s, curl: { url: "http://10.10.10.1:2379/health", connect-timeout: 1s }, as: r }
     expect:
       - { at: 13s, response: r, failure: dial-timeout }
     duration: 13s
   firewall: |
     cluster: 1
     steps:
-      - { at: 10s, do: { firewall: { to: m1, port: 2379, action: reject } } }
-      - { at: 11s, do: { curl: { url: "http://10.10.10.1:2379/health" } }, as: r }
+      - { at: 10s, firewall: { to: m1, port: 2379, action: reject } }
+      - { at: 11s, curl: { url: "http://10.10.10.1:2379/health" }, as: r }
     expect:
       - { at: 12s, response: r, failure: refused }
     duration: 12s
   heal: |
     cluster: 3
     steps:
-      - { at: 10s, do: { isolate: m1 } }
-      - { at: 15s, do: { heal: true } }
-      - { at: 25s, do: { etcdctl: { run: put /a 1, to: m1, timeout: 1s } }, as: r }
+      - { at: 10s, isolate: m1 }
+      - { at: 15s, heal: true }
+      - { at: 25s, etcdctl: { run: put /a 1, to: m1, timeout: 1s }, as: r }
     expect:
       - { at: 26s, response: r, output: OK }
     duration: 26s
   delay: |
     cluster: 1
     steps:
-      - { at: 10s, do: { delay: { from: m1, to: operator, by: 2s } } }
-      - { at: 12s, do: { etcdctl: { run: get /a, timeout: 1s } }, as: r }
+      - { at: 10s, delay: { from: m1, to: operator, by: 2s } }
+      - { at: 12s, etcdctl: { run: get /a, timeout: 1s }, as: r }
     expect:
       - { at: 20s, response: r, exit-code: 1 }
     duration: 20s
   packet-loss: |
     cluster: 3
     steps:
-      - { at: 10s, do: { packet-loss: { from: "*", to: "*", rate: 5% } } }
-      - { at: 12s, do: { etcdctl: { run: put /a 1, to: m1 } }, as: r }
+      - { at: 10s, packet-loss: { from: "*", to: "*", rate: 5% } }
+      - { at: 12s, etcdctl: { run: put /a 1, to: m1 }, as: r }
     expect:
       - { by: 20s, from: 10s, event: { kind: link.dropping } }
       - { at: 20s, response: r, output: OK }
@@ -217,8 +217,8 @@ steps:
   duplicate: |
     cluster: 3
     steps:
-      - { at: 10s, do: { duplicate: { from: "*", to: "*", rate: 50% } }, duration: 5s }
-      - { at: 11s, do: { workload: { for: 1s } } }
+      - { at: 10s, duplicate: { from: "*", to: "*", rate: 50% }, duration: 5s }
+      - { at: 11s, workload: { for: 1s } }
     expect:
       - { at: 15s, event: { kind: fault.healed } }
       - { at: 20s, linearizable: true }
@@ -226,8 +226,8 @@ steps:
   reorder: |
     cluster: 3
     steps:
-      - { at: 10s, do: { reorder: { from: "*", to: "*", rate: 50%, by: 20ms } }, duration: 5s }
-      - { at: 11s, do: { workload: { for: 1s } } }
+      - { at: 10s, reorder: { from: "*", to: "*", rate: 50%, by: 20ms }, duration: 5s }
+      - { at: 11s, workload: { for: 1s } }
     expect:
       - { at: 15s, event: { kind: fault.healed } }
       - { at: 20s, linearizable: true }
@@ -235,8 +235,8 @@ steps:
   drop-message: |
     cluster: 2
     steps:
-      - { at: 10s, do: { etcdctl: { run: put /a 1, from: leader } }, as: w }
-      - { at: 10s, when: { kind: raft.appended }, do: { drop-message: { from: leader, to: follower } } }
+      - { at: 10s, etcdctl: { run: put /a 1, from: leader }, as: w }
+      - { at: 10s, when: { kind: raft.appended }, drop-message: { from: leader, to: follower } }
     expect:
       - { never: { response: w, exit-code: 0 }, until: 10.015s }
       - { at: 11s, response: w, output: OK }
@@ -244,8 +244,8 @@ steps:
   host: |
     cluster: 1
     steps:
-      - { at: 10s, do: { host: { host: m1, state: hanging } } }
-      - { at: 11s, do: { curl: { url: "http://10.10.10.1:2379/health", timeout: 1s } }, as: r }
+      - { at: 10s, host: { host: m1, state: hanging } }
+      - { at: 11s, curl: { url: "http://10.10.10.1:2379/health", timeout: 1s }, as: r }
     expect:
       - { at: 13s, response: r, failure: total-timeout }
     duration: 13s
@@ -255,8 +255,8 @@ steps:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 1s, do: { discovery: refusing } }
-      - { at: 5s, do: { start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } } }
+      - { at: 1s, discovery: refusing }
+      - { at: 5s, start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
     expect:
       - { by: 30s, from: 5s, exit-code: 1, on: m1 }
     duration: 30s
@@ -273,15 +273,15 @@ steps:
             - --listen-peer-urls=http://10.10.10.1:2380
             - --initial-advertise-peer-urls=http://10.10.10.1:2380
     steps:
-      - { at: 4s, do: { create-token: { token: second, size: 1 } } }
+      - { at: 4s, create-token: { token: second, size: 1 } }
     expect:
       - { at: 20s, leader: m1 }
     duration: 20s
   drop-response: |
     cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 10s, do: { drop-response: { from: operator, method: PUT, path: /v2/keys/a } } }
-      - { at: 11s, do: { put: { key: /a, value: "1", from: operator, to: m1 } }, as: w }
+      - { at: 10s, drop-response: { from: operator, method: PUT, path: /v2/keys/a } }
+      - { at: 11s, put: { key: /a, value: "1", from: operator, to: m1 }, as: w }
     expect:
       - { at: 17s, response: w, failure: reset }
       - { at: 17s, store: { /a: "1" }, on: m1 }
@@ -289,8 +289,8 @@ steps:
   delay-response: |
     cluster: 1
     steps:
-      - { at: 10s, do: { delay-response: { from: operator, method: GET, path: /health, by: 2s } } }
-      - { at: 11s, do: { curl: { url: "http://10.10.10.1:2379/health" } }, as: r }
+      - { at: 10s, delay-response: { from: operator, method: GET, path: /health, by: 2s } }
+      - { at: 11s, curl: { url: "http://10.10.10.1:2379/health" }, as: r }
     expect:
       - { never: { response: r, status: 200 }, until: 12.9s }
       - { at: 14s, response: r, status: 200 }
@@ -298,8 +298,8 @@ steps:
   put: |
     cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 10s, do: { put: { key: /a, value: "1", to: m1 } }, as: first }
-      - { at: 11s, do: { put: { key: /a, value: "2", prev-exist: false, to: m2 } }, as: second }
+      - { at: 10s, put: { key: /a, value: "1", to: m1 }, as: first }
+      - { at: 11s, put: { key: /a, value: "2", prev-exist: false, to: m2 }, as: second }
     expect:
       - { at: 12s, response: first, status: 201 }
       - { at: 12s, response: second, status: 412 }
@@ -307,40 +307,40 @@ steps:
   get: |
     cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 10s, do: { put: { key: /a, value: blue, to: m1 } } }
-      - { at: 11s, do: { get: { key: /a, quorum: true, to: m2 } }, as: r }
+      - { at: 10s, put: { key: /a, value: blue, to: m1 } }
+      - { at: 11s, get: { key: /a, quorum: true, to: m2 }, as: r }
     expect:
       - { at: 12s, response: r, body: { contains: blue } }
     duration: 12s
   delete: |
     cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 10s, do: { put: { key: /a, value: blue, to: m1 } } }
-      - { at: 11s, do: { delete: { key: /a, to: m2 } } }
+      - { at: 10s, put: { key: /a, value: blue, to: m1 } }
+      - { at: 11s, delete: { key: /a, to: m2 } }
     expect:
       - { at: 12s, store: { /a: null }, on: m3 }
     duration: 12s
   watch: |
     cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 10s, do: { watch: { key: /a, to: m2 } }, as: w }
-      - { at: 11s, do: { put: { key: /a, value: blue, to: m1 } } }
+      - { at: 10s, watch: { key: /a, to: m2 }, as: w }
+      - { at: 11s, put: { key: /a, value: blue, to: m1 } }
     expect:
       - { at: 12s, response: w, body: { contains: blue } }
     duration: 12s
   curl: |
     cluster: 3
     steps:
-      - { at: 10s, do: { curl: { url: "http://10.10.10.1:2379/readyz" } }, as: r }
+      - { at: 10s, curl: { url: "http://10.10.10.1:2379/readyz" }, as: r }
     expect:
       - { at: 11s, response: r, status: 200 }
     duration: 11s
   etcdctl: |
     cluster: 3
     steps:
-      - { at: 10s, do: { etcdctl: lease grant 5 }, as: lease }
-      - { at: 11s, do: { etcdctl: put /job worker --lease=$lease } }
-      - { at: 12s, do: { etcdctl: { run: get /job, to: m2 } }, as: r }
+      - { at: 10s, etcdctl: lease grant 5, as: lease }
+      - { at: 11s, etcdctl: put /job worker --lease=$lease }
+      - { at: 12s, etcdctl: { run: get /job, to: m2 }, as: r }
     expect:
       - { at: 13s, response: r, output: "/job\nworker" }
       - { at: 20s, store: { /job: null }, on: m2 }
@@ -348,47 +348,47 @@ steps:
   etcdutl: |
     cluster: 1
     steps:
-      - { at: 10s, do: { etcdctl: { run: snapshot save backup.db, from: m1 } } }
-      - { at: 12s, do: { etcdutl: { run: snapshot restore backup.db --data-dir=/var/lib/restored, from: m1 } } }
+      - { at: 10s, etcdctl: { run: snapshot save backup.db, from: m1 } }
+      - { at: 12s, etcdutl: { run: snapshot restore backup.db --data-dir=/var/lib/restored, from: m1 } }
     expect:
       - { at: 15s, event: { kind: snapshot.restored } }
     duration: 15s
   raw-request: |
     cluster: 1
     steps:
-      - { at: 10s, do: { raw-request: { to: "10.10.10.1:2379", path: /version } }, as: r }
+      - { at: 10s, raw-request: { to: "10.10.10.1:2379", path: /version }, as: r }
     expect:
       - { at: 11s, response: r, body: { contains: etcdserver } }
     duration: 11s
   send: |
     cluster: 1
     steps:
-      - { at: 10s, do: { raw-request: { to: "10.10.10.1:2379", method: POST, path: /etcdserverpb.Watch/Watch, headers: [[":scheme", http]], grpc: true, body: "[]", open: true } }, as: w, allow-failure: true }
-      - { at: 11s, do: { send: { to: w, grpc: true, body: '[{"createRequest": {"key": "/a"}}]' } } }
+      - { at: 10s, raw-request: { to: "10.10.10.1:2379", method: POST, path: /etcdserverpb.Watch/Watch, headers: [[":scheme", http]], grpc: true, body: "[]", open: true }, as: w, allow-failure: true }
+      - { at: 11s, send: { to: w, grpc: true, body: '[{"createRequest": {"key": "/a"}}]' } }
     expect:
       - { by: 12s, from: 11s, event: { kind: client.chunk, id: w } }
     duration: 12s
   disconnect: |
     cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 10s, do: { raw-request: { to: "10.10.10.1:2379", path: "/v2/keys/a?wait=true" } }, as: w, allow-failure: true }
-      - { at: 11s, do: { disconnect: w } }
-      - { at: 12s, do: { put: { key: /a, value: blue, to: m1 } } }
+      - { at: 10s, raw-request: { to: "10.10.10.1:2379", path: "/v2/keys/a?wait=true" }, as: w, allow-failure: true }
+      - { at: 11s, disconnect: w }
+      - { at: 12s, put: { key: /a, value: blue, to: m1 } }
     expect:
       - { never: { event: { kind: client.responded, id: w } } }
     duration: 13s
   member: |
     cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
     steps:
-      - { at: 15s, do: { member: { remove: m3, to: m1 } } }
+      - { at: 15s, member: { remove: m3, to: m1 } }
     expect:
       - { at: 20s, members: [m1, m2] }
     duration: 20s
   workload: |
     cluster: 3
     steps:
-      - { at: 10s, do: { workload: { for: 1s, mix: { kv: 4, txn: 2, watch: 1 } } } }
-      - { at: 10.5s, do: { crash: leader }, duration: 2s }
+      - { at: 10s, workload: { for: 1s, mix: { kv: 4, txn: 2, watch: 1 } } }
+      - { at: 10.5s, crash: leader, duration: 2s }
     expect:
       - { by: 30s, from: 10s, event: { kind: workload.finished } }
       - { at: 30s, linearizable: true }
@@ -396,11 +396,11 @@ steps:
   backup-disk: &backup |
     cluster: 1
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 11s, do: { crash: m1 }, duration: 5s }
-      - { at: 12s, do: { backup-disk: m1 } }
-      - { at: 13s, do: { wipe: m1 } }
-      - { at: 14s, do: { restore-disk: m1 } }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 11s, crash: m1, duration: 5s }
+      - { at: 12s, backup-disk: m1 }
+      - { at: 13s, wipe: m1 }
+      - { at: 14s, restore-disk: m1 }
     expect:
       - { at: 30s, store: { /a: "1" }, on: m1 }
     duration: 30s
@@ -408,20 +408,20 @@ steps:
   move-dir: |
     cluster: 1
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 11s, do: { kill: m1 } }
-      - { at: 12s, do: { move-dir: { machine: m1, from: m1.etcd, to: m1.old } } }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 11s, kill: m1 }
+      - { at: 12s, move-dir: { machine: m1, from: m1.etcd, to: m1.old } }
     expect:
       - { at: 30s, store: { /a: null }, on: m1 }
     duration: 30s
   copy-dir: |
     cluster: 1
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
-      - { at: 11s, do: { kill: m1 } }
-      - { at: 12s, do: { copy-dir: { machine: m1, from: m1.etcd, to: m1.copy } } }
-      - { at: 13s, do: { move-dir: { machine: m1, from: m1.etcd, to: m1.old } } }
-      - { at: 14s, do: { move-dir: { machine: m1, from: m1.copy, to: m1.etcd } } }
+      - { at: 10s, etcdctl: put /a 1 }
+      - { at: 11s, kill: m1 }
+      - { at: 12s, copy-dir: { machine: m1, from: m1.etcd, to: m1.copy } }
+      - { at: 13s, move-dir: { machine: m1, from: m1.etcd, to: m1.old } }
+      - { at: 14s, move-dir: { machine: m1, from: m1.copy, to: m1.etcd } }
     expect:
       - { at: 30s, store: { /a: "1" }, on: m1 }
     duration: 30s
@@ -430,7 +430,7 @@ assertions:
   leader: |
     cluster: 3
     steps:
-      - { at: 10s, do: { crash: followers } }
+      - { at: 10s, crash: followers }
     expect:
       - { at: 9s, leader: any }
       - { at: 15s, leader: none }
@@ -438,21 +438,21 @@ assertions:
   leaders: |
     cluster: 3
     steps:
-      - { at: 10s, do: { isolate: leader }, as: old }
+      - { at: 10s, isolate: leader, as: old }
     expect:
       - { at: 10.5s, leaders: [old] }
     duration: 11s
   followers: |
     cluster: 3
     steps:
-      - { at: 10s, do: { crash: leader }, as: old, duration: 5s }
+      - { at: 10s, crash: leader, as: old, duration: 5s }
     expect:
       - { at: 30s, followers: [old] }
     duration: 30s
   members: |
     cluster: 3
     steps:
-      - { at: 15s, do: { etcdctl: { run: member remove $m3, to: m1 } } }
+      - { at: 15s, etcdctl: { run: member remove $m3, to: m1 } }
     expect:
       - { at: 20s, members: [m1, m2], on: m2 }
     duration: 20s
@@ -462,7 +462,7 @@ assertions:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 5s, do: { start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } } }
+      - { at: 5s, start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
     expect:
       - { at: 10s, registry: [m1] }
     duration: 10s
@@ -472,7 +472,7 @@ assertions:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 5s, do: { start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } } }
+      - { at: 5s, start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
     expect:
       - { at: 4s, discovery-state: none }
       - { at: 10s, discovery-state: started }
@@ -491,8 +491,8 @@ assertions:
   response: |
     cluster: 3
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 }, as: write }
-      - { at: 11s, do: { etcdctl: get /a --print-value-only }, as: read }
+      - { at: 10s, etcdctl: put /a 1, as: write }
+      - { at: 11s, etcdctl: get /a --print-value-only, as: read }
     expect:
       - { at: 12s, response: write }
       - { at: 12s, response: read, output: "1" }
@@ -500,7 +500,7 @@ assertions:
   store: |
     cluster: 3
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
+      - { at: 10s, etcdctl: put /a 1 }
     expect:
       - { at: 11s, store: { /a: "1", /b: null }, on: followers }
     duration: 11s
@@ -508,37 +508,37 @@ assertions:
     cluster: 2
     bugs: [half-is-a-majority]
     steps:
-      - { at: 10s, do: { partition: [[m1], [m2]] } }
+      - { at: 10s, partition: [[m1], [m2]] }
     expect:
       - { at: 20s, violated: raft-quorum }
     duration: 20s
   holds: |
     cluster: 3
     steps:
-      - { at: 10s, do: { isolate: leader }, duration: 5s }
+      - { at: 10s, isolate: leader, duration: 5s }
     expect:
       - { at: 20s, holds: election-safety }
     duration: 20s
   diagnosis: |
     cluster: 3
     steps:
-      - { at: 10s, do: { crash: followers } }
-      - { at: 15s, do: { etcdctl: put /a 1 }, allow-failure: true }
+      - { at: 10s, crash: followers }
+      - { at: 15s, etcdctl: put /a 1, allow-failure: true }
     expect:
       - { at: 30s, diagnosis: quorum-lost }
     duration: 30s
   linearizable: |
     cluster: 3
     steps:
-      - { at: 10s, do: { workload: { for: 1s } } }
-      - { at: 10.5s, do: { isolate: leader }, duration: 3s }
+      - { at: 10s, workload: { for: 1s } }
+      - { at: 10.5s, isolate: leader, duration: 3s }
     expect:
       - { at: 20s, linearizable: true }
     duration: 20s
   event: |
     cluster: 3
     steps:
-      - { at: 10s, do: { crash: leader } }
+      - { at: 10s, crash: leader }
     expect:
       - { by: 15s, from: 10s, event: { kind: raft.became-leader }, count: 1 }
     duration: 15s
@@ -547,28 +547,28 @@ operators:
   at: |
     cluster: 3
     steps:
-      - { at: 10s, do: { etcdctl: put /a 1 } }
+      - { at: 10s, etcdctl: put /a 1 }
     expect:
       - { at: 11s, store: { /a: "1" }, on: m3 }
     duration: 11s
   by: |
     cluster: 3
     steps:
-      - { at: 10s, do: { crash: leader }, as: fault }
+      - { at: 10s, crash: leader, as: fault }
     expect:
       - { by: 15s, from: fault, leader: any }
     duration: 15s
   always: |
     cluster: 3
     steps:
-      - { at: 10s, do: { crash: follower }, as: fault, duration: 5s }
+      - { at: 10s, crash: follower, as: fault, duration: 5s }
     expect:
       - { always: { leader: any }, from: fault }
     duration: 25s
   never: |
     cluster: 3
     steps:
-      - { at: 10s, do: { isolate: follower }, as: fault, duration: 10s }
+      - { at: 10s, isolate: follower, as: fault, duration: 10s }
     expect:
       - { never: { event: { kind: raft.became-leader } }, from: fault }
     duration: 30s

@@ -97,12 +97,15 @@ function stepsPage(): string {
   ]
   return page(
     'Steps',
-    'Each item of `steps` has these keys. Every example on this page is a complete scenario that passes, and does not pass without the step that it shows.',
-    fieldTable(fieldsOf(step), ['do', 'when']),
+    'Each item of `steps` has one of the step types below, and these keys. Every example on this page is a complete scenario that passes, and does not pass without the step that it shows.',
+    fieldTable(
+      fieldsOf(step).filter(({ name }) => !names.includes(name)),
+      ['when'],
+    ),
     'Where a step takes a machine, it also takes a [role or an alias](../guide/scenarios.md#targeting-the-leader-or-a-follower). A host is a machine, `discovery` or `operator`.',
     `**Faults** last until their \`duration\` has elapsed or they are healed: ${linkList(faults.toSorted())}.`,
     `**Other steps** take effect once: ${linkList(names.filter((name) => !faults.includes(name)))}.`,
-    ...names.flatMap((name) => section(fieldOf(fieldOf(step, 'do').schema, name))),
+    ...names.flatMap((name) => section(fieldOf(step, name))),
   )
 }
 

@@ -3,7 +3,7 @@
 /** Page script: adds 1,500 writes to the current scenario, and returns the number of events. */
 export const LOAD_LONG_RUN = `(async () => {
   const { currentRun, load, runSpec } = etcdsim
-  const put = (_, i) => '  - { at: ' + (17000 + i) + 'ms, do: { put: { key: /k, value: v, from: m1 } } }'
+  const put = (_, i) => '  - { at: ' + (17000 + i) + 'ms, put: { key: /k, value: v, from: m1 } }'
   const steps = 'steps:\\n' + Array.from({ length: 1500 }, put).join('\\n') + '\\n'
   const scenario = currentRun.value.documents[0].text.replace(/^steps:\\n/m, steps)
   await load({ ...runSpec.value, edits: { scenario } })

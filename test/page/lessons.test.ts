@@ -164,7 +164,7 @@ ${[0, 2, 4, 30]
   )
   .join('\n')}
 steps:
-  - { at: 20s, do: { ${action} } }
+  - { at: 20s, ${action} }
 duration: 60s
 `
 

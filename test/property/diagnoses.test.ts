@@ -36,7 +36,7 @@ const temporaryFault = fc
       ]
     return [
       [0, { partition: [[name], others.map((number) => `m${number}`)] }],
-      [lasts, 'heal'],
+      [lasts, { heal: true }],
     ]
   })
 

@@ -60,17 +60,15 @@ const staticCluster = scenario({
   })),
   steps: [1, 2, 3].map((number) => ({
     at: '0s',
-    do: {
-      start: {
-        machine: `m${number}`,
-        env: {
-          ETCD_NAME: `m${number}`,
-          ETCD_INITIAL_CLUSTER: [1, 2, 3].map((n) => `m${n}=http://10.10.10.${n}:2380`).join(),
-          ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://10.10.10.${number}:2380`,
-          ETCD_LISTEN_PEER_URLS: `http://10.10.10.${number}:2380`,
-          ETCD_LISTEN_CLIENT_URLS: `http://10.10.10.${number}:2379`,
-          ETCD_ADVERTISE_CLIENT_URLS: `http://10.10.10.${number}:2379`,
-        },
+    start: {
+      machine: `m${number}`,
+      env: {
+        ETCD_NAME: `m${number}`,
+        ETCD_INITIAL_CLUSTER: [1, 2, 3].map((n) => `m${n}=http://10.10.10.${n}:2380`).join(),
+        ETCD_INITIAL_ADVERTISE_PEER_URLS: `http://10.10.10.${number}:2380`,
+        ETCD_LISTEN_PEER_URLS: `http://10.10.10.${number}:2380`,
+        ETCD_LISTEN_CLIENT_URLS: `http://10.10.10.${number}:2379`,
+        ETCD_ADVERTISE_CLIENT_URLS: `http://10.10.10.${number}:2379`,
       },
     },
   })),

@@ -88,7 +88,7 @@ test.each([
         'private-ipv4': `10.10.10.${position + 1}`,
         'user-data': userData,
       })),
-      steps: names.map((name, position) => ({ at: `${5 * position}s`, do: { boot: name } })),
+      steps: names.map((name, position) => ({ at: `${5 * position}s`, boot: name })),
       duration: '40s',
     }),
   )

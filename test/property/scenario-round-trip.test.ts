@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
+import { STEP_TYPES, type StepType } from '../../src/harness/scenario/steps/registry.ts'
 import { type Scenario, type ScenarioInput, SimError, scenario } from '../../src/index.ts'
 import { roundTrip, withoutSourceInfo } from '../harness/scenario/round-trip.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 
 type StepInput = NonNullable<ScenarioInput['steps']>[number]
-type StepAction = Exclude<StepInput['do'], 'heal'>
+type StepAction = Pick<StepInput, StepType>
 
 const text = fc.oneof(
   fc.string({ unit: 'binary', maxLength: 12 }),
@@ -140,12 +140,12 @@ const step = fc.constantFrom(...Object.entries(STEP_ARGUMENTS)).chain(([stepType
   const isFault = 'isFault' in entry && entry.isFault
   return fc
     .record({ at: duration, action: args, more: isFault ? faultOptions : fc.constant({}) })
-    .map(({ at, action, more }) => ({ at, do: { [stepType]: action }, ...more }))
+    .map(({ at, action, more }) => ({ at, [stepType]: action, ...more }))
 })
 
 /** A named fault for `heal` steps to refer to. */
-const NAMED_FAULT = { at: '0s', do: { 'partition-oneway': { from: 'm1', to: '*' } }, as: 'named' }
-const BACKUP_STEP = { at: '0s', do: { 'backup-disk': ['m1', 'm2'] } }
+const NAMED_FAULT = { at: '0s', 'partition-oneway': { from: 'm1', to: '*' }, as: 'named' }
+const BACKUP_STEP = { at: '0s', 'backup-disk': ['m1', 'm2'] }
 
 const document = fc.option(
   fc.oneof(

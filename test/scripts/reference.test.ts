@@ -52,8 +52,8 @@ describe.each(sampleCases(Object.entries(EXAMPLES.steps)))(
     test('passes', () => expect(problemsOf(text)).toEqual([]))
 
     test('does not pass without the step', () => {
-      const scenario: { steps: { do: object }[] } = parse(text)
-      const steps = scenario.steps.filter((step) => !(name in step.do))
+      const scenario: { steps: object[] } = parse(text)
+      const steps = scenario.steps.filter((step) => !(name in step))
 
       expect(problemsOf(stringify({ ...scenario, steps }))).not.toEqual([])
     })

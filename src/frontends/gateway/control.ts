@@ -82,7 +82,7 @@ Stream the trace, one event per line (from, only and follow are optional):
 
 Apply a scenario step or a list of steps, in JSON or YAML:
   curl -d '{"partition": [["m1"], ["m2", "m3"]]}' ${origin}/_sim/faults
-  curl -d heal ${origin}/_sim/faults
+  curl -d 'heal: true' ${origin}/_sim/faults
   curl --data-binary @steps.yaml ${origin}/_sim/faults
 
 Advance virtual time (requires --speed manual):

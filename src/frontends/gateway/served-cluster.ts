@@ -81,11 +81,8 @@ export interface ServedMachine {
   readonly isListening: boolean
 }
 
-/**
- * The action of a scenario step, such as `{ kill: 'leader' }`: the value of `do` in a scenario
- * file.
- */
-export type StepInput = NonNullable<ScenarioInput['steps']>[number]['do']
+/** A scenario step without its time, such as `{ kill: 'leader' }`. */
+export type StepInput = Omit<NonNullable<ScenarioInput['steps']>[number], 'at'>
 
 /** Options for {@link ServedCluster.apply}. */
 export interface StepOptions {

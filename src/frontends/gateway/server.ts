@@ -77,7 +77,7 @@ export async function startServer(options: ServeOptions): Promise<ServedCluster>
       return gateway.session.run
     },
     async apply(step, stepOptions) {
-      await controller.applySteps(JSON.stringify({ do: step, ...stepOptions }), 'step')
+      await controller.applySteps(JSON.stringify({ ...step, ...stepOptions }), 'step')
     },
     advance: (duration) => controller.advanceBy(duration),
     fork: () => controller.fork(),

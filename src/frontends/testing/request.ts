@@ -14,7 +14,7 @@ import type { Scheduler } from './runtime/scheduler.ts'
 export type HeaderList = readonly (readonly [name: string, value: string])[]
 
 /** The actions of a scenario step, by key. */
-type StepActions = Exclude<NonNullable<ScenarioInput['steps']>[number]['do'], string>
+type StepActions = NonNullable<ScenarioInput['steps']>[number]
 /** The step keys that send a request to etcd. */
 type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl'
 

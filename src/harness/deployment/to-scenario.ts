@@ -155,8 +155,8 @@ function toJoinSteps(
     ...listConnectionFlags(via),
   ].map(rewrite)
   return [
-    { at: `${at}s`, do: { etcdctl: { run, from: via.name } } },
-    { at: `${at + 1}s`, do: { boot: member.name } },
+    { at: `${at}s`, etcdctl: { run, from: via.name } },
+    { at: `${at + 1}s`, boot: member.name },
   ]
 }
 
@@ -164,7 +164,7 @@ function toHealthCheck(member: PlacedMember, at: number, rewrite: Rewrite): Step
   const run = ['endpoint', 'health', ...listConnectionFlags(member)].map(rewrite)
   return {
     at: `${at}s`,
-    do: { etcdctl: { run, from: member.name } },
+    etcdctl: { run, from: member.name },
     as: `health-of-${member.name}`,
   }
 }

@@ -18,7 +18,7 @@ export interface BuildOptions {
  * Builds and validates a scenario from an object with the same structure as a scenario file.
  *
  * @throws {SimError} with all `SCENARIO_*` issues found. Each message starts with a path such as
- * `steps[2].do.put.key`.
+ * `steps[2].put.key`.
  *
  * @example
  * ```ts
@@ -30,8 +30,8 @@ export interface BuildOptions {
  *   seed: '1',
  *   machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', bare: true }],
  *   steps: [
- *     { at: '0s', do: { start: { machine: 'm1' } } },
- *     { at: '10s', do: { crash: 'm1' } },
+ *     { at: '0s', start: { machine: 'm1' } },
+ *     { at: '10s', crash: 'm1' },
  *   ],
  *   duration: '20s',
  * })
@@ -62,7 +62,7 @@ function formatAccessor(key: string | number): string {
   return /^[A-Za-z_$][\w$]*$/.test(key) ? `.${key}` : `['${key}']`
 }
 
-/** Formats a path as a TypeScript expression: `steps[2].do.put`. */
+/** Formats a path as a TypeScript expression: `steps[2].put`. */
 function formatPath(path: DocumentPath): string {
   const text = path.map(formatAccessor).join('')
   return text === '' ? 'scenario' : text.replace(/^\./, '')

@@ -295,6 +295,10 @@ const ISSUES = {
     message: () => 'This step has no action.',
     hint: (d) => `Add one of ${formatList(d.known)}.`,
   }),
+  SCENARIO_NESTED_STEP: defineIssue<{ flat: string }>({
+    message: () => 'A step has no "do": its type is a key of the step itself.',
+    hint: (d) => `Replace "do" and its value with \`${d.flat}\`.`,
+  }),
   SCENARIO_TIMED_STEP: defineIssue<Record<string, never>>({
     message: () => 'This step runs immediately, so it cannot have "at".',
     hint: () => 'Remove "at", and send the step when it should run.',
@@ -313,7 +317,7 @@ const ISSUES = {
   }),
   SCENARIO_BAD_STEP_LINE: defineIssue<{ path: string; line: number }>({
     message: (d) => `Line ${d.line} of "${d.path}" is not a valid JSON step.`,
-    hint: () => 'Write one step per line, such as {"at": "30s", "do": {"stop": "m1"}}.',
+    hint: () => 'Write one step per line, such as {"at": "30s", "stop": "m1"}.',
   }),
   SCENARIO_BAD_ENDPOINT: defineIssue<{ text: string }>({
     message: (d) => `Invalid endpoint "${d.text}".`,

@@ -35,9 +35,8 @@ const MAX_ISSUES = 20
 const stepsSchema = scenarioSchema.pick({ steps: true })
 
 /**
- * Parses one step or a list of steps, in YAML or JSON, to be applied immediately. A step is either
- * the value of `do` in a scenario file (`{ kill: m1 }`), or a mapping with `do` and optionally `as`
- * and `duration`.
+ * Parses one step or a list of steps, in YAML or JSON, to be applied immediately. A step is written
+ * as in a scenario file, but without `at`: `{ pause: m1, duration: 5s }`.
  *
  * @throws {SimError} with up to 20 `TEXT_*`, `YAML_*` or `SCENARIO_*` issues.
  */
@@ -61,7 +60,7 @@ export function parseSteps(
 
 /** Replaces the default hint for empty input, which suggests starting a scenario file. */
 const withStepHint = (issue: Issue): Issue =>
-  issue.code === 'TEXT_EMPTY' ? { ...issue, hint: 'Write a step, such as `heal`.' } : issue
+  issue.code === 'TEXT_EMPTY' ? { ...issue, hint: 'Write a step, such as `crash: leader`.' } : issue
 
 /**
  * Returns the name that an action defines for its response, its fault or the machine it selects.
@@ -132,20 +131,19 @@ function parseStepEntry(
   context: ResolveContext,
   { entry, path, names }: StepEntry,
 ): readonly Action[] {
-  const hasDoKey = typeof entry === 'object' && entry !== null && 'do' in entry
-  if (hasDoKey && 'at' in entry) {
+  const isMapping = typeof entry === 'object' && entry !== null && !Array.isArray(entry)
+  if (isMapping && 'at' in entry) {
     context.errors.push(createIssue('SCENARIO_TIMED_STEP', [...path, 'at'], {}, 'key'))
   }
-  const value = { steps: [hasDoKey ? { ...entry, at: '0s' } : { at: '0s', do: entry }] }
+  const value = { steps: [isMapping ? { ...entry, at: '0s' } : entry] }
   const shape = stepsSchema.safeParse(value)
   const issues = shape.success ? [] : [...convertZodIssues(value, shape.error.issues)]
   const actions = (shape.data?.steps ?? []).flatMap((step) =>
     resolveNamedStep({ ...context, errors: issues }, step, names),
   )
-  // Strip the synthetic prefix from the paths: `steps[0]`, plus `do` if the entry did not have it.
-  const prefixLength = hasDoKey ? 2 : 3
+  // Strip the synthetic prefix `steps[0]` from the paths.
   context.errors.push(
-    ...issues.map((issue) => ({ ...issue, path: [...path, ...issue.path.slice(prefixLength)] })),
+    ...issues.map((issue) => ({ ...issue, path: [...path, ...issue.path.slice(2)] })),
   )
   return actions
 }

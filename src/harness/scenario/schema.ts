@@ -343,14 +343,14 @@ const expectation = z.strictObject({
   ...assertionFields,
 })
 
-/** One item of `steps`. */
+/** One item of `steps`: its time, exactly one step type with its value, and options. */
 export const stepSchema = z.strictObject({
   at: durationSchema.describe('The virtual time of the step, from the start of the run.'),
   when: z
     .union([pattern, z.array(pattern).min(1)])
     .optional()
     .describe(
-      'Delays the step from `at` until this event, or these events in order. In `do`, event-machine names the machine of the event.',
+      'Delays the step from `at` until this event, or these events in order. In the step, event-machine names the machine of the event.',
     ),
   nth: z.int().min(1).optional().describe('Which occurrence of `when` to wait for. Default: 1.'),
   after: durationSchema.optional().describe('Time from the event to the step. Default: 0s.'),
@@ -359,9 +359,7 @@ export const stepSchema = z.strictObject({
     .describe(
       'Skips the step if the event does not occur this soon. Default: the run fails without it.',
     ),
-  do: z
-    .union([z.literal('heal'), z.strictObject(STEP_FIELDS)])
-    .describe('The action: one step type and its value.'),
+  ...STEP_FIELDS,
   duration: durationSchema
     .optional()
     .describe('How long a fault lasts. Default: until it is healed.'),

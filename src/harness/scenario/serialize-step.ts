@@ -6,7 +6,7 @@ import { serializeTrigger } from './resolve/triggers.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import type { SerializeContext } from './steps/define-step.ts'
-import { serializeAction } from './steps/registry.ts'
+import { listStepTypes, serializeAction } from './steps/registry.ts'
 
 /** One item of `steps`, as written in a scenario file. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number]
@@ -19,10 +19,9 @@ export function serializeStep(
   const time = formatDuration(at)
   const items = actions.map((outer) => {
     const action = withoutTrigger(outer)
-    const isPlainHeal = action.kind === 'heal' && action.id === undefined
     return {
       ...(outer.kind === 'trigger' ? serializeTrigger(outer) : {}),
-      do: isPlainHeal ? 'heal' : serializeAction(action, context),
+      ...serializeAction(action, context),
       ...serializeNameAndDuration(action),
       ...(check === undefined && canFail(action) ? { 'allow-failure': true } : {}),
     } as const
@@ -30,10 +29,11 @@ export function serializeStep(
   return (mergeByMachine(actions, items) ?? items).map((item) => ({ at: time, ...item }))
 }
 
-type UntimedStep = Omit<StepInput, 'at'>
+/** A step without its time. */
+export type UntimedStep = Omit<StepInput, 'at'>
 
 /** Returns the `as` and `duration` keys of an action. */
-function serializeNameAndDuration(action: Action): Omit<UntimedStep, 'do'> {
+function serializeNameAndDuration(action: Action): Pick<StepInput, 'as' | 'duration'> {
   if (isRequestAction(action) || action.kind === 'workload') return { as: action.id }
   if (!isFault(action)) return {}
   const { id, durationUs } = action
@@ -52,15 +52,15 @@ function mergeByMachine(
   items: readonly UntimedStep[],
 ): readonly UntimedStep[] | undefined {
   const [first] = items
-  if (first === undefined) return [{ do: { boot: [] } }]
+  if (first === undefined) return [{ boot: [] }]
   const machines = actions.flatMap((action) => ('machine' in action ? action.machine : []))
   if (items.length === 1 || machines.length < items.length) return undefined
-  const [stepType = ''] = Object.keys(first.do)
+  const [stepType = ''] = listStepTypes(first)
   // Only items whose value is just the machine name can be merged.
   const expectedJson = (machine: string): string =>
-    JSON.stringify({ ...first, do: { [stepType]: machine } })
+    JSON.stringify({ ...first, [stepType]: machine })
   const canMerge = items.every(
     (item, index) => JSON.stringify(item) === expectedJson(machines[index] ?? ''),
   )
-  return canMerge ? [{ ...first, do: { [stepType]: machines } }] : undefined
+  return canMerge ? [{ ...first, [stepType]: machines }] : undefined
 }

@@ -37,7 +37,7 @@ export function parseShellCommand(
       : program === 'curl'
         ? { curl: { ...parseCurlArgs(rest), from } }
         : throwUnknownCommand(args ?? [], scenario)
-  const step = JSON.stringify({ do: action, as: id })
+  const step = JSON.stringify({ ...action, as: id })
   return parseSteps(step, scenario, {
     file: SHELL_COMMAND_LABEL,
     usedNames: new Set(),

@@ -25,14 +25,7 @@ function convertIssue(
   const path = [...parent, ...issue.path.map(toPathKey)]
   switch (issue.code) {
     case 'unrecognized_keys':
-      return issue.keys.map((name) =>
-        createIssue(
-          'SCENARIO_UNKNOWN_KEY',
-          [...path, name],
-          { name, known: allowedKeysAt(path) },
-          'key',
-        ),
-      )
+      return issue.keys.map((name) => unknownKeyIssue(path, name, value))
     case 'invalid_union':
       return convertUnionIssue(issue.errors, path, value)
     case 'invalid_value':
@@ -46,6 +39,27 @@ function convertIssue(
     default:
       return [invalidTypeIssue(path, value, 'a different value')]
   }
+}
+
+const isStepPath = (path: DocumentPath): boolean => path.length === 2 && path[0] === 'steps'
+
+function unknownKeyIssue(path: DocumentPath, name: string, value: unknown): ScenarioIssue {
+  const keyPath = [...path, name]
+  if (name === 'do' && isStepPath(path)) {
+    const flat = formatFlatStep(valueAt(value, keyPath))
+    return createIssue('SCENARIO_NESTED_STEP', keyPath, { flat }, 'key')
+  }
+  return createIssue('SCENARIO_UNKNOWN_KEY', keyPath, { name, known: allowedKeysAt(path) }, 'key')
+}
+
+/** Formats the value of a `do` key, which etcdsim 0.3 required, as the key that replaces it. */
+function formatFlatStep(nested: unknown): string {
+  if (nested === 'heal') return 'heal: true'
+  const [entry] = typeof nested === 'object' && nested !== null ? Object.entries(nested) : []
+  if (entry === undefined) return 'stop: m1'
+  const [type, value] = entry
+  if (Array.isArray(value)) return `${type}: [...]`
+  return `${type}: ${typeof value === 'object' ? '{ ... }' : shorten(value)}`
 }
 
 const toPathKey = (key: PropertyKey): string | number =>
@@ -120,10 +134,11 @@ function invalidTypeIssue(path: DocumentPath, value: unknown, expected: string):
   if (found === undefined) return missingKeyIssue(path)
   const key = String(path.at(-1) ?? 'title')
   const example = findExample(path)
+  const fallback = isStepPath(path) ? 'a step type and its value, such as `heal: true`' : expected
   return createIssue('SCENARIO_WRONG_TYPE', path, {
     found: describeValue(found),
     expected,
-    example: example === undefined ? expected : `\`${key}: ${example}\``,
+    example: example === undefined ? fallback : `\`${key}: ${example}\``,
   })
 }
 
@@ -135,13 +150,11 @@ function missingKeyIssue(path: DocumentPath): ScenarioIssue {
   })
 }
 
-/**
- * Looks up `parent.key` first, because a key can have two meanings: `start` is a date and a step
- * type.
- */
+/** Returns an example value for a key. `start` has two meanings: a date, and a step type. */
 function findExample(path: DocumentPath): string | undefined {
   const key = String(path.at(-1) ?? 'title')
-  return EXAMPLES.get(`${path.at(-2)}.${key}`) ?? EXAMPLES.get(key)
+  if (key === 'start' && isStepPath(path.slice(0, -1))) return '{ machine: m1 }'
+  return EXAMPLES.get(key)
 }
 
 const EXAMPLES: ReadonlyMap<string, string> = new Map([
@@ -149,7 +162,6 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['etcd-version', '"0.4"'],
   ['seed', '"1"'],
   ['start', '2014-08-10T14:00:00Z'],
-  ['do.start', '{ machine: m1 }'],
   ['network', '{ latency: 0.2ms..1.5ms }'],
   ['latency', '0.2ms..1.5ms'],
   ['discovery', '{ url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }'],
@@ -166,10 +178,9 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['status', '404'],
   ['metadata-status', '404'],
   ['recovers-at', '20s'],
-  ['steps', '[{ at: 30s, do: { stop: m1 } }]'],
+  ['steps', '[{ at: 30s, stop: m1 }]'],
   ['at', '30s'],
   ['by', '10s'],
-  ['do', '{ stop: m1 }'],
   ['expect', '[{ by: 10s, leader: m1 }]'],
   ['leader', 'm1'],
   ['followers', '[m2, m3]'],

@@ -21,7 +21,7 @@ const compose = (find: string | RegExp, put: string): Input =>
 /** Returns a scenario whose steps are one second apart from 10 s on, with ten seconds after the last. */
 const scenario = (setup: string, ...steps: readonly string[]): Input => ({
   text: `${setup}
-steps: [${steps.map((step, index) => `{ at: ${10 + index}s, do: { ${step} }, as: s${index}, allow-failure: true }`)}]
+steps: [${steps.map((step, index) => `{ at: ${10 + index}s, ${step}, as: s${index}, allow-failure: true }`)}]
 duration: ${20 + steps.length}s
 `,
 })
@@ -237,7 +237,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   'second-cluster': 'split-brain',
   'service-unreachable': long(
     {
-      text: `${discovery(1)}${machines(machine(1, v3Discovery()))}\nsteps: [{ at: 0s, do: { discovery: refusing } }]\nduration: 0s`,
+      text: `${discovery(1)}${machines(machine(1, v3Discovery()))}\nsteps: [{ at: 0s, discovery: refusing }]\nduration: 0s`,
     },
     '40s',
   ),

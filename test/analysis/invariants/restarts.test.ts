@@ -44,11 +44,11 @@ test('a second process of a member may replay its log before it exits on the bus
 etcd-version: "0.4"
 machines: [{ name: m1, private-ipv4: 10.10.10.1 }]
 steps:
-  - { at: 0s, do: { boot: m1 } }
-  - { at: 3s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
-  - { at: 4s, do: { put: { key: /k, value: "1", from: m1 } } }
-  - { at: 5s, do: { start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } } }
-  - { at: 7s, do: { put: { key: /k, value: "2", from: m1 } } }
+  - { at: 0s, boot: m1 }
+  - { at: 3s, start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } }
+  - { at: 4s, put: { key: /k, value: "1", from: m1 } }
+  - { at: 5s, start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } }
+  - { at: 7s, put: { key: /k, value: "2", from: m1 } }
 duration: 9s`)
   run.runUntil(seconds(9))
 

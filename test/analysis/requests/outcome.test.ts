@@ -9,11 +9,11 @@ const run = runScenario(
     cluster: 1,
     duration: '20s',
     steps: [
-      { at: '10s', do: { etcdctl: 'lease grant 60' }, as: 'grant' },
-      { at: '11s', do: { etcdctl: 'watch colour' }, as: 'watch' },
-      { at: '12s', do: { etcdctl: 'put --lease $grant colour red' }, as: 'put' },
-      { at: '13s', do: { curl: { url: 'http://10.10.10.1:2379/version' } }, as: 'version' },
-      { at: '14s', do: { curl: { url: 'http://10.10.10.1:9/version' } }, as: 'refused' },
+      { at: '10s', etcdctl: 'lease grant 60', as: 'grant' },
+      { at: '11s', etcdctl: 'watch colour', as: 'watch' },
+      { at: '12s', etcdctl: 'put --lease $grant colour red', as: 'put' },
+      { at: '13s', curl: { url: 'http://10.10.10.1:2379/version' }, as: 'version' },
+      { at: '14s', curl: { url: 'http://10.10.10.1:9/version' }, as: 'refused' },
     ],
   }),
 )

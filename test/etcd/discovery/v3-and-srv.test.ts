@@ -19,7 +19,7 @@ function start(at: string, machine: string, ...flags: readonly string[]) {
     `--initial-advertise-peer-urls=http://${ip}:2380`,
     ...flags,
   ]
-  return { at, do: { start: { machine, args } } }
+  return { at, start: { machine, args } }
 }
 
 const world = (parts: Partial<ScenarioInput>) =>
@@ -54,7 +54,7 @@ describe('v3 discovery', () => {
   it('fails on a token that does not exist yet, and succeeds after create-token', () => {
     const steps = [
       discover('1s', 'm1', 'green'),
-      { at: '2s', do: { 'create-token': { token: 'green', size: 3 } } },
+      { at: '2s', 'create-token': { token: 'green', size: 3 } },
       ...ALL.map((name) => discover('3s', name, 'green')),
     ]
     const run = runScenario(world({ discovery, steps, expect: formed('10s') }))
@@ -66,7 +66,7 @@ describe('v3 discovery', () => {
     const endpoints = '10.10.10.201:2379,10.10.10.202:2379'
     const steps = [
       discover('3s', 'm1', 'blue', endpoints),
-      { at: '5s', do: { partition: [['m1'], ['discovery-2']] } },
+      { at: '5s', partition: [['m1'], ['discovery-2']] },
       discover('6s', 'm2'),
       discover('6s', 'm3'),
     ]
@@ -140,10 +140,7 @@ describe('the scenario keys', () => {
     [{ discovery: {} }, 'needs either "token" or "url"'],
     [{ discovery: { token: 'a', service: 'registry' } }, 'another discovery protocol'],
     [{ discovery: { token: 'a', endpoint: 'http://a/b' } }, 'expected http://HOST:PORT'],
-    [
-      { discovery: { token: 'a' }, steps: [{ at: '1s', do: { discovery: 'new-token' } }] },
-      'create-token',
-    ],
+    [{ discovery: { token: 'a' }, steps: [{ at: '1s', discovery: 'new-token' }] }, 'create-token'],
     [{ network: { srv: { 'example.com': [] } } }, 'Invalid SRV record "example.com"'],
     [{ network: { srv: { '_a._tcp.b': ['m1'] } } }, 'Invalid SRV record "m1"'],
   ])('reject %j', (parts, message) => {

@@ -16,7 +16,7 @@ export function start(
     readonly env?: Readonly<Record<string, string>>
     readonly args?: readonly string[]
   } = {},
-): Step['do'] {
+): Omit<Step, 'at'> {
   const peer = (name: string): string => `http://${addressOf(name)}:2380`
   const env = {
     ETCD_ENABLE_V2: 'true',
@@ -45,7 +45,7 @@ export function runOnBareMachines(
 /** Returns a step that runs etcdctl on a machine. */
 export const etcdctl = (at: string, run: string, as?: string, from = 'm1'): Step => ({
   at,
-  do: { etcdctl: { run, from } },
+  etcdctl: { run, from },
   ...(as === undefined ? {} : { as }),
 })
 

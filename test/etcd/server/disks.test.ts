@@ -12,11 +12,11 @@ test.each([
   const run = runOnBareMachines(SINGLE_MEMBER, {
     network: { 'fsync-latency': '500ms' },
     steps: [
-      { at: '0s', do: start('m1', SINGLE_MEMBER) },
-      { at: '10s', do: { put }, as: 'write', 'allow-failure': written === undefined },
-      { at, do: { crash: { machine: 'm1', disk: 'unsynced-lost' } } },
-      { at: '12s', do: start('m1', SINGLE_MEMBER) },
-      { at: '25s', do: { get }, as: 'read' },
+      { at: '0s', ...start('m1', SINGLE_MEMBER) },
+      { at: '10s', put, as: 'write', 'allow-failure': written === undefined },
+      { at, crash: { machine: 'm1', disk: 'unsynced-lost' } },
+      { at: '12s', ...start('m1', SINGLE_MEMBER) },
+      { at: '25s', get, as: 'read' },
     ],
     expect: [
       { at: '29s', response: 'read', status: read },
@@ -33,12 +33,12 @@ test.each([
 test('a disk wiped while the member is running is empty after a restart', () => {
   const run = runOnBareMachines(SINGLE_MEMBER, {
     steps: [
-      { at: '0s', do: start('m1', SINGLE_MEMBER) },
-      { at: '5s', do: { wipe: 'm1' } },
-      { at: '6s', do: { put }, as: 'write' },
-      { at: '7s', do: { kill: 'm1' } },
-      { at: '8s', do: start('m1', SINGLE_MEMBER) },
-      { at: '12s', do: { get }, as: 'read' },
+      { at: '0s', ...start('m1', SINGLE_MEMBER) },
+      { at: '5s', wipe: 'm1' },
+      { at: '6s', put, as: 'write' },
+      { at: '7s', kill: 'm1' },
+      { at: '8s', ...start('m1', SINGLE_MEMBER) },
+      { at: '12s', get, as: 'read' },
     ],
     expect: [
       { at: '14s', response: 'write', status: 201 },
@@ -58,13 +58,13 @@ test('a second process on the same data directory waits for the database lock', 
   const curl = { from: 'm1', url: 'http://127.0.0.1:4002/v2/keys/', timeout: '2s' }
   const run = runOnBareMachines(SINGLE_MEMBER, {
     steps: [
-      { at: '0s', do: start('m1', SINGLE_MEMBER) },
-      { at: '5s', do: start('m1', SINGLE_MEMBER, { env: other }) },
-      { at: '6s', do: { curl }, as: 'early' },
-      { at: '20s', do: { 'slow-disk': { machine: 'm1', by: '1ms' } } },
-      { at: '20s', do: { kill: 'm1' } },
-      { at: '21s', do: start('m1', SINGLE_MEMBER, { env: other }) },
-      { at: '25s', do: { curl }, as: 'late' },
+      { at: '0s', ...start('m1', SINGLE_MEMBER) },
+      { at: '5s', ...start('m1', SINGLE_MEMBER, { env: other }) },
+      { at: '6s', curl, as: 'early' },
+      { at: '20s', 'slow-disk': { machine: 'm1', by: '1ms' } },
+      { at: '20s', kill: 'm1' },
+      { at: '21s', ...start('m1', SINGLE_MEMBER, { env: other }) },
+      { at: '25s', curl, as: 'late' },
     ],
     expect: [
       { at: '9s', response: 'early', failure: 'total-timeout' },
@@ -86,11 +86,11 @@ test('slow disks cause late-heartbeat warnings but no second election, and write
     steps: [
       ...both.map((machine) => ({
         at: '0s',
-        do: { 'slow-disk': { machine, by: '700ms' } },
+        'slow-disk': { machine, by: '700ms' },
       })),
-      { at: '0s', do: start('m1', both) },
-      { at: '1s', do: start('m2', both) },
-      { at: '30s', do: { put }, as: 'write' },
+      { at: '0s', ...start('m1', both) },
+      { at: '1s', ...start('m2', both) },
+      { at: '30s', put, as: 'write' },
     ],
     expect: [
       { at: '31s', response: 'write', status: 201 },
@@ -109,17 +109,17 @@ test('slow disks cause late-heartbeat warnings but no second election, and write
 test('a member keeps running on a full disk until it has to save a snapshot', () => {
   const run = runOnBareMachines(SINGLE_MEMBER, {
     steps: [
-      { at: '0s', do: start('m1', SINGLE_MEMBER, { args: ['--snapshot-count=10'] }) },
-      { at: '5s', do: { 'full-disk': 'm1' }, as: 'full' },
-      { at: '6s', do: { put }, as: 'write' },
+      { at: '0s', ...start('m1', SINGLE_MEMBER, { args: ['--snapshot-count=10'] }) },
+      { at: '5s', 'full-disk': 'm1', as: 'full' },
+      { at: '6s', put, as: 'write' },
       ...Array.from({ length: 9 }, (_, count) => ({
         at: `${7 + count}s`,
-        do: { put },
+        put,
         'allow-failure': true,
       })),
-      { at: '20s', do: { heal: 'full' } },
-      { at: '21s', do: start('m1', SINGLE_MEMBER) },
-      { at: '25s', do: { get }, as: 'read' },
+      { at: '20s', heal: 'full' },
+      { at: '21s', ...start('m1', SINGLE_MEMBER) },
+      { at: '25s', get, as: 'read' },
     ],
     expect: [
       { at: '7s', response: 'write', status: 201 },
@@ -147,11 +147,11 @@ test.each([
       ...(isNew
         ? []
         : [
-            { at: '0s', do: start('m1', SINGLE_MEMBER) },
-            { at: '5s', do: { kill: 'm1' } },
+            { at: '0s', ...start('m1', SINGLE_MEMBER) },
+            { at: '5s', kill: 'm1' },
           ]),
-      { at: '6s', do: { [fault]: 'm1' } },
-      { at: '7s', do: start('m1', SINGLE_MEMBER) },
+      { at: '6s', [fault]: 'm1' },
+      { at: '7s', ...start('m1', SINGLE_MEMBER) },
     ],
     expect: [
       { by: '9s', 'exit-code': code, on: 'm1' },

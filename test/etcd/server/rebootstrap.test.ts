@@ -2,11 +2,11 @@ import { expect, test } from 'vitest'
 import { runOnBareMachines, start } from './bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3'] as const
-const startAll = ALL.map((machine, index) => ({ at: `${index}s`, do: start(machine, ALL) }))
-const write = { at: '10s', do: { put: { from: 'm1', key: '/a', value: '1' } } }
+const startAll = ALL.map((machine, index) => ({ at: `${index}s`, ...start(machine, ALL) }))
+const write = { at: '10s', put: { from: 'm1', key: '/a', value: '1' } }
 const read = (machine: string) => ({
   at: '48s',
-  do: { get: { from: machine, key: '/a' } },
+  get: { from: machine, key: '/a' },
   as: machine,
 })
 
@@ -15,12 +15,12 @@ test('a member that rejoins a rebootstrapped cluster keeps its old data and dive
     steps: [
       ...startAll,
       write,
-      { at: '15s', do: { kill: 'm1' } },
-      { at: '15s', do: { crash: { machine: 'm2', disk: 'wiped' } } },
-      { at: '15s', do: { crash: { machine: 'm3', disk: 'wiped' } } },
-      { at: '19s', do: start('m2', ALL) },
-      { at: '19s', do: start('m3', ALL) },
-      { at: '30s', do: start('m1', ALL) },
+      { at: '15s', kill: 'm1' },
+      { at: '15s', crash: { machine: 'm2', disk: 'wiped' } },
+      { at: '15s', crash: { machine: 'm3', disk: 'wiped' } },
+      { at: '19s', ...start('m2', ALL) },
+      { at: '19s', ...start('m3', ALL) },
+      { at: '30s', ...start('m1', ALL) },
       read('m1'),
       read('m2'),
     ],
@@ -39,13 +39,13 @@ test('conflicting committed entries are reported as a violation without flooding
   const run = runOnBareMachines(ALL, {
     steps: [
       ...startAll,
-      { at: '10s', do: { kill: 'm1' } },
-      { at: '15s', do: { kill: 'm2' } },
-      { at: '15s', do: { pause: 'm3' } },
-      { at: '16s', do: { wipe: 'm2' } },
-      { at: '20s', do: start('m2', ALL) },
-      { at: '30s', do: start('m1', ALL) },
-      { at: '40s', do: { resume: 'm3' } },
+      { at: '10s', kill: 'm1' },
+      { at: '15s', kill: 'm2' },
+      { at: '15s', pause: 'm3' },
+      { at: '16s', wipe: 'm2' },
+      { at: '20s', ...start('m2', ALL) },
+      { at: '30s', ...start('m1', ALL) },
+      { at: '40s', resume: 'm3' },
     ],
     expect: [{ by: '50s', violated: 'committed-entries-durable' }],
     duration: '50s',
@@ -59,8 +59,8 @@ test('--force-new-cluster removes the other members, which then exit', () => {
   const run = runOnBareMachines(ALL, {
     steps: [
       ...startAll,
-      { at: '10s', do: { kill: 'm3' } },
-      { at: '12s', do: start('m3', ALL, { env: { ETCD_FORCE_NEW_CLUSTER: 'true' } }) },
+      { at: '10s', kill: 'm3' },
+      { at: '12s', ...start('m3', ALL, { env: { ETCD_FORCE_NEW_CLUSTER: 'true' } }) },
     ],
     expect: [
       { by: '15s', 'exit-code': 0, on: 'm1' },
@@ -76,8 +76,8 @@ test('--force-new-cluster removes the other members, which then exit', () => {
 test('removing the last member panics before the client gets a response', () => {
   const run = runOnBareMachines(['m1'], {
     steps: [
-      { at: '0s', do: start('m1', ['m1'], { args: ['--strict-reconfig-check=false'] }) },
-      { at: '10s', do: { member: { remove: 'm1', from: 'm1' } }, as: 'remove' },
+      { at: '0s', ...start('m1', ['m1'], { args: ['--strict-reconfig-check=false'] }) },
+      { at: '10s', member: { remove: 'm1', from: 'm1' }, as: 'remove' },
     ],
     expect: [
       { by: '11s', 'exit-code': 2, on: 'm1' },
@@ -97,14 +97,14 @@ test('a member learns about new members from a snapshot', () => {
   const run = runOnBareMachines(four, {
     seed: '3',
     steps: [
-      ...ALL.map((machine) => ({ at: '1s', do: start(machine, ALL, frequentSnapshots) })),
-      { at: '10s', do: { kill: 'm3' } },
-      { at: '12s', do: { member: { add: 'm4', from: 'm1' } } },
-      { at: '13s', do: start('m4', four, joins) },
-      { at: '16s', do: { kill: ['m1', 'm2'] } },
-      { at: '17s', do: start('m1', ALL, frequentSnapshots) },
-      { at: '17s', do: start('m2', ALL, frequentSnapshots) },
-      { at: '25s', do: start('m3', ALL, frequentSnapshots) },
+      ...ALL.map((machine) => ({ at: '1s', ...start(machine, ALL, frequentSnapshots) })),
+      { at: '10s', kill: 'm3' },
+      { at: '12s', member: { add: 'm4', from: 'm1' } },
+      { at: '13s', ...start('m4', four, joins) },
+      { at: '16s', kill: ['m1', 'm2'] },
+      { at: '17s', ...start('m1', ALL, frequentSnapshots) },
+      { at: '17s', ...start('m2', ALL, frequentSnapshots) },
+      { at: '25s', ...start('m3', ALL, frequentSnapshots) },
     ],
     expect: [{ at: '30s', members: four, on: 'm3' }],
     duration: '30s',

@@ -8,7 +8,7 @@ const ALL = ['m1', 'm2', 'm3']
 const peerUrl = (name: string): string => `http://${addressOf(name)}:2380`
 
 const startAll = (at: string, names = ALL, args: readonly string[] = []): Steps =>
-  names.map((name) => ({ at, do: start(name, names, { args }) }))
+  names.map((name) => ({ at, ...start(name, names, { args }) }))
 
 function restoreCommand(name: string, flags = ''): string {
   const cluster = ALL.map((member) => `${member}=${peerUrl(member)}`).join(',')
@@ -30,11 +30,11 @@ const BACKED_UP: Steps = [
 
 const restored = (flags: string): Steps => [
   ...BACKED_UP,
-  { at: '10s', do: { kill: ALL } },
-  { at: '11s', do: { wipe: ALL } },
+  { at: '10s', kill: ALL },
+  { at: '11s', wipe: ALL },
   ...ALL.map((from) => ({
     at: '12s',
-    do: { etcdutl: { run: restoreCommand(from, flags), from } },
+    etcdutl: { run: restoreCommand(from, flags), from },
   })),
   ...startAll('13s'),
 ]
@@ -47,8 +47,8 @@ describe('snapshot restore', () => {
         ...restored(flags),
         etcdctl('20s', 'get a', 'read', 'm3'),
         etcdctl('21s', 'lease revoke $lease'),
-        { at: '22s', do: { kill: 'm2' } },
-        { at: '23s', do: start('m2', ALL) },
+        { at: '22s', kill: 'm2' },
+        { at: '23s', ...start('m2', ALL) },
         etcdctl('30s', 'get b', 'leased', 'm2'),
       ])
       expect(results).toMatchObject({
@@ -79,8 +79,8 @@ describe('snapshot restore', () => {
     const results = run([
       ...BACKED_UP,
       etcdctl('10s', `${command} ${member} --skip-hash-check`, 'running'),
-      { at: '11s', do: { kill: ALL } },
-      { at: '12s', do: { 'corrupt-disk': 'm1' } },
+      { at: '11s', kill: ALL },
+      { at: '12s', 'corrupt-disk': 'm1' },
       etcdctl('13s', `${command} ${member}`, 'checked'),
       etcdctl('14s', `${command} ${member} --skip-hash-check`),
       ...startAll('15s', ['m1'], ['--data-dir=restored']),
@@ -101,7 +101,7 @@ describe('snapshot restore', () => {
       etcdctl('12s', 'snapshot restore backup.db --name=m9', 'unlisted'),
       {
         at: '13s',
-        do: { etcdutl: { run: 'snapshot restore backup.db --bump-revision=5', from: 'm1' } },
+        etcdutl: { run: 'snapshot restore backup.db --bump-revision=5', from: 'm1' },
         as: 'unmarked',
       },
       etcdctl('14s', 'snapshot save x.db --endpoints=a:1,b:2', 'several'),
@@ -136,7 +136,7 @@ it.each([
 describe('--force-new-cluster', () => {
   const forced = (at: string, names: string[]) => ({
     at,
-    do: start('m1', names, { args: ['--force-new-cluster'] }),
+    ...start('m1', names, { args: ['--force-new-cluster'] }),
   })
 
   it.each([{ kill: 'm1' }, { crash: { machine: 'm1', disk: 'unsynced-lost' as const } }])(
@@ -146,8 +146,8 @@ describe('--force-new-cluster', () => {
       const steps: Steps = [
         ...startAll('0s', pair),
         etcdctl('8s', 'put orders 42'),
-        { at: '12s', do: failure },
-        { at: '12s', do: { crash: 'm2' } },
+        { at: '12s', ...failure },
+        { at: '12s', crash: 'm2' },
         forced('20s', pair),
         etcdctl('26s', 'get orders', 'read'),
       ]
@@ -159,9 +159,9 @@ describe('--force-new-cluster', () => {
     const results = run([
       ...startAll('0s'),
       etcdctl('5s', 'move-leader $m1 --endpoints=10.10.10.1,10.10.10.2,10.10.10.3'),
-      { at: '8s', do: { kill: ['m2', 'm3'] } },
+      { at: '8s', kill: ['m2', 'm3'] },
       etcdctl('8s', 'put orders 42'),
-      { at: '14s', do: { kill: 'm1' } },
+      { at: '14s', kill: 'm1' },
       forced('20s', ALL),
       etcdctl('26s', 'get orders', 'read'),
     ])
@@ -172,7 +172,7 @@ describe('--force-new-cluster', () => {
     const results = run([
       ...startAll('0s', ALL, ['--snapshot-count=2']),
       ...[5, 6, 7, 8].map((second) => etcdctl(`${second}s`, `put a ${second}`)),
-      { at: '10s', do: { kill: ALL } },
+      { at: '10s', kill: ALL },
       forced('20s', ALL),
       etcdctl('26s', 'member list', 'members'),
       etcdctl('27s', 'get a', 'read'),
@@ -200,7 +200,7 @@ describe('$machine in an etcdctl command', () => {
     const steps = [
       ...ALL.map((name) => ({
         at: '0s',
-        do: start(name, ALL, { env: env(name), args: [`--name=etcd-${name}`] }),
+        ...start(name, ALL, { env: env(name), args: [`--name=etcd-${name}`] }),
       })),
       etcdctl('10s', 'member remove $m3', 'remove'),
     ]

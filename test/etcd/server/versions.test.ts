@@ -319,7 +319,7 @@ describe('a patch release that runs as another', () => {
 
   test.each([
     'cluster: { size: 1, version: 3.5.21 }',
-    'cluster: 1\nsteps: [{ at: 5s, do: { upgrade: { machine: m1, to: v3.5.21 } } }]',
+    'cluster: 1\nsteps: [{ at: 5s, upgrade: { machine: m1, to: v3.5.21 } }]',
     'machines: [{ name: m1, private-ipv4: 10.0.0.1, boot-at: 0s, user-data: "#cloud-config\\n# ETCD_IMAGE_TAG=v3.5.21\\n" }]',
   ])('is reported for %s', (text) => {
     expect(noticesOf(text)).toEqual(['etcd 3.5.21 is simulated as 3.5.30.'])

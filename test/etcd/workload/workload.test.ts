@@ -21,7 +21,7 @@ const eventsOf = (run: ReturnType<typeof runScenario>, kind: string) =>
 longTest('clients make the calls that need the result of an earlier one', () => {
   const mix = { kv: 2, lease: 4, lock: 1, election: 1, auth: 2 }
   const run = runScenario(
-    threeMembers([{ at: '5s', do: { workload: { for: '2s', clients: 6, pause: '20ms', mix } } }]),
+    threeMembers([{ at: '5s', workload: { for: '2s', clients: 6, pause: '20ms', mix } }]),
   )
   const methods = eventsOf(run, 'client.requested').map((event) =>
     'url' in event ? event.url.split('/').at(-1) : '',
@@ -35,8 +35,8 @@ longTest('clients make the calls that need the result of an earlier one', () => 
 test('the audit does not pass while one member is cut off', () => {
   const run = runScenario(
     threeMembers([
-      { at: '5s', do: { isolate: 'follower' } },
-      { at: '5s', do: { workload: { for: '0s', clients: 0 } } },
+      { at: '5s', isolate: 'follower' },
+      { at: '5s', workload: { for: '0s', clients: 0 } },
     ]),
   )
   expect([run.verdict.kind, run.end.at]).toEqual(['failed', 12_000_000])
@@ -44,8 +44,8 @@ test('the audit does not pass while one member is cut off', () => {
 
 test('with small limits, a follower that was cut off briefly needs a snapshot', () => {
   const steps: Steps = [
-    { at: '5s', do: { workload: { for: '1s', pause: '20ms' } } },
-    { at: '5s', do: { isolate: 'follower' }, duration: '1s' },
+    { at: '5s', workload: { for: '1s', pause: '20ms' } },
+    { at: '5s', isolate: 'follower', duration: '1s' },
   ]
   const cluster = { size: 3, version: '3.4', flags: [...flags, '--snapshot-count=5'] }
   const countSnapshots = (more: Partial<ScenarioInput>) =>
@@ -58,19 +58,19 @@ test('with small limits, a follower that was cut off briefly needs a snapshot', 
 })
 
 test('rejects operations that the version does not serve', () => {
-  const steps: Steps = [{ at: '5s', do: { workload: { for: '1s', mix: { v2: 1 } } } }]
+  const steps: Steps = [{ at: '5s', workload: { for: '1s', mix: { v2: 1 } } }]
   expect(() => threeMembers(steps, { cluster: { size: 3, version: '3.6' } })).toThrow(
     /does not serve/,
   )
 })
 
 test('the end of a workload does not end the run before a later step or expectation', () => {
-  const workload = { at: '5s', do: { workload: { for: '100ms' } } }
+  const workload = { at: '5s', workload: { for: '100ms' } }
   const endOf = (steps: Steps, at: string) =>
     runScenario(threeMembers(steps, { expect: [{ at, leader: 'any' }] })).end.at
 
   expect(endOf([workload], '12s')).toBeLessThan(7_000_000)
-  expect(endOf([workload, { at: '9s', do: { kill: 'follower' } }], '12s')).toBe(9_000_000)
+  expect(endOf([workload, { at: '9s', kill: 'follower' }], '12s')).toBe(9_000_000)
   expect(endOf([workload], '10s')).toBe(10_000_000)
 })
 
@@ -78,17 +78,17 @@ test.each([
   [{ timeout: '0s' }, /No request can finish within 0s/],
   [{ mix: { kvv: 1 } }, /Did you mean "?kv/],
 ])('rejects a workload with %j', (fields, message) => {
-  const steps = [{ at: '5s', do: { workload: { for: '1s', ...fields } } }]
+  const steps = [{ at: '5s', workload: { for: '1s', ...fields } }]
   expect(() => threeMembers(steps as Steps)).toThrow(message)
 })
 
 test('a member learns from a snapshot that a peer has a new URL', () => {
   const update = { run: 'member update $m2 --peer-urls=http://10.10.10.2:2381', from: 'm1' }
   const steps: Steps = [
-    { at: '5s', do: { pause: 'm3' }, duration: '5s' },
-    { at: '5s', do: { partition: [['m3'], ['m1', 'm2']] }, duration: '5s' },
-    { at: '7s', do: { etcdctl: update } },
-    { at: '8s', do: { workload: { for: '1s', to: ['m1'], pause: '20ms' } } },
+    { at: '5s', pause: 'm3', duration: '5s' },
+    { at: '5s', partition: [['m3'], ['m1', 'm2']], duration: '5s' },
+    { at: '7s', etcdctl: update },
+    { at: '8s', workload: { for: '1s', to: ['m1'], pause: '20ms' } },
   ]
   const cluster = { size: 3, version: '3.4', flags: [...flags, '--snapshot-count=2'] }
   const { trace } = runScenario(
@@ -102,19 +102,19 @@ test('a member learns from a snapshot that a peer has a new URL', () => {
 
 test('a leader sends a snapshot again if its receiver lost power before reading it', () => {
   const steps: Steps = [
-    { at: '5s', do: { stop: 'm3' }, duration: '3s' },
-    { at: '7s', do: { workload: { for: '500ms', to: ['m1'], pause: '20ms' } } },
+    { at: '5s', stop: 'm3', duration: '3s' },
+    { at: '7s', workload: { for: '500ms', to: ['m1'], pause: '20ms' } },
     {
       at: '7s',
       when: { kind: 'raft.snapshot-sent' },
-      do: { host: { host: 'm3', state: 'hanging' } },
+      host: { host: 'm3', state: 'hanging' },
       duration: '2s',
     },
     {
       at: '7s',
       when: { kind: 'raft.snapshot-sent' },
       after: '1s',
-      do: { crash: 'm3' },
+      crash: 'm3',
       duration: '1s',
     },
   ]

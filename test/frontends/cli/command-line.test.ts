@@ -417,7 +417,7 @@ describe('detects the command that started the program', () => {
 })
 
 test('reports the errors of all files together, up to 50', async () => {
-  const steps = '  - { at: 1, do: heal }\n'.repeat(60)
+  const steps = '  - { at: 1, heal: true }\n'.repeat(60)
   const bad = writeTempFile('bad.yaml', `${VALID_SCENARIO}steps:\n${steps}`)
   const { code, err } = await etcdsim('run', 'nobody', writeTempFile('worse.yaml', '42'), bad)
 
@@ -468,7 +468,7 @@ describe('invalid input exits with 2 and prints a hint but no stack trace', () =
       'an unknown machine',
       () => [
         'run',
-        writeTempFile('machine.yaml', `${VALID_SCENARIO}steps: [{ at: 1s, do: { stop: m2 } }]\n`),
+        writeTempFile('machine.yaml', `${VALID_SCENARIO}steps: [{ at: 1s, stop: m2 }]\n`),
       ],
     ],
     [

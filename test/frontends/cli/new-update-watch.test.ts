@@ -53,13 +53,12 @@ seed: 1
 machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
 steps:
   - at: 1s
-    do:
-      start:
-        machine: m1
-        args: [--name=m1, "--initial-cluster=m1=http://10.10.10.1:2380", --enable-v2,
-          "--initial-advertise-peer-urls=http://10.10.10.1:2380",
-          "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://10.10.10.1:2379"]
-  - { at: 5s, do: { put: { key: /a, value: new, from: m1 } }, as: write }
+    start:
+      machine: m1
+      args: [--name=m1, "--initial-cluster=m1=http://10.10.10.1:2380", --enable-v2,
+        "--initial-advertise-peer-urls=http://10.10.10.1:2380",
+        "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://10.10.10.1:2379"]
+  - { at: 5s, put: { key: /a, value: new, from: m1 }, as: write }
 expect:
   - { at: 9s, response: write, status: 200 } # The first time.
   - at: 9s
@@ -97,9 +96,9 @@ update.yaml: 2 values updated
   ])('does not weaken { %s }', async (assertion, reason) => {
     const text = `cluster: { size: 1, version: "3.4", flags: [--enable-v2] }
 steps:
-  - { at: 5s, do: { etcdctl: put /a 1 --lease=1234 }, as: bad }
-  - { at: 5s, do: { etcdctl: get /b }, as: read }
-  - { at: 5s, do: { get: { key: /b, from: m1 } }, as: missing }
+  - { at: 5s, etcdctl: put /a 1 --lease=1234, as: bad }
+  - { at: 5s, etcdctl: get /b, as: read }
+  - { at: 5s, get: { key: /b, from: m1 }, as: missing }
 expect: [{ at: 6s, ${assertion} }]
 duration: 6s
 `

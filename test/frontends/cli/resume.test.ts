@@ -46,12 +46,12 @@ describe('--resume', () => {
   })
 
   test('runs a scenario again if a file that it includes has changed', async () => {
-    const steps = createFile('ndjson', '{"at":"1s","do":{"backup-disk":"m1"}}\n')
+    const steps = createFile('ndjson', '{"at":"1s","backup-disk":"m1"}\n')
     const scenario = createFile('yaml', `${scenarioText('m1')}steps-file: ${steps}\n`)
     const part = createFile('ndjson')
     expect(await run(scenario, part)).toMatchObject({ code: 0 })
 
-    writeFileSync(steps, '{"at":"4s","do":{"crash":"m1"}}\n')
+    writeFileSync(steps, '{"at":"4s","crash":"m1"}\n')
 
     expect(await run(scenario, part)).toMatchObject({ code: 1 })
   })

@@ -81,18 +81,18 @@ machines:
   - { name: m3, private-ipv4: 10.1.0.1, public-ipv4: 203.0.113.3, region: us, bare: true }
 steps:
   - at: 0s
-    do: { start: { machine: m1, env: { ETCD_NAME: m1, ETCD_ADDR: "10.0.0.1:4001", ETCD_PEER_ADDR: "10.0.0.1:7001" } } }
+    start: { machine: m1, env: { ETCD_NAME: m1, ETCD_ADDR: "10.0.0.1:4001", ETCD_PEER_ADDR: "10.0.0.1:7001" } }
   - at: 0s
-    do: { start: { machine: m2, env: { ETCD_NAME: m2, ETCD_ADDR: "203.0.113.2:4001", ETCD_PEER_ADDR: "203.0.113.2:7001" } } }
-  - { at: 10s, do: { curl: { url: "http://10.0.0.1:4001/version", from: m2 } }, as: near }
-  - { at: 10s, do: { curl: { url: "http://10.0.0.1:4001/version", from: m3, connect-timeout: 2s } }, as: far }
-  - { at: 10s, do: { curl: { url: "http://203.0.113.1:4001/version", from: m3 } }, as: public }
-  - { at: 10s, do: { curl: { url: "http://203.0.113.2:4001/version", from: m3 } }, as: refused }
-  - { at: 15s, do: { firewall: { from: m3, to: m1, port: 4001 } } }
-  - { at: 16s, do: heal, allow-failure: true }
-  - { at: 17s, do: { curl: { url: "http://203.0.113.1:4001/version", from: m3, timeout: 3s } }, as: dropped }
-  - { at: 21s, do: { firewall: { action: accept } } }
-  - { at: 22s, do: { curl: { url: "http://203.0.113.2:4001/version", from: m3 } }, as: opened }
+    start: { machine: m2, env: { ETCD_NAME: m2, ETCD_ADDR: "203.0.113.2:4001", ETCD_PEER_ADDR: "203.0.113.2:7001" } }
+  - { at: 10s, curl: { url: "http://10.0.0.1:4001/version", from: m2 }, as: near }
+  - { at: 10s, curl: { url: "http://10.0.0.1:4001/version", from: m3, connect-timeout: 2s }, as: far }
+  - { at: 10s, curl: { url: "http://203.0.113.1:4001/version", from: m3 }, as: public }
+  - { at: 10s, curl: { url: "http://203.0.113.2:4001/version", from: m3 }, as: refused }
+  - { at: 15s, firewall: { from: m3, to: m1, port: 4001 } }
+  - { at: 16s, heal: true, allow-failure: true }
+  - { at: 17s, curl: { url: "http://203.0.113.1:4001/version", from: m3, timeout: 3s }, as: dropped }
+  - { at: 21s, firewall: { action: accept } }
+  - { at: 22s, curl: { url: "http://203.0.113.2:4001/version", from: m3 }, as: opened }
 expect:
   - { at: 11s, response: near, status: 200 }
   - { at: 11s, response: public, status: 200 }

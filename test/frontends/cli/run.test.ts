@@ -152,7 +152,7 @@ describe('reports', () => {
       "etcdsim X, Node Y
       ok      good                   seed 1  5s  2 events  HASH
       ::error file=invalid.yaml,line=5,col=11,title=invalid.yaml::Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
-      ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]
+      ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, stop: m1 }]\`. [SCENARIO_WRONG_TYPE]
       ::warning::good: The scenario has no assertions. Add \`expect\` to say what should happen.
       warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
       Checked 0 assertions and 0 invariants. Nothing to check for INVARIANTS.
@@ -165,7 +165,7 @@ describe('reports', () => {
         <testsuite name="invalid.yaml" tests="1" failures="0" errors="1" skipped="0" time="T">
           <testcase classname="invalid.yaml" name="load" file="invalid.yaml">
             <error message="invalid.yaml:5:11: Invalid duration &quot;soon&quot;. Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]" type="invalid-file">invalid.yaml:5:11: Invalid duration &quot;soon&quot;. Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
-      invalid.yaml:6:8: Expected a list, but found the number 3. Write \`steps: [{ at: 30s, do: { stop: m1 } }]\`. [SCENARIO_WRONG_TYPE]</error>
+      invalid.yaml:6:8: Expected a list, but found the number 3. Write \`steps: [{ at: 30s, stop: m1 }]\`. [SCENARIO_WRONG_TYPE]</error>
           </testcase>
         </testsuite>
         <testsuite name="good" tests="1" failures="0" errors="0" skipped="0" time="T">

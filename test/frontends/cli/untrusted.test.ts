@@ -36,7 +36,7 @@ describe('files that a scenario names', () => {
     (file: string) => machine(`datasources: [{ provider: ec2, user-data: ${file} }]`),
     (file: string) => `steps-file: ${file}`,
     (file: string) =>
-      `steps: [{ at: 1s, do: { raw-request: { to: "10.10.10.1:2379", method: PUT, path: /, body-file: ${file} } } }]`,
+      `steps: [{ at: 1s, raw-request: { to: "10.10.10.1:2379", method: PUT, path: /, body-file: ${file} } }]`,
   ]
 
   afterEach(() => vi.unstubAllEnvs())
@@ -102,7 +102,7 @@ describe('text from a scenario', () => {
     `title: "${HOSTILE}"
 seed: "${HOSTILE}"
 cluster: { size: 1, version: "3.4" }
-steps: [{ at: 4s, do: { etcdctl: [put, "${HOSTILE}", "${HOSTILE}"] }, as: w }, { at: 5s, do: { etcdctl: get a --prefix }, as: r }]
+steps: [{ at: 4s, etcdctl: [put, "${HOSTILE}", "${HOSTILE}"], as: w }, { at: 5s, etcdctl: get a --prefix, as: r }]
 expect: [{ at: 6s, response: r, output: "${HOSTILE}" }, { by: 6s, journal: "${HOSTILE}" }]
 duration: 6s
 `,

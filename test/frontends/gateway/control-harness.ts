@@ -18,7 +18,7 @@ const createSmallScenario = (ipPrefix: string) =>
       'private-ipv4': `${ipPrefix}.${11 + position}`,
       bare: true,
     })),
-    steps: [{ at: '1s', do: { start: { machine: 'm1', env: { ETCD_NAME: 'm1' } } } }],
+    steps: [{ at: '1s', start: { machine: 'm1', env: { ETCD_NAME: 'm1' } } }],
     duration: '60s',
   })
 

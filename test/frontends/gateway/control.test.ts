@@ -107,7 +107,7 @@ describe('faults', () => {
       status: 200,
       body: { time: 1, date: '2014-08-10T00:00:00.000001Z', steps },
     })
-    const yaml = '- heal\n- do: { get: { key: /a, from: m1 } }\n  as: first-read\n'
+    const yaml = '- heal\n- get: { key: /a, from: m1 }\n  as: first-read\n'
     expect(await post('/_sim/faults', yaml)).toMatchObject({
       status: 200,
       body: { time: 2, steps: [{ kind: 'heal' }, { kind: 'request', id: 'first-read' }] },
@@ -138,7 +138,7 @@ describe('faults', () => {
   test('rejects a name that is reserved for external requests', async () => {
     const { post } = await start()
 
-    const body = 'do: { get: { key: /, from: m1 } }\nas: outside-7'
+    const body = 'get: { key: /, from: m1 }\nas: outside-7'
     expect(await post('/_sim/faults', body)).toMatchSnapshot()
   })
 

@@ -41,7 +41,7 @@ function relocated(
   overrides: Partial<ScenarioInput> = {},
   ipPrefix?: string,
 ): string {
-  const steps = [{ at: '1s', do: { curl: { url: 'http://10.10.10.1/', body } } }]
+  const steps = [{ at: '1s', curl: { url: 'http://10.10.10.1/', body } }]
   const [step] = relocateToLoopback(scenario({ ...baseInput, steps, ...overrides }), ipPrefix).steps
   const [action] = step?.actions ?? []
   return action?.kind === 'request' ? action.body : ''

@@ -287,7 +287,12 @@ describe('control', () => {
 
     await etcd.close()
 
-    for (const command of [() => etcd.apply('heal'), () => etcd.advance(1), etcd.fork, etcd.reset])
+    for (const command of [
+      () => etcd.apply({ heal: true }),
+      () => etcd.advance(1),
+      etcd.fork,
+      etcd.reset,
+    ])
       await expect(command()).rejects.toThrow('GATEWAY_CLOSED')
   })
 

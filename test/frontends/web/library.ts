@@ -21,10 +21,10 @@ export const LIBRARY: ScenarioLibrary = {
 /** Fails on line 7, because the new leader extends the lease. */
 export const FAILING_SCENARIO = `cluster: 3
 steps:
-  - { at: 20s, do: { etcdctl: lease grant 10 }, as: l }
-  - { at: 21s, do: { etcdctl: put /job w --lease=$l }, as: w }
-  - { at: 26s, do: { crash: leader } }
-  - { at: 33s, do: { etcdctl: { run: get /job, from: leader } }, as: r }
+  - { at: 20s, etcdctl: lease grant 10, as: l }
+  - { at: 21s, etcdctl: put /job w --lease=$l, as: w }
+  - { at: 26s, crash: leader }
+  - { at: 33s, etcdctl: { run: get /job, from: leader }, as: r }
 expect: [{ at: 39s, response: r, output: "" }, { at: 19s, leader: any }]
 duration: 40s
 `

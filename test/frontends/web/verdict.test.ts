@@ -35,7 +35,7 @@ describe('the page gives the verdict of the CLI', () => {
   test.each([
     ['an assertion that holds', 'expect: [{ at: 9s, leader: m1 }]', 'passed'],
     ['a failed assertion', WRONG, 'failed'],
-    ['a failed step', 'steps: [{ at: 8s, do: { etcdctl: put a b --lease=1 } }]', 'failed'],
+    ['a failed step', 'steps: [{ at: 8s, etcdctl: put a b --lease=1 }]', 'failed'],
     [
       'missing narration',
       'narration: [{ step: 1, text: a, when: { kind: machine.paused } }]',

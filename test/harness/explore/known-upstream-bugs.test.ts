@@ -25,7 +25,7 @@ test.each([
   const yaml = `
 cluster: 1
 steps:
-  - { at: 0s, when: { kind: raft.appended }, do: { crash: { machine: m1, disk: ${disk} } }, duration: 1s }
+  - { at: 0s, when: { kind: raft.appended }, crash: { machine: m1, disk: ${disk} }, duration: 1s }
 duration: 30s`
   const run = Simulation.start(parseScenario(yaml, { file: 'crash.yaml', read: () => undefined }))
   run.runToEnd()
@@ -98,8 +98,8 @@ function runWithShortLogs(steps: readonly object[]) {
 
 test('a snapshot that replaces the uncommitted entries of an etcd 0.4 leader violates nothing', () => {
   const { run } = runWithShortLogs([
-    { at: '10s', do: { partition: [['m1'], ['m2', 'm3']] }, duration: '8s' },
-    { at: '10s', do: { workload: { for: '2s', to: ['m1'], timeout: '50ms', pause: '10ms' } } },
+    { at: '10s', partition: [['m1'], ['m2', 'm3']], duration: '8s' },
+    { at: '10s', workload: { for: '2s', to: ['m1'], timeout: '50ms', pause: '10ms' } },
   ])
 
   expect([...run.trace.of(new Set(['raft.snapshot-sent']))].at(-1)?.t).toBeGreaterThan(ms(18_000))
@@ -108,9 +108,9 @@ test('a snapshot that replaces the uncommitted entries of an etcd 0.4 leader vio
 
 test('an etcd 0.4 member that panics over the snapshot of a deposed leader is a known bug', () => {
   const { run, known } = runWithShortLogs([
-    { at: '10s', do: { partition: [['m1'], ['m3']] }, duration: '20s' },
-    { at: '10s', do: { pause: 'm3' }, duration: '8s' },
-    { at: '18s', do: { partition: [['m1'], ['m2']] }, duration: '20s' },
+    { at: '10s', partition: [['m1'], ['m3']], duration: '20s' },
+    { at: '10s', pause: 'm3', duration: '8s' },
+    { at: '18s', partition: [['m1'], ['m2']], duration: '20s' },
   ])
 
   expect([...run.trace.of(new Set(['etcd.failed']))]).toMatchObject([

@@ -16,11 +16,11 @@ const kindsOf = ({ steps }: Scenario) =>
 longTest('keeps the steps that produce the actual value, and those that they refer to', () => {
   const shrunk = shrinkText(`cluster: 3
 steps:
-  - { at: 5s, do: { etcdctl: lease grant 5 }, as: l }
-  - { at: 6s, do: { etcdctl: put /job w --lease=$l }, as: w }
-  - { at: 7s, do: { etcdctl: put /other 1 } }
-  - { at: 8s, do: { crash: leader } }
-  - { at: 12s, do: { etcdctl: { run: get /job, from: leader } }, as: r }
+  - { at: 5s, etcdctl: lease grant 5, as: l }
+  - { at: 6s, etcdctl: put /job w --lease=$l, as: w }
+  - { at: 7s, etcdctl: put /other 1 }
+  - { at: 8s, crash: leader }
+  - { at: 12s, etcdctl: { run: get /job, from: leader }, as: r }
 expect: [{ at: 13s, response: r, output: "" }]
 duration: 20s
 `)
@@ -35,7 +35,7 @@ duration: 20s
 longTest('does not replace the fault by a cluster that never had a quorum', () => {
   const shrunk = shrinkText(`cluster: 3
 steps:
-  - { at: 5s, do: { crash: followers }, as: down }
+  - { at: 5s, crash: followers, as: down }
 expect: [{ at: 9s, leader: any }]
 narration: [{ step: 1, text: A crash., when: { kind: machine.crashed } }]
 duration: 10s
@@ -48,8 +48,8 @@ duration: 10s
 test('shrinks a step that fails', () => {
   const shrunk = shrinkText(`cluster: 1
 steps:
-  - { at: 5s, do: { etcdctl: put /a 1 } }
-  - { at: 6s, do: { etcdctl: put /a 1 --lease=1234 } }
+  - { at: 5s, etcdctl: put /a 1 }
+  - { at: 6s, etcdctl: put /a 1 --lease=1234 }
 duration: 7s
 `)
 

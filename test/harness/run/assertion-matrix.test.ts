@@ -30,10 +30,10 @@ const oneOff = (yes: Assertions, no: Assertions): Row => ({ yes, no, rejects: ['
 
 /** The steps of every run. `spare` runs an etcd that exits at once because of an unknown flag. */
 const COMMON_STEPS: Steps = [
-  { at: '15s', do: { select: { role: 'leader', as: 'first' } } },
-  { at: '15s', do: { select: { role: 'followers', as: 'others' } } },
-  { at: '20s', do: { start: { machine: 'spare', args: ['--no-such-flag'] } }, as: 'window' },
-  { at: '21s', do: { curl: { url: 'http://10.10.10.9:1/' } }, as: 'refused' },
+  { at: '15s', select: { role: 'leader', as: 'first' } },
+  { at: '15s', select: { role: 'followers', as: 'others' } },
+  { at: '20s', start: { machine: 'spare', args: ['--no-such-flag'] }, as: 'window' },
+  { at: '21s', curl: { url: 'http://10.10.10.9:1/' }, as: 'refused' },
 ]
 
 const COMMON_ROWS: readonly Row[] = [
@@ -77,8 +77,8 @@ const COMMON_ROWS: readonly Row[] = [
 ]
 
 const V2_STEPS: Steps = [
-  { at: '15s', do: { put: { key: '/a', value: '100', from: 'm1' } } },
-  { at: '21s', do: { get: { key: '/a', from: 'm1', quorum: true } }, as: 'read' },
+  { at: '15s', put: { key: '/a', value: '100', from: 'm1' } },
+  { at: '21s', get: { key: '/a', from: 'm1', quorum: true }, as: 'read' },
 ]
 
 const V2_ROWS: readonly Row[] = [
@@ -94,11 +94,11 @@ const V2_ROWS: readonly Row[] = [
 ]
 
 const V3_STEPS: Steps = [
-  { at: '15s', do: { etcdctl: 'put /a 100' } },
-  { at: '16s', do: { etcdctl: 'watch /w' }, as: 'watch' },
-  { at: '17s', do: { etcdctl: 'put /w early' } },
-  { at: '21s', do: { etcdctl: 'get /a' }, as: 'read' },
-  { at: '22s', do: { etcdctl: 'put /w late' } },
+  { at: '15s', etcdctl: 'put /a 100' },
+  { at: '16s', etcdctl: 'watch /w', as: 'watch' },
+  { at: '17s', etcdctl: 'put /w early' },
+  { at: '21s', etcdctl: 'get /a', as: 'read' },
+  { at: '22s', etcdctl: 'put /w late' },
 ]
 
 const V3_ROWS: readonly Row[] = [
@@ -234,7 +234,7 @@ describeMatrix(
   {
     cluster: 3,
     bugs: ['half-is-a-majority'],
-    steps: [{ at: '20s', do: { partition: [['m1'], ['m2'], ['m3']] }, as: 'window' }],
+    steps: [{ at: '20s', partition: [['m1'], ['m2'], ['m3']], as: 'window' }],
   },
   INVARIANT_ROWS,
 )
@@ -245,9 +245,9 @@ describeMatrix(
     cluster: 3,
     bugs: ['read-without-index'],
     steps: [
-      { at: '20s', do: { isolate: 'follower' }, as: 'stale' },
-      { at: '21s', do: { etcdctl: { run: 'put /a 1', to: 'leader' } } },
-      { at: '22s', do: { etcdctl: { run: 'get /a', to: 'stale' } } },
+      { at: '20s', isolate: 'follower', as: 'stale' },
+      { at: '21s', etcdctl: { run: 'put /a 1', to: 'leader' } },
+      { at: '22s', etcdctl: { run: 'get /a', to: 'stale' } },
     ],
   },
   [{ ...LINEARIZABLE, yes: LINEARIZABLE.no, no: LINEARIZABLE.yes }],

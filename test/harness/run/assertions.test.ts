@@ -20,7 +20,7 @@ const singleMember = (more: Partial<ScenarioInput>, args = VALID_ARGS) =>
     'etcd-version': '3.4',
     seed: '1',
     machines: [{ name: 'm1', 'private-ipv4': '10.10.10.1', bare: true }],
-    steps: [{ at: '1s', do: { start: { machine: 'm1', args } } }],
+    steps: [{ at: '1s', start: { machine: 'm1', args } }],
     duration: '10s',
     ...more,
   })
@@ -118,9 +118,9 @@ describe('never and always expectations', () => {
 
 describe('a step that targets the leader', () => {
   const steps = [
-    { at: '12s', do: { crash: 'leader' }, as: 'old' },
-    { at: '14s', do: { put: { key: '/a', value: 'b', from: 'follower' } }, as: 'write' },
-    { at: '16s', do: { boot: 'old' } },
+    { at: '12s', crash: 'leader', as: 'old' },
+    { at: '14s', put: { key: '/a', value: 'b', from: 'follower' }, as: 'write' },
+    { at: '16s', boot: 'old' },
   ]
 
   test('resolves the leader when the step runs and names it for later steps', () => {
@@ -143,9 +143,7 @@ describe('a step that targets the leader', () => {
   })
 
   test('fails the run if there is no leader', () => {
-    expect(
-      reasonsOf([], { steps: [{ at: '5s', do: { crash: 'leader' } }] }),
-    ).toMatchInlineSnapshot(`
+    expect(reasonsOf([], { steps: [{ at: '5s', crash: 'leader' }] })).toMatchInlineSnapshot(`
       [
         "A step at 5s was skipped because there was no leader. Change the step, or add \`allow-failure: true\` to it.",
       ]
@@ -154,8 +152,8 @@ describe('a step that targets the leader', () => {
 })
 
 describe('the message of a failed expectation', () => {
-  const get = (key: string) => ({ at: '5s', do: { get: { key, from: 'm1' } }, as: 'read' })
-  const start = { at: '1s', do: { start: { machine: 'm1', args: VALID_ARGS } } }
+  const get = (key: string) => ({ at: '5s', get: { key, from: 'm1' }, as: 'read' })
+  const start = { at: '1s', start: { machine: 'm1', args: VALID_ARGS } }
 
   test('shows the response status and body, or the connection failure', () => {
     const expect201: Expect = [{ at: '9s', response: 'read', status: 200 }]
@@ -178,9 +176,9 @@ describe('the message of a failed expectation', () => {
       { name: 'm2', 'private-ipv4': '10.10.10.2' },
     ]
     const steps: ScenarioInput['steps'] = [
-      { at: '1s', do: { host: { host: 'm1', state: 'silent' } } },
-      { at: '2s', do: { curl: { url: 'http://10.10.10.1:2379/' } }, as: 'late' },
-      { at: '2s', do: { get: { key: '/a', from: 'm2', to: 'm1' } }, as: 'dark' },
+      { at: '1s', host: { host: 'm1', state: 'silent' } },
+      { at: '2s', curl: { url: 'http://10.10.10.1:2379/' }, as: 'late' },
+      { at: '2s', get: { key: '/a', from: 'm2', to: 'm1' }, as: 'dark' },
     ]
     const expected: Expect = [
       { at: '9s', response: 'late', status: 200 },

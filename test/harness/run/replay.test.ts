@@ -11,7 +11,7 @@ const busy = scenario({
   duration: '1m',
   steps: Array.from({ length: 50 }, (_, index) => ({
     at: `${index + 5}s`,
-    do: { etcdctl: `put key ${index}` },
+    etcdctl: `put key ${index}`,
   })),
 })
 

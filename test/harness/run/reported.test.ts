@@ -38,11 +38,9 @@ const ADDRESSES = '    addr: $private_ipv4:4001\n    peer-addr: $private_ipv4:70
 test('without --initial-advertise-peer-urls, all machines register under the same member ID', () => {
   const steps: Steps = bare.map(({ name, 'private-ipv4': ip }, position) => ({
     at: `${position + 1}s`,
-    do: {
-      start: {
-        machine: name,
-        args: [`--name=${name}`, `--listen-peer-urls=http://${ip}:2380`, `--discovery=${V2_URL}`],
-      },
+    start: {
+      machine: name,
+      args: [`--name=${name}`, `--listen-peer-urls=http://${ip}:2380`, `--discovery=${V2_URL}`],
     },
   }))
   const discovery = { url: V2_URL, size: 3 }
@@ -87,9 +85,9 @@ test.each([
 
 test('when one of two members loses its disk, it cannot rejoin and writes time out', () => {
   const steps: Steps = [
-    { at: '15s', do: { crash: { machine: 'm2', disk: 'wiped' } } },
-    { at: '20s', do: { boot: 'm2' } },
-    { at: '60s', do: { put: { key: '/a', value: '1', from: 'm1', timeout: '5s' } }, as: 'write' },
+    { at: '15s', crash: { machine: 'm2', disk: 'wiped' } },
+    { at: '20s', boot: 'm2' },
+    { at: '60s', put: { key: '/a', value: '1', from: 'm1', timeout: '5s' }, as: 'write' },
   ]
   const expectations = [
     { at: '70s', response: 'write', failure: 'total-timeout' },
@@ -112,10 +110,10 @@ test('a removed etcd 0.4 member rejoins automatically without violating an invar
   const start: Steps = bare.map(({ name, 'private-ipv4': ip }, position) => {
     const peers = position === 0 ? {} : { ETCD_PEERS: '10.10.10.1:7001' }
     const env = { ETCD_NAME: name, ETCD_ADDR: `${ip}:4001`, ETCD_PEER_ADDR: `${ip}:7001`, ...peers }
-    return { at: `${position + 1}s`, do: { start: { machine: name, env } } }
+    return { at: `${position + 1}s`, start: { machine: name, env } }
   })
   const url = 'http://10.10.10.1:7001/v2/admin/machines/m3'
-  const removal = { at: '10s', do: { curl: { url, method: 'DELETE', from: 'm1' } } } as const
+  const removal = { at: '10s', curl: { url, method: 'DELETE', from: 'm1' } } as const
 
   expect(
     verdictOf({

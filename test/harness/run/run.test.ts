@@ -125,7 +125,7 @@ describe('an expectation', () => {
 
   test('on a response waits for the response', () => {
     const steps: ScenarioInput['steps'] = [
-      { at: '5s', do: { put: { key: '/a', value: 'b', from: 'm2' } }, as: 'write' },
+      { at: '5s', put: { key: '/a', value: 'b', from: 'm2' }, as: 'write' },
     ]
 
     expect([
@@ -148,8 +148,8 @@ describe('an expectation', () => {
 
   test('on a failed request matches the kind of failure', () => {
     const steps: ScenarioInput['steps'] = [
-      { at: '5s', do: { curl: { url: 'http://10.10.10.9/', timeout: '1s' } }, as: 'a' },
-      { at: '5s', do: { curl: { url: 'http://10.10.10.1:4002/version' } }, as: 'b' },
+      { at: '5s', curl: { url: 'http://10.10.10.9/', timeout: '1s' }, as: 'a' },
+      { at: '5s', curl: { url: 'http://10.10.10.1:4002/version' }, as: 'b' },
     ]
 
     expect(evaluate({ by: '9s', response: 'b', failure: 'refused' }, steps)).toBe('holds')
@@ -340,14 +340,14 @@ test('errors in a scenario built in TypeScript include their path', () => {
     scenario(
       input({
         duration: 'soon',
-        steps: [{ at: '1s', do: { stop: 'm9' } }],
+        steps: [{ at: '1s', stop: 'm9' }],
         expect: [{ by: '1s', store: { a: 'b' } }],
       }),
     )
 
   expect(build).toThrowErrorMatchingInlineSnapshot(`
     [SimError: duration: Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
-    steps[0].do.stop: Unknown machine "m9". Did you mean "m1"? Use one of m1, m2, or declare "m9" under "machines". [SCENARIO_UNKNOWN_MACHINE]
+    steps[0].stop: Unknown machine "m9". Did you mean "m1"? Use one of m1, m2, or declare "m9" under "machines". [SCENARIO_UNKNOWN_MACHINE]
     expect[0]: Missing key "on". Add it, for example \`on: m1\`. [SCENARIO_MISSING_KEY]
     expect[0].store.a: Invalid etcd key "a". Start it with a slash, such as /message. [SCENARIO_BAD_KEY]]
   `)
@@ -358,16 +358,16 @@ describe('a block step', () => {
   const diagnosed = { at: '10s', diagnosis: 'firewall', on: 'm2' }
 
   test('is diagnosed as a firewall', () => {
-    expect(evaluate(diagnosed, [{ at: '1s', do: blockedRun }])).toBe('holds')
+    expect(evaluate(diagnosed, [{ at: '1s', ...blockedRun }])).toBe('holds')
   })
 
   test('is not diagnosed for another port, for the opposite direction or after healing', () => {
     const outcomes = [
-      [{ at: '1s', do: { block: { from: 'm2', to: 'm1', port: 7002 } } }],
-      [{ at: '1s', do: { block: { from: 'm1', to: 'm2', port: 7001 } } }],
+      [{ at: '1s', block: { from: 'm2', to: 'm1', port: 7002 } }],
+      [{ at: '1s', block: { from: 'm1', to: 'm2', port: 7001 } }],
       [
-        { at: '1s', do: blockedRun },
-        { at: '1500ms', do: 'heal' as const },
+        { at: '1s', ...blockedRun },
+        { at: '1500ms', heal: true as const },
       ],
     ].map((steps) => evaluate(diagnosed, steps))
 
@@ -379,7 +379,7 @@ describe('a block step', () => {
   })
 
   test('emits dial.blocked again when it is repeated', () => {
-    const steps = ['1s', '9s'].map((at) => ({ at, do: blockedRun }))
+    const steps = ['1s', '9s'].map((at) => ({ at, ...blockedRun }))
     const run = runScenario(scenario(input({ duration: '30s', steps })))
     const blocked = [...run.trace].filter(({ event }) => event.kind === 'dial.blocked')
 
@@ -399,7 +399,7 @@ describe('a second etcd on a machine', () => {
       },
     },
   }
-  const steps = [{ at: '5s', do: start }]
+  const steps = [{ at: '5s', ...start }]
 
   test('counts as its machine in registry and membership assertions', () => {
     const lines: readonly Line[] = [
@@ -414,7 +414,7 @@ describe('a second etcd on a machine', () => {
   })
 
   test('still maps to its machine after a crash', () => {
-    const gone = [...steps, { at: '8s', do: { crash: 'm1' } }]
+    const gone = [...steps, { at: '8s', crash: 'm1' }]
 
     expect(evaluate({ at: '9s', registry: ['m1', 'm2'] }, gone)).toBe('holds')
   })
@@ -423,7 +423,7 @@ describe('a second etcd on a machine', () => {
     const env = { ...start.start.env, ETCD_ADDR: '10.10.10.1:4001', ETCD_DISCOVERY: '' }
     const clash = { start: { machine: 'm1', env, args: ['-peer-addr', '10.10.10.1:7001'] } }
     const taken = 'Failed to create listener: listen tcp :4001: bind: address already in use'
-    const steps = [{ at: '5s', do: clash }]
+    const steps = [{ at: '5s', ...clash }]
 
     expect(evaluate({ by: '9s', journal: taken, 'exit-code': 1, on: 'm1' }, steps)).toBe('holds')
     expect(evaluate({ always: { members: ['m1', 'm2'], on: 'm1' }, from: '4s' }, steps)).toBe(

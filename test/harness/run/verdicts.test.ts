@@ -13,9 +13,9 @@ import {
 } from '../../../src/index.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
-const DOWN = '{ at: 6s, do: { crash: [m1, m2, m3] }, as: down }'
-const PUT = '{ at: 8s, do: { etcdctl: put /a 100 }, as: w }'
-const CURL = '{ at: 8s, do: { curl: { url: "http://10.10.10.1:2379/nothing" } }, as: c }'
+const DOWN = '{ at: 6s, crash: [m1, m2, m3], as: down }'
+const PUT = '{ at: 8s, etcdctl: put /a 100, as: w }'
+const CURL = '{ at: 8s, curl: { url: "http://10.10.10.1:2379/nothing" }, as: c }'
 
 /** The steps are on line 2 and the expectations on line 3. */
 const parse = (steps: readonly string[], expectations: readonly string[] = []) =>
@@ -39,7 +39,7 @@ describe('by', () => {
   })
 
   test('notices a fault that waited for an event', () => {
-    const crash = '{ at: 0s, when: { kind: raft.became-leader }, after: 1s, do: { crash: m1 } }'
+    const crash = '{ at: 0s, when: { kind: raft.became-leader }, after: 1s, crash: m1 }'
 
     expect(messagesOf(run([crash], ['{ by: 15s, leader: any }']))).toEqual([
       expect.stringContaining('it already held'),
@@ -63,10 +63,10 @@ describe('by', () => {
     'response: watch, output: ""',
   ])('does not accept { %s } on the way to another value', (assertion) => {
     const steps = [
-      '{ at: 5s, do: { etcdctl: watch /a }, as: watch }',
+      '{ at: 5s, etcdctl: watch /a, as: watch }',
       PUT,
-      '{ at: 9s, do: { etcdctl: get /a } }',
-      '{ at: 10s, do: { crash: m3 } }',
+      '{ at: 9s, etcdctl: get /a }',
+      '{ at: 10s, crash: m3 }',
     ]
 
     expect(run(steps, [`{ by: 15s, from: 1s, ${assertion} }`]).verdict.kind).toBe('failed')
@@ -81,7 +81,7 @@ describe('store', () => {
   })
 
   test('sees a v3 value that exists only briefly, also without a slash or outside ASCII', () => {
-    const steps = ['{ at: 8s, do: { etcdctl: put é ü } }', '{ at: 9s, do: { etcdctl: del é } }']
+    const steps = ['{ at: 8s, etcdctl: put é ü }', '{ at: 9s, etcdctl: del é }']
 
     expect(run(steps, ['{ never: { store: { é: ü }, on: followers } }']).failures).toMatchObject([
       { received: 'store: { é: "ü" }' },
@@ -94,34 +94,31 @@ test.each([
   ['{ never: { journal: panic, on: operator } }', 'the journal of operator is empty'],
   ['{ never: { response: early, exit-code: 1 }, from: 10s }', 'before the window'],
 ])('%s fails because it had nothing to look at', (expectation, reason) => {
-  const steps = ['{ at: 5s, do: { etcdctl: get /a }, as: early }', DOWN]
+  const steps = ['{ at: 5s, etcdctl: get /a, as: early }', DOWN]
 
   expect(messagesOf(run(steps, [expectation]))).toEqual([expect.stringContaining(reason)])
 })
 
 describe('a step', () => {
   const failing: readonly (readonly [step: string, message: string])[] = [
-    ['do: { etcdctl: put /a 1 --lease=1234 }', 'requested lease not found'],
-    ['do: { curl: { url: "http://10.10.10.1:2379/nothing" } }', 'returned 404'],
-    ['do: { curl: { url: "http://10.10.10.1:1/" } }', 'got no response: refused'],
-    ['do: { raw-request: { to: "10.10.10.1:2379", path: /nothing } }', 'returned 404'],
-    ['do: { etcdctl: { run: get /a, from: operator, to: m3, timeout: 1m } }', 'still pending'],
-    ['do: { etcdctl: { run: lock l, from: operator, to: m3 } }', 'still pending'],
-    ['do: { boot: m1 }', 'm1 was already powered on'],
-    ['do: { crash: m3 }', 'm3 was already powered off'],
-    ['do: { stop: m3 }', 'm3 was already powered off'],
-    ['do: { pause: m3 }', 'm3 was powered off'],
-    ['do: { resume: m1 }', 'm1 was not paused'],
-    ['do: { kill: m3 }', 'etcd was not running on m3'],
-    ['do: { start: { machine: m3 } }', 'm3 had not finished booting'],
-    ['do: heal', 'no network fault had been injected'],
-    ['when: { kind: machine.paused }, do: { boot: m3 }', 'never ran'],
-    [
-      'when: { kind: action.applied }, after: 1m, do: { boot: m3 } }, { at: 11s, do: { kill: m1 }',
-      'after the end',
-    ],
+    ['etcdctl: put /a 1 --lease=1234', 'requested lease not found'],
+    ['curl: { url: "http://10.10.10.1:2379/nothing" }', 'returned 404'],
+    ['curl: { url: "http://10.10.10.1:1/" }', 'got no response: refused'],
+    ['raw-request: { to: "10.10.10.1:2379", path: /nothing }', 'returned 404'],
+    ['etcdctl: { run: get /a, from: operator, to: m3, timeout: 1m }', 'still pending'],
+    ['etcdctl: { run: lock l, from: operator, to: m3 }', 'still pending'],
+    ['boot: m1', 'm1 was already powered on'],
+    ['crash: m3', 'm3 was already powered off'],
+    ['stop: m3', 'm3 was already powered off'],
+    ['pause: m3', 'm3 was powered off'],
+    ['resume: m1', 'm1 was not paused'],
+    ['kill: m3', 'etcd was not running on m3'],
+    ['start: { machine: m3 }', 'm3 had not finished booting'],
+    ['heal: true', 'no network fault had been injected'],
+    ['when: { kind: machine.paused }, boot: m3', 'never ran'],
+    ['when: { kind: action.applied }, after: 1m, boot: m3 }, { at: 11s, kill: m1', 'after the end'],
   ]
-  const crash = '{ at: 5s, do: { crash: m3 } }'
+  const crash = '{ at: 5s, crash: m3 }'
 
   test.each(failing)('with { %s } fails the run', (step, message) => {
     expect(run([crash, `{ at: 10s, ${step} }`]).failures).toMatchObject([
@@ -131,7 +128,7 @@ describe('a step', () => {
 
   test('does not fail the run if it is allowed to fail', () => {
     const steps = failing
-      .filter(([step]) => step.startsWith('do'))
+      .filter(([step]) => !step.startsWith('when'))
       .map(([step]) => `{ at: 10s, ${step}, allow-failure: true }`)
     const scenario = parse([crash, ...steps])
 
@@ -140,10 +137,10 @@ describe('a step', () => {
 
   test('may keep watching, hold a lock or be disconnected', () => {
     const steps = [
-      '{ at: 5s, do: { etcdctl: watch /a } }',
-      '{ at: 5s, do: { etcdctl: lock l } }',
-      '{ at: 6s, do: { etcdctl: lock l }, as: waiting }',
-      '{ at: 7s, do: { disconnect: waiting } }',
+      '{ at: 5s, etcdctl: watch /a }',
+      '{ at: 5s, etcdctl: lock l }',
+      '{ at: 6s, etcdctl: lock l, as: waiting }',
+      '{ at: 7s, disconnect: waiting }',
     ]
 
     expect(run(steps).verdict).toEqual({ kind: 'passed' })
@@ -207,7 +204,7 @@ test.each([
   ['{ never: { event: { kind: action.applied, machine: m1 } } }', 'SCENARIO_FIELD_NEVER_MATCHES'],
   ['{ never: { event: { kind: invariant.violated } } }', 'SCENARIO_UNKNOWN_EVENT'],
 ])('%s is an input error', (expectation, code) => {
-  const late = '{ at: 1s, when: { kind: raft.voted }, do: { kill: m1 }, as: late }'
+  const late = '{ at: 1s, when: { kind: raft.voted }, kill: m1, as: late }'
   const issues = (): unknown => {
     try {
       return parse([DOWN, PUT, CURL, late], [expectation])
@@ -241,7 +238,7 @@ describe('the totals', () => {
 })
 
 describe('a failure', () => {
-  const steps = [PUT, '{ at: 9s, do: { etcdctl: get /a }, as: r }']
+  const steps = [PUT, '{ at: 9s, etcdctl: get /a, as: r }']
   const scenario = parse(steps, ['{ at: 10s, response: r, output: "" }'])
   const failed = runScenario(scenario, { bugs: ['watch-gap'] })
 
@@ -283,14 +280,14 @@ const parseText = (text: string) => parseScenario(text, { file: 'c.yaml', read: 
 
 describe('a response fault', () => {
   const drop = (path: string, nth = 1, more = '') =>
-    `{ at: 5s, do: { drop-response: { from: m1, method: GET, path: ${path}, nth: ${nth} } }${more} }`
+    `{ at: 5s, drop-response: { from: m1, method: GET, path: ${path}, nth: ${nth} }${more} }`
   const failuresOf = (...steps: readonly string[]) =>
     runScenario(
       parseText(`cluster: 1
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 duration: 8s
 steps:
-  - { at: 7s, do: { curl: { url: "http://10.10.10.1:2379/health", from: m1 } }, allow-failure: true }
+  - { at: 7s, curl: { url: "http://10.10.10.1:2379/health", from: m1 }, allow-failure: true }
 ${steps.map((step) => `  - ${step}\n`).join('')}`),
     ).failures.map(({ location, received }) => `${location?.line}: ${received}`)
 
@@ -318,13 +315,13 @@ describe('a step that cannot work', () => {
     'delete: { key: /a, from: m1 }',
     'watch: { key: /a, from: m1 }',
   ])('%s is an input error without the v2 API', (step) => {
-    const rest = `steps: [{ at: 5s, do: { ${step} } }]\nduration: 9s\n`
+    const rest = `steps: [{ at: 5s, ${step} }]\nduration: 9s\n`
 
     expect(() => parseText(`cluster: 3\n${rest}`)).toThrow(/v2 API, which etcd 3.6 does not have/)
     expect(() => parseText(`cluster: { size: 3, version: "3.5" }\n${rest}`)).not.toThrow()
   })
 
   test('isolating every machine is an input error', () => {
-    expect(() => parse(['{ at: 5s, do: { isolate: [m1, m2, m3] } }'])).toThrow(/has no effect/)
+    expect(() => parse(['{ at: 5s, isolate: [m1, m2, m3] }'])).toThrow(/has no effect/)
   })
 })

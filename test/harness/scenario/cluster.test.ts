@@ -43,10 +43,10 @@ describe('cluster', () => {
       const simulation = simulate(
         `cluster: { size: 3, version: "${version}" }
 steps:
-  - { at: 10s, do: { crash: m1 }, duration: 2s }
-  - { at: 20s, do: { stop: m2 } }
-  - { at: 25s, do: { boot: m2 } }
-  - { at: 35s, do: { kill: m3 } }
+  - { at: 10s, crash: m1, duration: 2s }
+  - { at: 20s, stop: m2 }
+  - { at: 25s, boot: m2 }
+  - { at: 35s, kill: m3 }
 duration: 1m`,
         40,
       )
@@ -72,7 +72,7 @@ duration: 5s`,
   test('a reboot can change the flags', () => {
     const simulation = simulate(
       `cluster: 1
-steps: [{ at: 5s, do: { reboot: { machine: m1, etcd: { args: [--no-such-flag] } } } }]
+steps: [{ at: 5s, reboot: { machine: m1, etcd: { args: [--no-such-flag] } } }]
 duration: 20s`,
       4,
     )
@@ -86,8 +86,8 @@ duration: 20s`,
       const { verdict } = runScenario(
         parse(`cluster: 3
 steps:
-  - { at: 10s, do: { crash: ${machine} } }
-  - { at: 15s, do: { etcdctl: put a 1 }, as: write }
+  - { at: 10s, crash: ${machine} }
+  - { at: 15s, etcdctl: put a 1, as: write }
 expect: [{ at: 21s, response: write, output: OK }]
 duration: 21s`),
       )
@@ -107,8 +107,8 @@ duration: 21s`),
     const run = runScenario(
       parse(`cluster: 5
 steps:
-  - { at: 10s, do: { crash: ${dead} } }
-  - { at: 15s, do: { etcdctl: put /a 1 }, as: write }
+  - { at: 10s, crash: ${dead} }
+  - { at: 15s, etcdctl: put /a 1, as: write }
 expect: [{ at: 15.5s, response: write, output: OK }]
 duration: 16s`),
     )
@@ -120,8 +120,8 @@ duration: 16s`),
     const scenario = parse(`cluster: { size: 3, flags: [--snapshot-count=5] }
 machines: [{ name: m4, private-ipv4: 10.10.10.4, boot-at: never, etcd: { env: { A: b }, files: { /a: b } } }]
 steps:
-  - { at: 5s, do: { boot: { machine: m4, etcd: { args: [--name=m4] } } } }
-  - { at: 6s, do: { etcdctl: get a } }
+  - { at: 5s, boot: { machine: m4, etcd: { args: [--name=m4] } } }
+  - { at: 6s, etcdctl: get a }
 duration: 10s`)
     expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
   })
@@ -145,9 +145,9 @@ duration: 10s`)
   test.each(['0', '2.5', 'three', '{ flags: [] }'])(
     'reports only the size in "cluster: %s"',
     (size) => {
-      expect(
-        listErrors(`cluster: ${size}\nsteps: [{ at: 0s, do: { crash: m1 } }]\nduration: 1s`),
-      ).toEqual([expect.stringMatching(/^1 /)])
+      expect(listErrors(`cluster: ${size}\nsteps: [{ at: 0s, crash: m1 }]\nduration: 1s`)).toEqual([
+        expect.stringMatching(/^1 /),
+      ])
     },
   )
 })
@@ -157,7 +157,7 @@ describe('roles and aliases in steps', () => {
     `cluster: 3\nsteps:\n${steps.map((step) => `  - { at: 10s, ${step} }\n`).join('')}duration: 20s`
 
   const { leader, followers } = (() => {
-    const members = simulate(withSteps('do: heal'), 10).members()
+    const members = simulate(withSteps('heal: true'), 10).members()
     const withRole = (role: string) =>
       members.filter(({ view }) => view.role === role).map(({ machine }) => machine)
     return { leader: withRole('leader')[0], followers: withRole('follower') }
@@ -176,7 +176,7 @@ describe('roles and aliases in steps', () => {
     ['partition: [[leader], [m1, m2, m3]]', [[leader], followers]],
     ['partition: [[leader, follower], [followers]]', [[leader, followers[0]], [followers[1]]]],
   ])('%s', (step, groups) => {
-    expect(applied(`do: { ${step} }`)).toEqual([{ kind: 'partition', groups }])
+    expect(applied(`${step}`)).toEqual([{ kind: 'partition', groups }])
   })
 
   test.each([
@@ -185,16 +185,13 @@ describe('roles and aliases in steps', () => {
     'pause: followers',
     'etcdctl: member remove $follower',
   ])('%s runs the same after serialization', (step) => {
-    const scenario = parse(withSteps(`do: { ${step} }`))
+    const scenario = parse(withSteps(`${step}`))
 
     expect(runScenario(roundTrip(scenario)).fingerprint).toBe(runScenario(scenario).fingerprint)
   })
 
   test('a fault on the followers applies to each, and its name heals all', () => {
-    const simulation = simulate(
-      withSteps('do: { pause: followers }, as: rest', 'do: { heal: rest }'),
-      10,
-    )
+    const simulation = simulate(withSteps('pause: followers, as: rest', 'heal: rest'), 10)
     expect(listActions(simulation).filter(({ kind }) => kind === 'pause')).toMatchObject(
       followers.map((machine) => ({ machine })),
     )
@@ -204,19 +201,19 @@ describe('roles and aliases in steps', () => {
   test('an alias can be removed from the cluster', () => {
     for (const removal of ['etcdctl: member remove $gone', 'etcdctl: member remove $follower']) {
       const simulation = simulate(
-        withSteps('do: { select: { role: follower, as: gone } }', `do: { ${removal} }`),
+        withSteps('select: { role: follower, as: gone }', `${removal}`),
         15,
       )
       expect(simulation.members().map(({ machine }) => machine)).not.toContain(followers[0])
       expect(simulation.members()).toHaveLength(2)
     }
-    expect(
-      applied('do: { member: { remove: follower, to: leader } }, allow-failure: true'),
-    ).toMatchObject([{ args: ['member', 'remove', `$${followers[0]}`] }])
+    expect(applied('member: { remove: follower, to: leader }, allow-failure: true')).toMatchObject([
+      { args: ['member', 'remove', `$${followers[0]}`] },
+    ])
   })
 
   test('etcdctl can use the followers as endpoints', () => {
-    expect(applied('do: { etcdctl: { run: get a, to: followers } }')).toMatchObject([
+    expect(applied('etcdctl: { run: get a, to: followers }')).toMatchObject([
       {
         from: 'operator',
         endpoints: followers.map((name) => `http://10.10.10.${name.slice(1)}:2379`),
@@ -225,13 +222,13 @@ describe('roles and aliases in steps', () => {
   })
 
   test.each([
-    ['do: { etcdctl: { run: get a, from: followers } }', 'SCENARIO_SEVERAL_MACHINES'],
-    ['do: { etcdctl: member remove $followers }', 'SCENARIO_SEVERAL_MACHINES'],
-    ['do: { crash: leader }, as: m1', 'SCENARIO_BAD_ALIAS'],
-    ['do: { select: { role: leader, as: follower } }', 'SCENARIO_BAD_ALIAS'],
-    ['do: { crash: [] }', 'SCENARIO_NO_EFFECT'],
-    ['do: { pause: m1 }, duration: 0s', 'SCENARIO_NO_EFFECT'],
-    ['do: { isolate: m9 }', 'SCENARIO_UNKNOWN_MACHINE'],
+    ['etcdctl: { run: get a, from: followers }', 'SCENARIO_SEVERAL_MACHINES'],
+    ['etcdctl: member remove $followers', 'SCENARIO_SEVERAL_MACHINES'],
+    ['crash: leader, as: m1', 'SCENARIO_BAD_ALIAS'],
+    ['select: { role: leader, as: follower }', 'SCENARIO_BAD_ALIAS'],
+    ['crash: []', 'SCENARIO_NO_EFFECT'],
+    ['pause: m1, duration: 0s', 'SCENARIO_NO_EFFECT'],
+    ['isolate: m9', 'SCENARIO_UNKNOWN_MACHINE'],
   ])('rejects %s', (step, code) => {
     expect(listErrors(withSteps(step))).toEqual([`3 ${code}`])
   })

@@ -12,7 +12,7 @@ seed: 1
 machines:
   - { name: m1, private-ipv4: 10.0.0.1, bare: true }
 steps:
-  - { at: 0s, do: { start: { machine: m1, args: [--listen-peer-urls, &p "http://10.0.0.1:2380", --initial-advertise-peer-urls, *p, --initial-cluster, "default=http://10.0.0.1:2380", --listen-client-urls, &c "http://10.0.0.1:2379", --advertise-client-urls, *c] } } }
+  - { at: 0s, start: { machine: m1, args: [--listen-peer-urls, &p "http://10.0.0.1:2380", --initial-advertise-peer-urls, *p, --initial-cluster, "default=http://10.0.0.1:2380", --listen-client-urls, &c "http://10.0.0.1:2379", --advertise-client-urls, *c] } }
 ${steps}
 expect: ${expectations}
 duration: 20s
@@ -37,32 +37,32 @@ test('reports each invalid command with its location and a hint', () => {
     "put /a 'b",
     'put /a 1 --lease=$worker',
     'get /a --limit',
-  ].map((line) => `  - { at: 1s, do: { etcdctl: ${JSON.stringify(line)} } }`)
+  ].map((line) => `  - { at: 1s, etcdctl: ${JSON.stringify(line)} }`)
 
   expect(collectIssues(scenarioText(steps.join('\n')))).toMatchInlineSnapshot(`
     [
-      "a.yaml:8:30: Unknown or unsupported etcdctl command "putt". Did you mean "put"? Use one of put, get, del, watch, compaction, txn, lease grant, lease revoke, lease timetolive, lease list, lease keep-alive, member list, member add, member remove, member update, member promote, endpoint health, endpoint status, endpoint hashkv, defrag, alarm list, alarm disarm, move-leader, lock, elect, auth enable, auth disable, auth status, user add, user delete, user get, user list, user passwd, user grant-role, user revoke-role, role add, role delete, role get, role list, role grant-permission, role revoke-permission, snapshot save, snapshot restore, snapshot status, downgrade validate, downgrade enable, downgrade cancel. [SCENARIO_UNKNOWN_COMMAND]",
-      "a.yaml:9:30: Unknown or unsupported etcdctl command "lease grand". Did you mean "lease grant"? Use one of lease grant, lease revoke, lease timetolive, lease list, lease keep-alive. [SCENARIO_UNKNOWN_COMMAND]",
-      "a.yaml:10:30: Unknown or unsupported flag --prefx for "etcdctl put". Use one of --ignore-lease, --ignore-value, --lease, --prev-kv, --cacert, --cert, --command-timeout, --endpoints, --hex, --insecure-skip-tls-verify, --insecure-transport, --key, --password, --user, --write-out. Put \`--\` before a value that starts with a dash. [SCENARIO_UNKNOWN_FLAG]",
-      "a.yaml:11:30: Unsupported etcdctl output format "json". Remove -w to use the simple format. [SCENARIO_UNSUPPORTED_FORMAT]",
-      "a.yaml:12:30: Unclosed quote in "put /a 'b". Close it, or write the arguments as a list: \`[put, /a, "it's 1"]\`. [SCENARIO_UNCLOSED_QUOTE]",
-      "a.yaml:13:30: "$worker" refers to neither a machine nor an etcdctl step. Use one of m1, step-2, step-3, step-4, step-5, step-7, step-8. A machine name expands to its member ID, and a step name to its lease ID. [SCENARIO_UNKNOWN_ID]",
-      "a.yaml:14:30: The flag --limit requires a value. Write \`--limit=...\`. [SCENARIO_EMPTY_FLAG]",
+      "a.yaml:8:24: Unknown or unsupported etcdctl command "putt". Did you mean "put"? Use one of put, get, del, watch, compaction, txn, lease grant, lease revoke, lease timetolive, lease list, lease keep-alive, member list, member add, member remove, member update, member promote, endpoint health, endpoint status, endpoint hashkv, defrag, alarm list, alarm disarm, move-leader, lock, elect, auth enable, auth disable, auth status, user add, user delete, user get, user list, user passwd, user grant-role, user revoke-role, role add, role delete, role get, role list, role grant-permission, role revoke-permission, snapshot save, snapshot restore, snapshot status, downgrade validate, downgrade enable, downgrade cancel. [SCENARIO_UNKNOWN_COMMAND]",
+      "a.yaml:9:24: Unknown or unsupported etcdctl command "lease grand". Did you mean "lease grant"? Use one of lease grant, lease revoke, lease timetolive, lease list, lease keep-alive. [SCENARIO_UNKNOWN_COMMAND]",
+      "a.yaml:10:24: Unknown or unsupported flag --prefx for "etcdctl put". Use one of --ignore-lease, --ignore-value, --lease, --prev-kv, --cacert, --cert, --command-timeout, --endpoints, --hex, --insecure-skip-tls-verify, --insecure-transport, --key, --password, --user, --write-out. Put \`--\` before a value that starts with a dash. [SCENARIO_UNKNOWN_FLAG]",
+      "a.yaml:11:24: Unsupported etcdctl output format "json". Remove -w to use the simple format. [SCENARIO_UNSUPPORTED_FORMAT]",
+      "a.yaml:12:24: Unclosed quote in "put /a 'b". Close it, or write the arguments as a list: \`[put, /a, "it's 1"]\`. [SCENARIO_UNCLOSED_QUOTE]",
+      "a.yaml:13:24: "$worker" refers to neither a machine nor an etcdctl step. Use one of m1, step-2, step-3, step-4, step-5, step-7, step-8. A machine name expands to its member ID, and a step name to its lease ID. [SCENARIO_UNKNOWN_ID]",
+      "a.yaml:14:24: The flag --limit requires a value. Write \`--limit=...\`. [SCENARIO_EMPTY_FLAG]",
     ]
   `)
 })
 
 test('rejects etcdctl steps with etcd 0.4', () => {
-  const issues = collectIssues(scenarioText('  - { at: 1s, do: { etcdctl: put /a 1 } }', '0.4'))
+  const issues = collectIssues(scenarioText('  - { at: 1s, etcdctl: put /a 1 }', '0.4'))
 
   expect(issues.join()).toContain('SCENARIO_NO_V3_API')
 })
 
 test('accepts a command as a string, list or mapping, and checks its output and exit code', () => {
-  const steps = `  - { at: 5s, do: { etcdctl: lease grant 60 }, as: mine }
-  - { at: 6s, do: { etcdctl: [put, /a, "two words", --lease=$mine] }, as: put }
-  - { at: 7s, do: { etcdctl: { run: get /a, from: m1, timeout: 2s } }, as: get }
-  - { at: 8s, do: { etcdctl: get /b }, as: nothing }`
+  const steps = `  - { at: 5s, etcdctl: lease grant 60, as: mine }
+  - { at: 6s, etcdctl: [put, /a, "two words", --lease=$mine], as: put }
+  - { at: 7s, etcdctl: { run: get /a, from: m1, timeout: 2s }, as: get }
+  - { at: 8s, etcdctl: get /b, as: nothing }`
   const expectations = `
   - { at: 7s, response: put, exit-code: 0, output: OK }
   - { at: 8s, response: get, output: "/a\\ntwo words\\n" }

@@ -49,11 +49,11 @@ describe('schema errors', () => {
       'machines:',
       '  - { name: 1, private-ipv4: 10.10.10.1, boot: 0s }',
       'steps:',
-      '  - { at: 1s, do: heel }',
-      '  - { at: 1s, do: { sotp: m1 } }',
-      '  - { do: { kill: { machin: m1 } } }',
-      '  - { at: 2s, do: { crash: { machine: m1, disk: broken } } }',
-      '  - { at: 2s, do: { start: m1 } }',
+      '  - { at: 1s, heel: true }',
+      '  - { at: 1s, sotp: m1 }',
+      '  - { kill: { machin: m1 } }',
+      '  - { at: 2s, crash: { machine: m1, disk: broken } }',
+      '  - { at: 2s, start: m1 }',
       'expect:',
       '  - { by: 3s, leeder: m1 }',
       '  - { always: { followers: m1 } }',
@@ -65,13 +65,13 @@ describe('schema errors', () => {
       a.yaml:3:7: Expected a string or a number, but found a list. Write \`seed: "1"\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:13: Expected a string, but found the number 1. Write \`name: m1\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:42: Unknown key "boot". Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
-      a.yaml:7:19: Invalid value "heel". Did you mean "heal"? Use one of heal. [SCENARIO_WRONG_CHOICE]
-      a.yaml:8:21: Unknown key "sotp". Did you mean "stop"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:7:15: Unknown key "heel". Did you mean "heal"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:8:15: Unknown key "sotp". Did you mean "stop"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
       a.yaml:9:5: Missing key "at". Add it, for example \`at: 30s\`. [SCENARIO_MISSING_KEY]
-      a.yaml:9:19: Missing key "machine". Add it, for example \`machine: m1\`. [SCENARIO_MISSING_KEY]
-      a.yaml:9:21: Unknown key "machin". Did you mean "machine"? Use one of machine, program, signal. [SCENARIO_UNKNOWN_KEY]
-      a.yaml:10:49: Invalid value "broken". Use one of kept, unsynced-lost, torn, wiped. [SCENARIO_WRONG_CHOICE]
-      a.yaml:11:28: Expected a mapping, but found the string m1. Write \`start: { machine: m1 }\`. [SCENARIO_WRONG_TYPE]
+      a.yaml:9:13: Missing key "machine". Add it, for example \`machine: m1\`. [SCENARIO_MISSING_KEY]
+      a.yaml:9:15: Unknown key "machin". Did you mean "machine"? Use one of machine, program, signal. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:10:43: Invalid value "broken". Use one of kept, unsynced-lost, torn, wiped. [SCENARIO_WRONG_CHOICE]
+      a.yaml:11:22: Expected a mapping, but found the string m1. Write \`start: { machine: m1 }\`. [SCENARIO_WRONG_TYPE]
       a.yaml:13:15: Unknown key "leeder". Did you mean "leader"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
       a.yaml:14:28: Expected a list, but found the string m1. Write \`followers: [m2, m3]\`. [SCENARIO_WRONG_TYPE]"
     `)
@@ -101,11 +101,8 @@ describe('semantic errors', () => {
       'duplicate and invalid hostnames',
       withLines().replace('bare: true', 'names: [a, discovery.etcd.io, 1.1.1.1]'),
     ],
-    [
-      'bad ip in a boot step',
-      withStep('{ at: 1s, do: { boot: { machine: m1, private-ipv4: x } } }'),
-    ],
-    ['disk restore without a backup', withStep('{ at: 1s, do: { restore-disk: m1 } }')],
+    ['bad ip in a boot step', withStep('{ at: 1s, boot: { machine: m1, private-ipv4: x } }')],
+    ['disk restore without a backup', withStep('{ at: 1s, restore-disk: m1 }')],
     [
       'machine with the ip of the discovery service',
       withLines().replace('10.10.10.2', '10.10.10.200'),
@@ -114,41 +111,37 @@ describe('semantic errors', () => {
     ['missing user-data', withLines().replace('m.yaml', 'n.yaml')],
     ['bad token', withLines().replace('506f', '506x')],
     ['discovery size with etcd 0.4', withLines().replace('7119 }', '7119, size: 3 }')],
-    ['unknown machine in a step', withStep('{ at: 1s, do: { stop: m9 } }')],
-    ['unknown machine in a list', withStep('{ at: 1s, do: { stop: [m1, n1] } }')],
-    ['unknown machine in a partition', withStep('{ at: 1s, do: { partition: [[m1], [m9]] } }')],
-    ['host in two groups', withStep('{ at: 1s, do: { partition: [[m1], [m1]] } }')],
-    ['step after the end', withStep('{ at: 2m, do: heal }')],
-    ['step without an action', withStep('{ at: 1s, do: {} }')],
-    ['step with two actions', withStep('{ at: 1s, do: { stop: m1, boot: m2 } }')],
-    ['member step with etcd 0.4', withStep('{ at: 1s, do: { member: { remove: m1 } } }')],
+    ['unknown machine in a step', withStep('{ at: 1s, stop: m9 }')],
+    ['unknown machine in a list', withStep('{ at: 1s, stop: [m1, n1] }')],
+    ['unknown machine in a partition', withStep('{ at: 1s, partition: [[m1], [m9]] }')],
+    ['host in two groups', withStep('{ at: 1s, partition: [[m1], [m1]] }')],
+    ['step after the end', withStep('{ at: 2m, heal: true }')],
+    ['step without an action', withStep('{ at: 1s }')],
+    ['step with two actions', withStep('{ at: 1s, stop: m1, boot: m2 }')],
+    ['member step with etcd 0.4', withStep('{ at: 1s, member: { remove: m1 } }')],
     ['member step without a change', withMember('from: m1')],
     ['member step with two changes', withMember('add: m1, remove: m2, from: m1')],
     ['member step for an unknown machine', withMember('add: m9, from: m1')],
     [
       'member step without a target',
-      `${withMember('add: m1')}\n  - { at: 0s, do: { start: { machine: m1, args: [--enable-v2] } } }`,
+      `${withMember('add: m1')}\n  - { at: 0s, start: { machine: m1, args: [--enable-v2] } }`,
     ],
     ['member step that removes a learner', withMember('remove: m1, learner: true')],
     ['removal with peer URLs', withMember('remove: m1, peer-urls: ["http://a:2380"], from: m1')],
     ['update without peer URLs', withMember('update: m1, from: m2')],
     ['member step with an unknown key', withMember('ad: m1, from: m1')],
     ['bare machine with user-data', withLines().replace('m.yaml', 'm.yaml, bare: true')],
-    ['bad rate', withStep('{ at: 1s, do: { packet-loss: { from: m1, to: m2, rate: 101% } } }')],
-    ['request without a target', withStep('{ at: 1s, do: { get: { key: /a } } }')],
-    ['key without a slash', withStep('{ at: 1s, do: { get: { key: a, from: m1 } } }')],
-    ['bad url', withStep('{ at: 1s, do: { curl: { url: "10.10.10.1:4001/version" } } }')],
-    ['unknown bug', withStep('{ at: 1s, do: { bug: assume-dead-mean-new } }')],
-    ['duration on an instantaneous step', withStep('{ at: 1s, do: { boot: m1 }, duration: 5s }')],
-    ['bad fault duration', withStep('{ at: 1s, do: { pause: m1 }, duration: 5 }')],
-    ['unknown fault', withStep('{ at: 1s, do: { heal: cut } }')],
+    ['bad rate', withStep('{ at: 1s, packet-loss: { from: m1, to: m2, rate: 101% } }')],
+    ['request without a target', withStep('{ at: 1s, get: { key: /a } }')],
+    ['key without a slash', withStep('{ at: 1s, get: { key: a, from: m1 } }')],
+    ['bad url', withStep('{ at: 1s, curl: { url: "10.10.10.1:4001/version" } }')],
+    ['unknown bug', withStep('{ at: 1s, bug: assume-dead-mean-new }')],
+    ['duration on an instantaneous step', withStep('{ at: 1s, boot: m1, duration: 5s }')],
+    ['bad fault duration', withStep('{ at: 1s, pause: m1, duration: 5 }')],
+    ['unknown fault', withStep('{ at: 1s, heal: cut }')],
     [
       'misspelt fault',
-      withLines(
-        'steps:',
-        '  - { at: 1s, do: { pause: m1 }, as: nap }',
-        '  - { at: 2s, do: { heal: nab } }',
-      ),
+      withLines('steps:', '  - { at: 1s, pause: m1, as: nap }', '  - { at: 2s, heal: nab }'),
     ],
     ['no timing key', withExpectation('{ leader: m1 }')],
     ['two timing keys', withExpectation('{ by: 1s, at: 2s, leader: m1 }')],
@@ -200,14 +193,14 @@ describe('semantic errors', () => {
 
 test('an issue includes a code frame', () => {
   try {
-    parse(withStep('{ at: 1s, do: { stop: m9 } }'))
+    parse(withStep('{ at: 1s, stop: m9 }'))
     expect.unreachable()
   } catch (error) {
     if (!(error instanceof SimError)) throw error
     expect(error.issues[0]?.excerpt).toMatchInlineSnapshot(`
       "   9 | steps:
-        10 |   - { at: 1s, do: { stop: m9 } }
-           |                           ^"
+        10 |   - { at: 1s, stop: m9 }
+           |                     ^"
     `)
   }
 })
@@ -219,9 +212,9 @@ seed: "1"
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 1 parsec }
 steps:
-  - { at: 1s, do: { pause: m7 } }
-  - { at: 2s, do: { explode: m1 } }
-  - { at: soon, do: { resume: m1 } }
+  - { at: 1s, pause: m7 }
+  - { at: 2s, explode: m1 }
+  - { at: soon, resume: m1 }
 expect:
   - { by: 3s, leeder: m1 }
 duration: 9s

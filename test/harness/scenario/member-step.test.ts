@@ -10,12 +10,12 @@ describe('the member step', () => {
       parse(`
 cluster: { size: 3, version: "${version}" }
 steps:
-  - { at: 8s, do: { crash: follower }, as: old }
-  - { at: 9s, do: { member: { remove: old, to: leader } } }
-  - { at: 10s, do: { member: { add: old, learner: true, to: leader } }, as: add }
-  - { at: 11s, do: { member: { promote: old, from: leader } }, as: promote }
-  - { at: 12s, do: { member: { update: old, peer-urls: ["http://10.0.0.9:2380"], to: leader } } }
-  - { at: 13s, do: { etcdctl: { run: member list, to: leader } }, as: list }
+  - { at: 8s, crash: follower, as: old }
+  - { at: 9s, member: { remove: old, to: leader } }
+  - { at: 10s, member: { add: old, learner: true, to: leader }, as: add }
+  - { at: 11s, member: { promote: old, from: leader }, as: promote }
+  - { at: 12s, member: { update: old, peer-urls: ["http://10.0.0.9:2380"], to: leader } }
+  - { at: 13s, etcdctl: { run: member list, to: leader }, as: list }
 expect:
   - { at: 11s, response: add, output: { contains: 'ADVERTISE_PEER_URLS="http://10.10.10.' } }
   - { at: 12s, response: promote, exit-code: 1, output: { contains: in sync with leader } }
@@ -33,7 +33,7 @@ duration: 14s`),
   ])('on etcd %s with %s is a %s action', (version, flag, kind) => {
     const { steps } = parse(`
 cluster: { size: 3, version: "${version}", flags: [${flag}] }
-steps: [{ at: 8s, do: { member: { remove: m3, from: m1 } } }]
+steps: [{ at: 8s, member: { remove: m3, from: m1 } }]
 duration: 9s`)
 
     expect(steps[0]?.actions).toMatchObject([{ kind }])

@@ -4,7 +4,7 @@ import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { maskNameLists, parse, withLines, withStep } from './scenario-texts.ts'
 
-const SCENARIO = parse(withStep('{ at: 1s, do: { get: { key: /a, from: m1 } }, as: control-2 }'))
+const SCENARIO = parse(withStep('{ at: 1s, get: { key: /a, from: m1 }, as: control-2 }'))
 
 const read = (text: string, usedNames: readonly string[] = []) =>
   parseSteps(text, SCENARIO, { file: 'body', usedNames: new Set(usedNames), prefix: 'control' })
@@ -24,8 +24,8 @@ test.each([
   '{"kill": "m1"}',
   '{\n\t"kill": "m1"\n}',
   '[{"kill": "m1"}]',
-  '- do: { kill: m1 }',
-  '\ufeff{ "do": { "kill": { "machine": "m1" } } }',
+  '- kill: m1',
+  '\ufeff{ "kill": { "machine": "m1" } }',
 ])('parses equivalent YAML and JSON forms of a step: %s', (text) => {
   const kill = { kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' }
 
@@ -42,7 +42,7 @@ test('resolves steps to the same actions as a scenario file does', () => {
   ]
 
   const inScenario = parse(
-    withLines('steps:', ...steps.map((step) => `  - { at: 1s, do: { ${step} }, as: x }`)).replace(
+    withLines('steps:', ...steps.map((step) => `  - { at: 1s, ${step}, as: x }`)).replace(
       /, as: x/g,
       '',
     ),
@@ -56,24 +56,19 @@ test('resolves steps to the same actions as a scenario file does', () => {
 })
 
 describe('response names', () => {
-  const getStep = '{ get: { key: /a, from: m1 } }'
+  const getStep = 'get: { key: /a, from: m1 }'
   const parseIds = (text: string, usedNames?: readonly string[]) =>
     read(text, usedNames).map((action) => ('id' in action ? action.id : null))
 
   test('come from `as`, or are generated without collisions', () => {
-    expect(parseIds(`[${getStep}, heal, { do: ${getStep}, as: mine }, ${getStep}]`)).toEqual([
-      'control-1',
-      null,
-      'mine',
-      'control-4',
-    ])
+    expect(
+      parseIds(`[{ ${getStep} }, { heal: true }, { ${getStep}, as: mine }, { ${getStep} }]`),
+    ).toEqual(['control-1', null, 'mine', 'control-4'])
     expect(parseIds(getStep, ['control-1', 'control-3'])).toEqual(['control-4'])
   })
 
   test('must be unique', () => {
-    const text = ['control-2', 'old', 'new', 'new'].map(
-      (name) => `- { do: ${getStep}, as: ${name} }`,
-    )
+    const text = ['control-2', 'old', 'new', 'new'].map((name) => `- { ${getStep}, as: ${name} }`)
 
     expect(formatIssues(text.join('\n'), ['old'])).toMatchSnapshot()
   })
@@ -85,8 +80,10 @@ test('reports all errors at once, with their locations', () => {
     '- kill: m3',
     '- heel',
     '- { kill: m1, heal: true }',
-    '- { at: 40s, do: { kill: m1 } }',
-    '- { do: { put: { key: a, to: m1 } }, ass: x }',
+    '- { at: 40s, kill: m1 }',
+    '- { put: { key: a, to: m1 }, ass: x }',
+    '- { do: { kill: m1 } }',
+    '- { do: heal }',
     '- {}',
     '- 4',
     '-',
@@ -109,7 +106,7 @@ longTest('reports at most 20 errors', () => {
 })
 
 test('a fault accepts a duration and a name that heal can refer to', () => {
-  const delay = '{ do: { delay: { from: m1, to: m2, by: 50ms } }, duration: 5s, as: far }'
+  const delay = '{ delay: { from: m1, to: m2, by: 50ms }, duration: 5s, as: far }'
   const fault = {
     kind: 'delay',
     from: 'm1',
@@ -125,7 +122,7 @@ test('a fault accepts a duration and a name that heal can refer to', () => {
 })
 
 test('a step can target the leader and define an alias for later steps', () => {
-  const steps = read('[{ do: { kill: leader }, as: old }, { boot: old }]')
+  const steps = read('[{ kill: leader, as: old }, { boot: old }]')
 
   expect(steps).toEqual([
     { kind: 'select', role: 'leader', name: 'old' },

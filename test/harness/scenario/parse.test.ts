@@ -104,9 +104,9 @@ describe('a valid scenario file', () => {
     const { steps } = parse(
       withLines(
         'steps:',
-        '  - { at: 9s, do: heal }',
-        '  - { at: 5s, do: { stop: [m1, m2] } }',
-        '  - { at: 5s, do: { boot: m1 } }',
+        '  - { at: 9s, heal: true }',
+        '  - { at: 5s, stop: [m1, m2] }',
+        '  - { at: 5s, boot: m1 }',
       ),
     )
 
@@ -154,7 +154,7 @@ describe('each step type resolves to its action', () => {
       '{ block: { from: m1, to: m2, port: 7001 } }',
       { kind: 'block', from: 'm1', to: 'm2', port: 7001 },
     ],
-    ['heal', { kind: 'heal' }],
+    ['{ heal: true }', { kind: 'heal' }],
     ['{ heal }', { kind: 'heal' }],
     [
       '{ delay: { from: m1, to: m2, by: 5ms } }',
@@ -258,7 +258,7 @@ describe('each step type resolves to its action', () => {
       },
     ],
   ])('%s', (step, action) => {
-    const { steps } = parse(withStep(`{ at: 1s, do: ${step} }`))
+    const { steps } = parse(withStep(`{ at: 1s, ${step.slice(1, -1)} }`))
 
     expect(steps.map(({ at, actions }) => [at, actions])).toEqual([[1_000_000, [action]]])
   })

@@ -3,8 +3,8 @@ import { parseScenario, type Scenario } from '../../../src/index.ts'
 
 const FILES = new Map([
   ['body.bin', 'value=\x00\xff'],
-  ['steps.ndjson', '{"at":"3s","do":{"stop":"m1"}}\n\n{"at":"1s","do":{"wipe":"m1"}}\n'],
-  ['broken.ndjson', '{"at":"3s","do":{"stop":"m1"}}\n{"at":"3s","do":{"stpo":"m1"}}\n'],
+  ['steps.ndjson', '{"at":"3s","stop":"m1"}\n\n{"at":"1s","wipe":"m1"}\n'],
+  ['broken.ndjson', '{"at":"3s","stop":"m1"}\n{"at":"3s","stpo":"m1"}\n'],
   ['truncated.ndjson', '{"at":"3s","do'],
 ])
 
@@ -24,15 +24,14 @@ test('parses raw-request steps verbatim, and disconnect steps', () => {
   const { steps } = read(`steps:
   - at: 1s
     as: ask
-    do:
-      raw-request:
-        to: 10.10.10.1:4001
-        method: PURGE
-        path: /v2/keys/a?b=%20
-        headers: [[Host, a], [X-Twice, 1], [X-Twice, 2]]
-        body-file: body.bin
-  - { at: 1s, do: { raw-request: { to: "10.10.10.1:4001", path: /, from: m1, body: é } } }
-  - { at: 2s, do: { disconnect: ask } }`)
+    raw-request:
+      to: 10.10.10.1:4001
+      method: PURGE
+      path: /v2/keys/a?b=%20
+      headers: [[Host, a], [X-Twice, 1], [X-Twice, 2]]
+      body-file: body.bin
+  - { at: 1s, raw-request: { to: "10.10.10.1:4001", path: /, from: m1, body: é } }
+  - { at: 2s, disconnect: ask }`)
 
   const to = { host: '10.10.10.1', port: 4001 }
   expect(steps.flatMap(({ actions }) => actions)).toEqual([
@@ -65,7 +64,7 @@ test('parses raw-request steps verbatim, and disconnect steps', () => {
 })
 
 test('merges the steps of a steps file by time', () => {
-  const { steps } = read('steps: [{ at: 2s, do: { boot: m1 } }]\nsteps-file: steps.ndjson')
+  const { steps } = read('steps: [{ at: 2s, boot: m1 }]\nsteps-file: steps.ndjson')
 
   expect(steps.map(({ at, actions }) => [at, actions[0]?.kind])).toEqual([
     [1_000_000, 'wipe'],
@@ -75,13 +74,13 @@ test('merges the steps of a steps file by time', () => {
 })
 
 test.each([
-  'steps: [{ at: 1s, do: { raw-request: { to: 10.10.10.1, path: / } } }]',
-  'steps: [{ at: 1s, do: { raw-request: { to: "10.10.10.1:99999", path: / } } }]',
-  'steps: [{ at: 1s, do: { raw-request: { to: "a:1", path: /, method: "GET /" } } }]',
-  'steps: [{ at: 1s, do: { raw-request: { to: "a:1", path: /, body: a, body-file: body.bin } } }]',
-  'steps: [{ at: 1s, do: { raw-request: { to: "a:1", path: /, body-file: none.bin } } }]',
-  'steps: [{ at: 1s, do: { raw-request: { to: "a:1", path: /, headers: [[Host]] } } }]',
-  'steps: [{ at: 1s, do: { disconnect: ask } }]',
+  'steps: [{ at: 1s, raw-request: { to: 10.10.10.1, path: / } }]',
+  'steps: [{ at: 1s, raw-request: { to: "10.10.10.1:99999", path: / } }]',
+  'steps: [{ at: 1s, raw-request: { to: "a:1", path: /, method: "GET /" } }]',
+  'steps: [{ at: 1s, raw-request: { to: "a:1", path: /, body: a, body-file: body.bin } }]',
+  'steps: [{ at: 1s, raw-request: { to: "a:1", path: /, body-file: none.bin } }]',
+  'steps: [{ at: 1s, raw-request: { to: "a:1", path: /, headers: [[Host]] } }]',
+  'steps: [{ at: 1s, disconnect: ask }]',
   'steps-file: none.ndjson',
   'steps-file: broken.ndjson',
   'steps-file: truncated.ndjson',

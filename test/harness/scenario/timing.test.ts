@@ -6,7 +6,7 @@ test('mapTimes moves boots, steps, expectations and the end, but no duration', (
   const original = scenario({
     'etcd-version': '3.5',
     machines: [{ name: 'm1', 'private-ipv4': '10.10.10.1', 'boot-at': '1s', etcd: {} }],
-    steps: [{ at: '2s', do: { pause: 'm1' }, duration: '1s' }],
+    steps: [{ at: '2s', pause: 'm1', duration: '1s' }],
     expect: [{ at: '9s', leader: 'm1' }],
     duration: '10s',
   })

@@ -70,10 +70,10 @@ test('Vagrant machines form a cluster on their public addresses, but not on the 
 describe('a machine that reboots', () => {
   test('with a new address advertises the new peer URL but keeps the old client URL', () => {
     const steps: Steps = [
-      { at: '20s', do: { reboot: { machine: 'm2', 'private-ipv4': '10.10.10.9' } } },
+      { at: '20s', reboot: { machine: 'm2', 'private-ipv4': '10.10.10.9' } },
       {
         at: '40s',
-        do: { get: { key: '/_etcd/machines', recursive: true, from: 'm2' } },
+        get: { key: '/_etcd/machines', recursive: true, from: 'm2' },
         as: 'list',
       },
     ]
@@ -88,8 +88,8 @@ describe('a machine that reboots', () => {
 
   test("with another member's address is rejected by etcd 0.4", () => {
     const steps: Steps = [
-      { at: '20s', do: { stop: 'm3' } },
-      { at: '25s', do: { reboot: { machine: 'm2', 'private-ipv4': '10.10.10.3' } } },
+      { at: '20s', stop: 'm3' },
+      { at: '25s', reboot: { machine: 'm2', 'private-ipv4': '10.10.10.3' } },
     ]
     const journal = 'is not allowed to join the cluster with existing URL http://10.10.10.3:7001'
 
@@ -99,8 +99,8 @@ describe('a machine that reboots', () => {
   test('with new user-data keeps it on later boots', () => {
     const other = userData('private').replace('coreos:', 'hostname: other\ncoreos:')
     const steps: Steps = [
-      { at: '20s', do: { reboot: { machine: 'm1', 'user-data': other } } },
-      { at: '30s', do: { reboot: 'm1' } },
+      { at: '20s', reboot: { machine: 'm1', 'user-data': other } },
+      { at: '30s', reboot: 'm1' },
     ]
     const text = { contains: 'Set hostname to other' }
     const event = { kind: 'journal.line', machine: 'm1', text }
@@ -113,11 +113,11 @@ describe('a machine that reboots', () => {
 
   test('from an old disk backup catches up on the entries that it missed', () => {
     const steps: Steps = [
-      { at: '15s', do: { 'backup-disk': 'm3' } },
-      { at: '16s', do: { put: { key: '/a', value: '1', from: 'm1' } } },
-      { at: '20s', do: { stop: 'm3' } },
-      { at: '22s', do: { 'restore-disk': 'm3' } },
-      { at: '25s', do: { boot: 'm3' } },
+      { at: '15s', 'backup-disk': 'm3' },
+      { at: '16s', put: { key: '/a', value: '1', from: 'm1' } },
+      { at: '20s', stop: 'm3' },
+      { at: '22s', 'restore-disk': 'm3' },
+      { at: '25s', boot: 'm3' },
     ]
     const expectations: Expectations = [
       { at: '45s', members: ['m1', 'm2', 'm3'], on: 'm3', store: { '/a': '1' } },
@@ -129,10 +129,10 @@ describe('a machine that reboots', () => {
 
   test("with another member's disk restarts from that member's log", () => {
     const steps: Steps = [
-      { at: '15s', do: { 'backup-disk': 'm1' } },
-      { at: '20s', do: { stop: 'm3' } },
-      { at: '22s', do: { 'restore-disk': { machine: 'm3', of: 'm1' } } },
-      { at: '25s', do: { boot: 'm3' } },
+      { at: '15s', 'backup-disk': 'm1' },
+      { at: '20s', stop: 'm3' },
+      { at: '22s', 'restore-disk': { machine: 'm3', of: 'm1' } },
+      { at: '25s', boot: 'm3' },
     ]
 
     expect(verdictOf(three, [{ by: '40s', journal: 'Peer URLs in log:', on: 'm3' }], steps)).toBe(
@@ -150,15 +150,13 @@ test('members connect to each other by DNS name', () => {
   }))
   const start = (number: number, more: object) => ({
     at: `${number}s`,
-    do: {
-      start: {
-        machine: `m${number}`,
-        env: {
-          ETCD_NAME: `n${number}`,
-          ETCD_ADDR: `n${number}.example.com:4001`,
-          ETCD_PEER_ADDR: `n${number}.example.com:7001`,
-          ...more,
-        },
+    start: {
+      machine: `m${number}`,
+      env: {
+        ETCD_NAME: `n${number}`,
+        ETCD_ADDR: `n${number}.example.com:4001`,
+        ETCD_PEER_ADDR: `n${number}.example.com:7001`,
+        ...more,
       },
     },
   })

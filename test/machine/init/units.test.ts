@@ -62,7 +62,7 @@ ExecStart=/usr/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n`,
     'listen-client-urls': 'http://0.0.0.0:2379',
     'listen-peer-urls': 'http://$private_ipv4:2380',
   }
-  const reboot = { steps: [{ at: '20s', do: { reboot: 'm3' } }] }
+  const reboot = { steps: [{ at: '20s', reboot: 'm3' }] }
 
   test('an enabled unit that requires etcd starts it before cloud-init has configured it', () => {
     const booted = machines(3, coreos({ etcd: ETCD, units: [START, web] }))

@@ -10,7 +10,7 @@ test.each([
   (etcdVersion, port, env) => {
     const request = (from: string, host: string) => ({
       at: '5s',
-      do: { curl: { from, url: `http://${host}:${port}/v2/keys/` } },
+      curl: { from, url: `http://${host}:${port}/v2/keys/` },
       as: `${from} ${host}`,
     })
     const run = runScenario(
@@ -23,7 +23,7 @@ test.each([
           { name: 'm2', 'private-ipv4': '10.10.10.2', bare: true },
         ],
         steps: [
-          { at: '0s', do: { start: { machine: 'm1', env } } },
+          { at: '0s', start: { machine: 'm1', env } },
           request('m1', '127.0.0.1'),
           // Dialling 0.0.0.0 connects to the local host.
           request('m1', '0.0.0.0'),

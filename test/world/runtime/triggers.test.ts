@@ -19,7 +19,7 @@ const PAUSE_SECOND: Steps = [
     when: REGISTERED,
     nth: 2,
     after: '3ms',
-    do: { pause: 'event-machine' },
+    pause: 'event-machine',
     duration: '1s',
   },
 ]
@@ -39,16 +39,14 @@ test('applies the step to the machine of the nth event, once, after the delay', 
 
 test('matches a list of patterns in order', () => {
   const when = [{ ...REGISTERED, machine: 'm2' }, { kind: 'machine.powered-on' }]
-  const run = runScenario(
-    threeMachines({ steps: [{ at: '0s', when, do: { pause: 'event-machine' } }] }),
-  )
+  const run = runScenario(threeMachines({ steps: [{ at: '0s', when, pause: 'event-machine' }] }))
   expect(eventsOf(run, 'machine.paused').map(({ machine, t }) => [machine, t])).toEqual([
     ['m3', seconds(4) + 1],
   ])
 })
 
 test('a step whose event never occurs fails the run, unless it has `within`', () => {
-  const step = { at: '10s', when: REGISTERED, do: { pause: 'm1' } }
+  const step = { at: '10s', when: REGISTERED, pause: 'm1' }
   expect(runScenario(threeMachines({ steps: [step] })).verdict).toMatchObject({
     reasons: [expect.stringContaining('still waiting for discovery.registered')],
   })
@@ -68,10 +66,8 @@ test('a half-counted trigger survives forking and saving', () => {
 })
 
 test('rejects trigger keys and event-machine without `when`', () => {
-  expect(() => threeMachines({ steps: [{ at: '0s', nth: 2, do: { pause: 'm1' } }] })).toThrow(
-    /when/,
-  )
-  expect(() => threeMachines({ steps: [{ at: '0s', do: { pause: 'event-machine' } }] })).toThrow(
+  expect(() => threeMachines({ steps: [{ at: '0s', nth: 2, pause: 'm1' }] })).toThrow(/when/)
+  expect(() => threeMachines({ steps: [{ at: '0s', pause: 'event-machine' }] })).toThrow(
     /Unknown machine "event-machine"/,
   )
 })

@@ -38,8 +38,8 @@ seed: "1" # Each seed gives a different run. Try: run --seeds 1..50
 ${machines}
 steps:
   # Inject a fault: crash, isolate, pause, kill, delay, full-disk, ...
-  # - { at: 15s, do: { crash: leader }, duration: 10s }
-  - { at: 20s, do: { ${step} }, as: write }
+  # - { at: 15s, crash: leader, duration: 10s }
+  - { at: 20s, ${step}, as: write }
 expect:
   # Other expectations: leader, members, journal, store, never, always, ...
   - { by: 25s, response: write, ${outcome} }

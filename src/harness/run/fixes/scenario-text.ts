@@ -32,7 +32,7 @@ export function locateInScenario({ machines }: Scenario, source: ScenarioSource)
         (node) => scalarOf(get(node, 'name')) === name,
       )
       const starts = itemsOf(get(document, 'steps'))
-        .map((step) => get(step, 'do', 'start'))
+        .map((step) => get(step, 'start'))
         .filter((start) => scalarOf(get(start, 'machine')) === name)
       const launches = [get(declaration, 'etcd'), ...starts]
       const configFiles = entriesOf(get(declaration, 'etcd', 'files'))

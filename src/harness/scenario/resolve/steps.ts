@@ -11,7 +11,7 @@ import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
 import type { StepShape } from '../schema.ts'
 import type { StepContext } from '../steps/define-step.ts'
-import { STEP_FIELDS, STEP_TYPES, type StepType } from '../steps/registry.ts'
+import { listStepTypes, STEP_FIELDS, STEP_TYPES } from '../steps/registry.ts'
 import {
   declareAlias,
   isMachineGroup,
@@ -112,10 +112,10 @@ function validateV2Steps(
   const [version] = versions
   if (version === undefined || versions.some((one) => capabilitiesOf(one).hasV2Api)) return
   for (const [index, shape] of shapes.entries()) {
-    const [step = ''] = Object.keys(shape.do)
+    const [step = ''] = listStepTypes(shape)
     const command = V3_COMMANDS[step]
     if (command === undefined || shape['allow-failure'] === true) continue
-    const path: DocumentPath = ['steps', index, 'do', step]
+    const path: DocumentPath = ['steps', index, step]
     errors.push(createIssue('SCENARIO_NO_V2_API', path, { step, version, command }, 'key'))
   }
 }
@@ -132,7 +132,7 @@ function validateDiskRestores(context: ResolveContext, steps: readonly ScenarioS
   for (const [index, { at, actions }] of steps.entries()) {
     for (const action of actions) {
       if (action.kind !== 'restore-disk' || (firstBackupAt.get(action.of) ?? NEVER) <= at) continue
-      const path: DocumentPath = ['steps', index, 'do', 'restore-disk']
+      const path: DocumentPath = ['steps', index, 'restore-disk']
       context.errors.push(createIssue('SCENARIO_NO_BACKUP', path, { machine: action.of }))
     }
   }
@@ -148,9 +148,7 @@ function validateRequestReferences(
   for (const action of actions) {
     if ((action.kind !== 'send' && action.kind !== 'disconnect') || known.has(action.id)) continue
     const data = { name: action.id, known: [...known] }
-    context.errors.push(
-      createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, 'do', action.kind], data),
-    )
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, action.kind], data))
   }
 }
 
@@ -161,7 +159,7 @@ export const collectFaultNames = (actions: readonly Action[]): ReadonlySet<strin
 /**
  * Reports an error if a step heals a fault that no step injects.
  *
- * @param path - Location of the step, excluding `do`.
+ * @param path - Location of the step.
  */
 export function validateHealTargets(
   context: ResolveContext,
@@ -172,14 +170,14 @@ export function validateHealTargets(
   for (const action of actions) {
     if (action.kind !== 'heal' || action.id === undefined || known.has(action.id)) continue
     const data = { name: action.id, known: [...known] }
-    context.errors.push(createIssue('SCENARIO_UNKNOWN_FAULT', [...path, 'do', 'heal'], data))
+    context.errors.push(createIssue('SCENARIO_UNKNOWN_FAULT', [...path, 'heal'], data))
   }
 }
 
 /**
  * Reports each `$name` in an etcdctl command that is neither a machine nor a step.
  *
- * @param path - Location of the step, excluding `do`.
+ * @param path - Location of the step.
  * @param known - Names of the steps whose lease ID may be referenced.
  */
 export function validateIdVariables(
@@ -194,15 +192,15 @@ export function validateIdVariables(
       if (context.machines.has(name) || context.roles?.aliases.has(name) || known.has(name))
         continue
       const data = { name, known: [...context.machines.keys(), ...known] }
-      context.errors.push(createIssue('SCENARIO_UNKNOWN_ID', [...path, 'do', 'etcdctl'], data))
+      context.errors.push(createIssue('SCENARIO_UNKNOWN_ID', [...path, 'etcdctl'], data))
     }
   }
 }
 
 /**
- * Resolves the `do` of one step into actions.
+ * Resolves one step into actions.
  *
- * @param path - Location of the step, excluding `do`.
+ * @param path - Location of the step.
  * @param name - The name of the response, if the step sends a request.
  */
 export function resolveStepActions(
@@ -211,31 +209,29 @@ export function resolveStepActions(
   shape: Omit<StepShape, 'at'>,
   name: string,
 ): readonly Action[] {
-  const at: DocumentPath = [...path, 'do']
   if (shape.when === undefined) context.roles?.aliases.delete(EVENT_MACHINE)
   else context.roles?.aliases.add(EVENT_MACHINE)
-  const fields = shape.do === 'heal' ? { heal: true } : shape.do
-  const types = Object.keys(fields) as StepType[]
+  const types = listStepTypes(shape)
   const [type] = types
   if (type === undefined) {
-    context.errors.push(createIssue('SCENARIO_EMPTY_STEP', at, { known: Object.keys(STEP_FIELDS) }))
+    context.errors.push(
+      createIssue('SCENARIO_EMPTY_STEP', path, { known: Object.keys(STEP_FIELDS) }),
+    )
     return []
   }
   if (types.length > 1) {
-    context.errors.push(createIssue('SCENARIO_MULTIPLE_ACTIONS', at, { keys: types }))
+    context.errors.push(createIssue('SCENARIO_MULTIPLE_ACTIONS', path, { keys: types }))
     return []
   }
   const read: (step: StepContext, fields: never) => Action | readonly Action[] =
     STEP_TYPES[type].resolve
-  const actions = [
-    read({ context, path: [...at, type], name }, Object.values(fields)[0] as never),
-  ].flat()
-  validateSingleRequest(context, [...at, type], actions)
-  validateHasEffect(context, [...at, type], shape, actions)
+  const actions = [read({ context, path: [...path, type], name }, shape[type] as never)].flat()
+  validateSingleRequest(context, [...path, type], actions)
+  validateHasEffect(context, [...path, type], shape, actions)
   const selected = withRoleSelection(context, actions, { as: shape.as, name })
   for (const action of selected) {
     if (action.kind !== 'select' || isFreeName(context, action.name)) continue
-    const keyPath = type === 'select' ? [...at, type, 'as'] : [...path, 'as']
+    const keyPath = type === 'select' ? [...path, type, 'as'] : [...path, 'as']
     context.errors.push(createIssue('SCENARIO_BAD_ALIAS', keyPath, { name: action.name }))
   }
   return withNameAndDuration(context, path, shape, selected)
@@ -245,10 +241,12 @@ export function resolveStepActions(
 function validateHasEffect(
   context: ResolveContext,
   path: DocumentPath,
-  { do: fields, duration }: Omit<StepShape, 'at'>,
+  shape: Omit<StepShape, 'at'>,
   actions: readonly Action[],
 ): void {
-  const [[type, value] = []] = Object.entries(fields)
+  const [type] = listStepTypes(shape)
+  const { duration } = shape
+  const value = type === undefined ? undefined : shape[type]
   // An empty `boot` list is allowed, because a step without actions is serialized as `boot: []`.
   if (Array.isArray(value) && value.length === 0 && type !== 'boot') {
     context.errors.push(createIssue('SCENARIO_NO_EFFECT', path, { reason: 'it names no machine' }))

@@ -1,4 +1,4 @@
-// The step types of a scenario file: the keys allowed under `do`.
+// The step types of a scenario file: the keys that say what a step does.
 //
 // Each step type is defined with the helpers in `define-step.ts` and has a zod schema, a function
 // that resolves its value to world `Action`s, and usually a function that serializes an action
@@ -38,7 +38,7 @@ type Serializers = {
   readonly 'delay-response': Serializer<'tamper-response'>
 }
 
-/** All step types, by their key under `do`. */
+/** All step types, by their key in a step. */
 export const STEP_TYPES = {
   ...MACHINE_STEPS,
   ...NETWORK_STEPS,
@@ -55,12 +55,18 @@ const SERIALIZERS: Serializers = STEP_TYPES
 
 export type StepType = keyof typeof STEP_TYPES
 
-/** The schema fields of `do`. A step must set exactly one of them. */
+/** The schema fields of the step types. A step must set exactly one of them. */
 export const STEP_FIELDS = Object.fromEntries(
   Object.entries(STEP_TYPES).map(([type, { schema }]) => [type, schema.optional()]),
 ) as { readonly [W in StepType]: z.ZodOptional<(typeof STEP_TYPES)[W]['schema']> }
 
-/** Converts an action to the value of `do`. */
+/** Returns the step types that a step sets, in the order of its keys. A valid step sets one. */
+export const listStepTypes = (step: { readonly [W in StepType]?: unknown }): readonly StepType[] =>
+  Object.keys(step).filter(
+    (key): key is StepType => Object.hasOwn(STEP_TYPES, key) && step[key as StepType] !== undefined,
+  )
+
+/** Converts an action to a step type and its value, such as `{ crash: 'm1' }`. */
 export function serializeAction(action: Action, context: SerializeContext): object {
   const type = getStepType(action)
   const serialize: (action: never, context: SerializeContext) => unknown =

@@ -105,8 +105,8 @@ test.each([
     cluster: { size: 3, version },
     machines: [{ name: 'm4', 'private-ipv4': '10.10.10.4', bare: true }],
     steps: [
-      { at: '8s', do: { crash: 'm3' } },
-      { at: '20s', do: { member: { add: 'm4', from: 'm1' } } },
+      { at: '8s', crash: 'm3' },
+      { at: '20s', member: { add: 'm4', from: 'm1' } },
     ],
     duration: '22s',
   })

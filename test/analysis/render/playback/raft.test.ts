@@ -95,7 +95,7 @@ describe.each(Object.entries(CLUSTERS))('etcd %s', (_, scenario) => {
 
 test('withholds a dropped append from Raft, so that the follower gets the entry later', () => {
   const write = parse(`cluster: 3
-steps: [{ at: 10s, do: { etcdctl: put /a 1 } }]
+steps: [{ at: 10s, etcdctl: put /a 1 }]
 duration: 11s`)
   const append = observe(write).history.messages.find(({ entries }) =>
     entries.some(({ index, command }) => index > 0 && command === 'put /a 1'),
@@ -113,7 +113,7 @@ duration: 11s`)
 test('fails a drop-message step that no message matches', () => {
   const run = runScenario(
     parse(`cluster: 3
-steps: [{ at: 10s, do: { drop-message: { from: m1, to: m1 } } }]
+steps: [{ at: 10s, drop-message: { from: m1, to: m1 } }]
 duration: 11s`),
   )
 
@@ -135,8 +135,8 @@ test('follows a learner from its addition to its promotion', () => {
 test("rests on the arrow of a caption's last clause in the cluster view", () => {
   const scenario = parse(`cluster: 3
 steps:
-  - { at: 10s, do: { etcdctl: { run: get /first, from: operator, to: m1 } }, as: first }
-  - { at: 11s, do: { etcdctl: { run: get /second, from: operator, to: m2 } } }
+  - { at: 10s, etcdctl: { run: get /first, from: operator, to: m1 }, as: first }
+  - { at: 11s, etcdctl: { run: get /second, from: operator, to: m2 } }
 narration:
   - step: 1
     text: m1 responds.

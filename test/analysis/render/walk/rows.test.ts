@@ -22,9 +22,7 @@ function rowsOf(input: Partial<ScenarioInput>): readonly string[] {
 
 const addMember = (flags: string, replication?: true): Partial<ScenarioInput> => ({
   cluster: 1,
-  steps: [
-    { at: '12s', do: { etcdctl: `member add m2 --peer-urls=http://10.10.10.2:2380${flags}` } },
-  ],
+  steps: [{ at: '12s', etcdctl: `member add m2 --peer-urls=http://10.10.10.2:2380${flags}` }],
   narration: [
     {
       step: 1,
@@ -51,7 +49,7 @@ test('states no quorum if there is a learner', () => {
 })
 
 test('shows a restarted follower of etcd 0.4 entering the term of the new leader', () => {
-  const rows = rowsOf({ 'etcd-version': '0.4', steps: [{ at: '8s', do: { reboot: 'm1' } }] })
+  const rows = rowsOf({ 'etcd-version': '0.4', steps: [{ at: '8s', reboot: 'm1' }] })
   const term = rows
     .findLast((row) => row.includes('LEADER'))
     ?.split(' ')
@@ -62,7 +60,7 @@ test('shows a restarted follower of etcd 0.4 entering the term of the new leader
 })
 
 test('shows every start of a member that is stopped twice', () => {
-  const steps = ['5s', '9s'].map((at) => ({ at, do: { reboot: 'm1' } }))
+  const steps = ['5s', '9s'].map((at) => ({ at, reboot: 'm1' }))
 
   expect(rowsOf({ cluster: 1, steps }).filter((row) => row === 'm1: up')).toHaveLength(3)
 })
@@ -71,7 +69,7 @@ test('wraps a long row instead of truncating it, at any width', () => {
   const words = Array.from({ length: 12 }, (_, index) => `word${index}`)
   const steps = ['m1', 'm3'].map((from) => ({
     at: '12s',
-    do: { etcdctl: { run: `user get ${words.join(' ')}`, from } },
+    etcdctl: { run: `user get ${words.join(' ')}`, from },
     'allow-failure': true,
   }))
   const finished = run({ steps })
@@ -87,9 +85,9 @@ test('generated captions keep the case of names', () => {
   const { trace } = run({
     cluster: 1,
     steps: [
-      { at: '8s', do: { etcdctl: { run: 'get /job', from: 'leader' } } },
-      { at: '9s', do: { upgrade: { machine: 'm1', to: '3.7' } } },
-      { at: '12s', do: { pause: 'm1' } },
+      { at: '8s', etcdctl: { run: 'get /job', from: 'leader' } },
+      { at: '9s', upgrade: { machine: 'm1', to: '3.7' } },
+      { at: '12s', pause: 'm1' },
     ],
   })
 
@@ -107,9 +105,9 @@ test('generated captions describe a fault and its end without its ID', () => {
   const { trace } = run({
     cluster: 2,
     steps: [
-      { at: '8s', do: { partition: [['m1'], ['m2']] }, as: 'some-id' },
-      { at: '8.1s', do: { heal: 'some-id' } },
-      { at: '9s', do: { 'full-disk': 'm1' }, as: 'other-id', duration: '1ms' },
+      { at: '8s', partition: [['m1'], ['m2']], as: 'some-id' },
+      { at: '8.1s', heal: 'some-id' },
+      { at: '9s', 'full-disk': 'm1', as: 'other-id', duration: '1ms' },
     ],
   })
   const texts = findKeyEvents(trace, new Set(['m1', 'm2'])).map(({ text }) => text)

@@ -29,7 +29,7 @@ describe('peer TLS', () => {
     const args = [...PEER_FILES, '--peer-trusted-ca-file=ca.pem', '--peer-client-cert-auth']
     const run = runOnBareMachines(ALL, {
       steps: [
-        ...ALL.map((name) => ({ at: '0s', do: startWithTls(name, args) })),
+        ...ALL.map((name) => ({ at: '0s', ...startWithTls(name, args) })),
         etcdctl('4s', 'put a 1', 'write'),
       ],
       duration: '6s',
@@ -43,9 +43,9 @@ describe('peer TLS', () => {
   it('has no leader after a restart with https, because the stored URLs still say http', () => {
     const run = runOnBareMachines(ALL, {
       steps: [
-        ...ALL.map((name) => ({ at: '0s', do: start(name, ALL) })),
-        { at: '4s', do: { kill: ALL } },
-        ...ALL.map((name) => ({ at: '5s', do: startWithTls(name, ['--peer-auto-tls']) })),
+        ...ALL.map((name) => ({ at: '0s', ...start(name, ALL) })),
+        { at: '4s', kill: ALL },
+        ...ALL.map((name) => ({ at: '5s', ...startWithTls(name, ['--peer-auto-tls']) })),
         etcdctl('8s', 'put a 1', 'write'),
       ],
       expect: [
@@ -66,13 +66,13 @@ describe('peer TLS', () => {
 
   it('migrates to https with member update, one member at a time', () => {
     const steps = ALL.flatMap((name, index) => [
-      { at: '0s', do: start(name, ALL, { args: PEER_FILES }) },
+      { at: '0s', ...start(name, ALL, { args: PEER_FILES }) },
       etcdctl(
         `${6 + 5 * index}s`,
         `member update $${name} --peer-urls=https://${addressOf(name)}:2380`,
       ),
-      { at: `${7 + 5 * index}s`, do: { kill: name } },
-      { at: `${8 + 5 * index}s`, do: startWithTls(name, PEER_FILES) },
+      { at: `${7 + 5 * index}s`, kill: name },
+      { at: `${8 + 5 * index}s`, ...startWithTls(name, PEER_FILES) },
     ])
     const run = runOnBareMachines(ALL, {
       steps: [...steps, etcdctl('23s', 'put a 1', 'write', 'm3')],
@@ -88,7 +88,7 @@ describe('client TLS', () => {
     const files = ['--cert-file=server.pem', '--key-file=server.key']
     const run = runOnBareMachines(['m1'], {
       steps: [
-        { at: '0s', do: start('m1', ['m1'], { env, args: [...files, ...args] }) },
+        { at: '0s', ...start('m1', ['m1'], { env, args: [...files, ...args] }) },
         ...commands.map((flags, index) => etcdctl('2s', `${flags} put a 1`, `call${index}`)),
       ],
       duration: '8s',
@@ -118,11 +118,11 @@ describe('HTTP_PROXY', () => {
   const join = (env: Readonly<Record<string, string>>) =>
     runOnBareMachines(['m1', 'm2'], {
       steps: [
-        { at: '0s', do: start('m1', ['m1']) },
+        { at: '0s', ...start('m1', ['m1']) },
         etcdctl('2s', 'member add m2 --peer-urls=http://10.10.10.2:2380'),
         {
           at: '3s',
-          do: start('m2', ['m1', 'm2'], { env, args: ['--initial-cluster-state=existing'] }),
+          ...start('m2', ['m1', 'm2'], { env, args: ['--initial-cluster-state=existing'] }),
         },
       ],
       expect: 'no_proxy' in env ? [] : [{ at: '20s', diagnosis: 'http-proxy' }],
@@ -159,8 +159,8 @@ describe('HTTP_PROXY', () => {
 it('warns every 30 s about a peer whose clock is behind, but not about one that is ahead', () => {
   const run = runOnBareMachines(ALL, {
     steps: [
-      ...ALL.map((name) => ({ at: '0s', do: start(name, ALL) })),
-      { at: '10s', do: { 'clock-skew': { machine: 'm3', by: '-8s' } } },
+      ...ALL.map((name) => ({ at: '0s', ...start(name, ALL) })),
+      { at: '10s', 'clock-skew': { machine: 'm3', by: '-8s' } },
     ],
     duration: '70s',
   })

@@ -179,7 +179,7 @@ test('a scenario may be written as JSON', async () => {
 test('an upgrade of a member with the v2 API states the assumption about its WAL', async () => {
   const input = `etcd-version: "3.5"
 cluster: { size: 1, flags: [--enable-v2] }
-steps: [{ at: 5s, do: { upgrade: { machine: m1, to: "3.6" } } }]
+steps: [{ at: 5s, upgrade: { machine: m1, to: "3.6" } }]
 duration: 20s
 `
 
@@ -199,11 +199,11 @@ test.each([
   ),
   `cluster: 1
 steps:
-  - { at: 5s, do: { etcdctl: "get a --rev=9 --user=root:hunter2" } }
-  - { at: 6s, do: { kill: m1 } }
+  - { at: 5s, etcdctl: "get a --rev=9 --user=root:hunter2" }
+  - { at: 6s, kill: m1 }
 duration: 7s
 `,
-  'cluster: 1\nsteps: [{ at: 5s, typo: 1, do: { etcdctl: "--user root:hunter2 get a" } }]\nduration: 7s\n',
+  'cluster: 1\nsteps: [{ at: 5s, typo: 1, etcdctl: "--user root:hunter2 get a" }]\nduration: 7s\n',
   'cluster: { size: 1, flags: ["--listen-metrics-urls=tcp://bob:hunter2@a:1"] }\nduration: 7s\n',
 ])('prints no password (%#)', async (input) => {
   const { code, text } = await diagnose(input)

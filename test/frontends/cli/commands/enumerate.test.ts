@@ -25,7 +25,7 @@ longTest('exits with 1 and prints the fault if one creates a second cluster', as
   ]
   const { code, out } = await etcdsim('enumerate', 'new-cluster', ...args)
   expect(out).toMatch(/FAILED +second-cluster/)
-  expect(out).toContain('"do":{"crash":')
+  expect(out).toContain('"crash":')
   expect(code).toBe(1)
 })
 

@@ -61,7 +61,7 @@ test('lists the available units when the requested unit has no entries', async (
 test('separates boots with a reboot marker', async () => {
   const path = writeTempFile(
     'reboot.yaml',
-    `${IDLE_MACHINE}steps: [{ at: 2s, do: { reboot: m1 } }]\n`.replace(
+    `${IDLE_MACHINE}steps: [{ at: 2s, reboot: m1 }]\n`.replace(
       'boot-at: 0s',
       'boot-at: 0s, user-data: "#cloud-config\\ncoreos:\\n  units: [{ name: etcd.service, command: start }]\\n"',
     ),

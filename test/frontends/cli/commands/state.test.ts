@@ -133,7 +133,7 @@ test('shows clock skew', async () => {
 etcd-version: "0.4"
 seed: "1"
 machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
-steps: [{ at: 1s, do: { clock-skew: { machine: m1, by: -90s } } }]
+steps: [{ at: 1s, clock-skew: { machine: m1, by: -90s } }]
 duration: 5s
 `,
   )

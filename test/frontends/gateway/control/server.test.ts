@@ -204,5 +204,5 @@ test('responds with 500 to an internal error and keeps serving', async () => {
 
   expect(status).toBe(500)
   expect(body).toMatchSnapshot()
-  expect((await control.post('/_sim/faults', 'heal')).status).toBe(200)
+  expect((await control.post('/_sim/faults', 'heal: true')).status).toBe(200)
 })

@@ -1,7 +1,7 @@
 import { runScenario, type Scenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 
 type Step = NonNullable<ScenarioInput['steps']>[number]
-type StepAction = Step['do']
+type StepAction = Omit<Step, 'at'>
 
 export const peerUrl = (number: number, port = 2380): string => `http://10.10.10.${number}:${port}`
 
@@ -54,7 +54,7 @@ export function bareWorld(machines: number, steps: readonly TimedStep[], more = 
       'private-ipv4': `10.10.10.${index + 1}`,
       bare: true,
     })),
-    steps: steps.map(([second, action]) => ({ at: `${second}s`, do: action })),
+    steps: steps.map(([second, action]) => ({ at: `${second}s`, ...action })),
     duration: `${last + 10}s`,
     ...more,
   })

@@ -198,9 +198,9 @@ test.each<Row>([
     'stale-token m2+m1',
     {
       steps: [
-        { at: '20s', do: { crash: { machine: 'm1', disk: 'wiped' } } },
-        { at: '20s', do: { crash: { machine: 'm2', disk: 'wiped' } } },
-        { at: '25s', do: { boot: ['m1', 'm2'] } },
+        { at: '20s', crash: { machine: 'm1', disk: 'wiped' } },
+        { at: '20s', crash: { machine: 'm2', disk: 'wiped' } },
+        { at: '25s', boot: ['m1', 'm2'] },
       ],
       duration: '60s',
     },
@@ -252,7 +252,7 @@ test.each<Row>([
     'etcd does not listen on loopback for local clients',
     put('http://0.0.0.0', 'http://$private_ipv4'),
     'listen-address-mismatch m1',
-    { steps: [{ at: '20s', do: { curl: { url: 'http://127.0.0.1:2379/version', from: 'm1' } } }] },
+    { steps: [{ at: '20s', curl: { url: 'http://127.0.0.1:2379/version', from: 'm1' } }] },
   ],
   [
     'etcd listens on the EC2 public address',
@@ -275,7 +275,7 @@ test.each<Row>([
     'new machines use a stale token',
     unchanged,
     'stale-token m4+m5+m6',
-    { count: 6, steps: [{ at: '11s', do: { crash: ['m1', 'm2', 'm3'] } }], duration: '60s' },
+    { count: 6, steps: [{ at: '11s', crash: ['m1', 'm2', 'm3'] }], duration: '60s' },
   ],
 ])('etcd 2: %s', (_, edit, cause, more) => {
   expect(summarize(worldOf(CONFIG_2015, edit, more))).toEqual([cause])
@@ -289,7 +289,7 @@ test('reports a missing certificate on machines with user-data', () => {
 
 test('an etcd2 that started too early is restarted, not rebooted or reprovisioned', () => {
   const edit = put('start\n    - name: fleet', 'start\n      enable: true\n    - name: fleet')
-  const world = worldOf(CONFIG_2015, edit, { steps: [{ at: '20s', do: { reboot: 'm3' } }] })
+  const world = worldOf(CONFIG_2015, edit, { steps: [{ at: '20s', reboot: 'm3' }] })
 
   expect(runScenario(world).verifyFixes()).toMatchObject([
     {
@@ -339,7 +339,7 @@ test('reports an enabled unit that starts etcd 0.4 before it is configured', () 
         ExecStart=/usr/bin/sleep infinity
         [Install]
         WantedBy=multi-user.target`
-  const steps = [{ at: '20s', do: { reboot: 'm3' } }]
+  const steps = [{ at: '20s', reboot: 'm3' }]
 
   expect(summarize(worldOf(CONFIG_2014, put('start', unit), { count: 3, steps }))).toEqual([
     'started-too-early m3',

@@ -38,8 +38,8 @@ test('reports a slow disk as resolved after the fault ends', () => {
   const write = etcdctl('put /a 1', 'm1', { timeout: '2s' })
   const timedSteps = [...THREE, [12, write]] as const
   const steps = [
-    ...timedSteps.map(([second, action]) => ({ at: `${second}s`, do: action })),
-    { at: '10s', do: SLOW[1], duration: '10s' },
+    ...timedSteps.map(([second, action]) => ({ at: `${second}s`, ...action })),
+    { at: '10s', ...SLOW[1], duration: '10s' },
   ]
   const [diagnosis] = runScenario(
     bareWorld(3, timedSteps, { duration: '30s', steps }),

@@ -48,11 +48,11 @@ test('an empty cluster in other data directories is not healthy', () => {
 
 test('reports a lease that elections have kept alive', () => {
   const steps = [
-    { at: '0s', do: start(1, [1]) },
-    { at: '3s', do: etcdctl('lease grant 20'), as: 'lease' },
-    { at: '15s', do: { kill: 'm1' } },
-    { at: '16s', do: start(1, [1]) },
-    { at: '28s', do: etcdctl('lease timetolive $lease') },
+    { at: '0s', ...start(1, [1]) },
+    { at: '3s', ...etcdctl('lease grant 20'), as: 'lease' },
+    { at: '15s', kill: 'm1' },
+    { at: '16s', ...start(1, [1]) },
+    { at: '28s', ...etcdctl('lease timetolive $lease') },
   ]
 
   expect(summarize(bareWorld(1, [[20, start(1, [1])]], { steps }))).toEqual(['lease-extended m1'])
@@ -60,16 +60,16 @@ test('reports a lease that elections have kept alive', () => {
 
 test.each([
   ['still has its lease', [], ['lease-extended m1']],
-  ['was written again without it', [{ at: '5s', do: etcdctl('put a 2') }], []],
+  ['was written again without it', [{ at: '5s', ...etcdctl('put a 2') }], []],
 ])('a key that is read after its TTL and %s', (_, writes, expected) => {
   const steps = [
-    { at: '0s', do: start(1, [1]) },
-    { at: '3s', do: etcdctl('lease grant 20'), as: 'lease' },
-    { at: '4s', do: etcdctl('put a 1 --lease=$lease') },
+    { at: '0s', ...start(1, [1]) },
+    { at: '3s', ...etcdctl('lease grant 20'), as: 'lease' },
+    { at: '4s', ...etcdctl('put a 1 --lease=$lease') },
     ...writes,
-    { at: '15s', do: { kill: 'm1' } },
-    { at: '16s', do: start(1, [1]) },
-    { at: '28s', do: etcdctl('get a') },
+    { at: '15s', kill: 'm1' },
+    { at: '16s', ...start(1, [1]) },
+    { at: '28s', ...etcdctl('get a') },
   ]
 
   expect(summarize(bareWorld(1, [[20, start(1, [1])]], { steps }))).toEqual(expected)
@@ -77,8 +77,8 @@ test.each([
 
 test('replaces a member that runs as a service', () => {
   const steps = [
-    { at: '8s', do: etcdctl('put a 1') },
-    { at: '9s', do: { crash: { machine: 'm3', disk: 'wiped' as const } }, duration: '1s' },
+    { at: '8s', ...etcdctl('put a 1') },
+    { at: '9s', crash: { machine: 'm3', disk: 'wiped' as const }, duration: '1s' },
   ]
   const world = scenario({ cluster: 3, steps, duration: '18s' })
 
@@ -86,7 +86,7 @@ test('replaces a member that runs as a service', () => {
 })
 
 test('reports an upgrade that skips a version', () => {
-  const steps = [{ at: '10s', do: { upgrade: { machine: 'm1', to: '3.7' as const } } }]
+  const steps = [{ at: '10s', upgrade: { machine: 'm1', to: '3.7' as const } }]
   const world = scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '18s' })
 
   expect(summarize(world)).toEqual(['skipped-version m1'])

@@ -11,7 +11,7 @@ const diagnose = (input: ScenarioInput) => runScenario(scenario(input)).verifyFi
 const wiped = (machine: string) => ({ crash: { machine, disk: 'wiped' as const } })
 const upgrade = (machine: string, to: '3.5' | '3.6') => ({
   at: '8s',
-  do: { upgrade: { machine, to } },
+  upgrade: { machine, to },
 })
 
 test.each([
@@ -67,7 +67,7 @@ test('an upgrade with v2 keys is taken back, and the report names the release th
 })
 
 test('a v2 request after an upgrade to 3.6 is not answered with --enable-v2', () => {
-  const steps = [upgrade('m1', '3.6'), { at: '14s', do: { get: { key: '/a', to: 'm1' } } }]
+  const steps = [upgrade('m1', '3.6'), { at: '14s', get: { key: '/a', to: 'm1' } }]
 
   expect(diagnose({ 'etcd-version': '3.5', cluster: 1, steps, duration: '16s' })).toMatchObject([
     {
@@ -87,8 +87,8 @@ test('members that all go from 3.6 to 3.5 are to run 3.6 again', () => {
 
 test('a single member with a slow disk needs no longer election timeout', () => {
   const steps = [
-    { at: '5s', do: { 'slow-disk': { machine: 'm1', by: '6s' } } },
-    { at: '8s', do: { etcdctl: 'put a 1' } },
+    { at: '5s', 'slow-disk': { machine: 'm1', by: '6s' } },
+    { at: '8s', etcdctl: 'put a 1' },
   ]
 
   expect(diagnose({ cluster: 1, steps, duration: '20s' })).toMatchObject([
