@@ -15,7 +15,7 @@ import { expect } from 'vitest'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
 import { longTest } from '../support/long-suite.ts'
 
-/** Creates a checkout whose CLI prints the constant of src/n.ts and its first argument. */
+/** Creates a checkout whose CLI prints a constant from another source file, and its first argument. */
 function createCheckout(): string {
   const root = mkdtempSync(join(tmpdir(), 'etcdsim start-'))
   for (const file of ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/start.js']) {

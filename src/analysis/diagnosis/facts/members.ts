@@ -1,4 +1,4 @@
-import { hostOf } from '../../../base/address.ts'
+import { hostOf, isLocalAddress, isLoopbackAddress } from '../../../base/address.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DiagnosisContext, EtcdStart, MemberEntry, RunFacts } from './facts.ts'
 
@@ -52,6 +52,17 @@ export function findMachineByUrl({ addresses }: DiagnosisContext, url: string): 
   for (const [machine, own] of addresses) if (own.includes(host)) return machine
   return undefined
 }
+
+/**
+ * Whether a machine that dials this address reaches itself. `serve` gives each machine an address
+ * in 127.0.0.0/8, and such an address reaches that machine from everywhere.
+ */
+export const reachesDialer = (facts: DiagnosisContext, address: string): boolean =>
+  isLocalAddress(address) && findMachineByUrl(facts, address) === undefined
+
+/** Whether a listener on this address is out of the reach of other machines. */
+export const isLoopbackListener = (facts: DiagnosisContext, address: string): boolean =>
+  isLoopbackAddress(address) && findMachineByUrl(facts, address) === undefined
 
 /** Returns a machine's private IP address. */
 export const addressOf = ({ addresses }: DiagnosisContext, machine: string): string =>

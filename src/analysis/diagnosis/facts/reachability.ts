@@ -1,26 +1,18 @@
-import {
-  hostOf,
-  hostPortOf,
-  isLocalAddress,
-  isLoopbackAddress,
-  portOf,
-} from '../../../base/address.ts'
+import { hostOf, hostPortOf, portOf } from '../../../base/address.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { ClientRequest, EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
-import { findMachineByUrl, membersOf, runningEtcdOn } from './members.ts'
+import { findMachineByUrl, isLoopbackListener, membersOf, runningEtcdOn } from './members.ts'
 
 /** Whether other machines can reach a member at its peer URL in the member list. */
 function isRemotelyReachable(
-  { addresses }: RunFacts,
+  facts: RunFacts,
   { url }: Pick<MemberEntry, 'url'>,
   { machine, config }: EtcdStart,
 ): boolean {
   const listenAddresses = config.peerListen.filter((address) => portOf(address) === portOf(url))
-  const isOwn = addresses.get(machine)?.includes(hostOf(url)) === true
-  return (
-    !isLocalAddress(url) && isOwn && listenAddresses.some((address) => !isLoopbackAddress(address))
-  )
+  const isOwn = facts.addresses.get(machine)?.includes(hostOf(url)) === true
+  return isOwn && listenAddresses.some((address) => !isLoopbackListener(facts, address))
 }
 
 /**

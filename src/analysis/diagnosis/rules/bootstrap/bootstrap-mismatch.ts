@@ -1,10 +1,9 @@
-import { isLocalAddress } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { flagValue } from '../../facts/flags.ts'
 import { intendedWith, launchOf } from '../../facts/intended.ts'
-import { hasServed, isListed, parseInitialClusterUrls } from '../../facts/members.ts'
+import { hasServed, isListed, parseInitialClusterUrls, reachesDialer } from '../../facts/members.ts'
 import { edit, flagChange, type ProposedFix } from '../../fixes/fix.ts'
 import { runbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
@@ -22,7 +21,7 @@ export const bootstrapMismatch: DiagnosisRule = {
         bootstrapped &&
         exit === null &&
         config.discovery === '' &&
-        !config.peerUrls.every(isLocalAddress),
+        !config.peerUrls.every((address) => reachesDialer(facts, address)),
     )
     const reported = new Set<EtcdStart>()
     return initialMembers.flatMap((first): readonly Finding[] => {

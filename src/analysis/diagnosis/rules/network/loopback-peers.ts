@@ -1,8 +1,15 @@
-import { isLocalAddress, isLoopbackAddress, portOf, schemeOf } from '../../../../base/address.ts'
+import { portOf, schemeOf } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
-import { addressOf, membersOf, runningEtcdOn, runningEtcdsIn } from '../../facts/members.ts'
+import {
+  addressOf,
+  isLoopbackListener,
+  membersOf,
+  reachesDialer,
+  runningEtcdOn,
+  runningEtcdsIn,
+} from '../../facts/members.ts'
 import { advice, editFlags } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -40,7 +47,7 @@ const findJoiners: DiagnosisRule['detect'] = (facts, symptoms) =>
     const explains = symptoms.filter(
       (symptom) => symptom.at >= at && isConnectivitySymptom(symptom),
     )
-    if (hasV3Api(facts.etcdVersion) || bootstrapped || !isLocalAddress(url)) return []
+    if (hasV3Api(facts.etcdVersion) || bootstrapped || !reachesDialer(facts, url)) return []
     if (!isListed || explains.length === 0) return []
     return {
       ...fromStart(start),
@@ -56,7 +63,8 @@ const findJoiners: DiagnosisRule['detect'] = (facts, symptoms) =>
 /** Several machines registered a loopback peer address with the discovery service. */
 const findRegistrations: DiagnosisRule['detect'] = (facts, symptoms) => {
   const all = facts.starts.filter(
-    ({ config }) => config.peerUrls.some(isLocalAddress) && config.discovery !== '',
+    ({ config }) =>
+      config.peerUrls.some((address) => reachesDialer(facts, address)) && config.discovery !== '',
   )
   const machines = [...new Set(all.map(({ machine }) => machine))]
   const [first] = all
@@ -87,8 +95,12 @@ const findLostQuorums: DiagnosisRule['detect'] = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'no-quorum' || !hasV3Api(facts.etcdVersion)) return []
     const running = runningEtcdsIn(facts, symptom.clusterId)
-    const advertisers = running.filter(({ config }) => config.peerUrls.every(isLocalAddress))
-    const listeners = running.filter(({ config }) => config.peerListen.every(isLoopbackAddress))
+    const advertisers = running.filter(({ config }) =>
+      config.peerUrls.every((address) => reachesDialer(facts, address)),
+    )
+    const listeners = running.filter(({ config }) =>
+      config.peerListen.every((address) => isLoopbackListener(facts, address)),
+    )
     const areAdvertisers = new Set(advertisers.map(({ machine }) => machine)).size > 1
     const culprits = areAdvertisers ? advertisers : listeners
     const machines = [...new Set(culprits.map(({ machine }) => machine))]
@@ -120,8 +132,12 @@ const findSingleMembers: DiagnosisRule['detect'] = (facts, symptoms) =>
     const start = runningEtcdOn(facts, symptom.machine)
     if (symptom.kind !== 'peer-unreachable' || start === undefined) return []
     const { machine, at, seq, listed } = symptom
-    const isAdvertised = isLocalAddress(listed.url)
-    if (!isAdvertised && !start.config.peerListen.every(isLoopbackAddress)) return []
+    const isAdvertised = reachesDialer(facts, listed.url)
+    if (
+      !isAdvertised &&
+      !start.config.peerListen.every((address) => isLoopbackListener(facts, address))
+    )
+      return []
     const causeText = isAdvertised
       ? `${machine} advertised ${listed.url} as its peer address, so each member that dials it reaches itself instead of ${machine}.`
       : `${machine} listens for peers on ${start.config.peerListen.join(', ')}, which is reachable only from ${machine} itself.`

@@ -1,11 +1,5 @@
-import {
-  hostOf,
-  isLocalAddress,
-  isLoopbackAddress,
-  portOf,
-  schemeOf,
-} from '../../../../base/address.ts'
-import { runningEtcdOn } from '../../facts/members.ts'
+import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
+import { isLoopbackListener, reachesDialer, runningEtcdOn } from '../../facts/members.ts'
 import { isPeerReachable } from '../../facts/reachability.ts'
 import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -23,7 +17,11 @@ export const peerAddressChanged: DiagnosisRule = {
       const common = { machine, at, seq, explains: [symptom] }
       const { peerUrls, peerListen } = start.config
       // The rule for loopback addresses reports this case.
-      if (isLocalAddress(listed.url) || peerListen.every(isLoopbackAddress)) return []
+      if (
+        reachesDialer(facts, listed.url) ||
+        peerListen.every((address) => isLoopbackListener(facts, address))
+      )
+        return []
       const own = facts.addresses.get(machine) ?? []
 
       const isMoved = own[0] !== undefined && !own.includes(hostOf(listed.url))

@@ -1,4 +1,4 @@
-import { hostOf, isLocalAddress, portOf, schemeOf } from '../../../../base/address.ts'
+import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, membersOf } from '../../facts/members.ts'
 import { edit, editFlags, replacePeerUrl } from '../../fixes/fix.ts'
@@ -11,7 +11,7 @@ function findMismatchedPeerUrl(facts: RunFacts, start: EtcdStart): string | unde
   // After the first start, peers use the member list and not the advertised URL.
   const listed = membersOf(facts, clusterId).find((member) => member.id === id)
   const url = listed?.url ?? config.peerUrls[0] ?? ''
-  const isOwn = findMachineByUrl(facts, url) === machine && !isLocalAddress(url)
+  const isOwn = findMachineByUrl(facts, url) === machine
   const isListening = config.peerListen.some((address) => portOf(address) === portOf(url))
   return isOwn && !isListening && config.peerUrls.includes(url) ? url : undefined
 }
