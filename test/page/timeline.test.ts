@@ -180,7 +180,7 @@ test('keeps the original run when a fault is injected, and restores it on undo',
   const scenario = scenarioOf('new-cluster')
   const fork = Simulation.start(scenario)
   fork.runUntil(t)
-  fork.apply({ kind: 'partition', groups: [['m2'], ['m1', 'm3', 'discovery']] })
+  fork.applyAction({ kind: 'partition', groups: [['m2'], ['m1', 'm3', 'discovery']] })
   fork.runUntil(scenario.endsAt)
   const first = firstDivergence(runScenario(scenario).trace, fork.trace)?.right?.t ?? 0
   await page.getByRole('tab', { name: 'Compare' }).click()
@@ -236,7 +236,7 @@ function curl(simulation: Simulation): unknown {
   const fork = simulation.fork()
   const url = `https://discovery.etcd.io/${fork.scenario.token}`
   const call = { id: 'probe', from: 'operator', method: 'GET', url, headers: [], body: '' } as const
-  fork.apply({ kind: 'request', ...call, redirects: 3, timeoutUs: seconds(5) })
+  fork.applyAction({ kind: 'request', ...call, redirects: 3, timeoutUs: seconds(5) })
   let body = ''
   fork.on('client.responded', ({ event }) => (body = event.id === 'probe' ? event.body : body))
   fork.runUntil(() => body !== '')

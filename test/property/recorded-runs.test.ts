@@ -91,8 +91,8 @@ test.each<[string, Scenario, number]>([
         const from = run.eventCount
         if ('us' in stop) run.runUntil(run.now + stop.us)
         else run.runUntil(() => run.eventCount >= from + stop.events, { by: run.now + seconds(3) })
-        if (how === 'listen') run.once('*', () => run.apply(action))
-        else if (how === 'apply') run.apply(action)
+        if (how === 'listen') run.once('*', () => run.applyAction(action))
+        else if (how === 'apply') run.applyAction(action)
         else run.schedule(run.now + ms(1), action)
       }
       run.runUntil(run.now + seconds(2))

@@ -50,7 +50,7 @@ export function runSchedule({ faults, requests }: FaultSchedule, seed: string): 
   scheduleRequests(run, requests)
   for (const { at, action } of faults) {
     const next = run.now + FAULT_INTERVAL
-    run.apply(action)
+    run.applyAction(action)
     run.runUntil(run.now + FAULT_DURATION)
     recover(run, at)
     run.runUntil(next)
@@ -82,10 +82,10 @@ function scheduleRequests(run: Simulation, requests: FaultSchedule['requests']):
 
 /** Heals all faults of a machine and restarts every member that has exited. */
 function recover(run: Simulation, machine: string): void {
-  run.apply({ kind: 'heal' })
-  run.apply({ kind: 'resume', machine })
-  run.apply({ kind: 'boot', machine })
+  run.applyAction({ kind: 'heal' })
+  run.applyAction({ kind: 'resume', machine })
+  run.applyAction({ kind: 'boot', machine })
   for (const { name, programs } of run.machines()) {
-    if (!programs.includes('etcd')) run.apply(CLUSTER.startAction(name))
+    if (!programs.includes('etcd')) run.applyAction(CLUSTER.startAction(name))
   }
 }

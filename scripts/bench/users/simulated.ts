@@ -62,7 +62,7 @@ export function write(api: Api, etcdVersion?: EtcdVersion): Cost {
     written += 1
     const member = CLUSTER.names[written % CLUSTER.names.length] ?? ''
     const { path, ...request } = writeRequest(api, written)
-    run.apply({
+    run.applyAction({
       kind: 'request',
       id: `w${written}`,
       from: 'operator',
@@ -103,11 +103,11 @@ export function leaderLost(): Cost {
   const lose = (): void => {
     const [lost, from, before] = [leader, run.now, changes]
     const start = cpuSeconds()
-    run.apply({ kind: 'pause', machine: lost })
+    run.applyAction({ kind: 'pause', machine: lost })
     run.runUntil(() => changes > before)
     cpu += cpuSeconds() - start
     times.push(run.now - from)
-    run.apply({ kind: 'resume', machine: lost })
+    run.applyAction({ kind: 'resume', machine: lost })
     run.runUntil(run.now + seconds(5))
   }
   for (let turn = 0; turn < warmUps; turn += 1) lose()

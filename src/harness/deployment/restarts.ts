@@ -75,7 +75,7 @@ export function checkRestarts(
 function writeKey(simulation: Simulation, [first]: readonly PlacedMember[]): void {
   if (first === undefined || !hasV3Api(simulation.scenario.etcdVersion)) return
   const args = ['put', KEY, '1', ...listConnectionFlags(first)]
-  simulation.apply({
+  simulation.applyAction({
     kind: 'etcdctl',
     id: 'before-restart',
     from: first.name,
@@ -107,8 +107,8 @@ function findRestartHazards(member: PlacedMember): readonly RestartWarning[] {
 function restart(simulation: Simulation, member: PlacedMember): void {
   const { name: machine } = member
   const change = getsNewAddress(member) ? { change: moveToNewAddress(simulation, member) } : {}
-  if (keepsData(member) === false) simulation.apply({ kind: 'crash', machine, disk: 'wiped' })
-  simulation.apply({ kind: 'reboot', machine, ...change })
+  if (keepsData(member) === false) simulation.applyAction({ kind: 'crash', machine, disk: 'wiped' })
+  simulation.applyAction({ kind: 'reboot', machine, ...change })
 }
 
 function moveToNewAddress(

@@ -369,7 +369,7 @@ export class Simulation implements RunView {
    * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_BUG, WORLD_BAD_NUMBER or another
    *   validation error. The action is then not applied.
    */
-  apply(action: Action): void {
+  applyAction(action: Action): void {
     this.timeControl.apply(action)
   }
 

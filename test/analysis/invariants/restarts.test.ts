@@ -20,19 +20,19 @@ test.each(['1', '2'])('a power failure may undo the truncation of a log (seed %s
   const old = next(run, 'raft.became-leader')
   const rest = ['m1', 'm2', 'm3'].filter((name) => name !== old)
   run.runUntil(seconds(10))
-  run.apply({ kind: 'partition', id: 'p', groups: [[old], rest] })
+  run.applyAction({ kind: 'partition', id: 'p', groups: [[old], rest] })
   const put = { id: 'w', from: 'operator', args: ['put', 'k', 'v'], input: '', limitUs: null }
-  run.apply({ kind: 'etcdctl', ...put, endpoints: [`http://10.10.10.${old.slice(1)}:2379`] })
+  run.applyAction({ kind: 'etcdctl', ...put, endpoints: [`http://10.10.10.${old.slice(1)}:2379`] })
   const successor = next(run, 'raft.became-leader')
-  run.apply({
+  run.applyAction({
     kind: 'partition-oneway',
     from: successor,
     to: rest.find((name) => name !== successor) ?? '',
   })
-  run.apply({ kind: 'heal', id: 'p' })
+  run.applyAction({ kind: 'heal', id: 'p' })
   expect(next(run, 'raft.truncated')).toBe(old)
-  run.apply({ kind: 'crash', machine: old, disk: 'unsynced-lost', durationUs: seconds(1) })
-  run.apply({ kind: 'crash', machine: successor, disk: 'kept' })
+  run.applyAction({ kind: 'crash', machine: old, disk: 'unsynced-lost', durationUs: seconds(1) })
+  run.applyAction({ kind: 'crash', machine: successor, disk: 'kept' })
   run.runUntil(run.now + seconds(20))
 
   expect(run.violations()).toEqual([])

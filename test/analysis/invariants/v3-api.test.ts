@@ -51,9 +51,9 @@ function record(): readonly CheckerEvent[] {
     read()
     put('c', `${second}`)
   }
-  run.apply({ kind: 'reboot', machine: follower })
+  run.applyAction({ kind: 'reboot', machine: follower })
   wait(seconds(3))
-  run.apply({ kind: 'respawn', machine: follower })
+  run.applyAction({ kind: 'respawn', machine: follower })
   wait(seconds(3))
   read()
   callRpc(run, leader, 'etcdserverpb.Cluster/MemberList', {})
@@ -400,9 +400,9 @@ test('the clients of two clusters have no linearizable history, though each clus
   for (const value of ['1', '2']) callRpc(run, 'm1', 'etcdserverpb.KV/Put', { key: 'a', value })
   expect(run.v3Linearizability()).toEqual({ kind: 'linearizable', operations: 2 })
 
-  run.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
+  run.applyAction({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
   const args = ['--data-dir=/new', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
-  run.apply({ kind: 'start', machine: 'm1', program: 'etcd', env: {}, args })
+  run.applyAction({ kind: 'start', machine: 'm1', program: 'etcd', env: {}, args })
   run.runUntil(run.now + seconds(5))
   callRpc(run, 'm1', 'etcdserverpb.KV/Range', { key: 'a' })
 
@@ -413,8 +413,8 @@ test('the clients of two clusters have no linearizable history, though each clus
 test('a lease that is renewed just after an election expires after its TTL, not later', () => {
   const run = startMembers(1, ['--election-timeout=3000'])
   callRpc(run, 'm1', 'etcdserverpb.Lease/LeaseGrant', { id: '1', ttl: 5 })
-  run.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
-  run.apply({ kind: 'respawn', machine: 'm1' })
+  run.applyAction({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
+  run.applyAction({ kind: 'respawn', machine: 'm1' })
   run.runUntil(run.now + ms(100))
   run.runUntil(() => run.members()[0]?.view.role === 'leader')
   startCall(run, 'm1', 'etcdserverpb.Lease/LeaseKeepAlive', { id: '1' })
@@ -429,12 +429,12 @@ test('a lease that a new leader applies together with its first entry gets no ex
   const run = startMembers(3)
   const leader = run.members().find(({ view }) => view.role === 'leader')?.machine ?? ''
   const [next = '', laggard = ''] = ['m1', 'm2', 'm3'].filter((name) => name !== leader)
-  run.apply({ kind: 'kill', machine: laggard, program: 'etcd', signal: 'SIGKILL' })
+  run.applyAction({ kind: 'kill', machine: laggard, program: 'etcd', signal: 'SIGKILL' })
   callRpc(run, leader, 'etcdserverpb.KV/Put', { key: 'a' })
-  run.apply({ kind: 'crash', machine: leader, disk: 'kept' })
-  run.apply({ kind: 'respawn', machine: laggard })
+  run.applyAction({ kind: 'crash', machine: leader, disk: 'kept' })
+  run.applyAction({ kind: 'respawn', machine: laggard })
   // The laggard rejects the first append so late that the next one has both entries.
-  run.apply({ kind: 'delay', from: laggard, to: next, byUs: ms(100) })
+  run.applyAction({ kind: 'delay', from: laggard, to: next, byUs: ms(100) })
   run.runUntil(() => run.members().some(({ view }) => view.role === 'leader'))
   callRpc(run, next, 'etcdserverpb.Lease/LeaseGrant', { id: '1', ttl: 5 })
 
@@ -449,7 +449,7 @@ test('a deletion that etcd 3.4 has compacted away may still be missing after an 
   callRpc(run, 'm1', 'etcdserverpb.KV/DeleteRange', { key: 'a' })
   callRpc(run, 'm1', 'etcdserverpb.KV/Compact', { revision: 3 })
   callRpc(run, 'm1', 'etcdserverpb.KV/Put', { key: 'a' })
-  run.apply({ kind: 'upgrade', machine: 'm1', etcdVersion: '3.5' })
+  run.applyAction({ kind: 'upgrade', machine: 'm1', etcdVersion: '3.5' })
   run.runUntil(run.now + seconds(5))
   const createRequest = { key: 'a', startRevision: 3 }
   const watch = startCall(run, 'm1', 'etcdserverpb.Watch/Watch', { createRequest })

@@ -108,7 +108,7 @@ export class Lab {
   }
 
   apply(action: Action): void {
-    this.run.apply(action)
+    this.run.applyAction(action)
   }
 
   start(options: Omit<Extract<Action, { kind: 'start' }>, 'kind' | 'program'>): LabProcess {

@@ -136,11 +136,11 @@ export class Cluster {
       `--initial-cluster-state=${state}`,
       ...this.flags,
     ]
-    this.run.apply({ kind: 'start', machine: name, program: 'etcd', env: {}, args })
+    this.run.applyAction({ kind: 'start', machine: name, program: 'etcd', env: {}, args })
   }
 
   stop({ name: machine }: Member, signal: 'SIGKILL' | 'SIGTERM'): void {
-    this.run.apply({ kind: 'kill', machine, program: 'etcd', signal })
+    this.run.applyAction({ kind: 'kill', machine, program: 'etcd', signal })
     this.wait(seconds(0.05))
   }
 
@@ -159,7 +159,7 @@ export class Cluster {
     this.responses.set(id, response)
     const { path, headers, body, isOpen = false } = request
     this.paths.set(id, path)
-    this.run.apply({
+    this.run.applyAction({
       kind: 'raw-request',
       id,
       from: 'operator',
@@ -174,11 +174,11 @@ export class Cluster {
   }
 
   send(id: string, body: string): void {
-    this.run.apply({ kind: 'send', id, body: fromJsonLines(this.paths.get(id) ?? '', body) })
+    this.run.applyAction({ kind: 'send', id, body: fromJsonLines(this.paths.get(id) ?? '', body) })
   }
 
   disconnect(id: string): void {
-    this.run.apply({ kind: 'disconnect', id })
+    this.run.applyAction({ kind: 'disconnect', id })
     this.wait(seconds(0.01))
   }
 

@@ -6,7 +6,7 @@ import { startMembers } from '../server/api/v3-world.ts'
 /** Runs `etcdctl lease ...` against the only member. */
 function lease(run: Simulation, id: string, ...args: readonly string[]): void {
   const at = { from: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
-  run.apply({ kind: 'etcdctl', id, args: ['lease', ...args], ...at })
+  run.applyAction({ kind: 'etcdctl', id, args: ['lease', ...args], ...at })
 }
 
 /**
@@ -45,7 +45,7 @@ test('keep-alive reports the lease as expired after a TTL without responses', ()
   const printed = keepAlive(run, 6)
   run.runUntil(run.now + seconds(3))
   const before = run.now
-  run.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
+  run.applyAction({ kind: 'crash', machine: 'm1', disk: 'kept' })
   run.runUntil(() => printed.at(-1)?.includes('exit') === true)
 
   expect(printed.at(-1)).toMatch(/^lease \w+ expired or revoked\. exit 0$/)
@@ -54,7 +54,7 @@ test('keep-alive reports the lease as expired after a TTL without responses', ()
 
 test('keep-alive exits after 3 s if the first response never arrives', () => {
   const run = startMembers(1)
-  run.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
+  run.applyAction({ kind: 'crash', machine: 'm1', disk: 'kept' })
   const before = run.now
   const codes: number[] = []
   run.on('etcdctl.exited', ({ event }) => codes.push(event.code))

@@ -18,7 +18,7 @@ test.each([
   const locked = ['lock', 'l', ...command.split(' ')]
   for (const [index, args] of [locked, ['get', 'l', '--prefix']].entries()) {
     const at = { from: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
-    run.apply({ kind: 'etcdctl', id: `c${index}`, args, ...at })
+    run.applyAction({ kind: 'etcdctl', id: `c${index}`, args, ...at })
     run.runUntil(run.now + 3_000_000)
   }
 
@@ -33,7 +33,7 @@ function startThenPartition(...args: readonly string[]) {
   const run = startMembers(3)
   const etcdctl = (id: string, member: string, ...argv: readonly string[]): void => {
     const at = { from: 'operator', endpoints: [`${member}:2379`], input: '', limitUs: null }
-    run.apply({ kind: 'etcdctl', id, args: argv, ...at })
+    run.applyAction({ kind: 'etcdctl', id, args: argv, ...at })
     run.runUntil(run.now + seconds(1))
   }
   const ended: string[] = []
@@ -42,7 +42,7 @@ function startThenPartition(...args: readonly string[]) {
   })
   etcdctl('holder', '10.0.0.1', 'lock', 'l')
   etcdctl('cut', '10.0.0.3', ...args)
-  run.apply({ kind: 'partition', groups: [['m1', 'm2'], ['m3']] })
+  run.applyAction({ kind: 'partition', groups: [['m1', 'm2'], ['m3']] })
   run.runUntil(run.now + seconds(5))
   etcdctl('put', '10.0.0.1', 'put', 'k', 'v')
   return { run, ended }
@@ -50,7 +50,7 @@ function startThenPartition(...args: readonly string[]) {
 
 test('a watch on a partitioned member violates no invariant', () => {
   const { run, ended } = startThenPartition('watch', 'k')
-  run.apply({ kind: 'heal' })
+  run.applyAction({ kind: 'heal' })
   run.runUntil(run.now + seconds(30))
 
   expect(ended).toContain('put 0 OK')
@@ -61,8 +61,8 @@ longTest('a lock waiter notices its expired session only when its turn comes', (
   const { run, ended } = startThenPartition('lock', 'l')
   run.runUntil(run.now + seconds(90))
   expect(ended).toEqual(['put 0 OK'])
-  run.apply({ kind: 'disconnect', id: 'holder' })
-  run.apply({ kind: 'heal' })
+  run.applyAction({ kind: 'disconnect', id: 'holder' })
+  run.applyAction({ kind: 'heal' })
   run.runUntil(run.now + seconds(30))
 
   expect(ended.at(-1)).toBe('cut 1 Error: lock lost on init')
@@ -78,13 +78,13 @@ test.each([['lock'], ['elect']])(
     run.on('etcdctl.exited', ({ event }) => ended.push(`${event.code} ${event.output}`))
     const etcdctl = (id: string, ...args: readonly string[]): void => {
       const at = { from: 'operator', endpoints: ['10.0.0.1:2379'], input: '', limitUs: null }
-      run.apply({ kind: 'etcdctl', id, args, ...at })
+      run.applyAction({ kind: 'etcdctl', id, args, ...at })
       run.runUntil(run.now + seconds(1))
     }
     const argv = name === 'elect' ? ['l', 'v'] : ['l']
     etcdctl('holder', name, ...argv)
     etcdctl('waiter', name, ...argv)
-    run.apply({ kind: 'disconnect', id: 'waiter' })
+    run.applyAction({ kind: 'disconnect', id: 'waiter' })
     etcdctl('keys', 'get', 'l', '--prefix', '--keys-only')
     etcdctl('leases', 'lease', 'list')
 

@@ -74,12 +74,12 @@ export class Player {
     else if (action === 'end') {
       const id = this.ids.get(name)
       if (id === undefined) return
-      if (signal !== '') run.apply({ kind: 'disconnect', id })
+      if (signal !== '') run.applyAction({ kind: 'disconnect', id })
       run.runUntil(run.now + seconds(0.5))
       this.checkOutput(step)
     } else if (action === 'pause') run.runUntil(run.now + ms * 1000)
     else if (action === 'stop') {
-      run.apply({ kind: 'kill', machine: member, program: 'etcd', signal: 'SIGTERM' })
+      run.applyAction({ kind: 'kill', machine: member, program: 'etcd', signal: 'SIGTERM' })
       run.runUntil(run.now + seconds(2.5))
     } else if (action === 'start') this.restart(member)
     else if (action === 'settle') run.runUntil(run.now + seconds(5))
@@ -89,7 +89,7 @@ export class Player {
     for (const { event } of this.run.trace) {
       if (event.kind !== 'action.applied' || event.action.kind !== 'start') continue
       if (event.action.machine !== member) continue
-      this.run.apply(event.action)
+      this.run.applyAction(event.action)
       return
     }
   }
@@ -105,7 +105,7 @@ export class Player {
       arg.replace(/\{\{([\w.]+)\}\}/g, (_, name: string) => this.names.get(name) ?? name),
     )
     const command = { args: filled, input, endpoints: urls, limitUs: null }
-    this.run.apply({ kind: 'etcdctl', id, from: 'operator', ...command })
+    this.run.applyAction({ kind: 'etcdctl', id, from: 'operator', ...command })
     return id
   }
 

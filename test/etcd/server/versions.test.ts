@@ -29,7 +29,7 @@ function startCluster(version: EtcdVersion, size = 3, flags: readonly string[] =
     calls += 1
     const id = `call-${calls}`
     const endpoints = [`http://10.10.10.${member}:2379`]
-    run.apply({
+    run.applyAction({
       kind: 'etcdctl',
       id,
       from: 'operator',
@@ -53,7 +53,7 @@ function startCluster(version: EtcdVersion, size = 3, flags: readonly string[] =
       if (event.id === id) received += event.body
     })
     const body = messages.map((message) => JSON.stringify(message)).join('')
-    run.apply({
+    run.applyAction({
       kind: 'raw-request',
       id,
       from: 'operator',
@@ -68,7 +68,7 @@ function startCluster(version: EtcdVersion, size = 3, flags: readonly string[] =
   }
 
   function upgrade(machine: string, etcdVersion: EtcdVersion): void {
-    run.apply({ kind: 'upgrade', machine, etcdVersion })
+    run.applyAction({ kind: 'upgrade', machine, etcdVersion })
     wait(8)
   }
 
@@ -150,11 +150,11 @@ test.each([
     run.on('journal.line', ({ event }) => {
       hasSnapshot ||= event.text.includes('"applied snapshot"')
     })
-    run.apply({ kind: 'crash', machine: 'm3', disk: 'kept' })
+    run.applyAction({ kind: 'crash', machine: 'm3', disk: 'kept' })
     wait(4)
     for (let count = 1; count <= 110; count += 1) etcdctl(`put a ${count}`)
 
-    run.apply({ kind: 'boot', machine: 'm3' })
+    run.applyAction({ kind: 'boot', machine: 'm3' })
     wait(8)
 
     expect(etcdctl('get a --print-value-only', 3)).toBe('110')
@@ -170,7 +170,7 @@ test.each([
   'on %s, adding a learner with one of four members down says "%s"',
   (version, output) => {
     const { run, etcdctl, wait } = startCluster(version, 4)
-    run.apply({ kind: 'crash', machine: 'm4', disk: 'kept' })
+    run.applyAction({ kind: 'crash', machine: 'm4', disk: 'kept' })
     wait(10)
 
     expect(etcdctl('member add m5 --learner --peer-urls=http://10.10.10.5:2380')).toContain(output)
@@ -182,7 +182,7 @@ test.each([
   ['3.5', 'deadline exceeded'],
 ] as const)('on %s, "member list" without a quorum says "%s"', (version, output) => {
   const { run, etcdctl, wait } = startCluster(version, 2)
-  run.apply({ kind: 'crash', machine: 'm2', disk: 'kept' })
+  run.applyAction({ kind: 'crash', machine: 'm2', disk: 'kept' })
   wait(5)
 
   expect(etcdctl('member list')).toContain(output)
@@ -291,7 +291,7 @@ test.each(['3.5', '3.6'] as const)('%s logs both commit indexes of a forced rest
   const lines: string[] = []
   run.on('journal.line', ({ event }) => lines.push(event.text))
 
-  run.apply({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
+  run.applyAction({ kind: 'kill', machine: 'm1', program: 'etcd', signal: 'SIGKILL' })
   wait(12)
 
   expect(lines.join('\n')).toMatch(

@@ -171,10 +171,15 @@ test('reports auth failures, unavailable members and deadlines as distinct etcd3
         seen.push(await errorOf(() => root.put('a').value(1)))
         seen.push(await errorOf(() => as('ann', 'pw').put('a').value(1)))
         seen.push(await errorOf(() => as('ann', 'wrong').get('a')))
-        world.simulation.apply({ kind: 'kill', machine: 'm2', program: 'etcd', signal: 'SIGKILL' })
+        world.simulation.applyAction({
+          kind: 'kill',
+          machine: 'm2',
+          program: 'etcd',
+          signal: 'SIGKILL',
+        })
         const m2Client = new Etcd3({ hosts: world.url('m2') })
         seen.push(await errorOf(() => m2Client.get('a')))
-        world.simulation.apply({
+        world.simulation.applyAction({
           kind: 'partition',
           groups: [['m1'], ['m2'], ['m3'], ['operator']],
         })

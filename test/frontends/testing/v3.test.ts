@@ -66,9 +66,14 @@ test("a failed call rejects with the gRPC status code and etcd's error message",
         await etcd.call('etcdserverpb.KV/Compact', { revision: header?.revision })
         const old = await etcd.watch('a', { startRevision: 1 })
         await readAll(old).catch(recordFailure)
-        world.simulation.apply({ kind: 'kill', machine: 'm2', program: 'etcd', signal: 'SIGKILL' })
+        world.simulation.applyAction({
+          kind: 'kill',
+          machine: 'm2',
+          program: 'etcd',
+          signal: 'SIGKILL',
+        })
         await world.v3('m2').get('a').catch(recordFailure)
-        world.simulation.apply({ kind: 'partition', groups: [['m1'], ['*']] })
+        world.simulation.applyAction({ kind: 'partition', groups: [['m1'], ['*']] })
         await world.v3('m3', { timeout: '1s' }).get('a').catch(recordFailure)
       },
       { on: ['m1'] },

@@ -111,7 +111,13 @@ describe('a failed test saves', () => {
     })
     const message = await failure(
       simulate(bare, { programs: [echo], name: 'custom program' }, (world) => {
-        world.simulation.apply({ kind: 'start', machine: 'm1', program: 'echo', env: {}, args: [] })
+        world.simulation.applyAction({
+          kind: 'start',
+          machine: 'm1',
+          program: 'echo',
+          env: {},
+          args: [],
+        })
         world.advance('1s')
         const { body } = world.request({ curl: { url: 'http://10.0.0.1:8000/hello' } })
         expect(body).toBe('/bye')

@@ -36,8 +36,8 @@ duration: 30s`
 
 /** Cuts the leader off from the others, writes through them, and then reads from it. */
 function readFromOldLeader(run: Simulation, old: string, others: readonly string[]): void {
-  run.apply({ kind: 'partition', groups: [[old], others] })
-  run.apply({ kind: 'pause', machine: old, durationUs: ms(600) })
+  run.applyAction({ kind: 'partition', groups: [[old], others] })
+  run.applyAction({ kind: 'pause', machine: old, durationUs: ms(600) })
   run.runUntil(run.now + ms(500))
   callRpc(run, others[0] ?? '', 'etcdserverpb.KV/Put', { key: 'a', value: 'new' })
   callRpc(run, old, 'etcdserverpb.KV/Range', { key: 'a' })

@@ -14,8 +14,8 @@ describe('Simulation.apply', () => {
   test('takes effect in the next microsecond before returning, and consecutive calls share a timestamp', () => {
     const run = startRun()
 
-    run.apply({ kind: 'partition', groups: [['m1'], ['m2']] })
-    run.apply(CRASH)
+    run.applyAction({ kind: 'partition', groups: [['m1'], ['m2']] })
+    run.applyAction(CRASH)
 
     expect(run.machines().map(({ power }) => power)).toEqual(['on', 'on', 'off'])
     expect(run.actions.map(({ at }) => at)).toEqual([seconds(10) + 1, seconds(10) + 1])
@@ -25,9 +25,9 @@ describe('Simulation.apply', () => {
   test('still accepts the last requested time in runUntil and schedule', () => {
     const run = startRun()
 
-    run.apply(CRASH)
+    run.applyAction(CRASH)
     run.runUntil(seconds(10))
-    run.apply({ kind: 'boot', machine: 'm3' })
+    run.applyAction({ kind: 'boot', machine: 'm3' })
     run.schedule(seconds(10), { kind: 'heal' })
 
     expect(run.actions.map(({ at }) => at - run.now)).toEqual([0, 0, 0])
@@ -38,7 +38,7 @@ describe('Simulation.apply', () => {
     const seen: (string | undefined)[] = []
     const recordPower = () => seen.push(run.machines()[0]?.power)
     run.once('cluster.created', () => {
-      run.apply({ ...CRASH, machine: 'm1' })
+      run.applyAction({ ...CRASH, machine: 'm1' })
       recordPower()
     })
     run.runUntil(seconds(3))
@@ -61,7 +61,7 @@ describe('Simulation.apply', () => {
       byUs: 0.5,
     }
 
-    expect(() => run.apply(action)).toThrowErrorMatchingInlineSnapshot(`
+    expect(() => run.applyAction(action)).toThrowErrorMatchingInlineSnapshot(`
       [SimError: "perMillion" of reorder must be an integer from 0 to 1000000, but is 2000000. Use a value such as 50_000 for 5 %. [WORLD_BAD_NUMBER]
       "byUs" of reorder must be an integer from 0 to 3153600000000000, but is 0.5. Use a value such as ms(50). [WORLD_BAD_NUMBER]]
     `)
@@ -72,7 +72,7 @@ describe('Simulation.apply', () => {
 describe('Simulation.toScenario', () => {
   test('reproduces applied and scheduled actions and omits future ones', () => {
     const run = startRun()
-    run.apply(CRASH)
+    run.applyAction(CRASH)
     run.schedule(seconds(11), { kind: 'boot', machine: 'm3' })
     run.schedule(seconds(30), { kind: 'heal' })
     run.runUntil(seconds(12))
@@ -88,7 +88,7 @@ describe('Simulation.toScenario', () => {
     stubbed.stubRandom('boot-time m2', [1_000_000])
     const other = startRun().fork({ seed: 'other' })
     const withoutSteps = Simulation.start(threeMachines(), { keepSteps: false })
-    withoutSteps.apply(CRASH)
+    withoutSteps.applyAction(CRASH)
 
     const messages = [stubbed, other, withoutSteps].map((run) => {
       try {
@@ -112,7 +112,7 @@ describe('Simulation.toScenario', () => {
     const reproCommand = (): string => evaluateRun(run, run.runUntil(run.now)).reproCommand
 
     const before = reproCommand()
-    run.apply(CRASH)
+    run.applyAction(CRASH)
 
     expect([before, reproCommand()]).toEqual([
       'runScenario(scenario, {"seed":"1"})',
@@ -127,7 +127,7 @@ test('a fork with a different seed shares the history and then diverges', () => 
   const [same, other] = [run.fork({ seed: run.seed }), run.fork({ seed: 'other' })]
   const isSameBefore = other.fingerprint === run.fingerprint
   for (const each of [run, same, other]) {
-    each.apply({ ...CRASH, machine: 'm1' })
+    each.applyAction({ ...CRASH, machine: 'm1' })
     each.runUntil(seconds(15))
   }
 

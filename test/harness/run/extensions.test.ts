@@ -72,15 +72,15 @@ test('runs a custom program and checks it with a custom invariant', () => {
   const responses: string[] = []
   run.on('client.responded', ({ event }) => responses.push(event.body))
 
-  run.apply(START)
+  run.applyAction(START)
   for (const id of ['a', 'b', 'c']) {
     run.runUntil(run.now + seconds(1))
     if (id === 'c') {
-      run.apply({ kind: 'kill', machine: 'm1', program: 'counter', signal: 'SIGKILL' })
-      run.apply(START)
+      run.applyAction({ kind: 'kill', machine: 'm1', program: 'counter', signal: 'SIGKILL' })
+      run.applyAction(START)
       run.runUntil(run.now + seconds(1))
     }
-    run.apply({ ...REQUEST, id })
+    run.applyAction({ ...REQUEST, id })
   }
   run.runUntil(seconds(6))
 
@@ -103,7 +103,7 @@ test('injects a custom bug from the start of the run', () => {
   const hasLeader = [[], [oneIsEnough]].map((bugs) => {
     const run = Simulation.start(threeMachines(), { bugs })
     run.runUntil(seconds(10))
-    for (const machine of ['m1', 'm2']) run.apply({ kind: 'crash', machine, disk: 'kept' })
+    for (const machine of ['m1', 'm2']) run.applyAction({ kind: 'crash', machine, disk: 'kept' })
     run.runUntil(seconds(15))
     return run.members().some(({ view }) => view.role === 'leader')
   })

@@ -216,7 +216,7 @@ describe('a simulation', () => {
     )
     const fork = simulation.fork()
 
-    simulation.apply({ kind: 'crash', machine: 'm2', disk: 'kept' })
+    simulation.applyAction({ kind: 'crash', machine: 'm2', disk: 'kept' })
     simulation.runUntil(seconds(8))
     fork.runUntil(seconds(8))
 
@@ -276,7 +276,7 @@ describe('a simulation', () => {
     const [whole, short] = [{}, { retainEvents: 100 }].map((options) => {
       const simulation = Simulation.start(built, options)
       simulation.runUntil(seconds(8))
-      for (let count = 0; count < 2000; count += 1) simulation.apply({ kind: 'heal' })
+      for (let count = 0; count < 2000; count += 1) simulation.applyAction({ kind: 'heal' })
       return evaluateRun(simulation, simulation.runUntil(built.endsAt))
     })
 

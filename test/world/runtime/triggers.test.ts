@@ -75,10 +75,10 @@ test('rejects trigger keys and event-machine without `when`', () => {
 test('a host that stops hanging resets the requests that it did not read', () => {
   const run = Simulation.start(threeMachines())
   run.runUntil(seconds(10))
-  run.apply({ kind: 'host', host: 'm1', state: 'hanging', durationUs: seconds(1) })
+  run.applyAction({ kind: 'host', host: 'm1', state: 'hanging', durationUs: seconds(1) })
   const request = { method: 'GET', path: '/version', headers: [], body: '' } as const
   const to = { host: '10.10.10.1', port: 4001 }
-  run.apply({ kind: 'raw-request', id: 'unread', from: 'operator', to, ...request })
+  run.applyAction({ kind: 'raw-request', id: 'unread', from: 'operator', to, ...request })
   run.runUntil(seconds(12))
   expect(eventsOf(run, 'client.failed').map(({ event }) => event)).toEqual([
     { kind: 'client.failed', id: 'unread', failure: 'reset' },

@@ -309,10 +309,17 @@ function probe(
   const call = { id: 'health:probe', from: start.machine }
   if (hasV3Api(facts.etcdVersion)) {
     const args = ['put', PROBE_KEY, '1', ...connectionTo(facts, start)]
-    simulation.apply({ kind: 'etcdctl', ...call, args, input: '', endpoints: [], limitUs: null })
+    simulation.applyAction({
+      kind: 'etcdctl',
+      ...call,
+      args,
+      input: '',
+      endpoints: [],
+      limitUs: null,
+    })
   } else {
     const fields = { endpoint: localEndpoint(facts, start), key: PROBE_KEY, value: '1' }
-    simulation.apply({
+    simulation.applyAction({
       kind: 'request',
       ...call,
       ...putRequest({ ...fields, timeoutUs: seconds(5) }),

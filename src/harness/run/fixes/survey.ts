@@ -72,11 +72,11 @@ const READER = 'survey'
 function isolate(simulation: Simulation): Simulation {
   const fork = simulation.fork()
   const names = fork.machines().map(({ name }) => name)
-  if (names.length > 1) fork.apply({ kind: 'partition', groups: names.map((name) => [name]) })
+  if (names.length > 1) fork.applyAction({ kind: 'partition', groups: names.map((name) => [name]) })
   for (const { name: machine, programs } of fork.machines()) {
-    fork.apply({ kind: 'resume', machine })
+    fork.applyAction({ kind: 'resume', machine })
     for (const program of programs.filter(isEtcd))
-      fork.apply({ kind: 'kill', machine, program, signal: 'SIGKILL' })
+      fork.applyAction({ kind: 'kill', machine, program, signal: 'SIGKILL' })
   }
   return fork
 }
@@ -84,15 +84,15 @@ function isolate(simulation: Simulation): Simulation {
 /** Starts etcd on a directory, and returns what it has once it has replayed its log. */
 function replay(fork: Simulation, facts: RunFacts, { machine, program, path }: StoredFileName) {
   const own = () => fork.machines().find(({ name }) => name === machine)
-  fork.apply({ kind: 'boot', machine })
+  fork.applyAction({ kind: 'boot', machine })
   pollUntil(fork, () => own()?.power === 'on', seconds(60))
   const kill = { kind: 'kill', machine, program, signal: 'SIGKILL' } as const
   // A unit starts its own etcd during the boot.
   if (facts.down.has(machine) && !facts.userData.has(machine) && facts.services.has(machine))
     pollUntil(fork, () => own()?.programs.includes(program) === true, seconds(5))
-  fork.apply(kill)
+  fork.applyAction(kill)
   const args = [`--name=${READER}`, `--data-dir=${path}`]
-  fork.apply({ ...launchOf(facts, machine), kind: 'start', machine, program, env: {}, args })
+  fork.applyAction({ ...launchOf(facts, machine), kind: 'start', machine, program, env: {}, args })
   const read = () =>
     fork.members().find(({ view }) => view.name === READER && view.storedState !== undefined)?.view
   const isReplayed = () => (read()?.appliedIndex ?? -1) >= (read()?.commitIndex ?? 0)
@@ -100,7 +100,7 @@ function replay(fork: Simulation, facts: RunFacts, { machine, program, path }: S
   pollUntil(fork, () => isReplayed() || own()?.programs.includes(program) !== true, seconds(3))
   const view = read()
   const dir = view && toDataDir(facts, view, { machine, path })
-  fork.apply(kill)
+  fork.applyAction(kill)
   return dir
 }
 
@@ -110,7 +110,7 @@ function restore(fork: Simulation, facts: RunFacts, machine: string, file: strin
   const args = ['snapshot', 'restore', file, '--skip-hash-check', `--data-dir=${path}`]
   const call = { id: 'health:survey', from: machine, input: '', endpoints: [], limitUs: null }
   const isRestored = () => fork.files().some((other) => other.path === `${path}${WAL}`)
-  fork.apply({ kind: 'etcdctl', tool: 'etcdutl', ...call, args })
+  fork.applyAction({ kind: 'etcdctl', tool: 'etcdutl', ...call, args })
   if (!pollUntil(fork, isRestored, ms(300))) return undefined
   return replay(fork, facts, { machine, program: 'etcd', path })
 }

@@ -90,7 +90,13 @@ function runProbes(
   for (const { name } of machines.filter(canProbe)) {
     for (const target of targets) {
       const url = `http://${target.host}:${target.port}/version`
-      fork.apply({ ...probe, id: probeId(name, target), from: name, url, timeoutUs: TIMEOUT_US })
+      fork.applyAction({
+        ...probe,
+        id: probeId(name, target),
+        from: name,
+        url,
+        timeoutUs: TIMEOUT_US,
+      })
     }
   }
   fork.runUntil(fork.now + TIMEOUT_US + seconds(1))

@@ -16,7 +16,7 @@ longTest('survives arbitrary v3 requests without unexpected panics or invariant 
     fc.property(fc.array(request, { minLength: 100, maxLength: 200 }), (requests) => {
       const run = startMembers(1)
       for (const [position, [path, body]] of requests.entries()) {
-        run.apply({
+        run.applyAction({
           kind: 'raw-request',
           id: `r${position}`,
           from: 'operator',

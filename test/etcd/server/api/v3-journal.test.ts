@@ -16,16 +16,16 @@ function collectJournal(run: Simulation): string[] {
 }
 
 function restart(run: Simulation, machine: string): void {
-  run.apply({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
+  run.applyAction({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
   run.runUntil(run.now + seconds(1))
   for (const action of run.scenario.steps.flatMap((step) => step.actions)) {
-    if (action.kind === 'start' && action.machine === machine) run.apply(action)
+    if (action.kind === 'start' && action.machine === machine) run.applyAction(action)
   }
   run.runUntil(run.now + seconds(3))
 }
 
 const stop = (run: Simulation, machine: string): void =>
-  run.apply({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
+  run.applyAction({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' })
 
 test('logs a slow read when it times out or is cancelled while waiting for a leader', () => {
   const run = startMembers(3)
@@ -37,7 +37,7 @@ test('logs a slow read when it times out or is cancelled while waiting for a lea
   callRpc(run, 'm1', RANGE, { key: 'a' })
   const cancelled = startCall(run, 'm1', RANGE, { key: 'b' })
   run.runUntil(run.now + ms(300))
-  run.apply({ kind: 'disconnect', id: cancelled.id })
+  run.applyAction({ kind: 'disconnect', id: cancelled.id })
   run.runUntil(run.now + ms(10))
 
   const slow = lines.filter((line) => line.includes('read-only range request'))
@@ -50,7 +50,7 @@ test('logs a slow read when it times out or is cancelled while waiting for a lea
 test('logs slow WAL fsyncs and slow applies on a slow disk', () => {
   const run = startMembers(1)
   const lines = collectJournal(run)
-  run.apply({ kind: 'slow-disk', machine: 'm1', byUs: seconds(1.2) })
+  run.applyAction({ kind: 'slow-disk', machine: 'm1', byUs: seconds(1.2) })
   for (const key of ['a', 'b', 'c']) callRpc(run, 'm1', PUT, { key, value: '1' })
 
   expect(lines).toContainEqual(
@@ -131,7 +131,7 @@ test('serves the KV hash on the peer port, and drops a request for a future revi
   ] as const) {
     const to = { host: '10.0.0.1', port: 2380 }
     const request = { method: 'GET', path: '/members/hashkv', headers: [], body } as const
-    run.apply({ kind: 'raw-request', id, from: 'operator', to, ...request })
+    run.applyAction({ kind: 'raw-request', id, from: 'operator', to, ...request })
     run.runUntil(run.now + seconds(1))
   }
 

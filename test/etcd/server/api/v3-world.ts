@@ -84,7 +84,7 @@ export function startCall<M extends MethodName>(
   run.on('client.responded', onEnd)
   run.on('client.failed', onEnd)
   const to = { host: `10.0.0.${member.slice(1)}`, port: 2379 }
-  run.apply(v3Call({ id, from: 'operator', to, method, messages: [message], isOpen: true }))
+  run.applyAction(v3Call({ id, from: 'operator', to, method, messages: [message], isOpen: true }))
   return { id, received: () => parseV3Response(method, body), isDone: () => isDone }
 }
 

@@ -19,7 +19,7 @@ test('multiplexes watchers on one stream, including one created later', () => {
   const run = startMembers(3)
   const watch = startCall(run, 'm2', WATCH, { createRequest: { key: 'a' } })
   run.runUntil(run.now + ms(20))
-  run.apply(v3Send({ id: watch.id, method: WATCH }, { createRequest: { key: 'b' } }))
+  run.applyAction(v3Send({ id: watch.id, method: WATCH }, { createRequest: { key: 'b' } }))
   run.runUntil(run.now + ms(20))
 
   callRpc(run, 'm1', 'etcdserverpb.KV/Txn', {
@@ -45,12 +45,12 @@ longTest(
     callRpc(run, 'm1', GRANT, { id: '7', ttl: 600 })
     const watch = startCall(run, 'm3', WATCH, { createRequest: { key: 'k0', startRevision: 1 } })
     run.runUntil(run.now + ms(200))
-    run.apply({ kind: 'partition-oneway', from: 'm3', to: '*', id: 'away' })
-    run.apply({ kind: 'partition-oneway', from: '*', to: 'm3', id: 'away' })
+    run.applyAction({ kind: 'partition-oneway', from: 'm3', to: '*', id: 'away' })
+    run.applyAction({ kind: 'partition-oneway', from: '*', to: 'm3', id: 'away' })
     for (let count = 0; count < 5300; count += 1) {
       callRpc(run, 'm1', PUT, { key: `k${count % 100}`, value: `${count}`, lease: '7' })
     }
-    run.apply({ kind: 'heal', id: 'away' })
+    run.applyAction({ kind: 'heal', id: 'away' })
     run.runUntil(run.now + seconds(20))
 
     const localRange = callRpc(run, 'm3', RANGE, { ...ALL, serializable: true, countOnly: true })
@@ -79,7 +79,7 @@ test('deletes the key of a lock waiter that disconnects', () => {
     return waiting
   })
 
-  run.apply({ kind: 'disconnect', id: second?.id ?? '' })
+  run.applyAction({ kind: 'disconnect', id: second?.id ?? '' })
   run.runUntil(run.now + ms(50))
   const remaining = callRpc(run, 'm1', RANGE, { key: 'l/', rangeEnd: 'l0' })
   callRpc(run, 'm1', 'v3lockpb.Lock/Unlock', { key: 'l/1' })
@@ -153,10 +153,10 @@ test.each([
 
   const to = { host: '10.0.0.1', port: 2379 }
   const request = { method: 'POST', path: `/v3/${path}`, headers: [], body } as const
-  run.apply({ kind: 'raw-request', id: 'last', from: 'operator', to, ...request })
+  run.applyAction({ kind: 'raw-request', id: 'last', from: 'operator', to, ...request })
   run.runUntil(run.now + seconds(1))
   const before = programsOf(run)
-  for (const action of run.scenario.steps[0]?.actions ?? []) run.apply(action)
+  for (const action of run.scenario.steps[0]?.actions ?? []) run.applyAction(action)
   run.runUntil(run.now + seconds(3))
 
   expect([before, programsOf(run)]).toEqual([[[]], [[]]])
@@ -206,7 +206,7 @@ test('rejects a gRPC request whose body is JSON text', () => {
 
   const to = { host: '10.0.0.1', port: 2379 }
   const call = v3Call({ id: 'text', from: 'operator', to, method: PUT, messages: [] })
-  run.apply({ ...call, body: '{"key":"YQ=="}' })
+  run.applyAction({ ...call, body: '{"key":"YQ=="}' })
   run.runUntil(run.now + seconds(1))
 
   expect(errors).toEqual([
