@@ -79,6 +79,8 @@ events:
   etcdctl.exited: An etcdctl command ended.
   snapshot.saved: "`etcdctl snapshot save` wrote a file."
   snapshot.restored: A data directory was created from a snapshot file.
+  app.requested: The request of a test's application reached its server. `type` is `unary` or `stream`. Recorded only while a step waits for it.
+  app.responded: The response to a test's application left the server. Recorded only while a step waits for it.
   workload.finished: The final audit of a workload succeeded.
   action.applied: A step was carried out.
   fault.healed: A fault ended.

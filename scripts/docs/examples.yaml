@@ -241,6 +241,40 @@ steps:
       - { never: { response: w, exit-code: 0 }, until: 10.015s }
       - { at: 11s, response: w, output: OK }
     duration: 15s
+  reset-connections: |
+    cluster: 1
+    steps:
+      - { at: 10s, curl: { url: "http://10.10.10.1:2379/v3/watch", method: POST, body: '{"create_request": {"key": "YQ=="}}', timeout: 1m }, as: w }
+      - { at: 12s, reset-connections: m1 }
+    expect:
+      - { at: 13s, response: w, failure: reset }
+    duration: 13s
+  half-open: |
+    cluster: 1
+    steps:
+      - { at: 10s, etcdctl: watch /a, as: w }
+      - { at: 12s, half-open: m1 }
+      - { at: 13s, etcdctl: put /a blue }
+    expect:
+      - { never: { event: { kind: etcdctl.output, id: w } } }
+    duration: 14s
+  idle-drop: |
+    cluster: 1
+    steps:
+      - { at: 10s, etcdctl: watch /a, as: w }
+      - { at: 12s, idle-drop: operator, duration: 5s }
+      - { at: 13s, etcdctl: put /a blue }
+    expect:
+      - { never: { event: { kind: etcdctl.output, id: w } } }
+    duration: 14s
+  app-call: |
+    cluster: 1
+    steps:
+      - { at: 10s, when: { kind: app.requested }, kill: event-peer }
+      - { at: 11s, app-call: { event: app.requested, from: operator, to: m1, method: GET, path: /version, type: unary } }
+    expect:
+      - { at: 12s, event: { kind: process.exited, machine: m1, signal: SIGKILL } }
+    duration: 12s
   host: |
     cluster: 1
     steps:

@@ -56,8 +56,15 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
   firewall: { shows: 'note', format: formatFirewall },
   'tamper-response': {
     shows: 'note',
-    format: ({ from, method, path, nth, effect }) =>
-      `response ${nth} to ${method} ${path} from ${from} is ${effect.kind}`,
+    format({ from, method, path, nth, effect }) {
+      const request =
+        method === undefined && path === '*' ? 'any request' : `${method ?? '*'} ${path}`
+      return `response ${nth} to ${request} from ${from} is ${effect.kind}`
+    },
+  },
+  'idle-drop': {
+    shows: 'note',
+    format: ({ host }) => `a middlebox forgets the idle connections of ${host}`,
   },
   host: { shows: 'note', format: ({ host, state }) => `host ${host} is ${state}` },
   discovery: {
@@ -75,6 +82,10 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
   },
   'full-disk': { shows: 'note', format: ({ machine }) => `the disk of ${machine} is full` },
   pause: { shows: 'lane', format: formatCommand },
+  'pause-program': {
+    shows: 'note',
+    format: ({ program, machine }) => `pause ${program} on ${machine}`,
+  },
   'clock-skew': {
     shows: 'lane',
     format: (action) => `clock of ${action.machine} ${formatClockChange(action)}`,
@@ -84,6 +95,18 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
 const OTHER_ACTIONS: {
   readonly [K in Exclude<Action['kind'], Fault['kind']>]: ActionFormat<Of<K>>
 } = {
+  'reset-connections': {
+    shows: 'note',
+    format: ({ host }) => `the connections of ${host} are reset`,
+  },
+  'half-open': {
+    shows: 'note',
+    format: ({ host }) => `the connections of ${host} become half-open`,
+  },
+  'app-call': {
+    shows: 'lane',
+    format: ({ from, event }) => `an application on ${from} calls ${event.to}`,
+  },
   'drop-message': {
     shows: 'note',
     format: ({ from, to }) => `a Raft message from ${from} to ${to} is dropped`,

@@ -142,6 +142,10 @@ function formatEvent(event: TraceEvent): string {
       return `etcd ${event.etcdVersion} ignores the setting ${event.flag}`
     case 'etcd.version-refused':
       return `etcd ${event.etcdVersion} ${VERSION_REFUSALS[event.reason]}`
+    case 'app.requested':
+      return `an application's request ${event.path} reaches ${event.to}`
+    case 'app.responded':
+      return `${event.to} responds to an application's request ${event.path}`
     case 'workload.finished':
       return `every member has passed the final audit, after ${event.requests} requests`
     case 'action.applied':

@@ -9,6 +9,9 @@ import { hashToHexId } from '../../base/hash.ts'
  */
 export const deriveLeaseId = (name: string): string => `4${hashToHexId(name).slice(0, 15)}`
 
+/** The name of the variable that stands for the current revision of the store. */
+export const REVISION_VARIABLE = 'revision'
+
 const ID_VARIABLE = /\$([A-Za-z][\w-]*)/g
 
 /**
@@ -22,8 +25,9 @@ export const renameIdVariables = (text: string, rename: (name: string) => string
   text.replace(ID_VARIABLE, (_, name: string) => `$${rename(name)}`)
 
 /**
- * Expands each `$name` in a string. A machine name becomes a `MemberReference` in text form. Any
- * other name is a step's name, and becomes the lease ID derived from it.
+ * Expands each `$name` in a string. A machine name becomes a `MemberReference` in text form, and
+ * `$revision` the current revision. Any other name is
+ * a step's name, and becomes the lease ID derived from it.
  *
  * @param hostsOf Returns a machine's addresses and DNS names, or undefined if there is no such
  *   machine.
@@ -31,9 +35,12 @@ export const renameIdVariables = (text: string, rename: (name: string) => string
 export const expandIdVariables = (
   text: string,
   hostsOf: (name: string) => readonly string[] | undefined,
+  getRevision?: () => number,
 ): string =>
   text.replace(ID_VARIABLE, (_, name: string) => {
     const hosts = hostsOf(name)
+    if (hosts === undefined && name === REVISION_VARIABLE && getRevision)
+      return String(getRevision())
     return hosts === undefined ? deriveLeaseId(name) : `$${[name, ...hosts].join(',')}`
   })
 

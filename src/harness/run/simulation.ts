@@ -13,7 +13,7 @@ import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import type { Network } from '../../sim/network/state.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Action, ActiveFault } from '../../world/runtime/action.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import { isV3Registry } from '../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
@@ -208,6 +208,15 @@ export class Simulation implements RunView {
   /** Steps that were skipped because they selected a leader or follower when there was none. */
   get unresolvedRoles(): readonly UnresolvedRole[] {
     return this.world.unresolvedRoles
+  }
+
+  /**
+   * The faults that have started and have not been healed, oldest first.
+   *
+   * @internal
+   */
+  get activeFaults(): readonly ActiveFault[] {
+    return this.world.activeFaults
   }
 
   /** The triggers that are still waiting for their events, or for the delay after them. */

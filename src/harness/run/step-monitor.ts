@@ -218,6 +218,8 @@ function explainNoEffectOn(
     }
     case 'pause':
       return power === 'off' ? `${name} was powered off` : undefined
+    case 'pause-program':
+      return `${action.program} was not running on ${name}`
     case 'resume':
       return paused ? undefined : `${name} was not paused`
     case 'start':

@@ -197,13 +197,12 @@ function matchResponseFault(
   connection: Connection,
   exchange: Exchange,
 ): ResponseFault | null {
-  if (network.responseFaults.length === 0) return null
-  const { path } = exchange.request
+  if (network.responseFaults.length === 0 || exchange.request.isRelayed === true) return null
   let hit: ResponseFault | null = null
   // Every matching fault counts this exchange, even if another one triggers on it.
   for (const fault of network.responseFaults) {
     if (fault.from !== connection.clientHost || fault.remaining === 0 || fault.isHealed) continue
-    if (fault.method !== exchange.request.method || !matchesRequestPath(path, fault.path)) continue
+    if (!matchesRequest(exchange.request, fault)) continue
     fault.remaining -= 1
     if (fault.remaining === 0) hit ??= { ...fault }
   }
@@ -215,9 +214,16 @@ function normalizePath(path: string): string {
   return (query < 0 ? path : path.slice(0, query)).replace(/^\/+/, '/')
 }
 
-/** Matches a request's path, which may have a query, against the pattern of a response fault. */
-export function matchesRequestPath(requested: string, pattern: string): boolean {
-  const path = normalizePath(requested)
+/** Returns true if a request, whose path may have a query, is one that a response fault counts. */
+export function matchesRequest(
+  request: { readonly method: string; readonly path: string },
+  {
+    method = request.method,
+    path: pattern,
+  }: { readonly method?: string | undefined; readonly path: string },
+): boolean {
+  if (method !== request.method) return false
+  const path = normalizePath(request.path)
   return pattern.startsWith('*') ? path.endsWith(pattern.slice(1)) : path === pattern
 }
 

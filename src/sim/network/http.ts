@@ -82,6 +82,11 @@ export interface HttpRequest {
   readonly body: Body
   /** True for a streaming request: more body chunks will follow. */
   readonly isOpen?: boolean
+  /**
+   * True for the request of a test's application, relayed from the server's own host. The test
+   * library applies faults to the application's connection, so they must skip the relayed request.
+   */
+  readonly isRelayed?: boolean
 }
 
 /** The status and headers of a response. */

@@ -120,7 +120,8 @@ export interface ResponseFault {
   /** The fault's ID. */
   readonly fault: number
   readonly from: number
-  readonly method: Method
+  /** Undefined for any method. */
+  readonly method: Method | undefined
   readonly path: string
   readonly effect: { readonly kind: 'lost' } | { readonly kind: 'delayed'; readonly byUs: number }
   /** Counts matching requests down. The fault triggers on the one that makes it 0. */
@@ -144,6 +145,8 @@ export interface Network {
   /** The IDs of each process's idle connections, oldest first. */
   readonly pools: InFlightMap<number[]>
   responseFaults: readonly ResponseFault[]
+  /** The connections whose packets an `idle-drop` fault drops, each with the ID of that fault. */
+  forgotten: readonly { readonly fault: number; readonly connection: number }[]
   /** The last matching rule wins. */
   firewall: readonly FirewallRule[]
   /**
@@ -213,6 +216,7 @@ export function createNetwork(
     exchanges: new InFlightMap(),
     pools: new InFlightMap(),
     responseFaults: [],
+    forgotten: [],
     firewall,
     blocked: new Set(),
     ranges,
@@ -239,6 +243,7 @@ export function cloneNetwork(network: Network): Network {
     exchanges,
     pools: network.pools.clone((idle) => [...idle]),
     responseFaults: network.responseFaults.map((fault) => ({ ...fault })),
+    forgotten: network.forgotten,
     firewall: network.firewall,
     blocked: new Set(network.blocked),
     ranges: network.ranges,

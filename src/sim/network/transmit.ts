@@ -189,6 +189,12 @@ function nextSerial(link: Link): number {
  */
 export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): boolean {
   const link = getOrCreateLink(network, env.prng, packet.from, packet.to)
+  if (network.forgotten.length > 0 && isForgotten(network, packet)) {
+    // The link itself works, so no drop period starts.
+    env.recordPacket(packet, 'blocked')
+    retransmit(network, env, packet, link)
+    return false
+  }
   const reason = checkDrop(network, env, packet, link)
   if (reason === undefined) {
     if (link.dropped > 0 && endsDropPeriod(link, env.now)) endDropPeriod(network, env, link)
@@ -205,6 +211,9 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
   retransmit(network, env, packet, link)
   return false
 }
+
+const isForgotten = ({ forgotten }: Network, packet: Packet): boolean =>
+  forgotten.some(({ connection }) => connection === packet.connection)
 
 /** A retransmission got through, so the packets buffered after it can be sent. */
 function flushAfterRetransmission(

@@ -8,6 +8,7 @@ import type { Signal } from '../../sim/host/program.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Endpoint, FlowControl, GrpcBody, Headers, Method } from '../../sim/network/http.ts'
 import type { LinkFault } from '../../sim/network/link-faults.ts'
+import type { AppCallEvent } from './app-call.ts'
 import type { EventPattern } from './pattern.ts'
 
 // To add an action, declare it here, or in `network/link-faults.ts` if it is a link fault. The
@@ -41,7 +42,8 @@ export type Fault = (
   | {
       readonly kind: 'tamper-response'
       readonly from: string
-      readonly method: Method
+      /** Default: any method. */
+      readonly method?: Method
       /**
        * Matched without the query string and repeated slashes. A leading `*` matches any prefix.
        */
@@ -65,6 +67,13 @@ export type Fault = (
       readonly host: string
       readonly state: 'up' | 'silent' | 'refusing' | 'absent' | 'hanging'
     }
+  /**
+   * Drops the packets of the connections from and to a host that are idle now. When the fault ends,
+   * the server's end of each is closed silently.
+   */
+  | { readonly kind: 'idle-drop'; readonly host: string }
+  /** Freezes the applications that a test runs on a machine. The test library gives it its effect. */
+  | { readonly kind: 'pause-program'; readonly machine: string; readonly program: 'app' }
   /** Sets the state of the discovery service. */
   | {
       readonly kind: 'discovery'
@@ -166,7 +175,8 @@ export interface Trigger {
   readonly withinUs?: Micros
   /**
    * The action to apply, which must not be another trigger. In it, the machine name `event-machine`
-   * stands for the machine on which the last matching event occurred.
+   * stands for the machine on which the last matching event occurred, and `event-peer` for the host
+   * in that event's field `to`.
    */
   readonly action: Action
 }
@@ -248,6 +258,15 @@ export type InstantAction =
       readonly program: string
       readonly signal: Signal
     }
+  /** Resets the established connections from and to a host. */
+  | { readonly kind: 'reset-connections'; readonly host: string }
+  /** Closes the server's end of the connections from and to a host, without telling the clients. */
+  | { readonly kind: 'half-open'; readonly host: string }
+  /**
+   * Records the event of a call that a test's application made from the host `from`. The test
+   * library applies this action only while a trigger waits for such an event.
+   */
+  | { readonly kind: 'app-call'; readonly from: string; readonly event: AppCallEvent }
   /**
    * Drops the `nth` Raft message (1-based, counted from now) that arrives at `to` from `from`.
    * Unlike a lost packet, the message is not retransmitted by TCP, so Raft itself has to recover.

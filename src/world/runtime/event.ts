@@ -9,6 +9,7 @@ import type { UnitEvent } from '../../machine/systemd/event.ts'
 import type { HostEvent } from '../../sim/host/event.ts'
 import type { NetworkEvent } from '../../sim/network/event.ts'
 import type { Action, Fault } from './action.ts'
+import type { AppCallEvent } from './app-call.ts'
 
 /** An external action was applied. */
 export interface ActionApplied {
@@ -36,5 +37,6 @@ export type WorldEvent =
   | EtcdctlEvent
   | SnapshotEvent
   | WorkloadFinished
+  | AppCallEvent
   | ActionApplied
   | FaultHealed

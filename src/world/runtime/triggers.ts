@@ -1,12 +1,16 @@
 import { NEVER, type SimTime } from '../../base/time.ts'
 import type { Action, Trigger } from './action.ts'
+import { isAppCall } from './app-call.ts'
 import { addressOf, type ScheduledStep } from './config.ts'
 import type { Core } from './core.ts'
 import { matchesPattern, type ObservedEvent } from './pattern.ts'
-import { renameHosts } from './role-aliases.ts'
+import { listHosts, renameHosts } from './role-aliases.ts'
 
 /** In the action of a trigger, the name of the machine on which the triggering event occurred. */
 export const EVENT_MACHINE = 'event-machine'
+
+/** In the action of a trigger, the name of the host in the field `to` of the triggering event. */
+export const EVENT_PEER = 'event-peer'
 
 /** A trigger that is waiting for events, or for the delay after them. */
 export interface ArmedTrigger {
@@ -44,6 +48,11 @@ export class Triggers {
     this.armed = [...this.armed, { trigger, since, matched: 0 }]
   }
 
+  /** Cancels the triggers that wait for an application's call. */
+  disarmAppTriggers(): void {
+    this.armed = this.armed.filter(({ trigger }) => !trigger.when.some(isAppCall))
+  }
+
   /** Returns whether an event of this kind could advance a trigger. */
   awaits(kind: string, now: SimTime): boolean {
     return this.armed.some((armed) => now <= expiryOf(armed) && nextPattern(armed)?.kind === kind)
@@ -64,7 +73,10 @@ export class Triggers {
       // than the next microsecond.
       const at = core.now + Math.max(1, afterUs)
       this.fired = [...this.fired, { ...armed, matched, dueAt: at }]
-      steps.push({ at, action: bindEventMachine(core, action, record.machine ?? 'operator') })
+      const { machine, event } = record
+      const peer = 'to' in event ? String(event.to) : ''
+      const bound = bindEventHosts(core, action, machine ?? 'operator', peer)
+      if (bound !== undefined) steps.push({ at, action: bound })
       return []
     })
     return steps
@@ -77,11 +89,23 @@ const expiryOf = ({ since, trigger }: ArmedTrigger): SimTime => since + (trigger
 
 const nextPattern = ({ trigger: { when }, matched }: ArmedTrigger) => when[matched % when.length]
 
-/** Replaces `event-machine` in an action. */
-export function bindEventMachine(core: Core, action: Action, name: string): Action {
-  const { config } = core.machineByName(name)
-  const host = { name, ip: config === null ? name : addressOf(config) }
-  return renameHosts(action, (candidate) => (candidate === EVENT_MACHINE ? host : undefined))
+/**
+ * Replaces `event-machine` and `event-peer` in an action. Returns undefined if the action cannot be
+ * applied: the peer is not a host, or the action needs a machine and the host is the operator's.
+ */
+export function bindEventHosts(
+  core: Core,
+  action: Action,
+  machine: string,
+  peer: string,
+): Action | undefined {
+  if (!core.hostNumbers.has(peer) && listHosts(action).includes(EVENT_PEER)) return undefined
+  const bound = renameHosts(action, (alias) => {
+    if (alias !== EVENT_MACHINE && alias !== EVENT_PEER) return undefined
+    const { name, config } = core.machineByName(alias === EVENT_MACHINE ? machine : peer)
+    return { name, ip: config === null ? name : addressOf(config) }
+  })
+  return 'machine' in bound && bound.machine === 'operator' ? undefined : bound
 }
 
 /** Returns the action that a trigger applies, or the action itself if it is not a trigger. */

@@ -16,7 +16,7 @@ import { runLoop, type StepResult, type StopReason } from '../../sim/kernel/run-
 import type { Endpoint } from '../../sim/network/http.ts'
 import { checkReachability, type Reachability } from '../../sim/network/reachability.ts'
 import { MAX_HOSTS, type Network } from '../../sim/network/state.ts'
-import type { Action } from './action.ts'
+import type { Action, ActiveFault } from './action.ts'
 import { applyAction } from './actions/registry.ts'
 import { throwUnknownHost, validateAction } from './actions/validate.ts'
 import { getBug, type InjectedBug, injectBugs } from './bug-hooks.ts'
@@ -34,7 +34,7 @@ import { RaftObserver } from './raft-observer.ts'
 import { RoleAliases, type UnresolvedRole } from './role-aliases.ts'
 import { ScheduledSteps } from './scheduled-steps.ts'
 import type { WorldSink } from './trace-record.ts'
-import { type ArmedTrigger, bindEventMachine, Triggers } from './triggers.ts'
+import { type ArmedTrigger, bindEventHosts, Triggers } from './triggers.ts'
 import {
   findMachine,
   listFiles,
@@ -269,6 +269,7 @@ export class World {
       applyAction(this.core, action)
       if (action.kind === 'bug') this.injectBug(action.name)
       if (action.kind === 'trigger') this.triggers.arm(action, this.now)
+      if (action.kind === 'heal' && action.id === undefined) this.triggers.disarmAppTriggers()
       if (action.kind === 'workload') this.workloads.start(action)
     }
   }
@@ -300,12 +301,18 @@ export class World {
     validateAction(this.core, this.aliases.withPlaceholders(this.core, action))
     if (action.kind === 'bug') getBug(action.name, this.extensions.bugs)
     if (action.kind !== 'trigger') return
-    this.validate(bindEventMachine(this.core, action.action, this.core.machine(FIRST_MACHINE).name))
+    const { name } = this.core.machine(FIRST_MACHINE)
+    this.validate(bindEventHosts(this.core, action.action, name, name) ?? action.action)
   }
 
   /** The number of workloads that have passed their final audit. */
   get finishedWorkloads(): number {
     return this.workloads.finished
+  }
+
+  /** The faults that have started and have not been healed, oldest first. */
+  get activeFaults(): readonly ActiveFault[] {
+    return this.core.faults
   }
 
   /** The triggers whose action has not run. */

@@ -191,6 +191,8 @@ const TABLE: FieldTable = {
   'etcdctl.exited': { id: 'text', code: 'number', output: 'text' },
   'snapshot.saved': { file: 'text', revision: 'number' },
   'snapshot.restored': { file: 'text', dataDir: 'text', clusterId: 'text', revision: 'number' },
+  'app.requested': { to: 'text', method: 'text', path: 'text', type: 'text' },
+  'app.responded': { to: 'text', method: 'text', path: 'text', type: 'text' },
   'workload.finished': { id: 'text', requests: 'number' },
   'action.applied': { action: 'object' },
   'fault.healed': { action: 'object' },

@@ -119,6 +119,12 @@ const KINDS: {
   pause: fc.record({ kind: one('pause'), machine: host }),
   'slow-disk': fc.record({ kind: one('slow-disk'), machine: host, byUs }),
   'full-disk': fc.record({ kind: one('full-disk'), machine: host }),
+  'idle-drop': fc.record({ kind: fc.constant('idle-drop'), host: fc.constantFrom('a', 'b') }),
+  'pause-program': fc.record({
+    kind: fc.constant('pause-program'),
+    machine: fc.constantFrom('a', 'b'),
+    program: fc.constant('app'),
+  }),
   'clock-skew': fc.record({
     kind: one('clock-skew'),
     machine: host,

@@ -1,5 +1,5 @@
 import type { Micros, SimTime } from '../../../base/time.ts'
-import { matchesRequestPath } from '../../../sim/network/deliver.ts'
+import { matchesRequest } from '../../../sim/network/deliver.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
@@ -73,15 +73,15 @@ export class Calls {
   }
 
   /**
-   * Applies a `tamper-response` action to an application's calls to other hosts. The simulation
+   * Applies a `tamper-response` action to an application's calls. The simulation
    * cannot do so, because it sees each such request as coming from the server's own host.
    */
   private tamper({ from, method, path, nth, effect, durationUs = Infinity }: Tampering): void {
     const until = this.scheduler.now + durationUs
     let left = nth
     const listener: CallListener = (step, call) => {
-      if (step !== 'request' || call.caller !== from || call.callee === from) return
-      if (call.at > until || call.method !== method || !matchesRequestPath(call.path, path)) return
+      if (step !== 'request' || call.caller !== from) return
+      if (call.at > until || !matchesRequest(call, { method, path })) return
       left -= 1
       if (left > 0) return
       this.listeners.delete(listener)

@@ -1,6 +1,6 @@
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { EVENT_MACHINE } from '../../../world/runtime/triggers.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { Assertion, Expectation, Timing } from '../scenario.ts'
 import type { AssertionsShape, ExpectationShape } from '../schema.ts'
@@ -21,6 +21,7 @@ export function resolveExpectations(
   scope: ExpectationScope,
 ): readonly Expectation[] {
   context.roles?.aliases.delete(EVENT_MACHINE)
+  context.roles?.aliases.delete(EVENT_PEER)
   return shapes.flatMap((shape, index) => {
     const path: DocumentPath = ['expect', index]
     const errorCount = context.errors.length

@@ -1,11 +1,12 @@
 import { parseDuration } from '../../../base/text/duration.ts'
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
-import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
+import { findIdVariables, REVISION_VARIABLE } from '../../../etcd/etcdctl/id-variables.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { canFail, isFault, isRequestAction } from '../../../world/runtime/action-properties.ts'
 import { listHosts, renameHosts } from '../../../world/runtime/role-aliases.ts'
-import { EVENT_MACHINE } from '../../../world/runtime/triggers.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
+import { eventFieldsOf } from '../../../world/trace/event-schema.ts'
 import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
@@ -189,6 +190,7 @@ export function validateIdVariables(
   for (const action of actions) {
     if (action.kind !== 'etcdctl') continue
     for (const name of [...action.args, action.input].flatMap(findIdVariables)) {
+      if (name === REVISION_VARIABLE) continue
       if (context.machines.has(name) || context.roles?.aliases.has(name) || known.has(name))
         continue
       const data = { name, known: [...context.machines.keys(), ...known] }
@@ -211,6 +213,9 @@ export function resolveStepActions(
 ): readonly Action[] {
   if (shape.when === undefined) context.roles?.aliases.delete(EVENT_MACHINE)
   else context.roles?.aliases.add(EVENT_MACHINE)
+  const lastEvent = [shape.when ?? []].flat().at(-1)
+  if (eventFieldsOf(lastEvent?.kind ?? '')?.has('to')) context.roles?.aliases.add(EVENT_PEER)
+  else context.roles?.aliases.delete(EVENT_PEER)
   const types = listStepTypes(shape)
   const [type] = types
   if (type === undefined) {

@@ -23,10 +23,12 @@ import { resolveEtcdctl } from './etcdctl.ts'
 
 const responseFields = {
   from: machineNameSchema.describe('The host that sends the request.'),
-  method: methodSchema.describe('The method of the request.'),
-  path: stringSchema.describe(
-    'The request path, compared without its query. A leading * matches any prefix.',
-  ),
+  method: methodSchema.optional().describe('The method of the request. Default: any.'),
+  path: stringSchema
+    .optional()
+    .describe(
+      'The request path, compared without its query. A leading * matches any prefix. Default: any.',
+    ),
   nth: z.int().min(1).optional().describe('Which matching request from now on. Default: 1.'),
 }
 
@@ -34,10 +36,16 @@ type ResponseSelector = z.output<z.ZodObject<typeof responseFields>>
 
 function resolveResponseSelector(
   step: StepContext,
-  { from, method, path, nth = 1 }: ResponseSelector,
+  { from, method, path = '*', nth = 1 }: ResponseSelector,
 ) {
   validateHostName(step.context, [...step.path, 'from'], from)
-  return { kind: 'tamper-response', from, method, path, nth } as const
+  return {
+    kind: 'tamper-response',
+    from,
+    ...(method === undefined ? {} : { method }),
+    path,
+    nth,
+  } as const
 }
 
 const serializeResponseSelector = ({
@@ -46,7 +54,7 @@ const serializeResponseSelector = ({
   path,
   nth,
 }: ActionOfKind<'tamper-response'>) => {
-  return { from, method: serializeMethod(method), path, nth }
+  return { from, ...(method === undefined ? {} : { method: serializeMethod(method) }), path, nth }
 }
 
 function requireDiscovery(step: StepContext, key: string): void {

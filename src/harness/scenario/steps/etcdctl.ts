@@ -52,7 +52,7 @@ type LongForm = z.output<typeof longForm>
 const etcdctl = z
   .union([stringSchema, z.array(stringSchema).min(1), longForm])
   .describe(
-    'Runs an etcdctl v3 command (etcd 3.x). `$name` expands to the member ID of that machine, or to the ID of the lease granted by that step.',
+    'Runs an etcdctl v3 command (etcd 3.x). `$name` expands to the member ID of that machine, or to the ID of the lease granted by that step. `$revision` expands to the current revision of the leader.',
   )
 
 const etcdutl = z

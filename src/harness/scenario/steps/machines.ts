@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { isIpv4 } from '../../../base/address.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Action, MachineChange } from '../../../world/runtime/action.ts'
+import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
 import { type EtcdServiceShape, resolveEtcdService, serializeEtcdService } from '../etcd-service.ts'
 import { createIssue } from '../issues.ts'
 import {
@@ -33,7 +34,6 @@ import {
 type SimpleMachineStep =
   | 'stop'
   | 'wipe'
-  | 'pause'
   | 'resume'
   | 'respawn'
   | 'backup-disk'
@@ -210,12 +210,36 @@ export const MACHINE_STEPS = {
     serialize: ({ machine, of }: ActionOfKind<'restore-disk'>) =>
       machine === of ? machine : { machine, of },
   }),
-  pause: defineFaultStep(
-    machineStep(
-      'pause',
-      'Freezes all processes of machines, as a long garbage collection or a suspended VM would.',
-    ),
-  ),
+  pause: defineFaultStep({
+    schema: z
+      .union([
+        machineNamesSchema,
+        z.strictObject({
+          machine: machineNamesSchema.describe('Machines, roles or aliases.'),
+          program: z
+            .literal(APP_PROGRAM)
+            .describe('Freezes only the applications of a test, and not etcd.'),
+        }),
+      ])
+      .describe(
+        'Freezes all processes of machines, as a long garbage collection or a suspended VM would.',
+      ),
+    resolve(step, input) {
+      if (typeof input === 'string' || Array.isArray(input)) {
+        return forEachMachine(step, input, (machine) => ({ kind: 'pause', machine }))
+      }
+      const { machine: names, program } = input
+      return forEachMachine({ ...step, path: [...step.path, 'machine'] }, names, (machine) => ({
+        kind: 'pause-program',
+        machine,
+        program,
+      }))
+    },
+    serialize: (action: ActionOfKind<'pause' | 'pause-program'>) =>
+      action.kind === 'pause'
+        ? action.machine
+        : { machine: action.machine, program: action.program },
+  }),
   resume: defineInstantStep(machineStep('resume', 'Ends all `pause` faults of machines.')),
   respawn: defineInstantStep(
     machineStep(
@@ -316,7 +340,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Sends a signal to etcd, or to another program. The machine stays on, and systemd restarts a service.',
+        'Sends a signal to etcd, or to another program. The machine stays on, and systemd restarts a service. The program `app` is the applications of a test, which restart after 1s.',
       ),
     resolve(step, input) {
       const defaults = { program: 'etcd', signal: 'SIGKILL' } as const

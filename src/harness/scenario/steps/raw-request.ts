@@ -60,6 +60,30 @@ const send = z
 
 /** Steps that replay the requests of external clients, as recorded by `etcdsim serve`. */
 export const RAW_REQUEST_STEPS = {
+  'app-call': defineInstantStep({
+    schema: z
+      .strictObject({
+        event: z.enum(['app.requested', 'app.responded']).describe('The event to record.'),
+        from: machineNameSchema.describe("The application's host."),
+        to: machineNameSchema.describe("The server's host."),
+        method: stringSchema.describe('The HTTP method, or an empty string.'),
+        path: stringSchema.describe('The request path, or an empty string.'),
+        type: z.enum(['unary', 'stream']).describe('The type of the call.'),
+      })
+      .describe(
+        "Records the event of an application's call, in a scenario that a failed test has saved.",
+      ),
+    resolve({ context, path }, { event: kind, from, ...fields }) {
+      validateHostName(context, [...path, 'from'], from)
+      validateHostName(context, [...path, 'to'], fields.to)
+      return { kind: 'app-call', from, event: { kind, ...fields } }
+    },
+    serialize: ({ from, event: { kind, ...fields } }: ActionOfKind<'app-call'>) => ({
+      event: kind,
+      from,
+      ...fields,
+    }),
+  }),
   'raw-request': defineInstantStep({
     schema: rawRequest,
     resolve: resolveRawRequest,

@@ -9,6 +9,7 @@ import type * as z from 'zod'
 import { assert } from '../../../base/assert.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
 import { CLIENT_STEPS } from './clients.ts'
+import { CONNECTION_STEPS } from './connections.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
 import { DISCOVERY_STEPS } from './discovery.ts'
 import { ETCDCTL_STEPS } from './etcdctl.ts'
@@ -26,11 +27,14 @@ interface Serializer<K extends Action['kind']> {
 
 /**
  * Each action kind is serialized by the step type of the same name, except `request`,
- * `tamper-response` and an `etcdctl` action that runs etcdutl. A trigger is not a step type, but
+ * `tamper-response`, `pause-program` and an `etcdctl` action that runs etcdutl. A trigger is not a step type, but
  * the `when` key of any step.
  */
 type Serializers = {
-  readonly [K in Exclude<Action['kind'], 'request' | 'tamper-response' | 'trigger'>]: Serializer<K>
+  readonly [K in Exclude<
+    Action['kind'],
+    'request' | 'tamper-response' | 'pause-program' | 'trigger'
+  >]: Serializer<K>
 } & {
   readonly etcdutl: Serializer<'etcdctl'>
   readonly curl: Serializer<'request'>
@@ -42,6 +46,7 @@ type Serializers = {
 export const STEP_TYPES = {
   ...MACHINE_STEPS,
   ...NETWORK_STEPS,
+  ...CONNECTION_STEPS,
   ...DISCOVERY_STEPS,
   ...CLIENT_STEPS,
   ...ETCDCTL_STEPS,
@@ -77,6 +82,7 @@ export function serializeAction(action: Action, context: SerializeContext): obje
 function getStepType(action: Action): keyof Serializers {
   assert(action.kind !== 'trigger', 'a trigger has no step type')
   if (action.kind === 'request') return 'curl'
+  if (action.kind === 'pause-program') return 'pause'
   if (action.kind === 'etcdctl') return action.tool ?? 'etcdctl'
   if (action.kind !== 'tamper-response') return action.kind
   return action.effect.kind === 'lost' ? 'drop-response' : 'delay-response'

@@ -41,3 +41,7 @@ export const keepsPoweredOff = ({ action }: ActiveFault, machine: string): boole
 
 export const keepsPaused = ({ action }: ActiveFault, machine: string): boolean =>
   action.kind === 'pause' && action.machine === machine
+
+/** Returns true for a pause of the machine, or of a program on it. */
+export const isPauseOn = ({ action }: ActiveFault, machine: string): boolean =>
+  (action.kind === 'pause' || action.kind === 'pause-program') && action.machine === machine

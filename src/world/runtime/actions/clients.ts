@@ -1,3 +1,4 @@
+import { isLoopbackAddress } from '../../../base/address.ts'
 import {
   type RawRequestOptions,
   type RawRequestState,
@@ -6,12 +7,14 @@ import {
 import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlOptions } from '../../../etcd/etcdctl/process-io.ts'
 import { etcdctl } from '../../../etcd/etcdctl/program.ts'
+import { findLeader } from '../../../sim/host/cluster-status.ts'
 import { writeRequestChunk } from '../../../sim/network/request-stream.ts'
 import type { Action } from '../action.ts'
 import { addressOf } from '../config.ts'
 import type { Core } from '../core.ts'
 import { signalProcess, spawnProcess } from '../process-lifecycle.ts'
 import type { Process } from '../processes.ts'
+import { listRunningMembers } from '../view.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
@@ -42,8 +45,9 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
     const { publicIpv4, names = [] } = config
     return [addressOf(config), ...(publicIpv4 === null ? [] : [publicIpv4]), ...names]
   }
-  const args = action.args.map((arg) => expandIdVariables(arg, hostsOf))
-  const input = expandIdVariables(action.input, hostsOf)
+  const getRevision = () => findLeader(listRunningMembers(core))?.view.keys().v3?.revision ?? 0
+  const args = action.args.map((arg) => expandIdVariables(arg, hostsOf, getRevision))
+  const input = expandIdVariables(action.input, hostsOf, getRevision)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
   const unexpanded = { args: action.args, input: action.input }
   const { etcdVersion } = core.machineByName(from)
@@ -72,7 +76,10 @@ export function sendRawRequest(core: Core, action: Of<'raw-request'>): void {
     connectTimeoutUs,
     timeoutUs,
   } = action
-  const request = { method, path, headers, body, ...(isOpen ? { isOpen } : {}) }
+  const isRelayed =
+    isLoopbackAddress(to.host) || core.network.names.get(to.host) === core.hostNumbers.get(from)
+  const flags = { ...(isOpen ? { isOpen } : {}), ...(isRelayed ? { isRelayed } : {}) }
+  const request = { method, path, headers, body, ...flags }
   const timeouts = { connectTimeoutUs, timeoutUs }
   runClient(core, from, rawRequestProgram.name, { id, to, request, ...timeouts })
 }

@@ -6,6 +6,12 @@
 // validate.ts checks an action before it is scheduled. The other files implement the effects on
 // machines, hosts, links and clients.
 
+import {
+  forgetIdleConnections,
+  halfOpenConnections,
+  rejectForgottenConnections,
+  resetConnections,
+} from '../../../sim/network/connection-faults.ts'
 import type { Link } from '../../../sim/network/link.ts'
 import {
   addLinkFault,
@@ -18,7 +24,7 @@ import type { Action, ActiveFault, Fault } from '../action.ts'
 import { hasProperty } from '../action-properties.ts'
 import type { Core } from '../core.ts'
 import { backUpDisk, restoreDisk, resumeMachine, wipeDisk } from '../power.ts'
-import { activateFault, deactivateFaults, keepsPaused } from './active-faults.ts'
+import { activateFault, deactivateFaults, isPauseOn } from './active-faults.ts'
 import {
   changeMembership,
   disconnectClient,
@@ -56,6 +62,7 @@ type HandlerOf<K extends Action['kind']> =
   Of<K> extends Fault ? FaultHandler<Of<K>> : InstantHandler<Of<K>>
 
 const onMachine = ({ machine }: { readonly machine: string }) => [machine]
+const onHost = ({ host }: { readonly host: string }) => [host]
 const onVia = ({ from }: { readonly from: string }) => [from]
 const onBoth = ({ from, to }: { readonly from: string; readonly to: string }) => [from, to]
 const noHosts = () => []
@@ -97,6 +104,22 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
       )
     },
   },
+  'reset-connections': {
+    hosts: onHost,
+    apply: (core, { host }) =>
+      resetConnections(core.network, core, core.machineByName(host).number),
+  },
+  'half-open': {
+    hosts: onHost,
+    apply: (core, { host }) =>
+      halfOpenConnections(core.network, core, core.machineByName(host).number),
+  },
+  'idle-drop': {
+    hosts: onHost,
+    start: (core, { host }, number) =>
+      forgetIdleConnections(core.network, core, core.machineByName(host).number, number),
+    heal: (core, _, number) => rejectForgottenConnections(core.network, core, number),
+  },
   'drop-message': {
     hosts: onBoth,
     apply(core, action) {
@@ -110,7 +133,7 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
     start: addResponseFault,
     heal: (core, _, number) => removeResponseFault(core, number),
   },
-  host: { hosts: ({ host }) => [host], start: startHostFault, heal: updateHostState },
+  host: { hosts: onHost, start: startHostFault, heal: updateHostState },
   discovery: { hosts: noHosts, start: startHostFault, heal: updateHostState },
   boot: {
     hosts: onMachine,
@@ -149,10 +172,12 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
       restoreDisk(core, core.machineByName(machine), core.machineByName(of)),
   },
   pause: { hosts: onMachine, start: machines.startPause, heal: machines.endPause },
+  // The test library reads this fault from `core.faults`.
+  'pause-program': { hosts: onMachine, start() {}, heal() {} },
   resume: {
     hosts: onMachine,
     apply(core, { machine }) {
-      deactivateFaults(core, (fault) => keepsPaused(fault, machine))
+      deactivateFaults(core, (fault) => isPauseOn(fault, machine))
       resumeMachine(core, core.machineByName(machine))
     },
   },
@@ -167,6 +192,10 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   'raw-request': { hosts: onVia, apply: sendRawRequest },
   send: { hosts: noHosts, apply: sendRequestChunk },
   disconnect: { hosts: noHosts, apply: (core, { id }) => disconnectClient(core, id) },
+  'app-call': {
+    hosts: onVia,
+    apply: (core, { from, event }) => core.record(core.machineByName(from).number, event),
+  },
   // `World` handles these actions itself.
   workload: { hosts: ({ joiners }) => joiners.map(({ machine }) => machine), apply() {} },
   trigger: { hosts: noHosts, apply() {} },

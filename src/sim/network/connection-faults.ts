@@ -1,0 +1,72 @@
+// Faults of established connections, as opposed to links: they leave the network working, so a
+// client that notices the fault can reconnect at once.
+//
+// Departure: a server learns of the end of its connection immediately, even if it is paused.
+
+import { seconds } from '../../base/time.ts'
+import type { NetworkEnv } from './environment.ts'
+import { closeAsServer } from './server.ts'
+import { type Connection, type Network, removeConnection } from './state.ts'
+
+/** An `idle-drop` fault affects the connections that have carried nothing for this long. */
+export const MIN_IDLE_US = seconds(1)
+
+/** Resets the connections from and to a host. */
+export function resetConnections(network: Network, env: NetworkEnv, host: number): void {
+  for (const connection of connectionsOf(network, host)) {
+    closeAsServer(network, env, connection)
+    abortServing(env, connection)
+  }
+}
+
+/** Closes the server's end of the connections from and to a host, without telling the clients. */
+export function halfOpenConnections(network: Network, env: NetworkEnv, host: number): void {
+  for (const connection of connectionsOf(network, host)) closeSilently(network, env, connection)
+}
+
+/** Starts dropping the packets of a host's idle connections. */
+export function forgetIdleConnections(
+  network: Network,
+  env: NetworkEnv,
+  host: number,
+  fault: number,
+): void {
+  const idle = connectionsOf(network, host).filter(
+    ({ minArrivalAtServer, minArrivalAtClient }) =>
+      env.now - Math.max(minArrivalAtServer, minArrivalAtClient) >= MIN_IDLE_US,
+  )
+  network.forgotten = [...network.forgotten, ...idle.map(({ id }) => ({ fault, connection: id }))]
+}
+
+/** Ends an `idle-drop` fault. From now on, a client that uses a forgotten connection gets a reset. */
+export function rejectForgottenConnections(network: Network, env: NetworkEnv, fault: number): void {
+  const ended = network.forgotten.filter((entry) => entry.fault === fault)
+  network.forgotten = network.forgotten.filter((entry) => entry.fault !== fault)
+  for (const entry of ended) {
+    const connection = network.connections.get(entry.connection)
+    if (connection?.serverOpen === true) closeSilently(network, env, connection)
+  }
+}
+
+function connectionsOf({ connections, exchanges }: Network, host: number): readonly Connection[] {
+  return connections.matching(
+    ({ clientHost, serverHost, established, serverOpen, exchange }) =>
+      (clientHost === host || serverHost === host) &&
+      established &&
+      serverOpen &&
+      exchanges.get(exchange)?.request.isRelayed !== true,
+  )
+}
+
+function closeSilently(network: Network, env: NetworkEnv, connection: Connection): void {
+  connection.serverOpen = false
+  if (!connection.clientOpen) removeConnection(network, connection)
+  abortServing(env, connection)
+}
+
+/** Tells the server that it can no longer respond on a connection. */
+function abortServing(env: NetworkEnv, connection: Connection): void {
+  const { serving, server } = connection
+  connection.serving = 0
+  if (serving !== 0) env.deliver(server, { kind: 'aborted', exchange: serving, isReset: true })
+}
