@@ -13,8 +13,9 @@
 import { enableDiagnosis } from './harness/run/fixes/enable-diagnosis.ts'
 
 export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
-export type { Health, HealthProblem } from './analysis/diagnosis/facts/facts.ts'
+export type { Health } from './analysis/diagnosis/facts/facts.ts'
 export type { AdviceFix, EditFix, Fix, RunbookFix } from './analysis/diagnosis/fixes/fix.ts'
+export type { HealthProblem } from './analysis/health.ts'
 export type {
   CheckerEvent,
   Invariant,

@@ -461,6 +461,14 @@ steps:
     duration: 30s
 
 assertions:
+  healthy: |
+    cluster: 3
+    steps:
+      - { at: 10s, isolate: follower, duration: 5s }
+    expect:
+      - { never: { healthy: true }, from: 10s, until: 14s }
+      - { by: 25s, from: 15s, healthy: true }
+    duration: 25s
   leader: |
     cluster: 3
     steps:

@@ -20,13 +20,14 @@ import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { formatProblems } from '../health.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'
 import { formatCommand } from './facts/rejected-requests.ts'
 import { type AdviceFix, advice, type Fix, type RunbookFix } from './fixes/fix.ts'
 import { isOneOf } from './one-of.ts'
 import type { Symptom } from './symptom.ts'
-import { elide, formatProblems, formatTime } from './text.ts'
+import { elide, formatTime } from './text.ts'
 
 /** One problem in a run: its root cause, its effects and how to fix it. */
 export interface Diagnosis {

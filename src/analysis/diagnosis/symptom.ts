@@ -1,12 +1,12 @@
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
+import type { HealthProblem } from '../health.ts'
 import type {
   ClientRequest,
   EarlyExpiry,
   EtcdctlCommand,
   EtcdStart,
   Fact,
-  HealthProblem,
   MemberEntry,
   RunFacts,
   StartAction,
@@ -99,7 +99,7 @@ export function detectSymptoms(facts: RunFacts): readonly Symptom[] {
   // The health check adds nothing if the trace already shows a symptom on one of the same machines.
   const isCovered = facts.problems.some(({ machine }) => symptomsOn(seen, machine).length > 0)
   const unhealthy = facts.problems
-    .filter(({ kind }) => kind !== 'stopped' && !isCovered)
+    .filter(({ kind }) => !isOneOf(kind, 'stopped', 'alarm') && !isCovered)
     .map((problem): Symptom => {
       const { at = facts.now, seq = 0 } = lastEtcdOn(facts, problem.machine) ?? {}
       return { kind: 'unhealthy', at, seq, machine: problem.machine, problem }

@@ -37,6 +37,7 @@ function inspectServer(server: Server): MemberView {
     name: config.name,
     role: raft.role,
     isLearner: membership.members.get(server.id)?.isLearner === true,
+    hasAlarm: backend.checks.guards.length > 0,
     term: raft.term,
     leader: raft.leader === 0 ? '' : membership.members.get(leaderId)?.name || leaderId,
     clusterId: membership.clusterId,

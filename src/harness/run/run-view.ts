@@ -1,7 +1,10 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
+import type { HealthProblem } from '../../analysis/health.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
+import type { Endpoint } from '../../sim/network/http.ts'
+import type { Reachability } from '../../sim/network/reachability.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 
@@ -20,6 +23,10 @@ export interface RunView {
   registry(): TokenView | undefined
   /** Returns the machine that runs or ran the named member, or the name itself if it is unknown. */
   machineOf(member: string): string
+  /** Returns the outcome that a dial from a host would have now. */
+  reachability(from: string, target: Endpoint): Reachability
+  /** Returns why the cluster is not healthy: nothing if it is, and null if it has no members. */
+  healthProblems(): readonly HealthProblem[] | null
   /** Returns the invariant violations so far, oldest first. */
   violations(): readonly Violation[]
   /** Returns whether the v3 KV history so far is linearizable. */

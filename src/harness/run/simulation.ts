@@ -1,5 +1,6 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
+import type { HealthProblem } from '../../analysis/health.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { startChecks } from '../../analysis/invariants/registry.ts'
@@ -38,6 +39,7 @@ import { deadlineOf } from '../scenario/timing.ts'
 import { compile, createWorldExtensions } from './compile.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
+import { IntendedMembers } from './intended-members.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
@@ -61,6 +63,7 @@ interface Parts {
   readonly checker: Checker
   readonly monitor: ExpectationMonitor
   readonly names: MemberNames
+  readonly intended: IntendedMembers
   readonly recording: Recording
 }
 
@@ -103,7 +106,7 @@ export class Simulation implements RunView {
     this.options = options
     this.stepMonitor = new StepMonitor(scenario, this, from?.stepMonitor)
     const sink = new FanOut(
-      [trace, checker, names, monitor, this.stepMonitor, this.listeners],
+      [trace, checker, names, parts.intended, monitor, this.stepMonitor, this.listeners],
       packets,
     )
     const world =
@@ -131,6 +134,7 @@ export class Simulation implements RunView {
       checker: new Checker(startChecks(options.invariants)),
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
+      intended: new IntendedMembers(scenario.machines),
       recording: new Recording(options.keepSteps ?? true),
     })
   }
@@ -328,6 +332,14 @@ export class Simulation implements RunView {
     return this.world.reachability(from, target)
   }
 
+  /**
+   * Returns why the cluster is not healthy now, in the sense of the `healthy` expectation: an empty
+   * list if it is healthy, and null if no machine is meant to be a member.
+   */
+  healthProblems(): readonly HealthProblem[] | null {
+    return this.parts.intended.findProblems(this)
+  }
+
   /** Returns the invariant violations so far, oldest first, each with the events that caused it. */
   violations(): readonly Violation[] {
     return this.parts.checker.violations
@@ -481,6 +493,7 @@ export class Simulation implements RunView {
       checker: checker.fork(),
       monitor: monitor.fork(),
       names: names.fork(),
+      intended: this.parts.intended.fork(),
       recording: recording.fork(),
     }
     if (seed !== this.seed) {

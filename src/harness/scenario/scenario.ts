@@ -129,6 +129,8 @@ export interface Expectation {
  * A condition on the state or history of a run. Machines are identified by their scenario names.
  */
 export type Assertion =
+  /** Whether the intended members form one cluster with one leader, and each can commit a write. */
+  | { readonly kind: 'healthy'; readonly expected: boolean }
   /**
    * The machine is the leader of the highest term. "any" accepts any machine; null asserts that
    * there is no leader.

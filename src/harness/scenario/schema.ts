@@ -224,6 +224,12 @@ const textMatcher = z.union([
 const { invariants, diagnoses, bugs } = getRegistryNames()
 
 const assertionFields = {
+  healthy: z
+    .boolean()
+    .optional()
+    .describe(
+      'Whether the intended members form one cluster with one leader, and each can commit a write. Removed members, proxies and unused spares are not intended.',
+    ),
   leader: machineNameSchema
     .optional()
     .describe('The machine that is the leader, "any" for any machine, or "none" for no leader.'),

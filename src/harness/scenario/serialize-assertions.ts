@@ -44,6 +44,8 @@ function withTiming(timing: Timing, fields: AssertionsInput): ExpectationInput {
  */
 function serializeAssertion(assertion: Assertion, fields: AssertionsInput): AssertionsInput {
   switch (assertion.kind) {
+    case 'healthy':
+      return { healthy: assertion.expected }
     case 'leader':
       return { leader: assertion.machine ?? 'none' }
     case 'leaders':

@@ -56,6 +56,8 @@ export interface MemberView {
   readonly role: MemberRole
   /** 3.x only: true for a non-voting member. */
   readonly isLearner: boolean
+  /** 3.x only: true while the member refuses writes because of an alarm. */
+  readonly hasAlarm?: boolean
   /** The current Raft term. */
   readonly term: number
   /** Name of the leader according to this member; empty if it has none. */

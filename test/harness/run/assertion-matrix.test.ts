@@ -37,6 +37,8 @@ const COMMON_STEPS: Steps = [
 ]
 
 const COMMON_ROWS: readonly Row[] = [
+  // The etcd on `spare` has exited.
+  state({ healthy: false }, { healthy: true }),
   state({ leader: 'any' }, { leader: 'none' }),
   state({ leader: 'first' }, { leader: 'spare' }),
   state({ leaders: ['first'] }, { leaders: ['others'] }),

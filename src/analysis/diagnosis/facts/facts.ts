@@ -15,6 +15,7 @@ import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { HealthProblem } from '../../health.ts'
 import type { RequestOutcome } from '../../requests/outcome.ts'
 import type { ParsedCommand } from './parse-request.ts'
 
@@ -66,39 +67,6 @@ export interface DiagnosisContext {
   readonly now: SimTime
   /** Invariant violations that the scenario does not expect. */
   readonly violated: readonly (Fact & { readonly invariant: string })[]
-}
-
-/** Why a machine is not a working member of its cluster. */
-export interface HealthProblem {
-  /**
-   * - `stopped`: a step of the scenario stopped or paused it.
-   * - `not-running`: etcd exited, or did not start.
-   * - `not-started`: it is in the member list, but nothing has tried to start it.
-   * - `disk-lost`: it is in the member list, but has lost its disk.
-   * - `no-leader`, `lagging`: it follows no leader, or does not keep up with the leader.
-   * - `separate-cluster`: it is in another cluster than the rest.
-   * - `diverged`: it has applied the same entries as the leader, but its data differs.
-   * - `learner`: it has not been promoted.
-   * - `proxy`: it is in the member list, but runs as a proxy.
-   * - `peer-unreachable`, `client-unreachable`: it cannot be reached at the URL that it advertises.
-   * - `stranded-keys`: its disk has keys that the cluster lacks.
-   */
-  readonly kind:
-    | 'stopped'
-    | 'not-running'
-    | 'not-started'
-    | 'disk-lost'
-    | 'no-leader'
-    | 'lagging'
-    | 'separate-cluster'
-    | 'diverged'
-    | 'learner'
-    | 'proxy'
-    | 'peer-unreachable'
-    | 'client-unreachable'
-    | 'stranded-keys'
-  /** The machine, or the host in the peer URL of a member that has no machine. */
-  readonly machine: string
 }
 
 /** A scenario action that starts a program directly, without systemd. */

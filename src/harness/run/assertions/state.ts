@@ -4,6 +4,7 @@
 // and keys. history.ts matches assertions about past events, and linearizable.ts checks client
 // histories. For a failed assertion, actual.ts describes what happened.
 
+import { formatProblems } from '../../../analysis/health.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
@@ -16,11 +17,23 @@ import { matchesText } from './text.ts'
 /** An assertion about the current state of the world. */
 export type StateAssertion = Extract<
   Assertion,
-  { kind: 'leader' | 'leaders' | 'followers' | 'members' | 'registry' | 'state' | 'store' }
+  {
+    kind:
+      | 'healthy'
+      | 'leader'
+      | 'leaders'
+      | 'followers'
+      | 'members'
+      | 'registry'
+      | 'state'
+      | 'store'
+  }
 >
 
 export function evaluateStateAssertion(assertion: StateAssertion, view: RunView): boolean {
   switch (assertion.kind) {
+    case 'healthy':
+      return isHealthy(view) === assertion.expected
     case 'leader':
       return assertion.machine === 'any'
         ? leaderOf(view) !== null
@@ -65,6 +78,9 @@ export function observeState(
   const includesTime =
     since === undefined || ['leader', 'leaders', 'followers'].includes(assertion.kind)
   const actual = includesTime ? state : `${state} ${since}`
+  if (assertion.kind === 'healthy' && assertion.expected) {
+    return { actual, values: { healthy: false }, received: `healthy: false (${state})` }
+  }
   return isObservable(assertion, view)
     ? { actual, values: readValues(assertion, view) }
     : { actual }
@@ -73,6 +89,8 @@ export function observeState(
 /** Returns the fields and values that an expectation would need to match the current state. */
 function readValues(assertion: StateAssertion, view: RunView): Record<string, unknown> {
   switch (assertion.kind) {
+    case 'healthy':
+      return { healthy: isHealthy(view) }
     case 'leader':
       return { leader: leaderOf(view) ?? 'none' }
     case 'leaders':
@@ -96,6 +114,8 @@ function describeState(
   since: string | undefined,
 ): string {
   switch (assertion.kind) {
+    case 'healthy':
+      return describeHealth(view)
     case 'leader':
     case 'leaders':
     case 'followers':
@@ -118,6 +138,14 @@ function describeState(
       return `${assertion.key} is ${shown} on ${assertion.on}`
     }
   }
+}
+
+const isHealthy = (view: RunView): boolean => view.healthProblems()?.length === 0
+
+function describeHealth(view: RunView): string {
+  const problems = view.healthProblems()
+  if (problems === null) return 'no etcd has been started'
+  return problems.length === 0 ? 'the cluster is healthy' : formatProblems(problems)
 }
 
 export const leaderOf = (view: RunView): string | null =>

@@ -1,14 +1,10 @@
-// Checks whether the intended members work as one cluster.
+// The health check of diagnosis.
 //
-// The absence of known symptoms proves nothing, so this looks at the members themselves: they must
-// agree on a cluster ID and a leader, apply a new write, and then hold the same data.
+// It applies the definition in analysis/health.ts, with what only diagnosis can afford: it runs a
+// fork until the cluster has settled, confirms the result with a real write, compares the members'
+// data, and reads the whole trace for settings that work only by accident.
 
-import type {
-  EtcdStart,
-  Health,
-  HealthProblem,
-  RunFacts,
-} from '../../../analysis/diagnosis/facts/facts.ts'
+import type { EtcdStart, Health, RunFacts } from '../../../analysis/diagnosis/facts/facts.ts'
 import { flagValue } from '../../../analysis/diagnosis/facts/flags.ts'
 import {
   findIntendedClusters,
@@ -26,20 +22,19 @@ import {
 } from '../../../analysis/diagnosis/facts/members.ts'
 import { isOneOf } from '../../../analysis/diagnosis/one-of.ts'
 import { detectSymptoms } from '../../../analysis/diagnosis/symptom.ts'
-import { formatProblems } from '../../../analysis/diagnosis/text.ts'
 import {
-  hostOf,
-  isLocalAddress,
-  isLoopbackAddress,
-  portOf,
-  schemeOf,
-} from '../../../base/address.ts'
+  findHealthProblems,
+  formatProblems,
+  type HealthProblem,
+  isOutsideCluster,
+} from '../../../analysis/health.ts'
+import { isLocalAddress, isLoopbackAddress, portOf, schemeOf } from '../../../base/address.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { putRequest } from '../../../etcd/client/v2-requests.ts'
-import { type ClusterStatus, clusterStatus, findLeader } from '../../../sim/host/cluster-status.ts'
+import { clusterStatus, findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
 import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
@@ -132,7 +127,7 @@ function awaitHealth(simulation: Simulation, options: HealthOptions): Condition 
   const begin = simulation.now
   const deadline = begin + settleTime(facts)
   const isPending = ({ kind, machine }: HealthProblem): boolean =>
-    isOneOf(kind, 'no-leader', 'lagging') ||
+    isOneOf(kind, 'no-leader', 'lagging', 'cut-off') ||
     (isOneOf(kind, 'not-running', 'not-started') && mayStillStart(facts, machine, begin))
   for (;;) {
     const groups = findIntendedClusters(facts)
@@ -174,11 +169,10 @@ function inspect(simulation: Simulation, facts: RunFacts, groups: Health['cluste
   const listed = membersOf(facts, mainClusterId(facts)).map(({ url }) =>
     findMachineByUrl(facts, url),
   )
-  // A proxy is no member, unless the member list has its machine.
   const isProxy = (machine: string): boolean =>
     running.some(
-      ({ machine: own, view: { role } }) =>
-        own === machine && (role === 'standby' || (role === 'proxy' && !listed.includes(machine))),
+      (member) =>
+        member.machine === machine && isOutsideCluster(member.view.role, listed.includes(machine)),
     )
   const clusters = groups
     .map((group) => group.filter((machine) => !isRetired(facts, machine) && !isProxy(machine)))
@@ -187,22 +181,19 @@ function inspect(simulation: Simulation, facts: RunFacts, groups: Health['cluste
     const members = running.filter(
       ({ machine }) => group.includes(machine) && !facts.down.has(machine),
     )
-    const status = clusterStatus(members)
-    const leader = status.leader?.view
-    const strangers = status.missing
-      .filter(({ name }) => !members.some(({ view }) => view.name === name))
-      .filter(({ peerUrl }) => findMachineByUrl(facts, peerUrl) === undefined)
-      .filter(({ name }) => !facts.starts.some(({ config }) => config.name === name))
-      .map(({ peerUrl }): HealthProblem => ({ kind: 'not-started', machine: hostOf(peerUrl) }))
-    const own = group.flatMap((machine) => {
-      const views = members.filter((member) => member.machine === machine)
-      const kinds =
-        views.length === 0
-          ? [classifyAbsence(facts, machine, leader)]
-          : views.map((member) => classifyMember(facts, member, status))
-      return kinds.flatMap((kind) => (kind === undefined ? [] : [{ kind, machine }]))
+    const found = findHealthProblems({
+      machines: group,
+      members,
+      reachability: (from, target) => simulation.reachability(from, target),
+      hasMachine: ({ name, peerUrl }) =>
+        findMachineByUrl(facts, peerUrl) !== undefined ||
+        facts.starts.some(({ config }) => config.name === name),
+      explainAbsence: (machine, leader) => classifyAbsence(facts, machine, leader),
     })
-    return [...own, ...strangers]
+    const working = members.filter(({ machine }) => !found.some((one) => one.machine === machine))
+    const leader = clusterStatus(members).leader?.view
+    const misconfigured = working.flatMap((member) => findWrongUrls(facts, member, leader))
+    return [...found, ...misconfigured]
   })
   return { clusters, problems }
 }
@@ -226,28 +217,17 @@ function classifyAbsence(
   return hasUnit(facts, machine) && !facts.down.has(machine) ? 'not-running' : 'stopped'
 }
 
-function classifyMember(
+/** Returns the problem of a working member that does not listen at a URL that it advertises. */
+function findWrongUrls(
   facts: RunFacts,
-  member: RunningMember,
-  status: ClusterStatus<RunningMember>,
-): HealthProblem['kind'] | undefined {
-  const { machine, view } = member
-  const leader = status.leader?.view
-  if (view.role === 'proxy') return 'proxy'
-  if (leader === undefined || view.leader === '') return 'no-leader'
-  const isOtherLeader = view.role === 'leader' && view !== leader
-  if (view.clusterId !== null && view.clusterId !== leader.clusterId) return 'separate-cluster'
-  if (isOtherLeader && view.members.length === 1) return 'separate-cluster'
-  if (!status.following.includes(member)) return 'lagging'
-  if (view.isLearner) return 'learner'
-  const hasPublished = view.members.some(
-    ({ name, clientUrl }) => name === view.name && clientUrl !== '',
-  )
-  if (!hasPublished) return 'lagging'
+  { machine }: RunningMember,
+  leader: MemberView | undefined,
+): readonly HealthProblem[] {
   const start = runningEtcdOn(facts, machine)
-  if (start === undefined) return undefined
-  if (leader.members.length > 1 && !servesPeerScheme(start, leader)) return 'peer-unreachable'
-  return servesAdvertisedUrl(start) ? undefined : 'client-unreachable'
+  if (start === undefined || leader === undefined) return []
+  if (leader.members.length > 1 && !servesPeerScheme(start, leader))
+    return [{ kind: 'peer-unreachable', machine }]
+  return servesAdvertisedUrl(start) ? [] : [{ kind: 'client-unreachable', machine }]
 }
 
 /** With the wrong scheme, a member works only through the connections that it opens itself. */

@@ -16,6 +16,7 @@ import {
 import type { ResolvedStep } from './steps.ts'
 
 export const ASSERTION_KEYS = [
+  'healthy',
   'leader',
   'leaders',
   'followers',
@@ -137,6 +138,7 @@ function resolveMachineList(
 function resolveClusterAssertions(input: AssertionSource): readonly Assertion[] {
   const { context, path, shape } = input
   const assertions: Assertion[] = []
+  if (shape.healthy !== undefined) assertions.push({ kind: 'healthy', expected: shape.healthy })
   if (shape.leader !== undefined) {
     const isNone = shape.leader === 'none'
     const isKeyword = isNone || shape.leader === 'any'

@@ -40,6 +40,8 @@ export function validateSoundness(
 /** Returns true if the assertion holds in a world in which nothing has happened yet. */
 function holdsInitially(assertion: Assertion): boolean {
   switch (assertion.kind) {
+    case 'healthy':
+      return !assertion.expected
     case 'leader':
       return assertion.machine === null
     case 'leaders':

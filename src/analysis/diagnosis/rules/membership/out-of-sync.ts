@@ -1,5 +1,6 @@
 import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
-import type { EtcdStart, Fact, HealthProblem, RunFacts } from '../../facts/facts.ts'
+import type { HealthProblem } from '../../../health.ts'
+import type { EtcdStart, Fact, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
 import { advice, editFlags } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
@@ -79,6 +80,7 @@ function describe(facts: RunFacts, { kind, machine }: HealthProblem): Descriptio
       return start && describeLearner(start)
     case 'no-leader':
     case 'lagging':
+    case 'cut-off':
       return describeLinkFault(facts, machine) ?? describeSlowDisk(facts, machine)
     default:
       return undefined

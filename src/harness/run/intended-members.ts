@@ -1,0 +1,145 @@
+import { findHealthProblems, type HealthProblem, isOutsideCluster } from '../../analysis/health.ts'
+import { hostOf } from '../../base/address.ts'
+import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import type { MachineConfig } from '../../world/runtime/config.ts'
+import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../world/trace/is-etcd.ts'
+import type { RunView } from './run-view.ts'
+
+/** The furthest that the latest etcd on a machine got. */
+type Progress =
+  /** The machine is configured to run etcd, but has not started it. */
+  | { readonly kind: 'expected' }
+  | { readonly kind: 'started' }
+  | { readonly kind: 'proxy' | 'standby' }
+  | { readonly kind: 'member'; readonly clusterId: string }
+
+/** Matches the `etcd` or `etcd2` section of a cloud-config, or the name of an etcd unit. */
+const ETCD_IN_USER_DATA = /^\s*etcd2?:|name: *["']?etcd[\w-]*\.service/m
+
+const installsEtcd = ({ etcd, userData }: MachineConfig): boolean =>
+  etcd !== undefined || ETCD_IN_USER_DATA.test(userData ?? '')
+
+/**
+ * Tracks which machines are meant to be members, for the `healthy` expectation: those on the member
+ * list, and those that run etcd or are scheduled to, except for proxies and removed members. Unlike
+ * diagnosis, it needs no trace and assumes that a scenario intends one cluster.
+ */
+export class IntendedMembers implements WorldSink {
+  private readonly machines: readonly MachineConfig[]
+  private readonly progress: Map<string, Progress>
+
+  constructor(machines: readonly MachineConfig[], from?: IntendedMembers) {
+    this.machines = machines
+    const scheduled = machines.filter((machine) => machine.bootAt !== null && installsEtcd(machine))
+    this.progress = new Map(
+      from?.progress ?? scheduled.map(({ name }) => [name, { kind: 'expected' }]),
+    )
+  }
+
+  emit(record: TraceRecord<DomainEvent>): void {
+    // Sinks are typed with the base event type, but the world only emits TraceEvents.
+    const { event, machine } = record as TraceRecord
+    const { progress } = this
+    if (event.kind === 'action.applied') this.recordAction(event.action)
+    if (machine === null) return
+    switch (event.kind) {
+      case 'config.applied':
+        if (!progress.has(machine) && event.units.some((unit) => unit.startsWith('etcd')))
+          progress.set(machine, { kind: 'expected' })
+        break
+      case 'process.started':
+        if (isEtcd(event.program) && (progress.get(machine)?.kind ?? 'expected') === 'expected')
+          progress.set(machine, { kind: 'started' })
+        break
+      case 'proxy.started':
+        progress.set(machine, { kind: 'proxy' })
+        break
+      case 'standby.started':
+        progress.set(machine, { kind: 'standby' })
+        break
+      case 'cluster.created':
+      case 'cluster.bootstrapped':
+      case 'cluster.id-learned':
+        progress.set(machine, { kind: 'member', clusterId: event.clusterId })
+        break
+      default:
+    }
+  }
+
+  private recordAction(action: Action): void {
+    if (action.kind === 'start' && isEtcd(action.program) && !this.progress.has(action.machine))
+      this.progress.set(action.machine, { kind: 'expected' })
+  }
+
+  /** Ignored, like transient events and packets: an idle cluster gains and loses no member. */
+  repeat(): void {}
+
+  emitTransient(): void {}
+
+  packet(): void {}
+
+  fork(): IntendedMembers {
+    return new IntendedMembers(this.machines, this)
+  }
+
+  /** Returns what keeps the intended members from being healthy, or null if there are none. */
+  findProblems(view: RunView): readonly HealthProblem[] | null {
+    const states = new Map(view.machines().map((machine) => [machine.name, machine]))
+    const all = view.members()
+    const running = all.filter(({ machine }) => states.get(machine)?.paused === false)
+    const [newest] = all.toSorted((a, b) => b.view.appliedIndex - a.view.appliedIndex)
+    const reference = (clusterStatus(all).leader ?? newest)?.view
+    const machineOf = (listed: ListedMember) => this.findMachine(view, listed)
+    const listed = new Set(reference?.members.map(machineOf))
+    const machines = [...states.keys()].filter((machine) => {
+      const isLeader = running.some((own) => own.machine === machine && own.view.role === 'leader')
+      return isLeader || this.isIntended(machine, listed.has(machine), reference)
+    })
+    if (machines.length === 0) return null
+    return findHealthProblems({
+      machines,
+      members: running.filter(({ machine }) => machines.includes(machine)),
+      reachability: (from, target) => view.reachability(from, target),
+      hasMachine: (entry) => {
+        // A machine whose etcd has another entry cannot stand for this one as well.
+        const machine = machineOf(entry)
+        const own = running.find((member) => member.machine === machine)?.view
+        return machine !== undefined && (own === undefined || own.leader === '')
+      },
+      explainAbsence: (machine) => {
+        if ((this.progress.get(machine)?.kind ?? 'expected') === 'expected') return 'not-started'
+        const { power, paused } = states.get(machine) ?? {}
+        return power === 'off' || paused === true ? 'stopped' : 'not-running'
+      },
+    })
+  }
+
+  private isIntended(machine: string, isListed: boolean, reference?: MemberView): boolean {
+    const progress = this.progress.get(machine)
+    switch (progress?.kind) {
+      case undefined:
+        return isListed
+      case 'proxy':
+      case 'standby':
+        return !isOutsideCluster(progress.kind, isListed)
+      // A machine that was in this cluster and is no longer listed has been removed.
+      case 'member':
+        return isListed || progress.clusterId !== reference?.clusterId
+      default:
+        return true
+    }
+  }
+
+  /** A member that has not started has no name, so its peer URL identifies the machine. */
+  private findMachine(view: RunView, { name, peerUrl }: ListedMember): string | undefined {
+    const host = hostOf(peerUrl)
+    const named = view.machineOf(name)
+    const isOwner = ({ privateIpv4, publicIpv4, names = [] }: MachineConfig): boolean =>
+      [privateIpv4, publicIpv4, ...names].includes(host)
+    return (this.machines.find((one) => one.name === named) ?? this.machines.find(isOwner))?.name
+  }
+}

@@ -1,0 +1,118 @@
+import { describe, expect, test } from 'vitest'
+import { ETCD_VERSIONS } from '../../../src/base/version.ts'
+import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { scenario } from '../../../src/harness/scenario/build.ts'
+import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
+
+function run(input: Partial<ScenarioInput>): Simulation {
+  const simulation = Simulation.start(scenario({ cluster: 3, duration: '25s', ...input }))
+  simulation.runToEnd()
+  return simulation
+}
+
+/** Returns what each expectation received: an empty string if it holds. */
+const check = (input: Partial<ScenarioInput>): readonly string[] =>
+  run(input)
+    .expectations()
+    .map(({ received }) => received)
+
+type Steps = NonNullable<ScenarioInput['steps']>
+
+describe.each(ETCD_VERSIONS)('healthy on etcd %s', (version) => {
+  test('holds from the bootstrap until a crash, and again after the restart', () => {
+    const results = check({
+      'etcd-version': version,
+      steps: [{ at: '12s', crash: 'follower', duration: '3s' }],
+      expect: [
+        { at: '1s', healthy: false },
+        { by: '10s', from: '0s', healthy: true },
+        { always: { healthy: true }, from: '10s', until: '11.9s' },
+        { never: { healthy: true }, from: '12s', until: '15s' },
+        { by: '25s', from: '12s', healthy: true },
+        { always: { healthy: true }, from: '10s' },
+      ],
+    })
+    expect(results).toEqual([
+      '',
+      '',
+      '',
+      '',
+      '',
+      expect.stringMatching(/^healthy: false \(the scenario leaves m\d stopped\)$/),
+    ])
+  })
+
+  test('does not hold before the last member has booted', () => {
+    const simulation = Simulation.start(
+      scenario({ 'etcd-version': version, cluster: 3, duration: '20s' }),
+    )
+    simulation.runUntil(() => simulation.healthProblems()?.length === 0)
+    expect(simulation.members().map(({ view }) => view.members.length)).toEqual([3, 3, 3])
+  })
+
+  test('ends at once when a member is paused or cut off', () => {
+    const at = (steps: Steps) =>
+      check({ 'etcd-version': version, steps, expect: [{ at: '10s', healthy: true }] })[0]
+    expect(at([{ at: '10s', pause: 'follower' }])).toMatch(/leaves m\d stopped/)
+    expect(at([{ at: '10s', isolate: 'follower' }])).toMatch(/separates m\d from the leader/)
+  })
+})
+
+describe('healthy', () => {
+  test.each<[string, Steps, string]>([
+    ['a removed member', [{ at: '10s', etcdctl: 'member remove $m3' }], ''],
+    [
+      'a removed member that has crashed',
+      [
+        { at: '9s', crash: 'm3' },
+        { at: '15s', etcdctl: 'member remove $m3' },
+      ],
+      '',
+    ],
+    [
+      'a member that was added but not started',
+      [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.4:2380' }],
+      'healthy: false (etcd was never started on 10.10.10.4)',
+    ],
+    [
+      'a second entry for the address of a member',
+      [{ at: '10s', etcdctl: 'member add m4 --peer-urls=http://10.10.10.3:2390' }],
+      'healthy: false (etcd was never started on 10.10.10.3)',
+    ],
+    [
+      'a lost quorum',
+      [{ at: '10s', crash: ['m1', 'm2'] }],
+      'healthy: false (the scenario leaves m1 and m2 stopped; there is no leader on m3)',
+    ],
+  ])('judges %s', (_, steps, received) => {
+    expect(check({ steps, expect: [{ at: '25s', healthy: true }] })).toEqual([received])
+  })
+
+  test('does not hold for two clusters', () => {
+    const machines = [{ name: 'm4', 'private-ipv4': '10.10.10.4', etcd: { args: [] } }]
+    expect(check({ machines, expect: [{ at: '25s', healthy: true }] })).toEqual([
+      'healthy: false (a separate cluster runs on m4)',
+    ])
+  })
+
+  test('ignores a machine that never boots', () => {
+    const machines = [
+      { name: 'm4', 'private-ipv4': '10.10.10.4', 'boot-at': 'never', etcd: { args: [] } },
+    ]
+    expect(check({ machines, expect: [{ at: '25s', healthy: true }] })).toEqual([''])
+  })
+
+  test('does not hold while an alarm blocks writes', () => {
+    const results = check({
+      cluster: { size: 3, flags: ['--quota-backend-bytes=1'] },
+      steps: [{ at: '10s', etcdctl: 'put a b', 'allow-failure': true }],
+      expect: [{ at: '25s', healthy: true }],
+    })
+    expect(results).toEqual(['healthy: false (an alarm blocks writes on m1 to m3)'])
+  })
+
+  test('does not change the run', () => {
+    const always = { always: { healthy: true }, from: '10s' }
+    expect(run({ expect: [always] }).fingerprint).toBe(run({}).fingerprint)
+  })
+})
