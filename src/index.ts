@@ -38,6 +38,7 @@ export {
 } from './analysis/linearizability/v2-history.ts'
 export type { Divergence } from './analysis/render/divergence.ts'
 export type { TimelineEvent } from './analysis/render/violation-timeline.ts'
+export type { RequestResult } from './analysis/requests/result.ts'
 export {
   type Issue,
   type IssueData,
@@ -45,6 +46,7 @@ export {
   SimError,
   type TextEdit,
 } from './base/errors.ts'
+export type { Duration } from './base/text/duration.ts'
 export { days, hours, type Micros, minutes, ms, type SimTime, seconds } from './base/time.ts'
 export type { EtcdVersion } from './base/version.ts'
 export type { TokenEntry, TokenView } from './etcd/discovery/service/token-view.ts'
@@ -101,7 +103,7 @@ export type {
   ScenarioStep,
   SourceLocation,
 } from './harness/scenario/scenario.ts'
-export type { ScenarioInput } from './harness/scenario/schema.ts'
+export type { ScenarioInput, Step } from './harness/scenario/schema.ts'
 export { type SerializedScenario, serializeScenario } from './harness/scenario/serialize.ts'
 export type { EtcdService } from './machine/init/etcd-service.ts'
 export type { Disk, WriteId } from './sim/host/disk.ts'

@@ -1,4 +1,6 @@
-import { type Micros, NEVER } from '../time.ts'
+import { describeArgument } from '../arguments.ts'
+import { throwIssue } from '../errors.ts'
+import { days, type Micros, NEVER } from '../time.ts'
 
 const UNITS: ReadonlyMap<string, number> = new Map([
   ['us', 1],
@@ -11,6 +13,15 @@ const UNITS: ReadonlyMap<string, number> = new Map([
 ])
 
 const PART = /^(\d{1,15})(?:\.(\d{1,9}))?(us|µs|ms|s|m|h|d)/
+
+/**
+ * A length of virtual time with its unit: `'250ms'`, `'1.5s'`, `'1m30s'` or `'7d'`. The units are
+ * us, ms, s, m, h and d.
+ */
+export type Duration = `${string}${'s' | 'm' | 'h' | 'd'}`
+
+/** 100 years. Beyond that, timestamps in microseconds lose precision. */
+export const MAX_DURATION_US = days(36_500)
 
 /** An inclusive range in microseconds, with `from <= to`. */
 export interface DurationRange {
@@ -36,6 +47,21 @@ export function parseDuration(text: string): Micros | undefined {
     rest = rest.slice(match[0].length)
   }
   return text === '' || !Number.isSafeInteger(total) ? undefined : total
+}
+
+/**
+ * Converts an argument of the library to microseconds.
+ * @param name The name of the option or parameter, for the error message.
+ * @throws {SimError} BAD_DURATION.
+ */
+export function requireDuration(duration: Duration, name: string): Micros {
+  const micros = typeof duration === 'string' ? parseDuration(duration) : undefined
+  if (micros !== undefined && micros <= MAX_DURATION_US) return micros
+  return throwIssue({
+    code: 'BAD_DURATION',
+    message: `Invalid ${name}: ${describeArgument(duration)}.`,
+    hint: "Write a string with a unit, such as '500ms' or '30s', of at most 100 years.",
+  })
 }
 
 /** Parses a range such as "0.2ms..1.5ms", or a single duration. Returns undefined if invalid. */

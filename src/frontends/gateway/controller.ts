@@ -1,6 +1,6 @@
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
-import { namesDefinedBy, parseSteps } from '../../harness/scenario/parse-steps.ts'
+import { namesDefinedBy, parseStepsText } from '../../harness/scenario/parse-steps.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import {
   type AdvanceRequest,
@@ -34,9 +34,6 @@ export interface ControlTarget {
 /** A fork of a simulation with 30 machines takes about 0.5 MB. */
 const MAX_FORKS = 1000
 
-/** The request names used so far in applied steps. Saved and restored with each fork. */
-type RequestNames = ReadonlySet<string>
-
 /**
  * Implements the commands of both `ServedCluster` and the control API. Commands run in the order in
  * which they are called, except that a reset aborts all earlier advances.
@@ -44,8 +41,7 @@ type RequestNames = ReadonlySet<string>
 export class Controller {
   readonly gateway: ControlTarget
   private readonly queue = new SerialQueue()
-  private names: RequestNames = new Set()
-  private readonly forks = new Map<number, RequestNames>()
+  private readonly forks = new Set<number>()
   /** Incremented by `reset` and `close`, to abort the pending advances. */
   private aborts = 0
   private isClosed = false
@@ -103,15 +99,11 @@ export class Controller {
    */
   applySteps(text: string, file: string): Promise<readonly Action[]> {
     return this.enqueue(async () => {
-      const { session } = this.gateway
-      const options = { file, usedNames: this.names, prefix: 'control' }
-      const actions = parseSteps(text, session.scenario, options)
-      const newNames = actions.flatMap(namesDefinedBy)
-      for (const name of newNames) validateRequestName(name)
-      const dryRun = actions.length > 1 ? session.run.fork() : undefined
-      for (const step of actions) dryRun?.schedule(dryRun.now, step)
-      for (const step of actions) session.apply(step)
-      if (newNames.length > 0) this.names = new Set([...this.names, ...newNames])
+      const { run } = this.gateway.session
+      const steps = parseStepsText(text, file, run.stepScope)
+      const actions = steps.flatMap((step) => step.actions)
+      for (const name of actions.flatMap(namesDefinedBy)) validateRequestName(name)
+      run.scheduleSteps(steps)
       await this.gateway.settle()
       return actions
     })
@@ -128,7 +120,7 @@ export class Controller {
         })
       }
       const forkId = this.gateway.session.fork()
-      this.forks.set(forkId, this.names)
+      this.forks.add(forkId)
       return forkId
     })
   }
@@ -142,7 +134,6 @@ export class Controller {
     this.aborts += 1
     await this.enqueue(async () => {
       if (!(await this.gateway.reset(forkId))) this.throwUnknownFork(to)
-      this.names = (forkId === undefined ? undefined : this.forks.get(forkId)) ?? new Set()
     })
   }
 

@@ -75,8 +75,8 @@ export function runRequestStep(
 ): HttpResult | EtcdctlResult {
   const { scheduler, usedIds } = world
   const run = scheduler.simulation
-  const options = { file: 'request', usedNames: usedIds, prefix: 'ask' }
-  const actions = parseSteps(JSON.stringify(step), run.scenario, options)
+  const steps = parseSteps(step, run.stepScope).map(({ check: _, ...unchecked }) => unchecked)
+  const actions = steps.flatMap((parsed) => parsed.actions)
   const request = actions.find((action) => 'id' in action)
   const id = request !== undefined && 'id' in request ? request.id : undefined
   if (id === undefined) return throwNotARequest(step)
@@ -85,7 +85,7 @@ export function runRequestStep(
   const observe = (recorded: TraceRecord): void => void updateOutcomes(outcomes, recorded)
   for (const kind of REQUEST_EVENT_KINDS) run.on(kind, observe)
   const unresolvedBefore = run.unresolvedRoles.length
-  for (const action of actions) run.schedule(run.now, action)
+  run.scheduleSteps(steps)
   const isUnresolved = () => run.unresolvedRoles.length > unresolvedBefore
   const hasEnded = () => (outcomes.get(id)?.endedAt ?? null) !== null
   scheduler.runWithoutApps(run.now + REQUEST_TIMEOUT_US, () => hasEnded() || isUnresolved())

@@ -1,5 +1,6 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { throwIssue } from '../../base/errors.ts'
+import type { Duration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
@@ -13,10 +14,10 @@ export interface SimulationLimits {
    */
   readonly maxEvents?: number
   /**
-   * Deadline, in microseconds, when running until a predicate holds. Default: the end of the
-   * scenario.
+   * Deadline when running until a predicate holds, as a time for `runUntil`. Default: the end of
+   * the scenario.
    */
-  readonly by?: SimTime
+  readonly by?: Duration | SimTime
   /**
    * Set this if only an event listener can make the predicate true. The simulation can then
    * fast-forward idle periods in which no listener would be called. Default: false.

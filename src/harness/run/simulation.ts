@@ -6,8 +6,12 @@ import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { startChecks } from '../../analysis/invariants/registry.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
+import type { RequestOutcome } from '../../analysis/requests/outcome.ts'
+import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
+import { describeArgument } from '../../base/arguments.ts'
 import { assertDefined } from '../../base/assert.ts'
-import { formatDuration } from '../../base/text/duration.ts'
+import { throwIssue } from '../../base/errors.ts'
+import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
@@ -34,9 +38,11 @@ import { type EventKind, RunEvents, type RunListener } from '../../world/trace/e
 import { FanOut } from '../../world/trace/fan-out.ts'
 import { PacketLog } from '../../world/trace/packets.ts'
 import { type Trace, TraceStore } from '../../world/trace/trace-store.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import { parseSteps, type StepScope } from '../scenario/parse-steps.ts'
+import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { compile, createWorldExtensions } from './compile.ts'
+import { bugNames, compile, createWorldExtensions } from './compile.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
@@ -70,18 +76,18 @@ interface Parts {
 /**
  * A running scenario: a simulated world with its trace, invariant checks and expectations.
  *
- * Run it to a time or until a predicate holds, inspect it, apply actions to it and fork it. Times
- * are integer microseconds since the start, such as `seconds(30)`.
+ * Run it to a time or until a predicate holds, inspect it, apply steps to it and fork it. It takes
+ * times as strings, such as `'30s'`, and reports them in microseconds since the start.
  * @example
  * ```ts
- * import { seconds, Simulation } from 'etcdsim'
+ * import { Simulation } from 'etcdsim'
  * import { loadScenario } from 'etcdsim/node'
  *
  * const run = Simulation.start(loadScenario('scenarios/new-cluster.yaml'))
  * const leaders: (string | null)[] = []
  * run.on('raft.became-leader', ({ machine }) => leaders.push(machine))
- * run.runUntil(seconds(15))
- * run.apply({ kind: 'crash', machine: 'm1', disk: 'kept', durationUs: seconds(2) })
+ * run.runUntil('15s')
+ * run.apply({ crash: 'leader', duration: '2s' })
  * run.runUntil(() => leaders.length === 2)
  * const other = run.fork({ seed: 'other' }) // Same history, different randomness from here on.
  * const scenario = run.toScenario() // Reproduces the run up to now.
@@ -113,9 +119,17 @@ export class Simulation implements RunView {
       from?.world.fork(sink, options.seed) ??
       World.create(compile(scenario, options), sink, createWorldExtensions(options))
     this.world = world
-    const { listeners } = this
+    const { listeners, stepMonitor } = this
     const isComplete = options.packets === 'all'
-    const controlParts = { world, monitor, listeners, recording, view: this, isComplete }
+    const controlParts = {
+      world,
+      monitor,
+      stepMonitor,
+      listeners,
+      recording,
+      view: this,
+      isComplete,
+    }
     this.timeControl = new TimeControl(controlParts, from?.timeControl)
   }
 
@@ -381,6 +395,82 @@ export class Simulation implements RunView {
   }
 
   /**
+   * Applies a step or a list of steps, written as in a scenario. This is the only way to change a
+   * run.
+   *
+   * A step without `at` runs at the start of the next microsecond, and the clock advances to it.
+   * Consecutive calls share that timestamp. Inside a listener or predicate, the step runs once the
+   * current microsecond is over. `at` counts from the start of the run. Later steps can use the
+   * names from `as`, also in a fork.
+   * @throws {SimError} A `SCENARIO_*` or `WORLD_*` code if a step is invalid; no step is then
+   *   applied. STEP_NO_EFFECT if a step without `allow-failure` ran at once and had no effect.
+   * @example
+   * ```ts
+   * import { scenario, Simulation } from 'etcdsim'
+   *
+   * const run = Simulation.start(scenario({ cluster: 3, duration: '1m' }))
+   * run.runUntil('10s')
+   * run.apply([{ crash: 'leader', as: 'old' }, { at: '20s', boot: 'old' }])
+   * ```
+   */
+  apply(step: Step | readonly Step[]): void {
+    const { ineffective } = this.stepMonitor
+    const before = ineffective.length
+    this.timeControl.addSteps(parseSteps(step, this.stepScope), true)
+    const { message, hint = '' } = ineffective[before] ?? {}
+    if (message !== undefined) throwIssue({ code: 'STEP_NO_EFFECT', message, hint })
+  }
+
+  /**
+   * The scope in which to parse steps for `scheduleSteps`.
+   *
+   * @internal
+   */
+  get stepScope(): StepScope {
+    const { scenario, stepMonitor, timeControl, options } = this
+    return {
+      scenario,
+      added: stepMonitor.added,
+      now: timeControl.earliestTime,
+      bugs: bugNames(options),
+    }
+  }
+
+  /**
+   * Like `apply`, for front ends that drive the clock themselves: takes parsed steps, and runs none
+   * of them until time advances. `stepFailures` reports those that fail.
+   *
+   * @internal
+   */
+  scheduleSteps(steps: readonly ScenarioStep[]): void {
+    this.timeControl.addSteps(steps, false)
+  }
+
+  /**
+   * Returns the result so far of a request that `apply` has sent.
+   * @param name The step's `as`.
+   * @throws {SimError} SIMULATION_UNKNOWN_REQUEST.
+   */
+  result(name: string): RequestResult {
+    const outcome = this.outcomeOf(name)
+    if (outcome !== undefined) return toRequestResult(outcome)
+    return throwIssue({
+      code: 'SIMULATION_UNKNOWN_REQUEST',
+      message: `Unknown request ${describeArgument(name)}.`,
+      hint: "Name the step when you apply it: { get: { key: '/a' }, as: 'read' }.",
+    })
+  }
+
+  /**
+   * See `StepMonitor.outcomeOf`.
+   *
+   * @internal
+   */
+  outcomeOf(name: string): RequestOutcome | null | undefined {
+    return this.stepMonitor.outcomeOf(name)
+  }
+
+  /**
    * Applies an action at the start of the next microsecond and advances the clock to it. Scenario
    * steps run at the same point, so `toScenario` reproduces the same history. Consecutive calls
    * share one timestamp.
@@ -389,6 +479,7 @@ export class Simulation implements RunView {
    * microsecond is over.
    * @throws {SimError} WORLD_UNKNOWN_HOST, WORLD_UNKNOWN_BUG, WORLD_BAD_NUMBER or another
    *   validation error. The action is then not applied.
+   * @internal
    */
   applyAction(action: Action): void {
     this.timeControl.apply(action)
@@ -396,15 +487,20 @@ export class Simulation implements RunView {
 
   /**
    * Schedules an action at time `at`, before all other events at that time. An action scheduled for
-   * now runs as with `apply`, once time advances.
-   * @throws {SimError} SIMULATION_BAD_TIME, or the codes of `apply`. The action is then not
+   * now runs as with `applyAction`, once time advances.
+   * @throws {SimError} SIMULATION_BAD_TIME, or the codes of `applyAction`. The action is then not
    *   scheduled.
+   * @internal
    */
   schedule(at: SimTime, action: Action): void {
     this.timeControl.schedule(at, action)
   }
 
-  /** The actions applied or scheduled so far, in call order, excluding the scenario's own steps. */
+  /**
+   * The actions applied or scheduled so far, in call order, excluding the scenario's own steps.
+   *
+   * @internal
+   */
   get actions(): readonly ScheduledStep[] {
     return this.parts.recording.steps
   }
@@ -437,19 +533,20 @@ export class Simulation implements RunView {
 
   /**
    * Runs up to and including a time, or until a predicate holds after an event.
-   * @param until A time in microseconds, or a predicate that is checked until the scenario ends.
+   * @param until A time since the start, such as `'30s'`; a time that the simulation has reported,
+   *   in microseconds; or a predicate, which is checked until the scenario ends.
    *   Exceptions from the predicate or a listener are rethrown after the event is fully handled, so
    *   the run can be resumed.
-   * @throws {SimError} SIMULATION_BAD_TIME if the time is in the past or not an integer;
+   * @throws {SimError} BAD_DURATION; SIMULATION_BAD_TIME if the time has passed;
    *   SIMULATION_IS_RUNNING if called from a listener or predicate.
    */
   runUntil(
-    until: SimTime | ((simulation: Simulation) => boolean),
+    until: Duration | SimTime | ((simulation: Simulation) => boolean),
     limits: SimulationLimits = {},
   ): StopReason {
     const { maxEvents = MAX_EVENTS, by = this.scenario.endsAt, isEventDriven = false } = limits
-    const target = typeof until === 'number' ? until : () => until(this)
-    return this.timeControl.runUntil(target, { maxEvents, by, isEventDriven })
+    const target = typeof until === 'function' ? () => until(this) : toTime(until, 'time')
+    return this.timeControl.runUntil(target, { maxEvents, by: toTime(by, 'by'), isEventDriven })
   }
 
   /**
@@ -483,9 +580,10 @@ export class Simulation implements RunView {
    * Returns an independent copy of the simulation, without its listeners.
    * @param options With a `seed`, the copy keeps the history so far and draws different random
    *   values from now on.
-   * @throws {SimError} PRNG_MISSING_SEED.
+   * @throws {SimError} PRNG_MISSING_SEED; SIMULATION_IS_RUNNING inside a listener or predicate.
    */
   fork({ seed = this.seed }: { readonly seed?: string } = {}): Simulation {
+    this.timeControl.requireBetweenEvents()
     const { scenario, options, trace, packets, checker, monitor, names, recording } = this.parts
     const copies = {
       trace: trace.fork(),
@@ -502,6 +600,9 @@ export class Simulation implements RunView {
     return new Simulation({ scenario, options: { ...options, seed }, ...copies }, this)
   }
 }
+
+const toTime = (time: Duration | SimTime, name: string): SimTime =>
+  typeof time === 'number' ? time : requireDuration(time, name)
 
 /**
  * The engine's only connection to diagnosis: functions of a run whose trace is complete. None of

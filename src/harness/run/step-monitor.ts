@@ -18,6 +18,7 @@ import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { MachineView } from '../../world/runtime/view.ts'
 import type { MissingCounts } from '../../world/runtime/world.ts'
+import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
@@ -42,7 +43,10 @@ export class StepMonitor implements WorldSink {
   private readonly scenario: Scenario
   private readonly view: RunView
   private readonly requests: Map<string, CheckedRequest>
-  private readonly ineffective: FailureFacts[]
+  /** The steps that were added during the run, in the order of the calls. */
+  readonly added: ScenarioStep[]
+  /** The steps that have had no effect so far. */
+  readonly ineffective: FailureFacts[]
   /**
    * The `tamper-response` and `drop-message` actions so far. Each waits for the nth matching
    * message, so only the end of the run shows whether it had an effect.
@@ -58,9 +62,22 @@ export class StepMonitor implements WorldSink {
     this.scenario = scenario
     this.view = view
     this.requests = new Map(from?.requests ?? listCheckedRequests(scenario))
+    this.added = [...(from?.added ?? [])]
     this.ineffective = [...(from?.ineffective ?? [])]
     this.countingActions = [...(from?.countingActions ?? [])]
     this.healable = new Set(from?.healable)
+  }
+
+  /** Monitors a step that is not in the scenario. Its response is kept even without a `check`. */
+  add(step: ScenarioStep): void {
+    this.added.push(step)
+    const name = responseNameOf(step)
+    if (name !== undefined) this.requests.set(name, { step, outcome: null })
+  }
+
+  /** Returns null if the request has not been sent, and undefined if it is not monitored. */
+  outcomeOf(name: string): RequestOutcome | null | undefined {
+    return this.requests.get(name)?.outcome
   }
 
   emit(event: TraceRecord<DomainEvent>): void {
@@ -102,7 +119,7 @@ export class StepMonitor implements WorldSink {
         }),
     )
     const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {
-      if (outcome === null || !isFailedOrStuck(outcome)) return []
+      if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome)) return []
       if (expectations.some((result) => coversFailure(result, outcome))) return []
       return [describeRequestFailure(step, outcome, this.view, now)]
     })
@@ -181,7 +198,7 @@ export class StepMonitor implements WorldSink {
       requestOf(planned) === requestOf(action) &&
       (machineOf(planned) === machineOf(action) ||
         !machines.some(({ name }) => name === machineOf(planned)))
-    return steps.findLast((step) =>
+    return [...steps, ...this.added].findLast((step) =>
       step.actions.some((planned) =>
         planned.kind === 'trigger'
           ? step.at < at && isSource(planned.action)

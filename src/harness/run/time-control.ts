@@ -1,16 +1,20 @@
 import { throwIssue } from '../../base/errors.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { World } from '../../world/runtime/world.ts'
 import type { RunEvents } from '../../world/trace/emitter.ts'
+import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { ExpectationMonitor } from './expectation-monitor.ts'
 import type { Recording } from './recording.ts'
 import type { RunView } from './run-view.ts'
+import type { StepMonitor } from './step-monitor.ts'
 
 export interface TimeControlParts {
   readonly world: World
   readonly monitor: ExpectationMonitor
+  readonly stepMonitor: StepMonitor
   readonly listeners: RunEvents
   readonly recording: Recording
   /** The view against which expectations are evaluated. */
@@ -51,6 +55,8 @@ export class TimeControl {
    */
   private lastAction: { readonly at: SimTime; readonly events: number }
   private isRunning = false
+  /** True while the world handles events. Expectations are evaluated outside that loop. */
+  private isInRunLoop = false
 
   constructor(parts: TimeControlParts, from?: TimeControl) {
     this.parts = parts
@@ -61,7 +67,7 @@ export class TimeControl {
   /** See `Simulation.runUntil`. */
   runUntil(until: SimTime | (() => boolean), limits: RunUntilLimits): StopReason {
     if (typeof until === 'number') validateTime(until, this.requestedTime)
-    if (this.isRunning) throwReentrantRun()
+    if (this.isRunning) throwReentrantCall('advance time')
     const { world } = this.parts
     try {
       return this.run(typeof until === 'number' ? Math.max(until, world.now) : until, limits)
@@ -70,13 +76,47 @@ export class TimeControl {
     }
   }
 
-  /** See `Simulation.apply`. */
+  /** See `Simulation.applyAction`. */
   apply(action: Action): void {
+    this.runDueActions(this.add(this.nextActionAt, action))
+  }
+
+  /**
+   * Schedules the actions of steps, or none of them if one is invalid.
+   * @param isImmediate If true, also runs the steps that are due, as `apply` does.
+   */
+  addSteps(steps: readonly ScenarioStep[], isImmediate: boolean): void {
+    const { world, stepMonitor } = this.parts
+    for (const action of steps.flatMap(({ actions }) => actions)) world.validate(action)
+    const dueAt = this.nextActionAt
+    let lastDue: number | undefined
+    for (const step of steps) {
+      const at = Math.max(step.at, dueAt)
+      stepMonitor.add({ ...step, at })
+      for (const action of step.actions) {
+        const stepIndex = this.add(at, action)
+        if (at === dueAt) lastDue = stepIndex
+      }
+    }
+    if (isImmediate && lastDue !== undefined) this.runDueActions(lastDue)
+  }
+
+  /** The earliest time that the caller may ask for. */
+  get earliestTime(): SimTime {
+    return this.isRunning ? this.parts.world.now : this.requestedTime
+  }
+
+  /** @throws {SimError} SIMULATION_IS_RUNNING inside a listener or predicate. */
+  requireBetweenEvents(): void {
+    if (this.isInRunLoop) throwReentrantCall('fork the simulation')
+  }
+
+  /** Runs up to and including a scheduled action, unless the caller is a listener or predicate. */
+  private runDueActions(stepIndex: number): void {
     const { world } = this.parts
-    const at = this.nextActionAt
-    const stepIndex = this.add(at, action)
     if (this.isRunning) return
-    this.run(() => !world.isScheduled(stepIndex), { by: at, maxEvents: Number.MAX_SAFE_INTEGER })
+    const limits = { by: this.nextActionAt, maxEvents: Number.MAX_SAFE_INTEGER }
+    this.run(() => !world.isScheduled(stepIndex), limits)
     this.lastAction = { at: world.now, events: world.eventCount }
   }
 
@@ -109,7 +149,9 @@ export class TimeControl {
       for (;;) {
         const checkAt = monitor.nextCheckAt(world.now)
         const next = checkAt === undefined ? last : Math.min(checkAt, last)
+        this.isInRunLoop = true
         const end = this.runSegment(next, maxExecuted - world.executedEventCount, predicate)
+        this.isInRunLoop = false
         listeners.rethrow()
         predicate?.rethrow()
         const events = world.eventCount - before
@@ -123,6 +165,7 @@ export class TimeControl {
       }
     } finally {
       this.isRunning = false
+      this.isInRunLoop = false
     }
   }
 
@@ -152,16 +195,16 @@ function validateTime(time: SimTime, now: SimTime): void {
   if (Number.isSafeInteger(time) && time >= now) return
   throwIssue({
     code: 'SIMULATION_BAD_TIME',
-    message: `Invalid time ${time}: expected integer microseconds, no earlier than now (${now}).`,
-    hint: 'Use a future time, such as seconds(40).',
+    message: `Invalid time ${Number.isSafeInteger(time) ? formatDuration(time) : time}: the run is at ${formatDuration(now)}.`,
+    hint: "Use a time that has not passed, counted from the start of the run, such as '40s'.",
   })
 }
 
-function throwReentrantRun(): never {
+function throwReentrantCall(operation: string): never {
   return throwIssue({
     code: 'SIMULATION_IS_RUNNING',
-    message: 'Cannot advance time from inside a listener or predicate.',
-    hint: 'Use `schedule` instead, or run a `fork()`.',
+    message: `Cannot ${operation} from inside a listener or predicate.`,
+    hint: 'Set a variable there, run until it is set, and then make the call: `runUntil(() => isSet)`.',
   })
 }
 

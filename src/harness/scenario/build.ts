@@ -1,4 +1,4 @@
-import { SimError } from '../../base/errors.ts'
+import { SimError, throwIssue } from '../../base/errors.ts'
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario } from './scenario.ts'
@@ -38,7 +38,7 @@ export interface BuildOptions {
  * ```
  */
 export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scenario {
-  const result = validateScenario(input, {
+  const result = validateScenario(toPlainData(input, 'scenario'), {
     file: null,
     read: options.read ?? (() => undefined),
     locate: () => null,
@@ -48,7 +48,31 @@ export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scen
   return result.scenario
 }
 
-function toSimError(errors: readonly ScenarioIssue[]): SimError {
+/**
+ * Copies a JavaScript value as JSON would, so that a key whose value is undefined counts as absent.
+ *
+ * @param name The name of the argument, for the error message.
+ * @throws {SimError} SCENARIO_NOT_PLAIN_DATA if a scenario file could not contain the value.
+ */
+export function toPlainData(value: unknown, name: string): unknown {
+  const rejectCode = (key: string, field: unknown): unknown => {
+    if (typeof field !== 'function' && typeof field !== 'symbol') return field
+    throw new TypeError(`${key === '' ? 'it' : `"${key}"`} is a ${typeof field}`)
+  }
+  try {
+    return JSON.parse(JSON.stringify(value ?? null, rejectCode))
+  } catch (thrown) {
+    const [reason] = (thrown instanceof Error ? thrown.message : 'it cannot be read').split('\n')
+    return throwIssue({
+      code: 'SCENARIO_NOT_PLAIN_DATA',
+      message: `${name}: Expected plain data: ${reason}.`,
+      hint: 'Use only objects, arrays, strings, numbers and booleans, as in a scenario file.',
+    })
+  }
+}
+
+/** Returns an error whose messages start with the paths of the issues. */
+export function toSimError(errors: readonly ScenarioIssue[]): SimError {
   return new SimError(
     errors.map(({ path, target: _, ...issue }) => ({
       ...issue,

@@ -299,9 +299,9 @@ const ISSUES = {
     message: () => 'A step has no "do": its type is a key of the step itself.',
     hint: (d) => `Replace "do" and its value with \`${d.flat}\`.`,
   }),
-  SCENARIO_TIMED_STEP: defineIssue<Record<string, never>>({
-    message: () => 'This step runs immediately, so it cannot have "at".',
-    hint: () => 'Remove "at", and send the step when it should run.',
+  SCENARIO_PAST_STEP: defineIssue<{ at: string; now: string }>({
+    message: ({ at, now }) => `The time ${at} has passed: the run is at ${now}.`,
+    hint: () => 'Count "at" from the start of the run, or remove it to apply the step now.',
   }),
   SCENARIO_MULTIPLE_ACTIONS: defineIssue<{ keys: readonly string[] }>({
     message: (d) => `This step has more than one action: ${formatList(d.keys)}.`,

@@ -1,13 +1,26 @@
+// Parses steps that are added to a run in progress, from JavaScript values or from text. They have
+// the schema of a scenario's steps, except that `at` is optional.
+
 import { type Issue, SimError } from '../../base/errors.ts'
+import { formatDuration } from '../../base/text/duration.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
+import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { isRequestAction } from '../../world/runtime/action-properties.ts'
+import { canFail, isRequestAction } from '../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
-import { createIssue, type DocumentPath } from './issues.ts'
+import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
+import { toPlainData, toSimError } from './build.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from './issues.ts'
 import { locateIssues, stripByteOrderMark } from './parse.ts'
 import { getRegistryNames } from './registry-names.ts'
-import { createRoleScope, enablesV2Api, type ResolveContext } from './resolve/context.ts'
+import {
+  createRoleScope,
+  declareAlias,
+  enablesV2Api,
+  type ResolveContext,
+  resolveDuration,
+} from './resolve/context.ts'
 import {
   collectFaultNames,
   resolveStepActions,
@@ -15,18 +28,19 @@ import {
   validateIdVariables,
 } from './resolve/steps.ts'
 import { resolveTrigger } from './resolve/triggers.ts'
-import type { Scenario } from './scenario.ts'
+import type { Scenario, ScenarioStep } from './scenario.ts'
 import { type StepShape, scenarioSchema } from './schema.ts'
 import { convertZodIssues } from './zod-issues.ts'
 
-/** Options for parsing steps that do not come from a scenario file. */
-export interface ParseStepsOptions {
-  /** Label for the text in error messages, such as "body". */
-  readonly file: string
-  /** Response and fault names already in use, in addition to those in the scenario. */
-  readonly usedNames: ReadonlySet<string>
-  /** Prefix for generated response names: "control" produces `control-1`. */
-  readonly prefix: string
+/** The run to which steps are added. */
+export interface StepScope {
+  readonly scenario: Scenario
+  /** The steps that were added earlier, whose names the new steps can use. Default: none. */
+  readonly added?: readonly ScenarioStep[]
+  /** The time of a step without `at`, and the earliest time of one with it. Default: 0. */
+  readonly now?: SimTime
+  /** The names of custom bugs. Default: none. */
+  readonly bugs?: readonly string[]
 }
 
 /** Locating an issue scans the text, which may be one very long line. */
@@ -35,27 +49,34 @@ const MAX_ISSUES = 20
 const stepsSchema = scenarioSchema.pick({ steps: true })
 
 /**
- * Parses one step or a list of steps, in YAML or JSON, to be applied immediately. A step is written
- * as in a scenario file, but without `at`: `{ pause: m1, duration: 5s }`.
+ * Parses one step or a list of steps, given as JavaScript values.
  *
+ * @throws {SimError} with up to 20 `SCENARIO_*` issues. Each message starts with a path.
+ */
+export function parseSteps(value: unknown, scope: StepScope): readonly ScenarioStep[] {
+  const root = Array.isArray(value) ? 'steps' : 'step'
+  const { steps, errors } = resolveEntries(toPlainData(value, root), scope)
+  if (errors.length === 0) return steps
+  throw toSimError(errors.map((issue) => ({ ...issue, path: [root, ...issue.path] })))
+}
+
+/**
+ * Parses one step or a list of steps, in YAML or JSON.
+ *
+ * @param file The label of the text in error messages, such as "body".
  * @throws {SimError} with up to 20 `TEXT_*`, `YAML_*` or `SCENARIO_*` issues.
  */
-export function parseSteps(
+export function parseStepsText(
   text: string,
-  scenario: Scenario,
-  options: ParseStepsOptions,
-): readonly Action[] {
-  const source = createSourceText(options.file, stripByteOrderMark(text))
+  file: string,
+  scope: StepScope,
+): readonly ScenarioStep[] {
+  const source = createSourceText(file, stripByteOrderMark(text))
   const { document, issues } = parseYaml(source)
   if (issues.length > 0) throw new SimError(issues.map(withStepHint))
-  const value = toPlainValue(document)
-  const names = new StepNames(scenario, options)
-  const context = createContext(scenario, names.used)
-  const actions = Array.isArray(value)
-    ? value.flatMap((entry, index) => parseStepEntry(context, { entry, path: [index], names }))
-    : parseStepEntry(context, { entry: value, path: [], names })
-  if (context.errors.length === 0) return actions
-  throw new SimError(locateIssues(source, document, context.errors.slice(0, MAX_ISSUES)))
+  const { steps, errors } = resolveEntries(toPlainValue(document), scope)
+  if (errors.length === 0) return steps
+  throw new SimError(locateIssues(source, document, errors))
 }
 
 /** Replaces the default hint for empty input, which suggests starting a scenario file. */
@@ -71,24 +92,39 @@ export function namesDefinedBy(outer: Action): readonly string[] {
   return 'id' in action && action.id !== undefined ? [action.id] : []
 }
 
+/** Returns the name of a step's response, or undefined if the step sends no request. */
+export const responseNameOf = ({ actions }: ScenarioStep): string | undefined =>
+  actions.map(withoutTrigger).find(isRequestAction)?.id
+
+function resolveEntries(
+  value: unknown,
+  scope: StepScope,
+): { readonly steps: readonly ScenarioStep[]; readonly errors: readonly ScenarioIssue[] } {
+  const { scenario, added = [], now = 0 } = scope
+  const earlier = [...scenario.steps, ...added]
+  const names = new StepNames(earlier)
+  const context = createContext(scope, earlier)
+  const steps = Array.isArray(value)
+    ? value.flatMap((entry, index) => resolveEntry(context, { entry, path: [index], names, now }))
+    : resolveEntry(context, { entry: value, path: [], names, now })
+  return { steps, errors: context.errors.slice(0, MAX_ISSUES) }
+}
+
 /** Tracks the names of responses, which must be unique, and of faults. */
 class StepNames {
   readonly used: Set<string>
-  private readonly prefix: string
   private count: number
 
-  constructor({ steps }: Scenario, { usedNames, prefix }: ParseStepsOptions) {
-    const scenarioNames = steps.flatMap(({ actions }) => actions.flatMap(namesDefinedBy))
-    this.used = new Set([...scenarioNames, ...usedNames])
-    this.count = usedNames.size
-    this.prefix = prefix
+  constructor(earlier: readonly ScenarioStep[]) {
+    this.used = new Set(earlier.flatMap(({ actions }) => actions.flatMap(namesDefinedBy)))
+    this.count = earlier.length
   }
 
-  /** Generates an unused response name. */
+  /** Returns the default name of the next step, which a scenario would also give to that step. */
   next(): string {
     do this.count += 1
-    while (this.used.has(`${this.prefix}-${this.count}`))
-    return `${this.prefix}-${this.count}`
+    while (this.used.has(`step-${this.count}`))
+    return `step-${this.count}`
   }
 
   /** Reserves a response name. Returns false if it is already in use. */
@@ -99,20 +135,28 @@ class StepNames {
   }
 }
 
-/** Creates a context in which names resolve as they do in the scenario's own file. */
+/** Creates a context in which names resolve as they would in the scenario's own file. */
 function createContext(
-  { etcdVersion, machines, steps, discovery }: Scenario,
-  usedNames: ReadonlySet<string>,
+  { scenario: { etcdVersion, machines, discovery }, now = 0, bugs = [] }: StepScope,
+  earlier: readonly ScenarioStep[],
 ): ResolveContext {
+  const actions = earlier.flatMap((step) => step.actions.map(withoutTrigger))
+  const roles = createRoleScope()
+  for (const action of actions) {
+    if (action.kind === 'select') declareAlias(roles, action.name, action.role)
+  }
+  const settings = actions.filter((action) => !isRequestAction(action))
+  const byName = new Map(machines.map((machine) => [machine.name, machine]))
+  const known = getRegistryNames()
   return {
     errors: [],
     warnings: [],
-    roles: createRoleScope(usedNames),
+    roles,
     etcdVersion,
-    enablesV2: enablesV2Api(etcdVersion, [...machines, ...steps]),
-    machines: new Map(machines.map((machine) => [machine.name, machine])),
+    enablesV2: enablesV2Api(etcdVersion, [...machines, ...settings]),
+    machines: applyAddressChanges(byName, findAddressChanges(earlier), now + 1),
     discovery,
-    known: getRegistryNames(),
+    known: { ...known, bugs: [...new Set([...known.bugs, ...bugs])] },
     locate: () => null,
     read: () => undefined,
     readBytes: () => undefined,
@@ -121,45 +165,56 @@ function createContext(
 
 interface StepEntry {
   readonly entry: unknown
-  /** Location of the entry in the parsed text. */
+  /** Location of the entry in the parsed value. */
   readonly path: DocumentPath
   readonly names: StepNames
+  readonly now: SimTime
 }
 
 /** Validates one entry as if it were the only step of a scenario. */
-function parseStepEntry(
+function resolveEntry(
   context: ResolveContext,
-  { entry, path, names }: StepEntry,
-): readonly Action[] {
+  { entry, path, names, now }: StepEntry,
+): readonly ScenarioStep[] {
   const isMapping = typeof entry === 'object' && entry !== null && !Array.isArray(entry)
-  if (isMapping && 'at' in entry) {
-    context.errors.push(createIssue('SCENARIO_TIMED_STEP', [...path, 'at'], {}, 'key'))
-  }
-  const value = { steps: [isMapping ? { ...entry, at: '0s' } : entry] }
+  const value = { steps: [isMapping ? { at: formatDuration(now), ...entry } : entry] }
   const shape = stepsSchema.safeParse(value)
   const issues = shape.success ? [] : [...convertZodIssues(value, shape.error.issues)]
-  const actions = (shape.data?.steps ?? []).flatMap((step) =>
-    resolveNamedStep({ ...context, errors: issues }, step, names),
+  const steps = (shape.data?.steps ?? []).map((step) =>
+    resolveNamedStep({ ...context, errors: issues }, step, names, now),
   )
   // Strip the synthetic prefix `steps[0]` from the paths.
   context.errors.push(
     ...issues.map((issue) => ({ ...issue, path: [...path, ...issue.path.slice(2)] })),
   )
-  return actions
+  return steps
 }
 
 function resolveNamedStep(
   context: ResolveContext,
   step: StepShape,
   names: StepNames,
-): readonly Action[] {
-  const actions = resolveStepActions(context, ['steps', 0], step, step.as ?? names.next())
+  now: SimTime,
+): ScenarioStep {
+  const path: DocumentPath = ['steps', 0]
+  const at = resolveDuration(context, [...path, 'at'], step.at)
+  if (at < now && context.errors.length === 0) {
+    const data = { at: step.at, now: formatDuration(now) }
+    context.errors.push(createIssue('SCENARIO_PAST_STEP', [...path, 'at'], data))
+  }
+  const defaultName = names.next()
+  const actions = resolveStepActions(context, path, step, step.as ?? defaultName)
   for (const { id } of actions.filter(isRequestAction)) {
     if (names.reserve(id)) continue
-    context.errors.push(createIssue('SCENARIO_DUPLICATE_RESPONSE', ['steps', 0, 'as'], { id }))
+    context.errors.push(createIssue('SCENARIO_DUPLICATE_RESPONSE', [...path, 'as'], { id }))
   }
-  validateHealTargets(context, ['steps', 0], actions, names.used)
-  validateIdVariables(context, ['steps', 0], actions, names.used)
+  validateHealTargets(context, path, actions, names.used)
+  validateIdVariables(context, path, actions, names.used)
   for (const name of collectFaultNames(actions)) names.used.add(name)
-  return resolveTrigger(context, ['steps', 0], step, actions)
+  const isChecked = step['allow-failure'] !== true && actions.some(canFail)
+  return {
+    at,
+    actions: resolveTrigger(context, path, step, actions),
+    ...(isChecked ? { check: { location: null } } : {}),
+  }
 }

@@ -473,6 +473,12 @@ export const scenarioSchema = z.strictObject({
  */
 export type ScenarioInput = z.input<typeof scenarioSchema>
 
+/**
+ * A fault, a request or another step, as under `steps` in a scenario file: `{ crash: 'leader',
+ * duration: '10s' }`. Without `at`, the step runs when it is applied.
+ */
+export type Step = Partial<z.input<typeof stepSchema>>
+
 /** A scenario that passed schema validation but has not been resolved yet. */
 export type ScenarioShape = z.output<typeof scenarioSchema>
 

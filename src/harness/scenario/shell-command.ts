@@ -3,7 +3,7 @@ import { hasV3Api } from '../../base/version.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import { shellSplit } from '../../etcd/etcdctl/shell-split.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { parseSteps } from './parse-steps.ts'
+import { parseStepsText } from './parse-steps.ts'
 import type { Scenario } from './scenario.ts'
 
 /** A shell command entered on a machine. */
@@ -22,7 +22,7 @@ export const SHELL_COMMAND_LABEL = 'command'
  * Parses an etcdctl or curl command line into actions.
  *
  * @throws {SimError} COMMAND_UNKNOWN, COMMAND_UNKNOWN_FLAG, COMMAND_WITHOUT_URL, or the codes of
- *   `parseSteps`.
+ *   `parseStepsText`.
  */
 export function parseShellCommand(
   { line, machine, id }: ShellCommand,
@@ -38,11 +38,7 @@ export function parseShellCommand(
         ? { curl: { ...parseCurlArgs(rest), from } }
         : throwUnknownCommand(args ?? [], scenario)
   const step = JSON.stringify({ ...action, as: id })
-  return parseSteps(step, scenario, {
-    file: SHELL_COMMAND_LABEL,
-    usedNames: new Set(),
-    prefix: SHELL_COMMAND_LABEL,
-  })
+  return parseStepsText(step, SHELL_COMMAND_LABEL, { scenario }).flatMap(({ actions }) => actions)
 }
 
 function throwUnknownCommand(args: readonly string[], { etcdVersion }: Scenario): never {

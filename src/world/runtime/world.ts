@@ -297,7 +297,8 @@ export class World {
     return this.enqueue(at, action, PLANNED_STEP_RANK)
   }
 
-  private validate(action: Action): void {
+  /** @throws {SimError} If the action is invalid. */
+  validate(action: Action): void {
     validateAction(this.core, this.aliases.withPlaceholders(this.core, action))
     if (action.kind === 'bug') getBug(action.name, this.extensions.bugs)
     if (action.kind !== 'trigger') return

@@ -1,17 +1,21 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
+import { parseStepsText } from '../../../src/harness/scenario/parse-steps.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { maskNameLists, parse, withLines, withStep } from './scenario-texts.ts'
 
-const SCENARIO = parse(withStep('{ at: 1s, get: { key: /a, from: m1 }, as: control-2 }'))
+const SCENARIO = parse(withStep('{ at: 1s, get: { key: /a, from: m1 }, as: step-2 }'))
 
-const read = (text: string, usedNames: readonly string[] = []) =>
-  parseSteps(text, SCENARIO, { file: 'body', usedNames: new Set(usedNames), prefix: 'control' })
+/** @param earlier Steps that were added before. */
+function read(text: string, earlier = '[]') {
+  const added = parseStepsText(earlier, 'earlier', { scenario: SCENARIO })
+  const steps = parseStepsText(text, 'body', { scenario: SCENARIO, added, now: 50_000_000 })
+  return steps.flatMap(({ actions }) => actions)
+}
 
-function formatIssues(text: string, usedNames: readonly string[] = []): string {
+function formatIssues(text: string, earlier?: string): string {
   try {
-    read(text, usedNames)
+    read(text, earlier)
     return 'no issues'
   } catch (error) {
     if (error instanceof SimError) return error.message
@@ -57,20 +61,20 @@ test('resolves steps to the same actions as a scenario file does', () => {
 
 describe('response names', () => {
   const getStep = 'get: { key: /a, from: m1 }'
-  const parseIds = (text: string, usedNames?: readonly string[]) =>
-    read(text, usedNames).map((action) => ('id' in action ? action.id : null))
+  const parseIds = (text: string, earlier?: string) =>
+    read(text, earlier).map((action) => ('id' in action ? action.id : null))
 
   test('come from `as`, or are generated without collisions', () => {
     expect(
       parseIds(`[{ ${getStep} }, { heal: true }, { ${getStep}, as: mine }, { ${getStep} }]`),
-    ).toEqual(['control-1', null, 'mine', 'control-4'])
-    expect(parseIds(getStep, ['control-1', 'control-3'])).toEqual(['control-4'])
+    ).toEqual(['step-3', null, 'mine', 'step-6'])
+    expect(parseIds(getStep, `{ ${getStep}, as: step-3 }`)).toEqual(['step-4'])
   })
 
   test('must be unique', () => {
-    const text = ['control-2', 'old', 'new', 'new'].map((name) => `- { ${getStep}, as: ${name} }`)
+    const text = ['step-2', 'old', 'new', 'new'].map((name) => `- { ${getStep}, as: ${name} }`)
 
-    expect(formatIssues(text.join('\n'), ['old'])).toMatchSnapshot()
+    expect(formatIssues(text.join('\n'), `{ ${getStep}, as: old }`)).toMatchSnapshot()
   })
 })
 
@@ -117,7 +121,7 @@ test('a fault accepts a duration and a name that heal can refer to', () => {
   }
 
   expect(read(`[${delay}, { heal: far }]`)).toEqual([fault, { kind: 'heal', id: 'far' }])
-  expect(read('heal: far', ['far'])).toEqual([{ kind: 'heal', id: 'far' }])
+  expect(read('heal: far', delay)).toEqual([{ kind: 'heal', id: 'far' }])
   expect(formatIssues('heal: far')).toContain('Unknown fault "far".')
 })
 

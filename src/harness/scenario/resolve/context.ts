@@ -1,5 +1,5 @@
-import { parseDuration, parseDurationRange } from '../../../base/text/duration.ts'
-import { days, type Micros } from '../../../base/time.ts'
+import { MAX_DURATION_US, parseDuration, parseDurationRange } from '../../../base/text/duration.ts'
+import type { Micros } from '../../../base/time.ts'
 import {
   capabilitiesOf,
   describeSubstitution,
@@ -79,9 +79,6 @@ export interface RegistryNames {
   readonly diagnoses: readonly string[]
   readonly bugs: readonly string[]
 }
-
-/** 100 years. Beyond that, timestamps in microseconds lose precision. */
-const MAX_DURATION_US = days(36_500)
 
 /** Parses a duration. Reports an error and returns 0 if it is invalid. */
 export function resolveDuration(context: ResolveContext, path: DocumentPath, text: string): Micros {

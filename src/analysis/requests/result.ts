@@ -1,0 +1,27 @@
+import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
+import { hasSucceeded, type RequestOutcome, readOutput } from './outcome.ts'
+
+/** The result of a step that sends a request, such as `put`, `get`, `curl` or `etcdctl`. */
+export interface RequestResult {
+  /** True after a 2xx status or exit code 0, and once a command such as `lock` has printed. */
+  readonly ok: boolean
+  /** The response body, or the standard output and standard error of a command. */
+  readonly output: string
+  /** The HTTP status code. Null for a command, or if there was no response. */
+  readonly status: number | null
+  /** The HTTP response headers as name-value pairs. */
+  readonly headers: Headers
+  /** The exit code of a command. Null for an HTTP request, or if the command has not exited. */
+  readonly exitCode: number | null
+  /** Why an HTTP request got no response, such as `refused`. Otherwise null. */
+  readonly failure: ConnectionFailure | null
+}
+
+/** @param outcome Null if the request has not been sent, for example because there is no leader. */
+export function toRequestResult(outcome: RequestOutcome | null): RequestResult {
+  if (outcome === null)
+    return { ok: false, output: '', status: null, headers: [], exitCode: null, failure: null }
+  const { status, headers, exitCode, failure } = outcome
+  const ok = hasSucceeded(outcome)
+  return { ok, output: readOutput(outcome), status, headers, exitCode, failure }
+}
