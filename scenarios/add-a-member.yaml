@@ -12,7 +12,7 @@ machines:
     private-ipv4: 10.10.10.4
     boot-at: 14s
     etcd:
-      args:
+      flags:
         - --name=m4
         - --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
         - --initial-cluster-state=existing

@@ -7,8 +7,8 @@ start: 2014-08-10T14:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
 steps:
-  - { at: 0s, start: { machine: m1, args: [-name=m1, -addr=10.10.10.1:4001, --bindaddr=10.10.10.1] } }
-  - { at: 2s, start: { machine: m1, args: [-name=m1, -addr=10.10.10.1:4001, -bind-addr=10.10.10.1] } }
+  - { at: 0s, start: { machine: m1, flags: [-name=m1, -addr=10.10.10.1:4001, --bindaddr=10.10.10.1] } }
+  - { at: 2s, start: { machine: m1, flags: [-name=m1, -addr=10.10.10.1:4001, -bind-addr=10.10.10.1] } }
   - { at: 4s, curl: { url: "http://10.10.10.1:4001/version", from: m1 }, as: bound }
   - { at: 4s, curl: { url: "http://127.0.0.1:4001/version", from: m1 }, as: loopback }
 expect:

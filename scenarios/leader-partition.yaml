@@ -16,17 +16,17 @@ steps:
   - { at: 35s, etcdctl: { run: get /colour, from: operator, to: m1 }, as: read }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
-  - { by: 16s, from: 15s, event: { kind: raft.appended, machine: m1 } }
-  - { by: 18s, from: 15s, on: m1, journal: stepped down to follower since quorum is not active }
-  - { by: 20s, from: 15s, event: { kind: raft.became-leader, machine: { matches: "m2|m3" } } }
+  - { by: 16s, since: 15s, event: { kind: raft.appended, machine: m1 } }
+  - { by: 18s, since: 15s, on: m1, journal: stepped down to follower since quorum is not active }
+  - { by: 20s, since: 15s, event: { kind: raft.became-leader, machine: { matches: "m2|m3" } } }
   - { at: 21s, response: blue, output: OK }
   - { at: 24s, response: red, exit-code: 1, output: { contains: request timed out } }
-  - { always: { store: { /colour: green }, on: m1 }, from: 11s, until: 25s }
+  - { always: { store: { /colour: green }, on: m1 }, since: 11s, until: 25s }
   - { never: { event: { kind: raft.truncated } }, until: 25s }
-  - { by: 34s, from: 25s, event: { kind: raft.truncated, machine: m1 } }
+  - { by: 34s, since: 25s, event: { kind: raft.truncated, machine: m1 } }
   # Pre-vote: m1 never raises its term, so its return causes no election.
-  - { never: { event: { kind: raft.became-candidate, machine: m1 } }, from: 15s }
-  - { never: { event: { kind: raft.became-leader } }, from: 20s }
+  - { never: { event: { kind: raft.became-candidate, machine: m1 } }, since: 15s }
+  - { never: { event: { kind: raft.became-leader } }, since: 20s }
   - { at: 36s, response: read, output: "/colour\nblue" }
   - { at: 36s, store: { /colour: blue }, on: m1 }
 narration:

@@ -16,17 +16,17 @@ steps:
     start:
       machine: m1
       env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+      flags: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
     start:
       machine: m2
       env: *cluster
-      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+      flags: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
     start:
       machine: m3
       env: *cluster
-      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+      flags: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 15s, etcdctl: { run: lease grant 10, from: worker, to: m2 }, as: lease }
   - { at: 15.5s, etcdctl: { run: put /job worker --lease=$lease, from: worker, to: m2 }, as: take }
   - { at: 16s, etcdctl: { run: lease keep-alive $lease, from: worker, to: m2 }, as: renew }
@@ -37,7 +37,7 @@ steps:
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 16s, response: take, exit-code: 0 }
-  - { never: { response: renew, output: { contains: keepalived } }, from: 20s }
+  - { never: { response: renew, output: { contains: keepalived } }, since: 20s }
   - { at: 33s, response: still, exit-code: 0, output: "/job\nworker\n" }
   - { never: { response: wait, output: { contains: DELETE } }, until: 35s }
   - { by: 41s, response: wait, output: "DELETE\n/job\n" }

@@ -45,10 +45,10 @@ expect:
   - { by: 34s, event: { kind: discovery.failed, machine: m3, reason: address-taken } }
   - { at: 36s, response: removal, status: 200 }
   - { at: 36s, members: [m1, m2], on: m1 }
-  - { by: 44s, from: 40s, leader: m1, followers: [m2, m3] }
+  - { by: 44s, since: 40s, leader: m1, followers: [m2, m3] }
   - { at: 44s, members: [m1, m2, m3], on: m3 }
   - { at: 44s, event: { kind: discovery.registered, machine: m3, name: c72c63ffce6680737ea2b670456aaacd } }
-  - { always: { leaders: [m1] }, from: 5s }
+  - { always: { leaders: [m1] }, since: 5s }
   - { never: { diagnosis: stale-token } }
 narration:
   - step: 1

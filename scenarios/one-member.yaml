@@ -10,7 +10,7 @@ steps:
   - at: 0s
     start:
       machine: m1
-      args: [--enable-v2=true, --initial-cluster, "default=http://10.10.10.1:2380", --listen-peer-urls, &peer "http://10.10.10.1:2380", --initial-advertise-peer-urls, *peer, --listen-client-urls, &client "http://10.10.10.1:2379", --advertise-client-urls, *client]
+      flags: [--enable-v2=true, --initial-cluster, "default=http://10.10.10.1:2380", --listen-peer-urls, &peer "http://10.10.10.1:2380", --initial-advertise-peer-urls, *peer, --listen-client-urls, &client "http://10.10.10.1:2379", --advertise-client-urls, *client]
 expect:
   - { by: 5s, leader: m1, members: [m1] }
   - { at: 10s, event: { kind: server.listening, machine: m1 } }

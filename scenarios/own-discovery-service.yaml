@@ -22,7 +22,7 @@ expect:
   - { by: 23s, leader: m1, followers: [m2, m3] }
   - { at: 24s, members: [m1, m2, m3], on: m3 }
   - { always: { event: { kind: discovery.failed }, count: 0 } }
-  - { always: { leaders: [m1] }, from: 7s }
+  - { always: { leaders: [m1] }, since: 7s }
   - { always: one-bootstrap-per-token }
 narration:
   - step: 1

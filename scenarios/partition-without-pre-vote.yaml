@@ -12,10 +12,10 @@ steps:
   - { at: 14s, etcdctl: { run: put /colour blue, to: m1, from: operator }, as: write }
   - { at: 20s, heal: true }
 expect:
-  - { always: { leaders: [m1] }, from: 9s, until: 20s }
+  - { always: { leaders: [m1] }, since: 9s, until: 20s }
   - { at: 15s, response: write, output: OK }
   - { by: 20s, event: { kind: raft.became-candidate, machine: m3, term: 6 } }
-  - { by: 23s, from: 20s, leader: none }
+  - { by: 23s, since: 20s, leader: none }
   - { never: { event: { kind: raft.became-leader, machine: m3 } } }
   - { at: 30s, leader: any, followers: [m3], store: { /colour: blue }, on: m3 }
 narration:

@@ -16,7 +16,7 @@ steps:
     start:
       machine: m4
       env: { ETCD_DISCOVERY: *token, ETCD_ENABLE_V2: "true" }
-      args: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
+      flags: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
   - { at: 13s, put: { key: /message, value: hello, from: m4 }, as: through-proxy }
   - { at: 15s, member: { add: m4, from: m1 }, as: add }
   - { at: 16s, kill: { machine: m4, signal: SIGTERM } }
@@ -28,7 +28,7 @@ steps:
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
         ETCD_INITIAL_CLUSTER_STATE: existing
         ETCD_ENABLE_V2: "true"
-      args: *m4
+      flags: *m4
   - { at: 24s, crash: m3 }
   - { at: 28s, get: { key: /message, from: m4, quorum: true }, as: as-member }
 expect:
@@ -37,7 +37,7 @@ expect:
   - { at: 16s, response: add, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.4:2380"]' } }
   - { by: 22s, members: [m1, m2, m3, m4], on: m4 }
   - { at: 23s, store: { /message: hello }, on: m4 }
-  - { never: { event: { kind: raft.applied, machine: m3 } }, from: 24s }
+  - { never: { event: { kind: raft.applied, machine: m3 } }, since: 24s }
   - { at: 30s, response: as-member, status: 200, body: { contains: hello } }
   - { at: 30s, registry: [m1, m2, m3] }
   - { never: { diagnosis: full-cluster } }

@@ -16,32 +16,32 @@ steps:
       env: &cluster
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
         ETCD_ENABLE_V2: "true"
-      args: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+      flags: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 4s
     start:
       machine: m2
       env: *cluster
-      args: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+      flags: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 8s
     start:
       machine: m3
       env: *cluster
-      args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+      flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 10s, put: { key: /colour, value: green, from: m1 }, as: before }
   - { at: 15s, crash: { machine: m1, disk: wiped } }
   - { at: 15s, crash: { machine: m2, disk: wiped } }
   - { at: 20s, get: { key: /colour, from: m3 }, as: stale }
   - { at: 20s, put: { key: /colour, value: red, from: m3, timeout: 10s }, as: refused }
   - { at: 30s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 32s, start: { machine: m3, env: *cluster, args: *m3 } }
+  - { at: 32s, start: { machine: m3, env: *cluster, flags: *m3 } }
   - { at: 42s, get: { key: /colour, from: m3 }, as: unserved }
   - { at: 50s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 52s, start: { machine: m3, env: { ETCD_ENABLE_V2: "true", ETCD_FORCE_NEW_CLUSTER: "true" }, args: *m3 } }
+  - { at: 52s, start: { machine: m3, env: { ETCD_ENABLE_V2: "true", ETCD_FORCE_NEW_CLUSTER: "true" }, flags: *m3 } }
   - { at: 55s, get: { key: /colour, from: m3 }, as: rescued }
   - { at: 55s, curl: { url: "http://10.10.10.3:2379/v2/members", from: m3 }, as: alone }
   # Restart without the flag: every start with it would remove the other members again.
   - { at: 56s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 57s, start: { machine: m3, env: *cluster, args: *m3 } }
+  - { at: 57s, start: { machine: m3, env: *cluster, flags: *m3 } }
   - { at: 65s, member: { add: m1, from: m3 }, as: add-m1 }
   - { at: 66s, put: { key: /colour, value: red, from: m3, timeout: 10s }, as: one-of-two }
   - { at: 75s, boot: m1 }
@@ -52,7 +52,7 @@ steps:
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m3=http://10.10.10.3:2380
         ETCD_INITIAL_CLUSTER_STATE: existing
         ETCD_ENABLE_V2: "true"
-      args: *m1
+      flags: *m1
   - { at: 85s, put: { key: /colour, value: blue, from: m3 }, as: two-of-two }
   - { at: 86s, member: { add: m2, from: m3 }, as: add-m2 }
   - { at: 87s, boot: m2 }
@@ -63,7 +63,7 @@ steps:
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
         ETCD_INITIAL_CLUSTER_STATE: existing
         ETCD_ENABLE_V2: "true"
-      args: *m2
+      flags: *m2
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 21s, response: stale, status: 200, body: { contains: green } }
@@ -77,7 +77,7 @@ expect:
   - { by: 54.5s, leader: m3, members: [m3] }
   - { at: 55.5s, response: rescued, status: 200, body: { contains: green } }
   - { at: 55.5s, response: alone, status: 200, body: { contains: '{"members":[{"id":"44a8986e023c60e5","name":"m3"' } }
-  - { by: 64s, from: 57s, event: { kind: server.listening, machine: m3 } }
+  - { by: 64s, since: 57s, event: { kind: server.listening, machine: m3 } }
   - { at: 64s, leader: m3, members: [m3] }
   - { at: 65.1s, response: add-m1, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.1:2380"]' } }
   - { by: 68s, on: m3, journal: stepped down to follower since quorum is not active }

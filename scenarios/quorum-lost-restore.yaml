@@ -12,7 +12,7 @@ steps:
   - at: 0s
     start:
       machine: m1
-      args: &m1 [--name=m1, --initial-advertise-peer-urls=http://10.10.10.1:2380, --advertise-client-urls=http://10.10.10.1:2379]
+      flags: &m1 [--name=m1, --initial-advertise-peer-urls=http://10.10.10.1:2380, --advertise-client-urls=http://10.10.10.1:2379]
       env: &cluster
         ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
         ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
@@ -20,12 +20,12 @@ steps:
   - at: 0s
     start:
       machine: m2
-      args: &m2 [--name=m2, --initial-advertise-peer-urls=http://10.10.10.2:2380, --advertise-client-urls=http://10.10.10.2:2379]
+      flags: &m2 [--name=m2, --initial-advertise-peer-urls=http://10.10.10.2:2380, --advertise-client-urls=http://10.10.10.2:2379]
       env: *cluster
   - at: 0s
     start:
       machine: m3
-      args: &m3 [--name=m3, --initial-advertise-peer-urls=http://10.10.10.3:2380, --advertise-client-urls=http://10.10.10.3:2379]
+      flags: &m3 [--name=m3, --initial-advertise-peer-urls=http://10.10.10.3:2380, --advertise-client-urls=http://10.10.10.3:2379]
       env: *cluster
   - { at: 5s, etcdctl: { run: put colour green, from: m3 } }
   - { at: 6s, etcdctl: { run: snapshot save backup.db, from: m3 }, as: save }
@@ -59,13 +59,13 @@ steps:
   - at: 35s
     start:
       machine: m1
-      args: *m1
+      flags: *m1
       env: &restored
         ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
         ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
         ETCD_DATA_DIR: restored
-  - { at: 35s, start: { machine: m2, args: *m2, env: *restored } }
-  - { at: 35s, start: { machine: m3, args: *m3, env: *restored } }
+  - { at: 35s, start: { machine: m2, flags: *m2, env: *restored } }
+  - { at: 35s, start: { machine: m3, flags: *m3, env: *restored } }
   - { at: 40s, etcdctl: { run: get colour --print-value-only, from: m1 }, as: read }
   - { at: 41s, etcdctl: { run: get colour --rev=3, from: m1 }, as: old-revision }
 expect:

@@ -25,7 +25,7 @@ expect:
   - { at: 26s, response: overdue, output: "/job\nmine" }
   - { at: 26s, store: { /colour: null }, on: m1 }
   - { at: 33s, response: committed, output: "/colour\nred" }
-  - { always: { store: { /job: mine }, on: m1 }, from: 11s, until: 37s }
+  - { always: { store: { /job: mine }, on: m1 }, since: 11s, until: 37s }
   - { by: 42s, response: watch, output: { contains: DELETE } }
 narration:
   - step: 1

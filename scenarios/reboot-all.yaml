@@ -27,7 +27,7 @@ expect:
   - { at: 32s, members: [m1, m2, m3], store: { /kept: "1" }, on: m3 }
   - { at: 34s, response: after, status: 200, body: { contains: '"value":"1"' } }
   - { always: { event: { kind: process.exited, program: etcd, code: 1 }, count: 0 } }
-  - { always: { event: { kind: cluster.created }, count: 0 }, from: 20s }
+  - { always: { event: { kind: cluster.created }, count: 0 }, since: 20s }
   - { always: { event: { kind: discovery.failed }, count: 0 } }
   - { never: { diagnosis: stale-token } }
 narration:

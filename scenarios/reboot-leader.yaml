@@ -13,12 +13,12 @@ steps:
   - { at: 16s, boot: m1 }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
-  - { never: { event: { kind: raft.became-candidate } }, from: 5s, until: 10.8s }
-  - { by: 12.1s, from: 10s, event: { kind: raft.became-leader, term: 3 } }
+  - { never: { event: { kind: raft.became-candidate } }, since: 5s, until: 10.8s }
+  - { by: 12.1s, since: 10s, event: { kind: raft.became-leader, term: 3 } }
   - { at: 15s, response: meanwhile, output: OK }
-  - { by: 20s, from: 16s, event: { kind: raft.became-follower, machine: m1, term: 3 } }
+  - { by: 20s, since: 16s, event: { kind: raft.became-follower, machine: m1, term: 3 } }
   - { at: 20s, followers: [m1], store: { /colour: blue }, on: m1 }
-  - { never: { event: { kind: raft.became-leader } }, from: 13s }
+  - { never: { event: { kind: raft.became-leader } }, since: 13s }
 narration:
   - step: 1
     text: m1 is the leader for term 2. Terms number the elections. Ten times a second, it sends its followers a heartbeat.

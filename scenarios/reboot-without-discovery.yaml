@@ -19,8 +19,8 @@ steps:
 expect:
   - { at: 11s, response: before, status: 201 }
   - { at: 31s, journal: "discovery token is ignored since cluster already initialized", on: m1 }
-  - { by: 31s, from: 25s, members: [m1, m2, m3], on: m1 }
-  - { always: { event: { kind: http.requested, to: discovery }, count: 0 }, from: 16s }
+  - { by: 31s, since: 25s, members: [m1, m2, m3], on: m1 }
+  - { always: { event: { kind: http.requested, to: discovery }, count: 0 }, since: 16s }
   - { at: 41s, journal: '"reason":"cluster status check","backoff":"4s"', on: m4 }
   - { at: 35s, response: after, status: 200, body: { contains: hello } }
 narration:

@@ -17,17 +17,17 @@ steps:
       env: &cluster
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
         ETCD_ENABLE_V2: "true"
-      args: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+      flags: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
     start:
       machine: m2
       env: *cluster
-      args: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+      flags: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
     start:
       machine: m3
       env: *cluster
-      args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+      flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   # Too early: a member must have been connected to all its peers for five seconds.
   - { at: 9s, member: { add: m4, from: m1 }, as: too-early }
   - { at: 10s, put: { key: /colour, value: green, from: m1 }, as: before }
@@ -43,7 +43,7 @@ steps:
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m4=http://10.10.10.4:2380
         ETCD_INITIAL_CLUSTER_STATE: existing
         ETCD_ENABLE_V2: "true"
-      args: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
+      flags: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
   - { at: 30s, member: { add: m4, from: m1 }, as: add }
   - { at: 31s, member: { add: m3, from: m1 }, as: add-another }
   - { at: 32s, start: *start-m4 }
@@ -71,7 +71,7 @@ expect:
   - { at: 43s, response: list, status: 200, body: { contains: '"name":"m4"' } }
   - { at: 49s, members: [m1, m2, m4], on: m4 }
   - { at: 49s, store: { /colour: blue }, on: m1 }
-  - { always: { leaders: [m1] }, from: 8s }
+  - { always: { leaders: [m1] }, since: 8s }
   - { always: membership-agrees }
 narration:
   - step: 1

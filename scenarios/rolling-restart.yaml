@@ -20,11 +20,11 @@ steps:
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { at: 11s, response: first, output: OK }
-  - { by: 14s, from: 10s, event: { kind: server.listening, machine: m3 } }
+  - { by: 14s, since: 10s, event: { kind: server.listening, machine: m3 } }
   - { at: 14s, followers: [m3], store: { /step: "1" }, on: m3 }
   - { at: 16s, response: second, output: OK }
-  - { by: 19s, from: 15s, event: { kind: server.listening, machine: m2 } }
-  - { by: 20.1s, from: 19s, event: { kind: raft.became-leader } }
+  - { by: 19s, since: 15s, event: { kind: server.listening, machine: m2 } }
+  - { by: 20.1s, since: 19s, event: { kind: raft.became-leader } }
   - { at: 21s, response: third, output: OK }
   - { at: 24s, followers: [m1] }
   - { at: 34s, response: hasty, exit-code: 1 }

@@ -22,7 +22,7 @@ expect:
   - { at: 29s, followers: [m2, m3] }
   - { at: 29s, members: [m1, m2, m3], on: m3 }
   - { at: 31s, response: after, status: 200, body: { contains: '"value":"1"' } }
-  - { always: { leaders: [m1] }, from: 5s }
+  - { always: { leaders: [m1] }, since: 5s }
   - { always: { event: { kind: process.exited, machine: m3, code: 1 }, count: 0 } }
   - { by: 38s, exit-code: 1, on: m4 }
   - { at: 39s, diagnosis: service-unreachable, on: m4 }

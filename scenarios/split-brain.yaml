@@ -25,7 +25,7 @@ expect:
   - { at: 29s, leader: m1, followers: [m2, m3] }
   - { by: 59s, exit-code: 1, on: m4 }
   - { by: 59s, exit-code: 1, on: m5 }
-  - { always: { leaders: [m1] }, from: 10s, until: 60s }
+  - { always: { leaders: [m1] }, since: 10s, until: 60s }
   - { at: 60s, holds: one-cluster-per-token }
   - { by: 110s, leaders: [m1, m4] }
   - { by: 118s, members: [m4, m5], on: m5 }

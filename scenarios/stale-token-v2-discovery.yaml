@@ -27,7 +27,7 @@ expect:
   - { at: 186s, response: through-proxy, status: 503 }
   - { at: 189s, response: listing, status: 200, body: { contains: "http://10.10.10.3:2380" } }
   - { never: { response: listing, body: { contains: ttl } } }
-  - { never: { event: { kind: cluster.bootstrapped } }, from: 20s }
+  - { never: { event: { kind: cluster.bootstrapped } }, since: 20s }
   - { always: one-cluster-per-token }
   - { at: 170s, diagnosis: stale-token, on: m4 }
 narration:

@@ -57,7 +57,7 @@ expect:
   - { at: 79s, diagnosis: full-cluster, on: m10 }
   - { at: 79s, diagnosis: full-cluster, on: m30 }
   - { never: { diagnosis: full-cluster, on: m9 } }
-  - { always: { leaders: [m1] }, from: 5s }
+  - { always: { leaders: [m1] }, since: 5s }
   - { always: { event: { kind: process.exited, program: etcd, code: 1 }, count: 0 } }
   - { always: { event: { kind: member.removed, machine: m1 }, count: 0 }, until: 69s }
   - { always: one-cluster-per-token }

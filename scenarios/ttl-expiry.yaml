@@ -17,7 +17,7 @@ expect:
   - { by: 64s, exit-code: 1, on: m2 }
   - { at: 1m30s, registry: [m1, m2], discovery-state: started }
   - { at: 7d1m4s, registry: [m1, m2] }
-  - { by: 7d1m5s, from: 1m5s, registry: [m1], discovery-state: started }
+  - { by: 7d1m5s, since: 1m5s, registry: [m1], discovery-state: started }
   - { at: 7d1m30s, registry: [m1], discovery-state: started }
   - { at: 7d1m30s, leader: m1, members: [m1] }
   - { always: { event: { kind: cluster.join-accepted }, count: 0 } }

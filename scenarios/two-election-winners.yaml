@@ -18,17 +18,17 @@ steps:
     start:
       machine: m1
       env: &cluster { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380" }
-      args: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+      flags: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
     start:
       machine: m2
       env: *cluster
-      args: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+      flags: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
     start:
       machine: m3
       env: *cluster
-      args: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+      flags: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 15.2s, etcdctl: { run: lock boss --ttl=5, from: A, to: m2 }, as: a-leads }
   - { at: 16s, etcdctl: { run: lock boss --ttl=5, from: B, to: m1 }, as: b-leads }
   - { at: 20s, partition: [[m2], [m1, m3]] }
@@ -40,7 +40,7 @@ expect:
   - { never: { response: b-leads, output: { contains: boss/ } }, until: 20s }
   - { by: 26s, response: b-leads, output: { contains: boss/ } }
   - { by: 27s, response: a-leads, exit-code: 1 }
-  - { by: 35s, from: 30s, followers: [m2] }
+  - { by: 35s, since: 30s, followers: [m2] }
   - { never: { response: a-waits, output: { contains: boss/ } } }
 narration:
   - step: 1

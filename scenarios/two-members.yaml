@@ -14,7 +14,7 @@ steps:
   - { at: 36s, etcdctl: { run: put /colour red, to: m1, from: operator }, as: after }
 expect:
   - { at: 11s, response: both, output: OK }
-  - { always: { leader: none }, from: 15s, until: 28s }
+  - { always: { leader: none }, since: 15s, until: 28s }
   - { at: 22s, response: stuck, exit-code: 1, output: { contains: deadline exceeded } }
   - { at: 28s, response: read, exit-code: 1, output: { contains: deadline exceeded } }
   - { at: 37s, response: after, output: OK }

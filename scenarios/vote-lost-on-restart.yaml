@@ -13,15 +13,15 @@ steps:
   - at: 0s
     start:
       machine: m1
-      args: &m1 [-name, m1, -addr, "10.10.10.1:4001", -peer-addr, "10.10.10.1:7001", -max-retry-attempts, "1"]
+      flags: &m1 [-name, m1, -addr, "10.10.10.1:4001", -peer-addr, "10.10.10.1:7001", -max-retry-attempts, "1"]
   - at: 2s
     start:
       machine: m2
-      args: [-name, m2, -addr, "10.10.10.2:4001", -peer-addr, "10.10.10.2:7001", -peers, "10.10.10.1:7001"]
+      flags: [-name, m2, -addr, "10.10.10.2:4001", -peer-addr, "10.10.10.2:7001", -peers, "10.10.10.1:7001"]
   - at: 4s
     start:
       machine: m3
-      args: &m3 [-name, m3, -addr, "10.10.10.3:4001", -peer-addr, "10.10.10.3:7001", -peers, "10.10.10.1:7001", -max-retry-attempts, "1"]
+      flags: &m3 [-name, m3, -addr, "10.10.10.3:4001", -peer-addr, "10.10.10.3:7001", -peers, "10.10.10.1:7001", -max-retry-attempts, "1"]
   # m2's clock runs fast and m1's last heartbeat reaches m3 late, so m2's election timeout elapses first.
   - { at: 19s, clock-skew: { machine: m2, drift: 100000 } }
   - { at: 19s, clock-skew: { machine: m3, drift: -100000 } }
@@ -33,8 +33,8 @@ steps:
   - { at: 21s, partition: [[m2], [m1, m3, discovery]] }
   - { at: 21s, clock-skew: { machine: m2 } }
   - { at: 21s, clock-skew: { machine: m3 } }
-  - { at: 22s, start: { machine: m1, args: *m1 } }
-  - { at: 22s, start: { machine: m3, args: *m3 } }
+  - { at: 22s, start: { machine: m1, flags: *m1 } }
+  - { at: 22s, start: { machine: m3, flags: *m3 } }
   - { at: 40s, heal: true }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }

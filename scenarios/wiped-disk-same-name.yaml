@@ -17,11 +17,11 @@ steps:
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 24s, members: [m1, m2, m3], on: m1 }
-  - { by: 28s, from: 20s, journal: joined the cluster via peer, on: m3, source: etcd }
+  - { by: 28s, since: 20s, journal: joined the cluster via peer, on: m3, source: etcd }
   - { at: 29s, members: [m1, m2, m3], store: { /kept: "1" }, on: m3 }
   - { at: 31s, response: after, status: 200, body: { contains: '"value":"1"' } }
-  - { always: { leaders: [m1] }, from: 5s }
-  - { always: { event: { kind: member.added, machine: m1 }, count: 0 }, from: 20s }
+  - { always: { leaders: [m1] }, since: 5s }
+  - { always: { event: { kind: member.added, machine: m1 }, count: 0 }, since: 20s }
   - { always: { event: { kind: discovery.failed }, count: 0 } }
 narration:
   - step: 1

@@ -17,17 +17,17 @@ steps:
       env: &cluster
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
         ETCD_ENABLE_V2: "true"
-      args: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+      flags: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 3.5s
     start:
       machine: m2
       env: *cluster
-      args: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+      flags: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 6s
     start:
       machine: m3
       env: *cluster
-      args: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
+      flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 10s, put: { key: /colour, value: green, from: m1 }, as: before }
   - { at: 12s, member: { add: m4, from: m1 }, as: add }
   - at: 14s
@@ -37,16 +37,16 @@ steps:
         ETCD_INITIAL_CLUSTER: &four m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
         ETCD_INITIAL_CLUSTER_STATE: new
         ETCD_ENABLE_V2: "true"
-      args: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
+      flags: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
   - { at: 20s, get: { key: /colour, from: m4 }, as: unserved }
   - { at: 20s, put: { key: /colour, value: blue, from: m2 }, as: others }
   - { at: 28s, curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 }, as: list }
   - { at: 30s, kill: m4 }
-  - { at: 31s, start: { machine: m4, env: &existing { ETCD_INITIAL_CLUSTER: *four, ETCD_INITIAL_CLUSTER_STATE: existing, ETCD_ENABLE_V2: "true" }, args: *m4 } }
+  - { at: 31s, start: { machine: m4, env: &existing { ETCD_INITIAL_CLUSTER: *four, ETCD_INITIAL_CLUSTER_STATE: existing, ETCD_ENABLE_V2: "true" }, flags: *m4 } }
   - { at: 36s, get: { key: /colour, from: m4 }, as: still-unserved }
   - { at: 42s, crash: { machine: m4, disk: wiped } }
   - { at: 43s, boot: m4 }
-  - { at: 44s, start: { machine: m4, env: *existing, args: *m4 } }
+  - { at: 44s, start: { machine: m4, env: *existing, flags: *m4 } }
   - { at: 50s, get: { key: /colour, from: m4 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
@@ -62,7 +62,7 @@ expect:
   - { by: 32s, on: m4, journal: "restarting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
   - { at: 42s, response: still-unserved, failure: total-timeout }
   - { always: { event: { kind: server.listening, machine: m4 }, count: 0 }, until: 44s }
-  - { always: { leaders: [m1] }, from: 8s }
+  - { always: { leaders: [m1] }, since: 8s }
   - { by: 45s, on: m4, journal: "starting member 278a0e1b1776ea8d in cluster d723b1469a0b120" }
   - { by: 46s, followers: [m2, m3, m4] }
   - { at: 51s, response: served, status: 200, body: { contains: blue } }

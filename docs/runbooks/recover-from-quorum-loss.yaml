@@ -8,7 +8,7 @@ steps:
   - at: 0s
     start:
       machine: m1
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m1
         ETCD_NAME: m1
         ETCD_DATA_DIR: /var/lib/etcd
@@ -19,7 +19,7 @@ steps:
   - at: 0s
     start:
       machine: m2
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m2
         ETCD_NAME: m2
         ETCD_DATA_DIR: /var/lib/etcd
@@ -30,7 +30,7 @@ steps:
   - at: 0s
     start:
       machine: m3
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m3
         ETCD_NAME: m3
         ETCD_DATA_DIR: /var/lib/etcd
@@ -46,17 +46,17 @@ steps:
   - { at: 14.06s, crash: { machine: m3, disk: wiped } }
   - { at: 15s, boot: [m2, m3] }
   # The steps from 20s on are the commands of recover-from-quorum-loss.md.
-  - { at: 20s, copy-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.copy } }
+  - { at: 20s, copy-dir: { machine: m1, path: /var/lib/etcd, new-path: /var/lib/etcd.copy } }
   - { at: 21s, start: { machine: m1, env: *m1 } }
   - { at: 31s, kill: { machine: m1, signal: SIGTERM } }
-  - { at: 33s, move-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 33s, move-dir: { machine: m1, path: /var/lib/etcd, new-path: /var/lib/etcd.old } }
   - { at: 34s, etcdutl: { run: "snapshot restore /var/lib/etcd.old/member/snap/db --skip-hash-check --data-dir=/var/lib/etcd --name=m1 --initial-advertise-peer-urls=http://10.0.0.1:2380 --initial-cluster=m1=http://10.0.0.1:2380 --initial-cluster-token=restored", from: m1 } }
   - { at: 35s, start: { machine: m1, env: *m1 } }
   - { at: 40s, etcdctl: { run: "member add m2 --learner --peer-urls=http://10.0.0.2:2380", from: m1 } }
-  - { at: 41s, start: { machine: m2, env: *m2, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", "--initial-cluster-state=existing"] } }
+  - { at: 41s, start: { machine: m2, env: *m2, flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", "--initial-cluster-state=existing"] } }
   - { at: 46s, etcdctl: { run: "member promote $m2", from: m1 } }
   - { at: 52s, etcdctl: { run: "member add m3 --learner --peer-urls=http://10.0.0.3:2380", from: m1 } }
-  - { at: 53s, start: { machine: m3, env: *m3, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } }
+  - { at: 53s, start: { machine: m3, env: *m3, flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } }
   - { at: 58s, etcdctl: { run: "member promote $m3", from: m1 } }
   - { at: 64s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:

@@ -8,7 +8,7 @@ steps:
   - at: 0s
     start:
       machine: m1
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380"]
       env: &m1
         ETCD_NAME: m1
         ETCD_DATA_DIR: /var/lib/etcd
@@ -19,7 +19,7 @@ steps:
   - at: 0s
     start:
       machine: m2
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380"]
       env: &m2
         ETCD_NAME: m2
         ETCD_DATA_DIR: /var/lib/etcd
@@ -30,7 +30,7 @@ steps:
   - at: 0s
     start:
       machine: m3
-      args: ["--initial-cluster=m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m3=http://10.0.0.3:2380"]
       env: &m3
         ETCD_NAME: m3
         ETCD_DATA_DIR: /var/lib/etcd
@@ -45,10 +45,10 @@ steps:
   - { at: 21s, etcdctl: { run: "snapshot save given-up.db", from: m3 } }
   - { at: 22s, etcdctl: { run: "get --prefix ''", from: m3 } }
   - { at: 23s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 25s, move-dir: { machine: m3, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 25s, move-dir: { machine: m3, path: /var/lib/etcd, new-path: /var/lib/etcd.old } }
   - { at: 26s, etcdctl: { run: "member list", from: m1 } }
   - { at: 27s, etcdctl: { run: "member add m3 --learner --peer-urls=http://10.0.0.3:2380", from: m1 } }
-  - { at: 28s, start: { machine: m3, env: *m3, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } }
+  - { at: 28s, start: { machine: m3, env: *m3, flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } }
   - { at: 33s, etcdctl: { run: "member promote $m3", from: m1 } }
   - { at: 39s, etcdctl: { run: "put invoices 7", from: m1 } }
   - { at: 40s, etcdctl: { run: "endpoint health --cluster", from: m1 } }

@@ -8,7 +8,7 @@ steps:
   - at: 0s
     start:
       machine: m1
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m1
         ETCD_NAME: m1
         ETCD_DATA_DIR: /var/lib/etcd
@@ -19,7 +19,7 @@ steps:
   - at: 0s
     start:
       machine: m2
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m2
         ETCD_NAME: m2
         ETCD_DATA_DIR: /var/lib/etcd
@@ -30,7 +30,7 @@ steps:
   - at: 0s
     start:
       machine: m3
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m3
         ETCD_NAME: m3
         ETCD_DATA_DIR: /var/lib/etcd
@@ -42,11 +42,11 @@ steps:
   # The steps from 20s on are the commands of replace-member.md.
   - { at: 20s, etcdctl: { run: "snapshot save backup.db", from: m1 } }
   - { at: 21s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 23s, move-dir: { machine: m3, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 23s, move-dir: { machine: m3, path: /var/lib/etcd, new-path: /var/lib/etcd.old } }
   - { at: 24s, etcdctl: { run: "member list", from: m1 } }
   - { at: 25s, etcdctl: { run: "member remove $m3", from: m1 } }
   - { at: 31s, etcdctl: { run: "member add m3 --learner --peer-urls=http://10.0.0.3:2380", from: m1 } }
-  - { at: 32s, start: { machine: m3, env: *m3, args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } }
+  - { at: 32s, start: { machine: m3, env: *m3, flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380", "--initial-cluster-state=existing"] } }
   - { at: 37s, etcdctl: { run: "member promote $m3", from: m1 } }
   - { at: 43s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:

@@ -8,7 +8,7 @@ steps:
   - at: 0s
     start:
       machine: m1
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m1
         ETCD_NAME: m1
         ETCD_DATA_DIR: /var/lib/etcd
@@ -19,7 +19,7 @@ steps:
   - at: 0s
     start:
       machine: m2
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m2
         ETCD_NAME: m2
         ETCD_DATA_DIR: /var/lib/etcd
@@ -30,7 +30,7 @@ steps:
   - at: 0s
     start:
       machine: m3
-      args: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
+      flags: ["--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"]
       env: &m3
         ETCD_NAME: m3
         ETCD_DATA_DIR: /var/lib/etcd
@@ -43,11 +43,11 @@ steps:
   - { at: 10s, etcdctl: { run: put orders 0, from: m1 } }
   # The steps from 20s on are the commands of restore-snapshot.md.
   - { at: 20s, kill: { machine: m1, signal: SIGTERM } }
-  - { at: 22s, move-dir: { machine: m1, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 22s, move-dir: { machine: m1, path: /var/lib/etcd, new-path: /var/lib/etcd.old } }
   - { at: 23s, kill: { machine: m2, signal: SIGTERM } }
-  - { at: 25s, move-dir: { machine: m2, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 25s, move-dir: { machine: m2, path: /var/lib/etcd, new-path: /var/lib/etcd.old } }
   - { at: 26s, kill: { machine: m3, signal: SIGTERM } }
-  - { at: 28s, move-dir: { machine: m3, from: /var/lib/etcd, to: /var/lib/etcd.old } }
+  - { at: 28s, move-dir: { machine: m3, path: /var/lib/etcd, new-path: /var/lib/etcd.old } }
   - { at: 29s, etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m1 --initial-advertise-peer-urls=http://10.0.0.1:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m1 } }
   - { at: 30s, etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m2 --initial-advertise-peer-urls=http://10.0.0.2:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m2 } }
   - { at: 31s, etcdutl: { run: "snapshot restore backup.db --data-dir=/var/lib/etcd --name=m3 --initial-advertise-peer-urls=http://10.0.0.3:2380 --initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380 --initial-cluster-token=restored", from: m3 } }

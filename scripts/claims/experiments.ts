@@ -113,7 +113,7 @@ const bindExperiment = (
         {
           name: 'm1',
           'private-ipv4': '10.10.10.1',
-          etcd: { args: ['--name=m1', advertised, flag(clientPort)] },
+          etcd: { flags: ['--name=m1', advertised, flag(clientPort)] },
         },
       ],
       steps: [
@@ -295,7 +295,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
         ...rest,
         machines: [
           ...machines,
-          { name: 'm4', 'private-ipv4': '10.10.10.4', 'boot-at': '19s', etcd: { args } },
+          { name: 'm4', 'private-ipv4': '10.10.10.4', 'boot-at': '19s', etcd: { flags: args } },
         ],
         steps: [
           {

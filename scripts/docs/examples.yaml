@@ -15,7 +15,7 @@ steps:
     steps:
       - { at: 10s, stop: leader, as: old }
     expect:
-      - { by: 11s, from: old, event: { kind: raft.became-leader } }
+      - { by: 11s, since: old, event: { kind: raft.became-leader } }
     duration: 15s
   reboot: |
     cluster: 1
@@ -23,7 +23,7 @@ steps:
       - { at: 10s, etcdctl: put /a 1 }
       - { at: 15s, reboot: m1 }
     expect:
-      - { by: 30s, from: 15s, event: { kind: machine.powered-on } }
+      - { by: 30s, since: 15s, event: { kind: machine.powered-on } }
       - { at: 30s, store: { /a: "1" }, on: m1 }
     duration: 30s
   wipe: |
@@ -40,7 +40,7 @@ steps:
     steps:
       - { at: 10s, pause: leader, as: old, duration: 5s }
     expect:
-      - { by: 15s, from: old, event: { kind: raft.became-leader } }
+      - { by: 15s, since: old, event: { kind: raft.became-leader } }
     duration: 20s
   resume: |
     cluster: 1
@@ -55,20 +55,21 @@ steps:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 1s, start: { machine: m1, args: [--name=m1] } }
+      - { at: 1s, start: { machine: m1, flags: [--name=m1] } }
       - { at: 5s, kill: m1 }
       - { at: 6s, respawn: m1 }
     expect:
       - { at: 10s, leader: m1 }
     duration: 10s
   upgrade: |
-    cluster: { size: 3, version: "3.5" }
+    etcd-version: "3.5"
+    cluster: 3
     steps:
       - { at: 10s, upgrade: { machine: m1, to: "3.6" } }
       - { at: 20s, upgrade: { machine: m2, to: "3.6" } }
       - { at: 30s, upgrade: { machine: m3, to: "3.6" } }
     expect:
-      - { by: 45s, from: 30s, event: { kind: cluster.version-changed, to: { contains: "3.6" } } }
+      - { by: 45s, since: 30s, event: { kind: cluster.version-changed, to: { contains: "3.6" } } }
     duration: 45s
   crash: |
     cluster: 1
@@ -92,7 +93,7 @@ steps:
     steps:
       - { at: 0s, full-disk: m1 }
     expect:
-      - { by: 10s, from: 0s, journal: no space left on device }
+      - { by: 10s, since: 0s, journal: no space left on device }
     duration: 10s
   corrupt-disk: |
     cluster: 3
@@ -115,17 +116,18 @@ steps:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 1s, start: { machine: m1, args: [--name=m1] } }
+      - { at: 1s, start: { machine: m1, flags: [--name=m1] } }
     expect:
       - { at: 5s, leader: m1 }
     duration: 5s
   clock-skew: |
-    cluster: { size: 1, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 1, flags: [--enable-v2] }
     steps:
       - { at: 10s, put: { key: /a, value: "1", ttl: 60, to: m1 } }
       - { at: 11s, clock-skew: { machine: m1, by: 2m } }
     expect:
-      - { by: 15s, from: 11s, event: { kind: store.expired, key: /a } }
+      - { by: 15s, since: 11s, event: { kind: store.expired, key: /a } }
     duration: 15s
   select: |
     cluster: 3
@@ -162,7 +164,7 @@ steps:
     steps:
       - { at: 10s, isolate: leader, as: old, duration: 5s }
     expect:
-      - { by: 15s, from: old, event: { kind: raft.became-leader } }
+      - { by: 15s, since: old, event: { kind: raft.became-leader } }
       - { at: 25s, followers: [old] }
     duration: 25s
   partition-oneway: |
@@ -170,7 +172,7 @@ steps:
     steps:
       - { at: 10s, partition-oneway: { from: leader, to: "*" } }
     expect:
-      - { by: 15s, from: 10s, event: { kind: raft.became-leader } }
+      - { by: 15s, since: 10s, event: { kind: raft.became-leader } }
     duration: 15s
   block: |
     cluster: 1
@@ -211,7 +213,7 @@ steps:
       - { at: 10s, packet-loss: { from: "*", to: "*", rate: 5% } }
       - { at: 12s, etcdctl: { run: put /a 1, to: m1 }, as: r }
     expect:
-      - { by: 20s, from: 10s, event: { kind: link.dropping } }
+      - { by: 20s, since: 10s, event: { kind: link.dropping } }
       - { at: 20s, response: r, output: OK }
     duration: 20s
   duplicate: |
@@ -290,9 +292,9 @@ steps:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
       - { at: 1s, discovery: refusing }
-      - { at: 5s, start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
+      - { at: 5s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
     expect:
-      - { by: 30s, from: 5s, exit-code: 1, on: m1 }
+      - { by: 30s, since: 5s, exit-code: 1, on: m1 }
     duration: 30s
   create-token: |
     discovery: { token: first }
@@ -301,7 +303,7 @@ steps:
         private-ipv4: 10.10.10.1
         boot-at: 5s
         etcd:
-          args:
+          flags:
             - --discovery-token=second
             - --discovery-endpoints=http://10.10.10.200:2379
             - --listen-peer-urls=http://10.10.10.1:2380
@@ -312,7 +314,8 @@ steps:
       - { at: 20s, leader: m1 }
     duration: 20s
   drop-response: |
-    cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 10s, drop-response: { from: operator, method: PUT, path: /v2/keys/a } }
       - { at: 11s, put: { key: /a, value: "1", from: operator, to: m1 }, as: w }
@@ -330,7 +333,8 @@ steps:
       - { at: 14s, response: r, status: 200 }
     duration: 14s
   put: |
-    cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 10s, put: { key: /a, value: "1", to: m1 }, as: first }
       - { at: 11s, put: { key: /a, value: "2", prev-exist: false, to: m2 }, as: second }
@@ -339,7 +343,8 @@ steps:
       - { at: 12s, response: second, status: 412 }
     duration: 12s
   get: |
-    cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 10s, put: { key: /a, value: blue, to: m1 } }
       - { at: 11s, get: { key: /a, quorum: true, to: m2 }, as: r }
@@ -347,7 +352,8 @@ steps:
       - { at: 12s, response: r, body: { contains: blue } }
     duration: 12s
   delete: |
-    cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 10s, put: { key: /a, value: blue, to: m1 } }
       - { at: 11s, delete: { key: /a, to: m2 } }
@@ -355,7 +361,8 @@ steps:
       - { at: 12s, store: { /a: null }, on: m3 }
     duration: 12s
   watch: |
-    cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 10s, watch: { key: /a, to: m2 }, as: w }
       - { at: 11s, put: { key: /a, value: blue, to: m1 } }
@@ -400,10 +407,11 @@ steps:
       - { at: 10s, raw-request: { to: "10.10.10.1:2379", method: POST, path: /etcdserverpb.Watch/Watch, headers: [[":scheme", http]], grpc: true, body: "[]", open: true }, as: w, allow-failure: true }
       - { at: 11s, send: { to: w, grpc: true, body: '[{"createRequest": {"key": "/a"}}]' } }
     expect:
-      - { by: 12s, from: 11s, event: { kind: client.chunk, id: w } }
+      - { by: 12s, since: 11s, event: { kind: client.chunk, id: w } }
     duration: 12s
   disconnect: |
-    cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 10s, raw-request: { to: "10.10.10.1:2379", path: "/v2/keys/a?wait=true" }, as: w, allow-failure: true }
       - { at: 11s, disconnect: w }
@@ -412,7 +420,8 @@ steps:
       - { never: { event: { kind: client.responded, id: w } } }
     duration: 13s
   member: |
-    cluster: { size: 3, version: "3.5", flags: [--enable-v2] }
+    etcd-version: "3.5"
+    cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 15s, member: { remove: m3, to: m1 } }
     expect:
@@ -424,7 +433,7 @@ steps:
       - { at: 10s, workload: { for: 1s, mix: { kv: 4, txn: 2, watch: 1 } } }
       - { at: 10.5s, crash: leader, duration: 2s }
     expect:
-      - { by: 30s, from: 10s, event: { kind: workload.finished } }
+      - { by: 30s, since: 10s, event: { kind: workload.finished } }
       - { at: 30s, linearizable: true }
     duration: 30s
   backup-disk: &backup |
@@ -444,7 +453,7 @@ steps:
     steps:
       - { at: 10s, etcdctl: put /a 1 }
       - { at: 11s, kill: m1 }
-      - { at: 12s, move-dir: { machine: m1, from: m1.etcd, to: m1.old } }
+      - { at: 12s, move-dir: { machine: m1, path: m1.etcd, new-path: m1.old } }
     expect:
       - { at: 30s, store: { /a: null }, on: m1 }
     duration: 30s
@@ -453,9 +462,9 @@ steps:
     steps:
       - { at: 10s, etcdctl: put /a 1 }
       - { at: 11s, kill: m1 }
-      - { at: 12s, copy-dir: { machine: m1, from: m1.etcd, to: m1.copy } }
-      - { at: 13s, move-dir: { machine: m1, from: m1.etcd, to: m1.old } }
-      - { at: 14s, move-dir: { machine: m1, from: m1.copy, to: m1.etcd } }
+      - { at: 12s, copy-dir: { machine: m1, path: m1.etcd, new-path: m1.copy } }
+      - { at: 13s, move-dir: { machine: m1, path: m1.etcd, new-path: m1.old } }
+      - { at: 14s, move-dir: { machine: m1, path: m1.copy, new-path: m1.etcd } }
     expect:
       - { at: 30s, store: { /a: "1" }, on: m1 }
     duration: 30s
@@ -504,7 +513,7 @@ assertions:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 5s, start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
+      - { at: 5s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
     expect:
       - { at: 10s, registry: [m1] }
     duration: 10s
@@ -514,7 +523,7 @@ assertions:
     machines:
       - { name: m1, private-ipv4: 10.10.10.1, bare: true }
     steps:
-      - { at: 5s, start: { machine: m1, args: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
+      - { at: 5s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
     expect:
       - { at: 4s, discovery-state: none }
       - { at: 10s, discovery-state: started }
@@ -582,7 +591,7 @@ assertions:
     steps:
       - { at: 10s, crash: leader }
     expect:
-      - { by: 15s, from: 10s, event: { kind: raft.became-leader }, count: 1 }
+      - { by: 15s, since: 10s, event: { kind: raft.became-leader }, count: 1 }
     duration: 15s
 
 operators:
@@ -598,19 +607,19 @@ operators:
     steps:
       - { at: 10s, crash: leader, as: fault }
     expect:
-      - { by: 15s, from: fault, leader: any }
+      - { by: 15s, since: fault, leader: any }
     duration: 15s
   always: |
     cluster: 3
     steps:
       - { at: 10s, crash: follower, as: fault, duration: 5s }
     expect:
-      - { always: { leader: any }, from: fault }
+      - { always: { leader: any }, since: fault }
     duration: 25s
   never: |
     cluster: 3
     steps:
       - { at: 10s, isolate: follower, as: fault, duration: 10s }
     expect:
-      - { never: { event: { kind: raft.became-leader } }, from: fault }
+      - { never: { event: { kind: raft.became-leader } }, since: fault }
     duration: 30s

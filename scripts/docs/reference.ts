@@ -138,7 +138,7 @@ function assertionsPage(): string {
     'Assertions and time operators',
     'Each item of `expect` has one time operator and one or more assertions. The [guide](../guide/assertions.md) explains which combinations are allowed, and how text is matched. Every example on this page is a complete scenario that passes.',
     '## Time operators',
-    fieldTable(fieldsNamed(['from', 'until'])),
+    fieldTable(fieldsNamed(['since', 'until'])),
     ...fieldsNamed(TIMING_KEYS).flatMap((field) => [
       `### ${code(field.name)}`,
       describeField(field),

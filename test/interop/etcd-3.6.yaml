@@ -1,3 +1,4 @@
 title: A three-member etcd 3.6 cluster
-cluster: { size: 3, version: "3.6" }
+etcd-version: "3.6"
+cluster: 3
 duration: 10s

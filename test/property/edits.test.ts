@@ -159,7 +159,7 @@ ${indent(
       const args = asFlags(spoil(onHost(number))).map((arg) =>
         arg.includes(',') ? `"${arg}"` : arg,
       )
-      return `  - { name: db${number}, private-ipv4: 10.0.0.${number}, etcd: { args: [${args.join(', ')}] } }\n`
+      return `  - { name: db${number}, private-ipv4: 10.0.0.${number}, etcd: { flags: [${args.join(', ')}] } }\n`
     })
     return `machines:\n${machines.join('')}duration: 20s\n`
   },

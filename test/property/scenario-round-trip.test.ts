@@ -57,7 +57,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
     machines,
     fc.record({ machine, program: text, signal: fc.constantFrom('SIGTERM', 'SIGINT') }),
   ),
-  start: fc.record({ machine, env: fc.dictionary(text, text), args: fc.array(text) }),
+  start: fc.record({ machine, env: fc.dictionary(text, text), flags: fc.array(text) }),
   partition: fc.constantFrom([['m1'], ['m2', 'discovery']], [[], ['m1']]),
   // No roles: a step with a role is serialized as two steps, the first of them a `select`.
   isolate: fc.constantFrom('m1', ['m1', 'm2']),

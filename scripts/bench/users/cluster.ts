@@ -39,7 +39,7 @@ export function bareCluster(count: number, etcdVersion: EtcdVersion = '3.4'): Ba
       machines: names.map((name) => ({ name, 'private-ipv4': ipOf(name), bare: true })),
       steps: names.map((name) => ({
         at: '0s',
-        start: { machine: name, program: ETCD, args: argsOf(name) },
+        start: { machine: name, program: ETCD, flags: argsOf(name) },
       })),
       duration: '8d',
     }),

@@ -71,7 +71,7 @@ function createJoiningMachine(
     peerUrl: peerUrlOf(peer, etcdVersion),
   }))
   const args = [
-    ...(shape.etcd?.args ?? []).filter((arg) => !arg.startsWith('--initial-cluster=')),
+    ...(shape.etcd?.flags ?? []).filter((arg) => !arg.startsWith('--initial-cluster=')),
     ...(hasV3Api(etcdVersion)
       ? [initialClusterFlag(members), '--initial-cluster-state=existing']
       : []),

@@ -47,7 +47,8 @@ export const sandboxOf = ({ scenarioName, file }: RunSpec): Sandbox | undefined 
  */
 export const formatSandboxScenario = ({ version, size }: Sandbox): string => `title: Sandbox
 description: A cluster of your own. Write keys, change the membership and inject faults.
-cluster: { size: ${size}, version: "${version}" }
+etcd-version: "${version}"
+cluster: ${size}
 duration: 15s
 `
 

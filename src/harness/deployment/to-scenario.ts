@@ -116,7 +116,7 @@ function toMachine(member: PlacedMember, rewrite: Rewrite): MachineInput {
     .filter(([variable]) => isReadByEtcd(variable))
     .map(([variable, { text }]) => [variable, redactVariable(variable, rewrite(text))])
   const etcd = {
-    args: [...redactArgs(member.args.map(({ text }) => rewrite(text)))],
+    flags: [...redactArgs(member.args.map(({ text }) => rewrite(text)))],
     ...(env.length === 0 ? {} : { env: Object.fromEntries(env) }),
     ...(configFile === null
       ? {}

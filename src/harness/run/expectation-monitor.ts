@@ -325,7 +325,7 @@ function createPass(
 }
 
 /**
- * Fails a `by` expectation without `from` that already held before a fault in its window. Such an
+ * Fails a `by` expectation without `since` that already held before a fault in its window. Such an
  * expectation appears to check the recovery, but would pass whatever the fault did.
  */
 function failIfPremature({
@@ -347,7 +347,7 @@ function failIfPremature({
   return {
     ...createFailure(expectation, lastFault.at, assertions, [{ actual }]),
     observed: { premature: true },
-    hint: `Add \`from: ${at}\` to check what happens after the fault, or \`from: 0s\` if any time will do.`,
+    hint: `Add \`since: ${at}\` to check what happens after the fault, or \`since: 0s\` if any time will do.`,
   }
 }
 
@@ -369,7 +369,7 @@ function failIfVacuous(tracked: TrackedExpectation, now: SimTime): ExpectationRe
     if (request.endedAt >= (expectation.timing.from ?? 0)) continue
     return fail(
       `"${request.action.id}" had ended at ${formatTimeMs(request.endedAt)}, before the window`,
-      'Remove "from", or make it earlier.',
+      'Remove "since", or make it earlier.',
     )
   }
   return undefined

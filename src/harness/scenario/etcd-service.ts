@@ -6,13 +6,13 @@ import type { etcdServiceSchema } from './schema-primitives.ts'
 export type EtcdServiceShape = z.output<typeof etcdServiceSchema>
 
 export const resolveEtcdService = ({
-  args = [],
+  flags = [],
   env = {},
   files = {},
-}: EtcdServiceShape): EtcdService => ({ args, env, files })
+}: EtcdServiceShape): EtcdService => ({ args: flags, env, files })
 
 export const serializeEtcdService = ({ args, env, files }: EtcdService): EtcdServiceShape => ({
-  args: [...args],
+  flags: [...args],
   ...(Object.keys(env).length === 0 ? {} : { env }),
   ...(Object.keys(files).length === 0 ? {} : { files }),
 })

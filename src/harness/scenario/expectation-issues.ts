@@ -42,12 +42,12 @@ export const EXPECTATION_ISSUES = {
   }),
   SCENARIO_UNUSED_START: defineIssue<Record<string, never>>({
     message: () =>
-      '"from" has no effect here: "diagnosis" and "linearizable" cover the whole run, and "at" examines the state at one time.',
-    hint: () => 'Remove "from". To check the state throughout a window, use "always".',
+      '"since" has no effect here: "diagnosis" and "linearizable" cover the whole run, and "at" examines the state at one time.',
+    hint: () => 'Remove "since". To check the state throughout a window, use "always".',
   }),
   SCENARIO_HOLDS_INITIALLY: defineIssue<{ at: string }>({
     message: () => 'This expectation cannot fail, because it already holds when the run starts.',
-    hint: (d) => `Write \`at: ${d.at}\`, or add "from" with a time or the name of a step.`,
+    hint: (d) => `Write \`at: ${d.at}\`, or add "since" with a time or the name of a step.`,
   }),
   SCENARIO_STEP_AFTER_WINDOW: defineIssue<{ name: string; at: string; end: string }>({
     message: (d) => `"${d.name}" is sent at ${d.at}, so it cannot have a response by ${d.end}.`,
@@ -94,7 +94,7 @@ export const EXPECTATION_ISSUES = {
   }),
   SCENARIO_EMPTY_INTERVAL: defineIssue<{ from: string; until: string }>({
     message: (d) => `The interval from ${d.from} until ${d.until} is empty.`,
-    hint: () => 'Make "from" earlier than the end.',
+    hint: () => 'Make "since" earlier than the end.',
   }),
   SCENARIO_NO_ASSERTION: defineIssue<{ known: readonly string[] }>({
     message: () => 'This expectation has no assertion.',

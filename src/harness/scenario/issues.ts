@@ -94,10 +94,6 @@ const ISSUES = {
     message: () => 'The scenario has no machines.',
     hint: () => 'Add `cluster: 3`, or list them under "machines".',
   }),
-  SCENARIO_VERSION_CONFLICT: defineIssue<{ cluster: string; scenario: string }>({
-    message: (d) => `The cluster has version ${d.cluster}, but "etcd-version" is ${d.scenario}.`,
-    hint: () => 'Remove one of them.',
-  }),
   SCENARIO_UNUSED_WITH_SERVICE: defineIssue<{ key: string }>({
     message: (d) => `"${d.key}" cannot be combined with "etcd", which replaces provisioning.`,
     hint: (d) => `Remove "${d.key}" or "etcd".`,

@@ -75,7 +75,7 @@ export const firewallRuleFields = {
 
 /** The configuration of an etcd service; see `EtcdService`. */
 export const etcdServiceSchema = z.strictObject({
-  args: z.array(stringSchema).optional().describe('Command-line flags, such as --name=m4.'),
+  flags: z.array(stringSchema).optional().describe('Command-line flags, such as --name=m4.'),
   env: z.record(z.string(), stringSchema).optional().describe('Environment variables.'),
   files: z
     .record(z.string(), z.string())

@@ -193,7 +193,6 @@ const cluster = z
     clusterSize,
     z.strictObject({
       size: clusterSize,
-      version: z.union([stringSchema, z.number()]).optional().describe('Same as etcd-version.'),
       flags: z
         .array(stringSchema)
         .optional()
@@ -336,7 +335,7 @@ const expectation = z.strictObject({
     .union([enumHintSchema(invariants), z.strictObject(assertionFields)])
     .optional()
     .describe('The assertions must hold at no time in the window.'),
-  from: stringSchema
+  since: stringSchema
     .optional()
     .describe(
       'Start of the window: a time, or the name of a step. Earlier events and states do not count. Default: 0s.',
@@ -371,7 +370,7 @@ export const stepSchema = z.strictObject({
     .describe('How long a fault lasts. Default: until it is healed.'),
   as: stringSchema
     .optional()
-    .describe('A name for the step, used by `response`, `from` and `until`, and by heal.'),
+    .describe('A name for the step, used by `response`, `since` and `until`, and by heal.'),
   'allow-failure': z
     .boolean()
     .optional()
@@ -485,7 +484,7 @@ export type ScenarioShape = z.output<typeof scenarioSchema>
 export type ExpectationShape = z.output<typeof expectation>
 export type AssertionsShape = Omit<
   ExpectationShape,
-  'by' | 'at' | 'always' | 'never' | 'from' | 'until'
+  'by' | 'at' | 'always' | 'never' | 'since' | 'until'
 >
 export type MachineShape = z.output<typeof machine>
 export type MachineInput = z.input<typeof machine>

@@ -25,7 +25,7 @@ export function serializeAssertions(
 }
 
 function withTiming(timing: Timing, fields: AssertionsInput): ExpectationInput {
-  const start = timing.from === undefined ? {} : { from: formatDuration(timing.from) }
+  const start = timing.from === undefined ? {} : { since: formatDuration(timing.from) }
   switch (timing.kind) {
     case 'by':
       return { by: formatDuration(timing.until), ...start, ...fields }
@@ -33,8 +33,8 @@ function withTiming(timing: Timing, fields: AssertionsInput): ExpectationInput {
       return { at: formatDuration(timing.at), ...start, ...fields }
     case 'always':
     case 'never': {
-      const [from, until] = [formatDuration(timing.from), formatDuration(timing.until)]
-      return { [timing.kind]: fields, from, until }
+      const [since, until] = [formatDuration(timing.from), formatDuration(timing.until)]
+      return { [timing.kind]: fields, since, until }
     }
   }
 }

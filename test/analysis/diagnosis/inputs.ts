@@ -36,7 +36,7 @@ const machine = (number: number, flags: readonly string[], more: object = {}) =>
   name: `m${number}`,
   'private-ipv4': `10.10.10.${number}`,
   etcd: {
-    args: [
+    flags: [
       `--name=m${number}`,
       '--listen-peer-urls=http://0.0.0.0:2380',
       `--initial-advertise-peer-urls=http://10.10.10.${number}:2380`,
@@ -123,7 +123,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'backup-disk: m1',
     'crash: m3',
     'restore-disk: { machine: m3, of: m1 }',
-    'boot: { machine: m3, etcd: { args: [--name=m3, --data-dir=m1.etcd] } }',
+    'boot: { machine: m3, etcd: { flags: [--name=m3, --data-dir=m1.etcd] } }',
   ),
   'discovery-ignored': 'discovery-variable-ignored',
   'discovery-on-member': long(
@@ -140,7 +140,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'etcdctl: { run: get a, to: m2 }',
     'etcdctl: { run: put a 1, to: m2 }',
     'crash: [m2, m3]',
-    'boot: { machine: m1, etcd: { args: [--name=m1, --force-new-cluster] } }',
+    'boot: { machine: m1, etcd: { flags: [--name=m1, --force-new-cluster] } }',
   ),
   'future-revision': scenario(cluster(1), 'etcdctl: get a --rev=99'),
   'incomplete-cluster': long(scenario(discovery(2) + machines(machine(1, v3Discovery()))), '40s'),
@@ -253,7 +253,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   ),
   'shared-data-dir': scenario(
     cluster(1),
-    'start: { machine: m1, args: [--name=m1, --listen-peer-urls=http://localhost:12380, --listen-client-urls=http://localhost:12379, --advertise-client-urls=http://localhost:12379] }',
+    'start: { machine: m1, flags: [--name=m1, --listen-peer-urls=http://localhost:12380, --listen-client-urls=http://localhost:12379, --advertise-client-urls=http://localhost:12379] }',
   ),
   'slow-network': long(scenario(cluster(3), 'delay: { from: "*", to: "*", by: 1500ms }'), '60s'),
   'split-brain': 'wrong-url-spelling',

@@ -16,7 +16,7 @@ function next(run: Simulation, kind: EventKind): string {
 }
 
 test.each(['1', '2'])('a power failure may undo the truncation of a log (seed %s)', (seed) => {
-  const run = start('cluster: { size: 3, version: "3.4" }\nduration: 60s', seed)
+  const run = start('etcd-version: "3.4"\ncluster: 3\nduration: 60s', seed)
   const old = next(run, 'raft.became-leader')
   const rest = ['m1', 'm2', 'm3'].filter((name) => name !== old)
   run.runUntil(seconds(10))
@@ -45,9 +45,9 @@ etcd-version: "0.4"
 machines: [{ name: m1, private-ipv4: 10.10.10.1 }]
 steps:
   - { at: 0s, boot: m1 }
-  - { at: 3s, start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } }
+  - { at: 3s, start: { machine: m1, program: etcd, flags: [-name=a, -data-dir=/d] } }
   - { at: 4s, put: { key: /k, value: "1", from: m1 } }
-  - { at: 5s, start: { machine: m1, program: etcd, args: [-name=a, -data-dir=/d] } }
+  - { at: 5s, start: { machine: m1, program: etcd, flags: [-name=a, -data-dir=/d] } }
   - { at: 7s, put: { key: /k, value: "2", from: m1 } }
 duration: 9s`)
   run.runUntil(seconds(9))

@@ -19,7 +19,7 @@ function start(at: string, machine: string, ...flags: readonly string[]) {
     `--initial-advertise-peer-urls=http://${ip}:2380`,
     ...flags,
   ]
-  return { at, start: { machine, args } }
+  return { at, start: { machine, flags: args } }
 }
 
 const world = (parts: Partial<ScenarioInput>) =>

@@ -28,7 +28,7 @@ export function start(
     ...options.env,
   }
   const args = [`--name=${machine}`, ...(options.args ?? [])]
-  return { start: { machine, env, args } }
+  return { start: { machine, env, flags: args } }
 }
 
 /** Runs a scenario on bare machines with etcd 3.4, checking its expectations and all invariants. */

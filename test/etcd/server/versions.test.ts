@@ -12,7 +12,7 @@ import { runScenario } from '../../../src/index.ts'
 /** A cluster whose members have been connected for long enough to change the membership. */
 function startCluster(version: EtcdVersion, size = 3, flags: readonly string[] = []) {
   const run = Simulation.start(
-    scenario({ cluster: { size, version, flags: [...flags] }, duration: '1h' }),
+    scenario({ 'etcd-version': version, cluster: { size, flags: [...flags] }, duration: '1h' }),
   )
   const outputs = new Map<string, string>()
   const refusals: string[] = []
@@ -244,7 +244,7 @@ ${lines.map((line) => `            ${line}\n`).join('')}`
   test('a scenario is warned about the flags and variables of its members', () => {
     expect(
       lint(
-        'cluster: { size: 1, version: "3.4", flags: [--tls-min-version=TLS1.3] }\nduration: 1s\nsteps: []',
+        'etcd-version: "3.4"\ncluster: { size: 1, flags: [--tls-min-version=TLS1.3] }\nduration: 1s\nsteps: []',
       ),
     ).toEqual([
       expect.stringContaining(
@@ -318,7 +318,7 @@ describe('a patch release that runs as another', () => {
   }
 
   test.each([
-    'cluster: { size: 1, version: 3.5.21 }',
+    'etcd-version: 3.5.21\ncluster: 1',
     'cluster: 1\nsteps: [{ at: 5s, upgrade: { machine: m1, to: v3.5.21 } }]',
     'machines: [{ name: m1, private-ipv4: 10.0.0.1, boot-at: 0s, user-data: "#cloud-config\\n# ETCD_IMAGE_TAG=v3.5.21\\n" }]',
   ])('is reported for %s', (text) => {
@@ -354,7 +354,7 @@ describe('a patch release that runs as another', () => {
   })
 
   test.each(['"3.5"', '3.5.30'])('is not reported for %s', (version) => {
-    expect(noticesOf(`cluster: { size: 1, version: ${version} }`)).toEqual([])
+    expect(noticesOf(`etcd-version: ${version}\ncluster: 1`)).toEqual([])
   })
 })
 
@@ -376,8 +376,8 @@ test.each([
     'client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url',
   ],
 ])('a start with %s fails with %s', (flags, error) => {
-  const cluster = { size: 1, version: '3.5', flags: flags.split(' ') }
-  const { trace } = runScenario(scenario({ cluster, duration: '3s' }))
+  const cluster = { size: 1, flags: flags.split(' ') }
+  const { trace } = runScenario(scenario({ 'etcd-version': '3.5', cluster, duration: '3s' }))
 
   const events = [...trace.of(new Set(['etcd.failed']))].map(({ event }) => event)
   expect(events).toEqual(error === undefined ? [] : [{ kind: 'etcd.failed', error }])

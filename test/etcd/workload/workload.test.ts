@@ -7,7 +7,8 @@ type Steps = NonNullable<ScenarioInput['steps']>
 const flags = ['--heartbeat-interval=20', '--election-timeout=100']
 const threeMembers = (steps: Steps, more: Partial<ScenarioInput> = {}) =>
   scenario({
-    cluster: { size: 3, version: '3.4', flags },
+    'etcd-version': '3.4',
+    cluster: { size: 3, flags },
     steps,
     expect: [{ at: '12s', event: { kind: 'workload.finished' } }],
     duration: '12s',
@@ -47,7 +48,7 @@ test('with small limits, a follower that was cut off briefly needs a snapshot', 
     { at: '5s', workload: { for: '1s', pause: '20ms' } },
     { at: '5s', isolate: 'follower', duration: '1s' },
   ]
-  const cluster = { size: 3, version: '3.4', flags: [...flags, '--snapshot-count=5'] }
+  const cluster = { size: 3, flags: [...flags, '--snapshot-count=5'] }
   const countSnapshots = (more: Partial<ScenarioInput>) =>
     eventsOf(runScenario(threeMembers(steps, { cluster, ...more })), 'raft.snapshot-restored')
       .length
@@ -59,9 +60,7 @@ test('with small limits, a follower that was cut off briefly needs a snapshot', 
 
 test('rejects operations that the version does not serve', () => {
   const steps: Steps = [{ at: '5s', workload: { for: '1s', mix: { v2: 1 } } }]
-  expect(() => threeMembers(steps, { cluster: { size: 3, version: '3.6' } })).toThrow(
-    /does not serve/,
-  )
+  expect(() => threeMembers(steps, { 'etcd-version': '3.6', cluster: 3 })).toThrow(/does not serve/)
 })
 
 test('the end of a workload does not end the run before a later step or expectation', () => {
@@ -90,7 +89,7 @@ test('a member learns from a snapshot that a peer has a new URL', () => {
     { at: '7s', etcdctl: update },
     { at: '8s', workload: { for: '1s', to: ['m1'], pause: '20ms' } },
   ]
-  const cluster = { size: 3, version: '3.4', flags: [...flags, '--snapshot-count=2'] }
+  const cluster = { size: 3, flags: [...flags, '--snapshot-count=2'] }
   const { trace } = runScenario(
     threeMembers(steps, { cluster, limits: { 'catch-up-entries': 1 }, duration: '40s' }),
   )
@@ -118,13 +117,13 @@ test('a leader sends a snapshot again if its receiver lost power before reading 
       duration: '1s',
     },
   ]
-  const cluster = { size: 3, version: '3.4', flags: [...flags, '--snapshot-count=2', '--pre-vote'] }
+  const cluster = { size: 3, flags: [...flags, '--snapshot-count=2', '--pre-vote'] }
   const run = runScenario(
     threeMembers(steps, {
       cluster,
       limits: { 'catch-up-entries': 1 },
       expect: [
-        { from: '30s', by: '60s', event: { kind: 'raft.snapshot-restored', machine: 'm3' } },
+        { since: '30s', by: '60s', event: { kind: 'raft.snapshot-restored', machine: 'm3' } },
       ],
       duration: '60s',
       'end-with-workload': false,

@@ -55,7 +55,7 @@ steps:
   - at: 1s
     start:
       machine: m1
-      args: [--name=m1, "--initial-cluster=m1=http://10.10.10.1:2380", --enable-v2,
+      flags: [--name=m1, "--initial-cluster=m1=http://10.10.10.1:2380", --enable-v2,
         "--initial-advertise-peer-urls=http://10.10.10.1:2380",
         "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://10.10.10.1:2379"]
   - { at: 5s, put: { key: /a, value: new, from: m1 }, as: write }
@@ -94,7 +94,8 @@ update.yaml: 2 values updated
     ['response: read, output: value', '"output" is now empty'],
     ['response: missing, status: 200', 'the step now fails (status: 404)'],
   ])('does not weaken { %s }', async (assertion, reason) => {
-    const text = `cluster: { size: 1, version: "3.4", flags: [--enable-v2] }
+    const text = `etcd-version: "3.4"
+cluster: { size: 1, flags: [--enable-v2] }
 steps:
   - { at: 5s, etcdctl: put /a 1 --lease=1234, as: bad }
   - { at: 5s, etcdctl: get /b, as: read }

@@ -101,7 +101,8 @@ describe('text from a scenario', () => {
     'hostile.yaml',
     `title: "${HOSTILE}"
 seed: "${HOSTILE}"
-cluster: { size: 1, version: "3.4" }
+etcd-version: "3.4"
+cluster: 1
 steps: [{ at: 4s, etcdctl: [put, "${HOSTILE}", "${HOSTILE}"], as: w }, { at: 5s, etcdctl: get a --prefix, as: r }]
 expect: [{ at: 6s, response: r, output: "${HOSTILE}" }, { by: 6s, journal: "${HOSTILE}" }]
 duration: 6s

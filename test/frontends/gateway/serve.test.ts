@@ -202,7 +202,7 @@ describe('TLS', () => {
     return start({
       scenario: scenario({
         'etcd-version': '3.4',
-        machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { args } }],
+        machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { flags: args } }],
         duration: '10s',
       }),
     })

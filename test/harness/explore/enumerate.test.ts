@@ -74,7 +74,7 @@ test('checks the history of etcd 0.4 too', async () => {
     'etcd-version': '0.4',
     machines: numbers.map((n) => ({ name: `m${n}`, 'private-ipv4': `10.0.0.${n}`, bare: true })),
     steps: numbers.flatMap((n) => [
-      { at: '0s', start: { machine: `m${n}`, args: [`-addr=10.0.0.${n}:4001`] } },
+      { at: '0s', start: { machine: `m${n}`, flags: [`-addr=10.0.0.${n}:4001`] } },
       {
         at: `${n}s`,
         curl: { url: `http://10.0.0.${n}:4001/v2/keys/a?value=${n}`, method: 'PUT' },

@@ -21,7 +21,7 @@ interface Row {
   readonly no: Assertions
   /** The operators under which the assertion is an input error. */
   readonly rejects?: readonly Operator[]
-  /** True if the assertion covers the whole run, and so takes no `from`. */
+  /** True if the assertion covers the whole run, and so takes no `since`. */
   readonly isWholeRun?: boolean
 }
 
@@ -32,7 +32,7 @@ const oneOff = (yes: Assertions, no: Assertions): Row => ({ yes, no, rejects: ['
 const COMMON_STEPS: Steps = [
   { at: '15s', select: { role: 'leader', as: 'first' } },
   { at: '15s', select: { role: 'followers', as: 'others' } },
-  { at: '20s', start: { machine: 'spare', args: ['--no-such-flag'] }, as: 'window' },
+  { at: '20s', start: { machine: 'spare', flags: ['--no-such-flag'] }, as: 'window' },
   { at: '21s', curl: { url: 'http://10.10.10.9:1/' }, as: 'refused' },
 ]
 
@@ -148,13 +148,14 @@ const ETCD_04 = {
 }
 
 const cluster = (version: string, flags: string[] = []) => ({
-  cluster: { size: 3, version, flags },
+  'etcd-version': version,
+  cluster: { size: 3, flags },
   machines: [SPARE],
 })
 
 function withOperator(operator: Operator, assertions: Assertions, row: Row): ExpectationInput {
   const isState = !('rejects' in row)
-  const start = row.isWholeRun === true || (operator === 'at' && isState) ? {} : { from: 'window' }
+  const start = row.isWholeRun === true || (operator === 'at' && isState) ? {} : { since: 'window' }
   return operator === 'at' || operator === 'by'
     ? { [operator]: '25s', ...start, ...assertions }
     : { [operator]: assertions, ...start }

@@ -20,7 +20,7 @@ const singleMember = (more: Partial<ScenarioInput>, args = VALID_ARGS) =>
     'etcd-version': '3.4',
     seed: '1',
     machines: [{ name: 'm1', 'private-ipv4': '10.10.10.1', bare: true }],
-    steps: [{ at: '1s', start: { machine: 'm1', args } }],
+    steps: [{ at: '1s', start: { machine: 'm1', flags: args } }],
     duration: '10s',
     ...more,
   })
@@ -153,7 +153,7 @@ describe('a step that targets the leader', () => {
 
 describe('the message of a failed expectation', () => {
   const get = (key: string) => ({ at: '5s', get: { key, from: 'm1' }, as: 'read' })
-  const start = { at: '1s', start: { machine: 'm1', args: VALID_ARGS } }
+  const start = { at: '1s', start: { machine: 'm1', flags: VALID_ARGS } }
 
   test('shows the response status and body, or the connection failure', () => {
     const expect201: Expect = [{ at: '9s', response: 'read', status: 200 }]

@@ -40,7 +40,7 @@ test('without --initial-advertise-peer-urls, all machines register under the sam
     at: `${position + 1}s`,
     start: {
       machine: name,
-      args: [`--name=${name}`, `--listen-peer-urls=http://${ip}:2380`, `--discovery=${V2_URL}`],
+      flags: [`--name=${name}`, `--listen-peer-urls=http://${ip}:2380`, `--discovery=${V2_URL}`],
     },
   }))
   const discovery = { url: V2_URL, size: 3 }

@@ -102,7 +102,7 @@ describe('an expectation', () => {
       { never: { leader: 'm1' } },
       'fails: m1 was leader since 1.041s',
     ],
-    ['with `always` starts at `from`', { always: { leader: 'm1' }, from: '3s' }, 'holds'],
+    ['with `always` starts at `since`', { always: { leader: 'm1' }, since: '3s' }, 'holds'],
     [
       'does not hold all the time',
       { always: { leader: 'm1' } },
@@ -391,7 +391,7 @@ describe('a second etcd on a machine', () => {
   const start = {
     start: {
       machine: 'm1',
-      args: ['-addr', '10.10.10.1:4002', '-peer-addr', '10.10.10.1:7002'],
+      flags: ['-addr', '10.10.10.1:4002', '-peer-addr', '10.10.10.1:7002'],
       env: {
         ETCD_NAME: 'second',
         ETCD_DATA_DIR: '/var/lib/second',
@@ -421,12 +421,12 @@ describe('a second etcd on a machine', () => {
 
   test('does not affect assertions if it exits because its ports are in use', () => {
     const env = { ...start.start.env, ETCD_ADDR: '10.10.10.1:4001', ETCD_DISCOVERY: '' }
-    const clash = { start: { machine: 'm1', env, args: ['-peer-addr', '10.10.10.1:7001'] } }
+    const clash = { start: { machine: 'm1', env, flags: ['-peer-addr', '10.10.10.1:7001'] } }
     const taken = 'Failed to create listener: listen tcp :4001: bind: address already in use'
     const steps = [{ at: '5s', ...clash }]
 
     expect(evaluate({ by: '9s', journal: taken, 'exit-code': 1, on: 'm1' }, steps)).toBe('holds')
-    expect(evaluate({ always: { members: ['m1', 'm2'], on: 'm1' }, from: '4s' }, steps)).toBe(
+    expect(evaluate({ always: { members: ['m1', 'm2'], on: 'm1' }, since: '4s' }, steps)).toBe(
       'holds',
     )
   })

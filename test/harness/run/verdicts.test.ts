@@ -33,7 +33,7 @@ describe('by', () => {
     expect(run([DOWN], ['{ by: 15s, leader: any }']).failures).toMatchObject([
       {
         message: expect.stringMatching(/it already held at .*, before the fault at 6s/),
-        hint: expect.stringContaining('`from: 6s`'),
+        hint: expect.stringContaining('`since: 6s`'),
       },
     ])
   })
@@ -52,7 +52,7 @@ describe('by', () => {
     ['5s', true],
     ['0s', true],
   ])('from %s starts after all steps of that time', (from, holds) => {
-    expect(run([DOWN], [`{ by: 15s, from: ${from}, leader: any }`]).expectations).toMatchObject([
+    expect(run([DOWN], [`{ by: 15s, since: ${from}, leader: any }`]).expectations).toMatchObject([
       { holds },
     ])
   })
@@ -69,7 +69,7 @@ describe('by', () => {
       '{ at: 10s, crash: m3 }',
     ]
 
-    expect(run(steps, [`{ by: 15s, from: 1s, ${assertion} }`]).verdict.kind).toBe('failed')
+    expect(run(steps, [`{ by: 15s, since: 1s, ${assertion} }`]).verdict.kind).toBe('failed')
   })
 })
 
@@ -90,9 +90,9 @@ describe('store', () => {
 })
 
 test.each([
-  ['{ never: { store: { /a: x }, on: m1 }, from: down }', 'the member was not running'],
+  ['{ never: { store: { /a: x }, on: m1 }, since: down }', 'the member was not running'],
   ['{ never: { journal: panic, on: operator } }', 'the journal of operator is empty'],
-  ['{ never: { response: early, exit-code: 1 }, from: 10s }', 'before the window'],
+  ['{ never: { response: early, exit-code: 1 }, since: 10s }', 'before the window'],
 ])('%s fails because it had nothing to look at', (expectation, reason) => {
   const steps = ['{ at: 5s, etcdctl: get /a, as: early }', DOWN]
 
@@ -190,12 +190,12 @@ test.each([
   ['{ at: 9s, store: {}, on: m1 }', 'SCENARIO_EMPTY_ASSERTION'],
   ['{ at: 9s, store: { /a: null }, on: operator }', 'SCENARIO_UNKNOWN_MACHINE'],
   ['{ by: 9s, leader: none }', 'SCENARIO_HOLDS_INITIALLY'],
-  ['{ by: 9s, from: 0s, store: { /a: null }, on: m1 }', 'SCENARIO_HOLDS_INITIALLY'],
-  ['{ by: 9s, from: dwon, leader: any }', 'SCENARIO_BAD_BOUND'],
-  ['{ by: 9s, from: late, leader: any }', 'SCENARIO_TRIGGERED_BOUND'],
-  ['{ by: 5s, from: down, leader: any }', 'SCENARIO_EMPTY_INTERVAL'],
-  ['{ at: 9s, from: 5s, leader: any }', 'SCENARIO_UNUSED_START'],
-  ['{ by: 9s, from: 5s, linearizable: true }', 'SCENARIO_UNUSED_START'],
+  ['{ by: 9s, since: 0s, store: { /a: null }, on: m1 }', 'SCENARIO_HOLDS_INITIALLY'],
+  ['{ by: 9s, since: dwon, leader: any }', 'SCENARIO_BAD_BOUND'],
+  ['{ by: 9s, since: late, leader: any }', 'SCENARIO_TRIGGERED_BOUND'],
+  ['{ by: 5s, since: down, leader: any }', 'SCENARIO_EMPTY_INTERVAL'],
+  ['{ at: 9s, since: 5s, leader: any }', 'SCENARIO_UNUSED_START'],
+  ['{ by: 9s, since: 5s, linearizable: true }', 'SCENARIO_UNUSED_START'],
   ['{ never: election-safety }', 'SCENARIO_DOUBLE_NEGATIVE'],
   ['{ never: { journal: panic, exit-code: 2 } }', 'SCENARIO_NEVER_SEVERAL'],
   ['{ at: 9s, leader: leader }', 'SCENARIO_ROLE_NOT_ALLOWED'],
@@ -318,7 +318,7 @@ describe('a step that cannot work', () => {
     const rest = `steps: [{ at: 5s, ${step} }]\nduration: 9s\n`
 
     expect(() => parseText(`cluster: 3\n${rest}`)).toThrow(/v2 API, which etcd 3.6 does not have/)
-    expect(() => parseText(`cluster: { size: 3, version: "3.5" }\n${rest}`)).not.toThrow()
+    expect(() => parseText(`etcd-version: "3.5"\ncluster: 3\n${rest}`)).not.toThrow()
   })
 
   test('isolating every machine is an input error', () => {

@@ -41,7 +41,8 @@ describe('cluster', () => {
     'members of etcd %s rejoin after a crash, a stop and a kill',
     (version) => {
       const simulation = simulate(
-        `cluster: { size: 3, version: "${version}" }
+        `etcd-version: "${version}"
+cluster: 3
 steps:
   - { at: 10s, crash: m1, duration: 2s }
   - { at: 20s, stop: m2 }
@@ -61,7 +62,7 @@ duration: 1m`,
     const simulation = simulate(
       `etcd-version: "3.4"
 machines:
-  - { name: m1, private-ipv4: 10.0.0.1, etcd: { args: ['--name=${name}'] } }
+  - { name: m1, private-ipv4: 10.0.0.1, etcd: { flags: ['--name=${name}'] } }
   - { name: m2, private-ipv4: 10.0.0.2, etcd: { env: { ETCD_NAME: '${name}' } } }
 duration: 5s`,
       5,
@@ -72,7 +73,7 @@ duration: 5s`,
   test('a reboot can change the flags', () => {
     const simulation = simulate(
       `cluster: 1
-steps: [{ at: 5s, reboot: { machine: m1, etcd: { args: [--no-such-flag] } } }]
+steps: [{ at: 5s, reboot: { machine: m1, etcd: { flags: [--no-such-flag] } } }]
 duration: 20s`,
       4,
     )
@@ -96,7 +97,7 @@ duration: 21s`),
   })
 
   test.each(['0.4', '3.6'])('is serialized as `cluster` again on etcd %s', (version) => {
-    const scenario = parse(`cluster: { size: 3, version: "${version}" }\nduration: 5s`)
+    const scenario = parse(`etcd-version: "${version}"\ncluster: 3\nduration: 5s`)
     const { yaml } = serializeScenario(scenario)
 
     expect(yaml).toContain('cluster: 3\n')
@@ -120,7 +121,7 @@ duration: 16s`),
     const scenario = parse(`cluster: { size: 3, flags: [--snapshot-count=5] }
 machines: [{ name: m4, private-ipv4: 10.10.10.4, boot-at: never, etcd: { env: { A: b }, files: { /a: b } } }]
 steps:
-  - { at: 5s, boot: { machine: m4, etcd: { args: [--name=m4] } } }
+  - { at: 5s, boot: { machine: m4, etcd: { flags: [--name=m4] } } }
   - { at: 6s, etcdctl: get a }
 duration: 10s`)
     expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
@@ -128,8 +129,7 @@ duration: 10s`)
 
   test.each([
     ['title: a', '1 SCENARIO_NO_MACHINES'],
-    ['etcd-version: "0.4"\ncluster: { size: 3, version: "3.4" }', '2 SCENARIO_VERSION_CONFLICT'],
-    ['cluster: { size: 3, version: "9" }', '1 SCENARIO_BAD_ETCD_VERSION'],
+    ['etcd-version: "9"\ncluster: 3', '1 SCENARIO_BAD_ETCD_VERSION'],
     [
       'cluster: 1\nmachines: [{ name: m1, private-ipv4: 10.0.0.1 }]',
       '2 SCENARIO_DUPLICATE_MACHINE',

@@ -12,7 +12,7 @@ seed: 1
 machines:
   - { name: m1, private-ipv4: 10.0.0.1, bare: true }
 steps:
-  - { at: 0s, start: { machine: m1, args: [--listen-peer-urls, &p "http://10.0.0.1:2380", --initial-advertise-peer-urls, *p, --initial-cluster, "default=http://10.0.0.1:2380", --listen-client-urls, &c "http://10.0.0.1:2379", --advertise-client-urls, *c] } }
+  - { at: 0s, start: { machine: m1, flags: [--listen-peer-urls, &p "http://10.0.0.1:2380", --initial-advertise-peer-urls, *p, --initial-cluster, "default=http://10.0.0.1:2380", --listen-client-urls, &c "http://10.0.0.1:2379", --advertise-client-urls, *c] } }
 ${steps}
 expect: ${expectations}
 duration: 20s

@@ -124,7 +124,7 @@ describe('semantic errors', () => {
     ['member step for an unknown machine', withMember('add: m9, from: m1')],
     [
       'member step without a target',
-      `${withMember('add: m1')}\n  - { at: 0s, start: { machine: m1, args: [--enable-v2] } }`,
+      `${withMember('add: m1')}\n  - { at: 0s, start: { machine: m1, flags: [--enable-v2] } }`,
     ],
     ['member step that removes a learner', withMember('remove: m1, learner: true')],
     ['removal with peer URLs', withMember('remove: m1, peer-urls: ["http://a:2380"], from: m1')],
@@ -148,7 +148,7 @@ describe('semantic errors', () => {
     ['no assertion', withExpectation('{ by: 1s }')],
     ['expectation after the end', withExpectation('{ by: 61s, leader: m1 }')],
     ['bound without always or never', withExpectation('{ by: 1s, until: 2s, leader: m1 }')],
-    ['empty interval', withExpectation('{ always: { leader: m1 }, from: 9s, until: 5s }')],
+    ['empty interval', withExpectation('{ always: { leader: m1 }, since: 9s, until: 5s }')],
     ['assertion next to always', withExpectation('{ always: { leader: m1 }, followers: [m2] }')],
     ['unknown response', withExpectation('{ by: 1s, response: write }')],
     ['status without a response', withExpectation('{ by: 1s, leader: m1, status: 200 }')],

@@ -8,7 +8,8 @@ describe('the member step', () => {
   test.each(V3_VERSIONS)('removes, adds, updates and promotes on etcd %s', (version) => {
     const run = runScenario(
       parse(`
-cluster: { size: 3, version: "${version}" }
+etcd-version: "${version}"
+cluster: 3
 steps:
   - { at: 8s, crash: follower, as: old }
   - { at: 9s, member: { remove: old, to: leader } }
@@ -32,7 +33,8 @@ duration: 14s`),
     ['3.6', '--enable-v2', 'etcdctl'],
   ])('on etcd %s with %s is a %s action', (version, flag, kind) => {
     const { steps } = parse(`
-cluster: { size: 3, version: "${version}", flags: [${flag}] }
+etcd-version: "${version}"
+cluster: { size: 3, flags: [${flag}] }
 steps: [{ at: 8s, member: { remove: m3, from: m1 } }]
 duration: 9s`)
 

@@ -56,7 +56,7 @@ test('warns if a unit reads the metadata file without depending on the metadata 
 test.each([
   ['', ['SCENARIO_V2_OFF']],
   [', env: { ETCD_ENABLE_V2: "true" }', []],
-  [', args: [--enable-v2]', []],
+  [', flags: [--enable-v2]', []],
 ])('warns about a v2 write unless the v2 API is enabled: %s', (options, codes) => {
   const text = `title: A write
 etcd-version: "3.4"

@@ -56,7 +56,7 @@ test('a dial of an invalid IP address fails at the DNS lookup', () => {
   const run = runScenario(
     scenario({
       'etcd-version': '3.4',
-      machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { args } }],
+      machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { flags: args } }],
       duration: '20s',
     }),
   )

@@ -63,7 +63,7 @@ function formatMachine(member: StaticMember): string {
   - name: ${member.name}
     private-ipv4: ${hostOf(member.peerUrl)}
     etcd:
-      args:
+      flags:
 ${args.join('\n')}`
 }
 

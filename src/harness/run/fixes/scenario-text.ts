@@ -40,7 +40,7 @@ export function locateInScenario({ machines }: Scenario, source: ScenarioSource)
         ...(declaration === undefined ? itemsOf(get(document, 'cluster', 'flags')) : []),
         ...launches.flatMap((launch) => [
           ...entriesOf(get(launch, 'env')),
-          ...itemsOf(get(launch, 'args')),
+          ...itemsOf(get(launch, 'flags')),
         ]),
       ]
       // With a configuration file, etcd ignores its flags and variables.

@@ -32,7 +32,7 @@ export function expandCluster(
     // etcd 0.4 machines boot one second apart, because the first member must be running before the
     // others join, and they join one at a time.
     'boot-at': `${joinsFirstMember ? index : 0}s`,
-    etcd: { args: [...listFlags(member, members, version), ...flags] },
+    etcd: { flags: [...listFlags(member, members, version), ...flags] },
   }))
 }
 
@@ -44,8 +44,8 @@ export function collapseCluster(
   machines: readonly MachineInput[],
   version: EtcdVersion,
 ): Pick<ScenarioInput, 'cluster' | 'machines'> {
-  const ownFlagCount = expandCluster(1, version)[0]?.etcd?.args?.length
-  const flags = machines[0]?.etcd?.args?.slice(ownFlagCount).map(String) ?? []
+  const ownFlagCount = expandCluster(1, version)[0]?.etcd?.flags?.length
+  const flags = machines[0]?.etcd?.flags?.slice(ownFlagCount).map(String) ?? []
   for (let size = Math.min(machines.length, MAX_CLUSTER_SIZE); size >= 1; size -= 1) {
     const cluster = flags.length === 0 ? size : { size, flags }
     if (

@@ -54,7 +54,7 @@ function resolveTiming(
   if (!isInterval && shape.until !== undefined) {
     context.errors.push(createIssue('SCENARIO_UNUSED_BOUND', [...path, 'until'], {}, 'key'))
   }
-  const from = resolveBound(context, [...path, 'from'], shape.from, scope)
+  const from = resolveBound(context, [...path, 'since'], shape.since, scope)
   const until = isInterval
     ? (resolveBound(context, [...path, 'until'], shape.until, scope) ?? scope.endsAt)
     : resolveTime(context, [...path, key], shape[key] ?? '', scope.endsAt)
@@ -132,6 +132,6 @@ function resolveNestedAssertions(
 }
 
 function omitTimingKeys(shape: ExpectationShape): AssertionsShape {
-  const { by: _by, at: _at, always: _a, never: _n, from: _f, until: _u, ...assertions } = shape
+  const { by: _by, at: _at, always: _a, never: _n, since: _s, until: _u, ...assertions } = shape
   return assertions
 }

@@ -157,32 +157,17 @@ function baseName(file: string): string {
   return base.replace(/\.ya?ml$/, '')
 }
 
-/** Returns the etcd version as written, and where it is written. */
-function findEtcdVersion(shape: ScenarioShape): {
-  readonly text: string
-  readonly path: DocumentPath
-} {
-  const version = typeof shape.cluster === 'object' ? shape.cluster.version : undefined
-  return version === undefined
-    ? { text: String(shape['etcd-version'] ?? DEFAULT_ETCD_VERSION), path: ['etcd-version'] }
-    : { text: String(version), path: ['cluster', 'version'] }
-}
-
 /** Falls back to the default for an invalid version, so that the rest can still be validated. */
 function resolveEtcdVersion(shape: ScenarioShape): EtcdVersion {
-  const { text } = findEtcdVersion(shape)
-  return parseEtcdVersion(text) ?? DEFAULT_ETCD_VERSION
+  return parseEtcdVersion(String(shape['etcd-version'])) ?? DEFAULT_ETCD_VERSION
 }
 
 function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {
-  const { text, path } = findEtcdVersion(shape)
+  const text = String(shape['etcd-version'] ?? DEFAULT_ETCD_VERSION)
+  const path: DocumentPath = ['etcd-version']
   if (parseEtcdVersion(text) === undefined)
     context.errors.push(createIssue('SCENARIO_BAD_ETCD_VERSION', path, { text }))
   warnIfOtherRelease(context, path, text)
-  const scenario = String(shape['etcd-version'] ?? text)
-  if (scenario !== text) {
-    context.errors.push(createIssue('SCENARIO_VERSION_CONFLICT', path, { cluster: text, scenario }))
-  }
   if (shape.seed === '') context.errors.push(createIssue('SCENARIO_EMPTY_SEED', ['seed'], {}))
 }
 

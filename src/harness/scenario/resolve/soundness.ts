@@ -76,7 +76,7 @@ function validateWindow(
   const countsEvents = (assertion: Assertion): boolean =>
     isHistoryAssertion(assertion) || 'invariant' in assertion
   if (assertions.some(ignoresStart) || (timing.kind === 'at' && !assertions.some(countsEvents))) {
-    context.errors.push(createIssue('SCENARIO_UNUSED_START', [...path, 'from'], {}, 'key'))
+    context.errors.push(createIssue('SCENARIO_UNUSED_START', [...path, 'since'], {}, 'key'))
   }
 }
 

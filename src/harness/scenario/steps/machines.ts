@@ -56,19 +56,23 @@ const directoryStep = <K extends 'move-dir' | 'copy-dir'>(kind: K, verb: string)
   schema: z
     .strictObject({
       machine: targetMachine,
-      from: stringSchema.describe('The existing path.'),
-      to: stringSchema.describe('The new path.'),
+      path: stringSchema.describe('The existing path.'),
+      'new-path': stringSchema.describe('The new path.'),
     })
     .describe(`${verb} a data directory.`),
-  resolve(step: StepContext, input: Omit<ActionOfKind<'move-dir'>, 'kind'>) {
+  resolve(step: StepContext, input: Record<'machine' | 'path' | 'new-path', string>) {
     validateMachineName(step.context, [...step.path, 'machine'], input.machine)
-    return { kind, ...input } as Action
+    return { kind, machine: input.machine, from: input.path, to: input['new-path'] } as Action
   },
   serialize: ({
     machine,
     from,
     to,
-  }: Omit<ActionOfKind<'move-dir'>, 'kind'> & { readonly kind: K }) => ({ machine, from, to }),
+  }: Omit<ActionOfKind<'move-dir'>, 'kind'> & { readonly kind: K }) => ({
+    machine,
+    path: from,
+    'new-path': to,
+  }),
 })
 
 /** A step type that boots machines, optionally with new addresses or user-data. */
@@ -362,7 +366,7 @@ export const MACHINE_STEPS = {
         machine: targetMachine,
         program: programField,
         env: z.record(z.string(), stringSchema).optional().describe('Environment variables.'),
-        args: z.array(stringSchema).optional().describe('Command-line arguments.'),
+        flags: z.array(stringSchema).optional().describe('Command-line flags.'),
         'etcd-version': etcdVersionSchema
           .optional()
           .describe('Default: the version installed on the machine.'),
@@ -370,14 +374,14 @@ export const MACHINE_STEPS = {
       .describe(
         'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports.',
       ),
-    resolve(step, { machine, program = 'etcd', env = {}, args = [], 'etcd-version': version }) {
+    resolve(step, { machine, program = 'etcd', env = {}, flags = [], 'etcd-version': version }) {
       validateMachineName(step.context, [...step.path, 'machine'], machine)
       const own = resolveOwnEtcdVersion(step.context, [...step.path, 'etcd-version'], version)
-      return { kind: 'start', machine, program, env, args, ...own }
+      return { kind: 'start', machine, program, env, args: flags, ...own }
     },
     serialize: ({ machine, program, env, args, etcdVersion }: ActionOfKind<'start'>) => {
       const own = etcdVersion === undefined ? {} : { 'etcd-version': etcdVersion }
-      return { machine, program, env: { ...env }, args: [...args], ...own }
+      return { machine, program, env: { ...env }, flags: [...args], ...own }
     },
   }),
   'clock-skew': defineFaultStep({

@@ -15,7 +15,7 @@ async function diagnose(hasHostnames: boolean) {
     name: member.name,
     'private-ipv4': `10.10.10.${index + 1}`,
     ...(hasHostnames ? { names: [`db${index + 1}.internal`] } : {}),
-    etcd: { args: [...staticMemberFlags(member, members)] },
+    etcd: { flags: [...staticMemberFlags(member, members)] },
   }))
   const file = writeTempFile('dns.yaml', stringify({ machines, duration: '15s' }, { lineWidth: 0 }))
   return (await etcdsim('diagnose', file)).out

@@ -14,7 +14,7 @@ const machine = (number: number, env: Record<string, string>, name = `m${number}
   'private-ipv4': `10.10.10.${number}`,
   etcd: {
     env,
-    args: [
+    flags: [
       `--name=${name}`,
       '--listen-peer-urls=http://0.0.0.0:2380',
       `--initial-advertise-peer-urls=http://10.10.10.${number}:2380`,
@@ -57,7 +57,7 @@ describe('a discovery setting that the version ignores', () => {
   })
 
   test('is found in a configuration file', () => {
-    const etcd = { args: ['--config-file=/c.yml'], files: { '/c.yml': 'discovery: http://d/t\n' } }
+    const etcd = { flags: ['--config-file=/c.yml'], files: { '/c.yml': 'discovery: http://d/t\n' } }
     const machines = [{ name: 'm1', 'private-ipv4': '10.10.10.1', etcd }]
 
     expect(causesOf({ 'etcd-version': '3.7', machines, duration: '10s' })).toEqual([
@@ -102,7 +102,8 @@ test.each([
   ['3.6', 'etcd 3.6.14 adds a member only if those that respond would be a majority'],
 ])('a rejected member add on %s names the version', (version, rule) => {
   const causes = causesOf({
-    cluster: { size: 3, version },
+    'etcd-version': version,
+    cluster: 3,
     machines: [{ name: 'm4', 'private-ipv4': '10.10.10.4', bare: true }],
     steps: [
       { at: '8s', crash: 'm3' },
@@ -115,15 +116,15 @@ test.each([
 })
 
 test.each(['3.4', '3.6'])('a flag value that Go cannot parse is the cause on %s', (version) => {
-  const cluster = { size: 1, version, flags: ['--heartbeat-interval=1s'] }
+  const cluster = { size: 1, flags: ['--heartbeat-interval=1s'] }
 
-  expect(causesOf({ cluster, duration: '9s' })).toEqual([
+  expect(causesOf({ 'etcd-version': version, cluster, duration: '9s' })).toEqual([
     expect.stringMatching(/^invalid-flag-value: .*"1s" for heartbeat-interval/),
   ])
 })
 
 test('a machine whose name starts with "discovery" is diagnosed like any other', () => {
-  const etcd = { args: ['--no-such-flag=1'] }
+  const etcd = { flags: ['--no-such-flag=1'] }
   const machines = [{ name: 'discovery-box', 'private-ipv4': '10.10.10.1', etcd }]
 
   const { diagnoses } = runScenario(scenario({ 'etcd-version': '3.5', machines, duration: '5s' }))

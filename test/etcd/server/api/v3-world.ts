@@ -35,7 +35,7 @@ export function startMembers(
         `--initial-cluster=${cluster}`,
         ...flags,
       ]
-      return { at: '0s', start: { machine: name, args } }
+      return { at: '0s', start: { machine: name, flags: args } }
     }),
     bugs: [...bugs],
     duration: '1h',

@@ -32,7 +32,7 @@ export function start(
     start: {
       machine: `m${number}`,
       env: Object.fromEntries(given),
-      args: [`--name=m${number}`, ...args],
+      flags: [`--name=m${number}`, ...args],
     },
   }
 }

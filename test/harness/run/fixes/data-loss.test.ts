@@ -98,7 +98,7 @@ describe('etcd 0.4', () => {
       `-peer-addr=10.10.10.${number}:7001`,
     ]
     const peers = peer === undefined ? [] : [`-peers=10.10.10.${peer}:7001`]
-    return { start: { machine: `m${number}`, args: [...args, ...peers] } }
+    return { start: { machine: `m${number}`, flags: [...args, ...peers] } }
   }
   const afterLoss = (keys: number, ...more: readonly TimedStep[]) => {
     const steps: readonly TimedStep[] = [

@@ -84,7 +84,7 @@ const MEMBERSHIP_PROBLEMS: readonly ReportedProblem[] = [
           start: {
             machine: 'm4',
             env: listed(`m1=${peerUrl(1)},m2=${peerUrl(2)},m3=${peerUrl(3)},m3=${peerUrl(4)}`),
-            args: [
+            flags: [
               '--name=m3',
               '--initial-cluster-state=existing',
               '--enable-v2',
