@@ -9,8 +9,8 @@ machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m4, private-ipv4: 10.10.10.4, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m5, private-ipv4: 10.10.10.5, user-data: user-data/fallback-exit.butane.yaml }
+  - { name: m4, private-ipv4: 10.10.10.4, boot-at: never, user-data: user-data/new-cluster.butane.yaml }
+  - { name: m5, private-ipv4: 10.10.10.5, boot-at: never, user-data: user-data/fallback-exit.butane.yaml }
 steps:
   - { at: 20s, stop: [m1, m2, m3] }
   - { at: 130s, wipe: m1 }

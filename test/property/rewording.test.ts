@@ -86,6 +86,7 @@ test.each([
       machines: names.map((name, position) => ({
         name,
         'private-ipv4': `10.10.10.${position + 1}`,
+        'boot-at': 'never',
         'user-data': userData,
       })),
       steps: names.map((name, position) => ({ at: `${5 * position}s`, boot: name })),

@@ -3,6 +3,7 @@ import { isIpAddress, isWildcardHost, joinHostPort } from '../../base/address.ts
 import { throwIssue } from '../../base/errors.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { latestBootOf } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { createControlServer } from './control.ts'
 import { Controller } from './controller.ts'
@@ -120,7 +121,7 @@ function chooseScenario({ scenario, etcdVersion }: ServeOptions): Scenario {
 }
 
 function defaultReadyTime({ machines, endsAt }: Scenario): SimTime {
-  const lastBoot = Math.max(0, ...machines.map(({ bootAt }) => bootAt ?? 0))
+  const lastBoot = Math.max(0, ...machines.map(latestBootOf))
   return Math.min(lastBoot + BOOTSTRAP_US, endsAt)
 }
 

@@ -9,6 +9,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import { latestBootOf } from '../../world/runtime/config.ts'
 import {
   type App,
   createService,
@@ -453,7 +454,7 @@ export function waitForCluster(scheduler: Scheduler, minMembers: number): void {
   const run = scheduler.simulation
   const { machines } = run.scenario
   if (machines.every(({ bare }) => bare)) return
-  const by = Math.max(...machines.map(({ bootAt }) => bootAt ?? 0)) + DEFAULT_TIMEOUT_US
+  const by = Math.max(...machines.map(latestBootOf)) + DEFAULT_TIMEOUT_US
   const required = Math.max(1, minMembers)
   for (; !isClusterUp(run, required); scheduler.runWithoutApps(run.now + POLL_INTERVAL_US)) {
     if (run.now >= by) {

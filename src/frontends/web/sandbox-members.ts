@@ -63,7 +63,7 @@ function createJoiningMachine(
   bootAt: SimTime,
 ): MachineConfig | undefined {
   const [template] = machines
-  const shape = expandCluster(machines.length + 1, etcdVersion).at(-1)
+  const shape = expandCluster({ size: machines.length + 1 }, etcdVersion).at(-1)
   if (template === undefined || shape === undefined) return undefined
   const { name } = shape
   const members = [...peers, name].map((peer) => ({

@@ -1,6 +1,6 @@
 import type { Action } from '../../world/runtime/action.ts'
 import { hasProperty } from '../../world/runtime/action-properties.ts'
-import { addressOf } from '../../world/runtime/config.ts'
+import { addressOf, latestBootOf } from '../../world/runtime/config.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import { isRecoveryAssertion } from '../fuzz/generate.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
@@ -18,7 +18,9 @@ export function withFixedSteps(
 ): Scenario {
   if (!scenario.steps.some(({ actions }) => actions.some(isReactive))) return scenario
   const bootsAtStart = new Set(
-    scenario.machines.flatMap(({ name, bootAt }) => (bootAt === 0 ? name : [])),
+    scenario.machines.flatMap((machine) =>
+      machine.bootAt === 0 && latestBootOf(machine) === 0 ? machine.name : [],
+    ),
   )
   const steps: ScenarioStep[] = []
   for (const { t, event } of trace) {
@@ -29,9 +31,9 @@ export function withFixedSteps(
   const { endsWithWorkload, ...fixed } = {
     ...scenario,
     // A machine with a `boot-at` later than 0 is now booted by one of the steps.
-    machines: scenario.machines.map((machine) => ({
+    machines: scenario.machines.map(({ bootSpreadUs: _, ...machine }) => ({
       ...machine,
-      bootAt: machine.bootAt === 0 ? 0 : null,
+      bootAt: bootsAtStart.has(machine.name) ? 0 : null,
     })),
     steps,
     expect: scenario.expect.filter(({ assertions }) => !assertions.some(isRecoveryAssertion)),

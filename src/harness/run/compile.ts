@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { BUG_NAMES, BUGS, findBugs } from '../../world/bugs/registry.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
-import type { WorldConfig } from '../../world/runtime/config.ts'
+import { drawBootTime, type WorldConfig } from '../../world/runtime/config.ts'
 import type { AnyProgram } from '../../world/runtime/processes.ts'
 import type { WorldExtensions } from '../../world/runtime/world.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -34,7 +34,7 @@ export function compile(scenario: Scenario, options: CompileOptions = {}): World
     startUs,
     network,
     discovery,
-    machines,
+    machines: machines.map((machine) => drawBootTime(machine, seed)),
     ...(scenario.limits === undefined ? {} : { limits: scenario.limits }),
     steps: scenario.steps.flatMap(({ at, actions }) => actions.map((action) => ({ at, action }))),
     bugs: [...new Set([...scenario.bugs, ...bugNames(options)])],

@@ -1,7 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
+import { drawBootTime, type ScheduledStep } from '../../world/runtime/config.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames, type CompileOptions } from './compile.ts'
 
@@ -70,7 +70,9 @@ export class Recording {
       steps: [...scenario.steps, ...external]
         .filter(({ at }) => at <= endsAt)
         .sort((a, b) => a.at - b.at),
-      machines: scenario.machines.map((machine) => truncateMachine(machine, endsAt)),
+      machines: scenario.machines.map((machine) =>
+        truncateMachine(drawBootTime(machine, seed), endsAt),
+      ),
       narration: { ...scenario.narration, description: '', takeaway: '', steps: [] },
       endsAt,
     }

@@ -110,8 +110,7 @@ export const EXPECTATION_ISSUES = {
   }),
   SCENARIO_NO_DISCOVERY: defineIssue<{ key: string }>({
     message: (d) => `"${d.key}" requires a discovery service, but this scenario has none.`,
-    hint: () =>
-      'Add `discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }`.',
+    hint: () => 'Write `cluster: { size: 3, bootstrap: discovery }`.',
   }),
   SCENARIO_UNKNOWN_PROGRAM: defineIssue<UnknownName>({
     message: (d) => `No step or unit starts a program named "${d.name}".`,

@@ -242,10 +242,32 @@ const ISSUES = {
     message: (d) => `Invalid URL "${d.text}": ${d.reason}.`,
     hint: () => 'Include a scheme, host and path, such as http://10.10.10.1:4001/version.',
   }),
-  SCENARIO_NO_DISCOVERY_PROTOCOL: defineIssue<Record<string, never>>({
-    message: () => '"discovery" needs either "token" or "url".',
+  SCENARIO_UNSUPPORTED_BOOTSTRAP: defineIssue<{
+    bootstrap: string
+    version: string
+    known: readonly string[]
+  }>({
+    message: (d) => `etcd ${d.version} cannot bootstrap with "${d.bootstrap}".`,
+    hint: (d) => `Use one of ${formatList(d.known)}, or another etcd-version.`,
+  }),
+  SCENARIO_BOOTSTRAP_CONFLICT: defineIssue<{ bootstrap: string }>({
+    message: (d) => `The user-data does not bootstrap with "${d.bootstrap}".`,
+    hint: () => 'Remove "bootstrap": the user-data determines how the members find each other.',
+  }),
+  SCENARIO_FLAGS_WITH_USER_DATA: defineIssue<Record<string, never>>({
+    message: () => '"flags" cannot be combined with "user-data", which configures etcd itself.',
+    hint: () => 'Move the flags into the user-data, or remove "user-data".',
+  }),
+  SCENARIO_BOOT_TIME_COUNT: defineIssue<{ count: number; size: number }>({
+    message: (d) =>
+      `The cluster has size ${d.size}, but the list of boot times has length ${d.count}.`,
     hint: () =>
-      'Write `token: my-cluster` for v3 discovery, or `url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119`.',
+      'Give one time for each member, or a range such as 0s..5s. Start a spare with a `boot` or `join` step.',
+  }),
+  SCENARIO_UNUSED_DISCOVERY: defineIssue<Record<string, never>>({
+    message: () => 'Nothing uses the discovery service.',
+    hint: () =>
+      'Write `cluster: { size: 3, bootstrap: discovery }`, configure a machine to use the service, or remove "discovery".',
   }),
   SCENARIO_MIXED_DISCOVERY: defineIssue<{ key: string }>({
     message: (d) => `"${d.key}" belongs to another discovery protocol.`,

@@ -42,7 +42,7 @@ export interface Scenario {
   /** Null if there is no discovery service. */
   readonly discovery: DiscoveryConfig | null
   /**
-   * The token of `discovery.url`, which `registry` assertions refer to. Null without a discovery
+   * The first token of the discovery service, which `registry` assertions refer to. Null without a discovery
    * service.
    */
   readonly token: string | null

@@ -32,6 +32,11 @@ export const durationRangeSchema = stringWithHints({
   pattern: `^${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?$`,
 })
 
+/** A time, a range of times, or `never`. */
+export const bootTimeSchema = stringWithHints({
+  pattern: `^(never|${DURATION_PATTERN}(\\.\\.${DURATION_PATTERN})?)$`,
+})
+
 /** A string with an `enum` in the JSON Schema. The resolver validates it. */
 export const enumHintSchema = (names: readonly string[]) => stringSchema.meta({ enum: [...names] })
 

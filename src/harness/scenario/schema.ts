@@ -6,6 +6,7 @@ import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import { limitsSchema } from './limits.ts'
 import { getRegistryNames } from './registry-names.ts'
 import {
+  bootTimeSchema,
   CONNECTION_FAILURES,
   durationRangeSchema,
   durationSchema,
@@ -66,14 +67,18 @@ const network = z.strictObject({
 const discovery = z.strictObject({
   url: stringSchema
     .optional()
-    .describe('For 0.4 and v2 discovery: the discovery URL, including its token.'),
+    .describe(
+      'For 0.4 and v2 discovery: the discovery URL, including its token. Default: the one that the machines are configured with, or else a URL at discovery.etcd.io.',
+    ),
   token: stringSchema
     .optional()
-    .describe('For v3 discovery, instead of `url`: the value of --discovery-token.'),
+    .describe(
+      'For v3 discovery, instead of `url`: the value of --discovery-token. Default: the one that the machines are configured with, or else my-cluster.',
+    ),
   endpoint: stringSchema
     .optional()
     .describe(
-      'For v3 discovery: the client URL of the service, as in --discovery-endpoints. Default: http://10.10.10.200:2379.',
+      'For v3 discovery: the client URL of the service, as in --discovery-endpoints. Default: the one that the machines are configured with, or else http://10.10.10.200:2379.',
     ),
   service: z
     .enum(['public-2014', 'public-2019', 'registry'])
@@ -88,7 +93,9 @@ const discovery = z.strictObject({
     .int()
     .min(1)
     .optional()
-    .describe('Expected cluster size of the tokens. Not for etcd 0.4. Default: 3.'),
+    .describe(
+      'Expected cluster size of the tokens. Not for etcd 0.4. Default: the size of `cluster` if it uses the service, otherwise 3.',
+    ),
   members: z
     .int()
     .min(1)
@@ -160,10 +167,10 @@ const machine = z.strictObject({
     .optional()
     .describe('The provider whose datasource supplies user-data and addresses. Default: ec2.'),
   'machine-id': stringSchema.optional().describe('32 lowercase hexadecimal digits.'),
-  'boot-at': durationSchema
+  'boot-at': bootTimeSchema
     .optional()
     .describe(
-      'Power-on time, or "never" to keep the machine off until a boot step. Default: 0s with "etcd", otherwise never.',
+      'Power-on time, a range such as 0s..5s from which the seed draws it, or "never" to keep the machine off until a step boots it. Default: 0s with "etcd", "user-data" or "datasources", otherwise never.',
     ),
   'user-data': stringSchema
     .optional()
@@ -188,17 +195,44 @@ const machine = z.strictObject({
 
 const clusterSize = z.int().min(1).max(MAX_CLUSTER_SIZE).describe('The number of members.')
 
+/** The values of `cluster.bootstrap`. */
+export const BOOTSTRAPS = ['static', 'discovery', 'discovery-v2', 'discovery-v3', 'dns'] as const
+
+const clusterOptions = z.strictObject({
+  size: clusterSize,
+  bootstrap: z
+    .enum(BOOTSTRAPS)
+    .optional()
+    .describe(
+      'How the members find each other. `discovery` adds a discovery service with a token, for the newest protocol of the version; etcd 3.6 also has `discovery-v2`. `dns` adds SRV records under example.com. Default: static.',
+    ),
+  'user-data': stringSchema
+    .optional()
+    .describe(
+      'The cloud-config or Butane file with which every machine boots: a path relative to the scenario file, or the inline text. The discovery service and the token that it names exist.',
+    ),
+  'boot-at': z
+    .union([bootTimeSchema, z.array(bootTimeSchema)])
+    .optional()
+    .describe(
+      'When the members power on: a time, a range such as 0s..5s from which the seed draws a time for each, or a list with one entry for each. Default: 0s, or one second apart for etcd 0.4.',
+    ),
+  spares: z
+    .int()
+    .min(0)
+    .max(MAX_CLUSTER_SIZE)
+    .optional()
+    .describe(
+      'The number of further machines with the same configuration, which stay off until a `boot` or `join` step. Default: 0.',
+    ),
+  flags: z
+    .array(stringSchema)
+    .optional()
+    .describe('Additional flags for every member, such as --pre-vote=false.'),
+})
+
 const cluster = z
-  .union([
-    clusterSize,
-    z.strictObject({
-      size: clusterSize,
-      flags: z
-        .array(stringSchema)
-        .optional()
-        .describe('Additional flags for every member, such as --pre-vote=false.'),
-    }),
-  ])
+  .union([clusterSize, clusterOptions])
   .describe(
     'Declares the members m1, m2, ... at 10.10.10.1, 10.10.10.2, ... They boot at the start and run etcd as a service.',
   )
@@ -439,7 +473,11 @@ export const scenarioSchema = z.strictObject({
     .describe('Wall-clock start time in RFC 3339 format. Default: 2014-08-10T00:00:00Z.'),
   network: network.optional().describe('Latencies, firewall rules and DNS records.'),
   limits: limitsSchema.optional(),
-  discovery: discovery.optional().describe('Adds a discovery service.'),
+  discovery: discovery
+    .optional()
+    .describe(
+      'Customizes the discovery service of `cluster`, or adds one for `machines`. Something must use it.',
+    ),
   cluster: cluster.optional(),
   machines: z.array(machine).min(1).optional().describe('Machines other than those of `cluster`.'),
   steps: z.array(stepSchema).optional().describe('The faults, requests and other actions.'),
@@ -489,6 +527,9 @@ export type AssertionsShape = Omit<
 export type MachineShape = z.output<typeof machine>
 export type MachineInput = z.input<typeof machine>
 export type ClusterShape = z.output<typeof cluster>
+export type ClusterOptions = z.output<typeof clusterOptions>
+export type Bootstrap = (typeof BOOTSTRAPS)[number]
+export type DiscoveryShape = z.output<typeof discovery>
 export type TextMatcherShape = z.output<typeof textMatcher>
 export type StepShape = z.output<typeof stepSchema>
 export type ClauseShape = z.output<typeof clause>

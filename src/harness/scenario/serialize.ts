@@ -2,13 +2,10 @@ import { Document, isMap, visit } from 'yaml'
 import { formatRfc3339 } from '../../base/date.ts'
 import { formatDuration, formatDurationRange } from '../../base/text/duration.ts'
 import { toEscape } from '../../base/text/escape.ts'
-import { hasV3Api } from '../../base/version.ts'
 import type { Bytes } from '../../sim/network/http.ts'
 import {
   type DatasourceConfig,
   DEFAULT_NETWORK,
-  type DiscoveryConfig,
-  isV3Registry,
   type MachineConfig,
   type NetworkConfig,
 } from '../../world/runtime/config.ts'
@@ -17,10 +14,10 @@ import { applyAddressChanges, findAddressChanges } from './address-changes.ts'
 import { CompanionFiles, inlineOrStoreSteps } from './companion-files.ts'
 import { serializeEtcdService } from './etcd-service.ts'
 import { serializeLimits } from './limits.ts'
-import { collapseCluster } from './resolve/cluster.ts'
 import type { Scenario } from './scenario.ts'
-import type { MachineInput, ScenarioInput } from './schema.ts'
+import type { MachineShape, ScenarioInput } from './schema.ts'
 import { serializeExpectation } from './serialize-assertions.ts'
+import { serializeHosts } from './serialize-hosts.ts'
 import { serializeStep } from './serialize-step.ts'
 import { serializeFirewallRule } from './steps/firewall-rule.ts'
 
@@ -80,6 +77,12 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
   const { steps, bugs, expect, narration, endsAt } = scenario
   const machinesByName = new Map(machines.map((machine) => [machine.name, machine]))
   const addressChanges = findAddressChanges(steps)
+  const { hosts, srv } = serializeHosts({
+    version: etcdVersion,
+    discovery,
+    machines: machines.map((machine) => toMachineInput(machine, companionFiles)),
+    srv: groupSrvRecords(network),
+  })
   return {
     title,
     ...(narration.description === '' ? {} : { description: narration.description }),
@@ -89,13 +92,9 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...(scenario.fixedSeed ? { 'fixed-seed': true } : {}),
     ...(scenario.expectedFailure === null ? {} : { 'expected-failure': scenario.expectedFailure }),
     start: formatRfc3339(startUs, 6),
-    ...unlessEmptyObject('network', toNetworkInput(network)),
+    ...unlessEmptyObject('network', toNetworkInput(network, srv)),
     ...unlessEmptyObject('limits', serializeLimits(scenario.limits ?? {})),
-    ...(discovery === null ? {} : { discovery: toDiscoveryInput(discovery, etcdVersion) }),
-    ...collapseCluster(
-      machines.map((machine) => toMachineInput(machine, companionFiles)),
-      etcdVersion,
-    ),
+    ...hosts,
     ...inlineOrStoreSteps(
       companionFiles,
       steps.flatMap((step) => {
@@ -150,7 +149,17 @@ const NETWORK_RANGES = [
   ['fsync-latency', 'fsyncLatency'],
 ] as const
 
-function toNetworkInput(network: NetworkConfig): NonNullable<ScenarioInput['network']> {
+function groupSrvRecords(network: NetworkConfig): Record<string, string[]> {
+  const srv: Record<string, string[]> = {}
+  for (const { name, host, port } of network.srv ?? [])
+    srv[name] = [...(srv[name] ?? []), `${host}:${port}`]
+  return srv
+}
+
+function toNetworkInput(
+  network: NetworkConfig,
+  srv: Record<string, string[]>,
+): NonNullable<ScenarioInput['network']> {
   const ranges = NETWORK_RANGES.flatMap(([inputKey, key]) => {
     const range = formatDurationRange(network[key])
     return range === formatDurationRange(DEFAULT_NETWORK[key]) ? [] : [[inputKey, range]]
@@ -158,9 +167,6 @@ function toNetworkInput(network: NetworkConfig): NonNullable<ScenarioInput['netw
   const links = network.links.map(({ from, to, latency }) => {
     return { from, to, latency: formatDurationRange(latency) }
   })
-  const srv: Record<string, string[]> = {}
-  for (const { name, host, port } of network.srv ?? [])
-    srv[name] = [...(srv[name] ?? []), `${host}:${port}`]
   return {
     ...Object.fromEntries(ranges),
     ...unlessEmptyObject('srv', srv),
@@ -169,45 +175,9 @@ function toNetworkInput(network: NetworkConfig): NonNullable<ScenarioInput['netw
   }
 }
 
-function toDiscoveryInput(
-  discovery: DiscoveryConfig,
-  etcdVersion: Scenario['etcdVersion'],
-): NonNullable<ScenarioInput['discovery']> {
-  const { ip, names, tokens, service, size, members, extraIps, publicUrl } = discovery
-  const [token = '', ...extraTokens] = tokens
-  const isV3 = isV3Registry(discovery)
-  return {
-    ...(isV3
-      ? { token, endpoint: discoveryBaseUrl(discovery) }
-      : { url: `${discoveryBaseUrl(discovery)}/${token}` }),
-    ...unlessEmptyList('names', [...names]),
-    ...unlessEmptyList('tokens', extraTokens),
-    ...(service === undefined || isV3 ? {} : { service: service.kind }),
-    // etcd 0.4 scenarios do not accept `size`; the resolver supplies it where the service needs
-    // one.
-    ...(size === undefined || !hasV3Api(etcdVersion) ? {} : { size }),
-    ...(members === undefined ? {} : { members }),
-    ...(extraIps === undefined ? {} : { 'extra-ips': [...extraIps] }),
-    ...(publicUrl === undefined ? {} : { 'public-url': publicUrl }),
-    ip,
-  }
-}
-
-/**
- * Returns the discovery URL without its token, or the v3 endpoint. It uses the IP address, because hostnames are
- * serialized under `names`.
- */
-function discoveryBaseUrl({ ip, service, publicUrl }: DiscoveryConfig): string {
-  if (service?.kind === 'registry') {
-    const endpoint = `${service.isHttps ? 'https' : 'http'}://${ip}:${service.port}`
-    return service.api === 'v3' ? endpoint : `${endpoint}/v2/keys${service.directory}`
-  }
-  return publicUrl?.startsWith(`http://${ip}:`) === true ? publicUrl : `http://${ip}`
-}
-
-function toMachineInput(machine: MachineConfig, companionFiles: CompanionFiles): MachineInput {
+function toMachineInput(machine: MachineConfig, companionFiles: CompanionFiles): MachineShape {
   const { name, machineId, privateIpv4, publicIpv4, names, region } = machine
-  const { provider, bootAt, bare, etcd } = machine
+  const { provider, bare, etcd } = machine
   const sources = (machine.datasources ?? []).map((source) =>
     toDatasourceInput(source, companionFiles),
   )
@@ -218,18 +188,19 @@ function toMachineInput(machine: MachineConfig, companionFiles: CompanionFiles):
     ...(names === undefined ? {} : { names: [...names] }),
     ...(region === undefined ? {} : { region }),
     ...(machine.etcdVersion === undefined ? {} : { 'etcd-version': machine.etcdVersion }),
-    ...(provider === undefined ? {} : { provider }),
+    ...(provider === undefined ? {} : { provider: provider as MachineShape['provider'] }),
     ...(machineId === machineIdOf(name) ? {} : { 'machine-id': machineId }),
-    ...(bootAt === null ? {} : { 'boot-at': formatDuration(bootAt) }),
-    ...(bootAt === null && etcd !== undefined ? { 'boot-at': 'never' } : {}),
-    ...(bare ? { bare } : {}),
+    ...(bare ? { bare } : { 'boot-at': formatBootTime(machine) }),
     ...(etcd === undefined ? {} : { etcd: serializeEtcdService(etcd) }),
     ...toUserDataInput(machine.userData, companionFiles),
     ...unlessEmptyList('datasources', sources),
   }
 }
 
-type DatasourceInput = NonNullable<MachineInput['datasources']>[number]
+const formatBootTime = ({ bootAt, bootSpreadUs = 0 }: MachineConfig): string =>
+  bootAt === null ? 'never' : formatDurationRange({ from: bootAt, to: bootAt + bootSpreadUs })
+
+type DatasourceInput = NonNullable<MachineShape['datasources']>[number]
 
 function toDatasourceInput(
   source: DatasourceConfig,

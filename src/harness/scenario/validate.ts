@@ -43,13 +43,22 @@ const MACHINE_CODES: ReadonlySet<string> = new Set([
   'SCENARIO_UNKNOWN_MACHINE',
   'SCENARIO_MISSING_TARGET',
   'SCENARIO_NO_MACHINES',
+  'SCENARIO_UNUSED_DISCOVERY',
 ])
 
 /** For each top-level key, the errors that may be spurious when part of its value was dropped. */
 const DEPENDENT_CODES: ReadonlyMap<string, ReadonlySet<string>> = new Map([
-  ['cluster', MACHINE_CODES],
+  ['cluster', new Set([...MACHINE_CODES, 'SCENARIO_NO_DISCOVERY'])],
   ['machines', MACHINE_CODES],
-  ['steps', new Set(['SCENARIO_UNKNOWN_RESPONSE', 'SCENARIO_BAD_BOUND', 'SCENARIO_UNKNOWN_FAULT'])],
+  [
+    'steps',
+    new Set([
+      'SCENARIO_UNKNOWN_RESPONSE',
+      'SCENARIO_BAD_BOUND',
+      'SCENARIO_UNKNOWN_FAULT',
+      'SCENARIO_UNUSED_DISCOVERY',
+    ]),
+  ],
   ['discovery', new Set(['SCENARIO_NO_DISCOVERY', 'SCENARIO_UNKNOWN_MACHINE'])],
 ])
 

@@ -1,4 +1,4 @@
-import { isLocalAddress } from '../../base/address.ts'
+import { hostOf, isLocalAddress } from '../../base/address.ts'
 import type { Issue } from '../../base/errors.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import {
@@ -14,6 +14,7 @@ import type { Action } from '../../world/runtime/action.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
 import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import { findDiscoveryUrls } from './discovery-address.ts'
 import type { Scenario } from './scenario.ts'
 
 type StartAction = Extract<Action, { readonly kind: 'start' }>
@@ -147,9 +148,6 @@ function findUnversionedImages(userData: readonly string[]) {
     }))
 }
 
-/** Matches a discovery URL in user-data, given as an option, a flag or an environment variable. */
-const DISCOVERY_URL = /^[^#\n]*?\bdiscovery(?:: *|=)["']?(https?:\/\/([^\s"'/:<]+)[^\s"'\\]*)/gim
-
 function findUnknownDiscoveryHosts(file: string, scenario: Scenario): readonly Issue[] {
   const { machines, discovery } = scenario
   const known = new Set([
@@ -163,7 +161,8 @@ function findUnknownDiscoveryHosts(file: string, scenario: Scenario): readonly I
   ])
   const unknownHosts = new Map<string, { readonly url: string; readonly machines: string[] }>()
   for (const { name, userData } of machines) {
-    for (const [, url = '', host = ''] of (userData ?? '').matchAll(DISCOVERY_URL)) {
+    for (const url of findDiscoveryUrls(userData ?? '')) {
+      const host = hostOf(url)
       if (known.has(host)) continue
       const usage = unknownHosts.get(host) ?? { url, machines: [] }
       if (!usage.machines.includes(name)) usage.machines.push(name)

@@ -1,3 +1,4 @@
+import { Random } from '../../base/random.ts'
 import type { Micros } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { InternalLimits } from '../../etcd/shared/limits.ts'
@@ -148,6 +149,8 @@ export interface MachineConfig {
    * on from the start.
    */
   readonly bootAt: Micros | null
+  /** The first boot is later than `bootAt` by a random time up to this one. Default: 0. */
+  readonly bootSpreadUs?: Micros
   /** If true, the machine is not provisioned and runs only programs launched by `start` actions. */
   readonly bare: boolean
   /** An etcd that starts at every boot. A machine that has one reads no user-data. */
@@ -161,6 +164,18 @@ export interface MachineConfig {
    * the same unit are listed in order of preference.
    */
   readonly datasources?: readonly DatasourceConfig[]
+}
+
+/** Returns the latest time at which a machine may boot by itself, or 0 if it does not. */
+export const latestBootOf = ({ bootAt, bootSpreadUs = 0 }: MachineConfig): Micros =>
+  bootAt === null ? 0 : bootAt + bootSpreadUs
+
+/** Returns the machine with the boot time that a seed draws from its range. */
+export function drawBootTime(machine: MachineConfig, seed: string): MachineConfig {
+  const { bootSpreadUs, ...fixed } = machine
+  if (bootSpreadUs === undefined || fixed.bootAt === null) return fixed
+  const random = new Random(`boot time of ${machine.name} with seed ${seed}`)
+  return { ...fixed, bootAt: fixed.bootAt + random.between(0, bootSpreadUs) }
 }
 
 /**

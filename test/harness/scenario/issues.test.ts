@@ -186,7 +186,7 @@ describe('semantic errors', () => {
     const text = withExpectation('{ by: 1s, registry: [m1] }').replace(/discovery:.*\n/, '')
 
     expect(maskNameLists(formatParseErrors(text))).toMatchInlineSnapshot(
-      `"a.yaml:9:15: "registry" requires a discovery service, but this scenario has none. Add \`discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }\`. [SCENARIO_NO_DISCOVERY]"`,
+      `"a.yaml:9:15: "registry" requires a discovery service, but this scenario has none. Write \`cluster: { size: 3, bootstrap: discovery }\`. [SCENARIO_NO_DISCOVERY]"`,
     )
   })
 })

@@ -1,38 +1,155 @@
-import { isIpv4 } from '../../../base/address.ts'
-import { hasV3Api } from '../../../base/version.ts'
+// Resolves the discovery service. `cluster` implies one if it bootstraps through discovery, and
+// the `discovery` key customizes that service or adds one for explicit machines.
+
+import { isIpv4, pathOf } from '../../../base/address.ts'
+import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { V3_REGISTRY_ROOT } from '../../../etcd/discovery/v3/registry.ts'
 import type { SrvRecord } from '../../../sim/network/dns.ts'
+import type { Action } from '../../../world/runtime/action.ts'
+import { isFault } from '../../../world/runtime/action-properties.ts'
 import type { DiscoveryConfig, DiscoveryService } from '../../../world/runtime/config.ts'
+import {
+  type DiscoveryAddress,
+  findDiscoveryAddress,
+  toSettingsText,
+} from '../discovery-address.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
-import type { ScenarioShape } from '../schema.ts'
+import type { Bootstrap, ClusterOptions, DiscoveryShape, ScenarioShape } from '../schema.ts'
+import { toClusterOptions, usesDiscovery } from './cluster.ts'
 import type { ResolveContext } from './context.ts'
 
 /** Default cluster size of a token. Source: the public discovery service, /new. */
 const DEFAULT_SIZE = 3
 
 const DEFAULT_DISCOVERY_IP = '10.10.10.200'
+const DEFAULT_TOKEN = '506f6c1bc729377252232a0121247119'
+const DEFAULT_V3_TOKEN = 'my-cluster'
+const V3_PORT = 2379
 
 type DiscoveryContext = Pick<ResolveContext, 'etcdVersion' | 'errors'>
-type DiscoveryShape = NonNullable<ScenarioShape['discovery']>
+
+/** A discovery service, and the address at which machines reach its first token. */
+interface ResolvedDiscovery {
+  readonly service: DiscoveryConfig
+  readonly address: DiscoveryAddress
+}
 
 /**
- * Resolves the discovery service and the token of its URL. Both are null if `discovery` is omitted.
+ * Returns the discovery service of a scenario, or null if it has none.
+ * @param readUserData - Returns the document that the value of a `user-data` key stands for.
  */
 export function resolveDiscovery(
   context: DiscoveryContext,
-  shape: ScenarioShape['discovery'],
-): { readonly service: DiscoveryConfig | null; readonly token: string | null } {
-  if (shape === undefined) return { service: null, token: null }
+  scenario: Pick<ScenarioShape, 'discovery' | 'cluster' | 'machines' | 'steps'>,
+  readUserData: (text: string) => string,
+): ResolvedDiscovery | null {
+  const cluster = scenario.cluster === undefined ? undefined : toClusterOptions(scenario.cluster)
+  const userData = cluster?.['user-data'] === undefined ? '' : readUserData(cluster['user-data'])
+  const named = findDiscoveryAddress(userData)
+  if (userData !== '') validateBootstrap(context, cluster?.bootstrap, userData)
+  const user = cluster !== undefined && (usesDiscovery(cluster) || named) ? cluster : undefined
+  if (scenario.discovery === undefined && user === undefined) return null
+  const written = scenario.discovery ?? {}
+  const configured =
+    user === undefined
+      ? findDiscoveryAddress(
+          toSettingsText([cluster, scenario.machines, scenario.steps], readUserData),
+        )
+      : named
+  const isV3 = selectsV3(context, written, user, configured)
+  validateProtocol(context, written, isV3)
+  const address = isV3 ? chooseV3Address(written, configured) : chooseUrl(written, configured)
+  const isOwnEtcd = written.url === undefined && address.url?.includes('/v2/keys/') === true
+  const shape: DiscoveryShape = {
+    ...(isOwnEtcd ? { service: 'registry' } : {}),
+    ...(user !== undefined && hasV3Api(context.etcdVersion) ? { size: user.size } : {}),
+    ...written,
+    ...address,
+  }
+  return { service: resolveService(context, shape, isV3), address }
+}
+
+/** Reports an error if `cluster.bootstrap` names another method than `cluster.user-data` uses. */
+function validateBootstrap(
+  { errors }: DiscoveryContext,
+  bootstrap: Bootstrap | undefined,
+  userData: string,
+): void {
+  const address = findDiscoveryAddress(userData)
+  const isSrv = /discovery[-_]srv/i.test(userData)
+  const isUsed: Record<Bootstrap, boolean> = {
+    static: address === undefined && !isSrv,
+    discovery: address !== undefined,
+    'discovery-v2': address?.url !== undefined,
+    'discovery-v3': address !== undefined && address.url === undefined,
+    dns: isSrv,
+  }
+  if (bootstrap === undefined || isUsed[bootstrap]) return
+  errors.push(createIssue('SCENARIO_BOOTSTRAP_CONFLICT', ['cluster', 'bootstrap'], { bootstrap }))
+}
+
+const V2_KEYS = ['url', 'service', 'public-url'] as const
+const V3_KEYS = ['token', 'endpoint'] as const
+
+/** Returns true if the service is for v3 discovery. The most explicit setting decides. */
+function selectsV3(
+  { etcdVersion }: DiscoveryContext,
+  written: DiscoveryShape,
+  cluster: ClusterOptions | undefined,
+  configured: DiscoveryAddress | undefined,
+): boolean {
+  const { hasV2Discovery, hasV3Discovery } = capabilitiesOf(etcdVersion)
+  // `cluster` must generate flags that its version has.
+  const generatesFlags = cluster !== undefined && cluster['user-data'] === undefined
+  if (generatesFlags && !(hasV2Discovery && hasV3Discovery)) return hasV3Discovery
+  if (generatesFlags && cluster.bootstrap !== 'discovery')
+    return cluster.bootstrap === 'discovery-v3'
+  if (V3_KEYS.some((key) => written[key] !== undefined)) return true
+  if (V2_KEYS.some((key) => written[key] !== undefined)) return false
+  return configured === undefined ? hasV3Discovery : configured.url === undefined
+}
+
+function chooseV3Address(
+  { token, endpoint, ip = DEFAULT_DISCOVERY_IP }: DiscoveryShape,
+  configured: DiscoveryAddress | undefined,
+): DiscoveryAddress {
+  // A scenario that names its token describes the service itself, whatever the machines expect.
+  const fallback =
+    token === undefined && configured !== undefined && configured.url === undefined
+      ? configured
+      : { token: DEFAULT_V3_TOKEN, endpoint: `http://${ip}:${V3_PORT}` }
+  return { token: token ?? fallback.token, endpoint: endpoint ?? fallback.endpoint }
+}
+
+function chooseUrl(
+  { url, service, ip = DEFAULT_DISCOVERY_IP }: DiscoveryShape,
+  configured: DiscoveryAddress | undefined,
+): DiscoveryAddress {
+  if (url !== undefined) return { url }
+  if (configured?.url === undefined) {
+    const registry = `http://${ip}:${V3_PORT}/v2/keys/_etcd/registry`
+    const base = service === 'registry' ? registry : 'https://discovery.etcd.io'
+    return { url: `${base}/${DEFAULT_TOKEN}` }
+  }
+  const path = pathOf(configured.url)
+  if (/^\/v2\/keys\/.|\/[0-9a-f]{32}\/?$/.test(path)) return configured
+  // The public service never issued a token such as `<token>`, so the machines get its real answer.
+  return { url: `${configured.url.slice(0, configured.url.length - path.length)}/${DEFAULT_TOKEN}` }
+}
+
+function resolveService(
+  context: DiscoveryContext,
+  shape: DiscoveryShape,
+  isV3: boolean,
+): DiscoveryConfig {
   const path: DocumentPath = ['discovery']
-  validateProtocol(context, shape)
-  const isV3 = shape.token !== undefined
   const url = isV3
     ? parseV3Endpoint(context, shape)
     : parseDiscoveryUrl(context, [...path, 'url'], shape)
   const ip = shape.ip ?? (isIpv4(url.host) ? url.host : DEFAULT_DISCOVERY_IP)
   if (!isIpv4(ip))
     context.errors.push(createIssue('SCENARIO_BAD_ADDRESS', [...path, 'ip'], { text: ip }))
-  const service: DiscoveryConfig = {
+  return {
     ip,
     names: [...(isIpv4(url.host) ? [] : [url.host]), ...(shape.names ?? [])],
     tokens: [url.token, ...resolveExtraTokens(context, shape)],
@@ -43,20 +160,15 @@ export function resolveDiscovery(
     ...resolveExtraIps(context, path, shape),
     ...(shape['public-url'] === undefined ? {} : { publicUrl: shape['public-url'] }),
   }
-  return { service, token: url.token }
 }
 
-/**
- * Reports an error if `discovery` has neither `url` nor `token`, mixes the keys of different
- * protocols, or uses v3 discovery on a version without the v3 API.
- */
-function validateProtocol({ errors, etcdVersion }: DiscoveryContext, shape: DiscoveryShape): void {
-  const isV3 = shape.token !== undefined
-  if (!isV3 && shape.url === undefined) {
-    errors.push(createIssue('SCENARIO_NO_DISCOVERY_PROTOCOL', ['discovery'], {}, 'key'))
-  }
-  const foreign = isV3 ? (['url', 'service', 'public-url'] as const) : (['endpoint'] as const)
-  for (const key of foreign.filter((name) => shape[name] !== undefined)) {
+/** Reports the keys of the other protocol, and v3 discovery on a version without the v3 API. */
+function validateProtocol(
+  { errors, etcdVersion }: DiscoveryContext,
+  written: DiscoveryShape,
+  isV3: boolean,
+): void {
+  for (const key of (isV3 ? V2_KEYS : V3_KEYS).filter((name) => written[name] !== undefined)) {
     errors.push(createIssue('SCENARIO_MIXED_DISCOVERY', ['discovery', key], { key }, 'key'))
   }
   if (isV3 && !hasV3Api(etcdVersion)) {
@@ -65,11 +177,38 @@ function validateProtocol({ errors, etcdVersion }: DiscoveryContext, shape: Disc
   }
 }
 
-const V3_PORT = 2379
+/**
+ * Reports a discovery service that no machine is configured for and no request goes to. A machine
+ * whose configuration cannot be searched, or is still open, counts as a user.
+ */
+export function validateDiscoveryUse(
+  { discovery, machines, errors }: ResolveContext,
+  actions: readonly Action[],
+): void {
+  if (discovery === null) return
+  const started = new Set(
+    actions.flatMap((action) => (action.kind === 'start' ? action.machine : [])),
+  )
+  const configs = [...machines.values()]
+  const isOpen = configs.some(
+    ({ name, etcd, userData, datasources }) =>
+      !(etcd ?? userData ?? datasources) && !started.has(name),
+  )
+  const text = toSettingsText([
+    configs.map(({ etcd, userData, datasources }) => [etcd, userData, datasources]),
+    actions.filter((action) => action.kind === 'reboot' || !isFault(action)),
+  ])
+  const isMentioned = [discovery.ip, ...discovery.names].some((host) => text.includes(host))
+  if (isOpen || isMentioned || MAY_USE_DISCOVERY.test(text)) return
+  errors.push(createIssue('SCENARIO_UNUSED_DISCOVERY', ['discovery'], {}, 'key'))
+}
+
+/** Matches a discovery setting, or the mark of encoded or compressed user-data. */
+const MAY_USE_DISCOVERY = /discovery(?![-_]srv)|base64|\x8b/i
 
 function parseV3Endpoint(
   context: DiscoveryContext,
-  { token = '', endpoint: text = DEFAULT_DISCOVERY_IP, ip }: DiscoveryShape,
+  { token = '', endpoint: text = '', ip }: DiscoveryShape,
 ): DiscoveryUrlParts {
   const match = /^(?:(https?):\/\/)?([A-Za-z0-9.-]+)(?::(\d{1,5}))?$/.exec(text)
   const [, scheme, host = ip ?? DEFAULT_DISCOVERY_IP, digits = V3_PORT] = match ?? []
@@ -148,13 +287,10 @@ const toDiscoveryService = (
   url: DiscoveryUrlParts,
 ): DiscoveryService => (kind === 'registry' ? toRegistry(url) : { kind })
 
-/** Stands in for a missing `url`, which is reported separately. */
-const PLACEHOLDER_URL = `https://discovery.etcd.io/v2/keys/${'0'.repeat(32)}`
-
 function parseDiscoveryUrl(
   context: DiscoveryContext,
   path: DocumentPath,
-  { url: text = PLACEHOLDER_URL, service }: DiscoveryShape,
+  { url: text = '', service }: DiscoveryShape,
 ): DiscoveryUrlParts {
   const match = /^(https?):\/\/([A-Za-z0-9.-]+)(?::(\d{1,5}))?(\/[^?#]*)?$/.exec(text)
   const [, scheme, host = 'discovery.etcd.io', port, urlPath = ''] = match ?? []

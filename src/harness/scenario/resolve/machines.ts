@@ -1,16 +1,16 @@
 import { isIpv4 } from '../../../base/address.ts'
-import type { DiscoveryConfig, MachineConfig } from '../../../world/runtime/config.ts'
+import type { MachineConfig } from '../../../world/runtime/config.ts'
 import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { machineIdOf } from '../../../world/runtime/machine-id.ts'
 import { resolveEtcdService } from '../etcd-service.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
-import { expandCluster } from './cluster.ts'
 import {
   MACHINE_ROLES,
   type ResolveContext,
   resolveDuration,
+  resolveDurationRange,
   resolveOwnEtcdVersion,
 } from './context.ts'
 import { resolveDatasources } from './datasources.ts'
@@ -41,9 +41,9 @@ export function findMachinePath({ machines = [] }: ScenarioShape, name: string):
 export function resolveMachines(
   context: ResolveContext,
   scenario: ScenarioShape,
-  service: DiscoveryConfig | null,
+  members: readonly MachineShape[],
 ): ReadonlyMap<string, MachineConfig> {
-  const members = expandCluster(scenario.cluster, context.etcdVersion)
+  const service = context.discovery
   const shapes = [...members, ...(scenario.machines ?? [])]
   if (shapes.length === 0) context.errors.push(createIssue('SCENARIO_NO_MACHINES', [], {}))
   const machines = new Map<string, MachineConfig>()
@@ -100,7 +100,6 @@ function resolveMachine(
     context.errors.push(createIssue('SCENARIO_BAD_MACHINE_ID', at, { text: machineId }))
   }
   const datasources = resolveDatasources(context, path, shape)
-  const bootAt = shape['boot-at'] ?? (shape.etcd === undefined ? 'never' : '0s')
   return {
     name: shape.name,
     machineId,
@@ -108,7 +107,7 @@ function resolveMachine(
     privateIpv4: shape['private-ipv4'] ?? '',
     publicIpv4: shape['public-ipv4'] ?? null,
     ...(shape.names === undefined ? {} : { names: shape.names }),
-    bootAt: bootAt === 'never' ? null : resolveDuration(context, [...path, 'boot-at'], bootAt),
+    ...resolveBootTime(context, [...path, 'boot-at'], shape['boot-at'] ?? defaultBootTimeOf(shape)),
     ...(shape.region === undefined ? {} : { region: shape.region }),
     ...(shape.provider === undefined ? {} : { provider: shape.provider }),
     bare: shape.bare ?? false,
@@ -116,6 +115,22 @@ function resolveMachine(
     ...resolveUserData(context, [...path, 'user-data'], shape['user-data']),
     ...(datasources.length === 0 ? {} : { datasources }),
   }
+}
+
+/** A machine boots at the start if it has something to run. */
+export function defaultBootTimeOf(shape: MachineShape): string {
+  return (shape.etcd ?? shape['user-data'] ?? shape.datasources) === undefined ? 'never' : '0s'
+}
+
+function resolveBootTime(
+  context: ResolveContext,
+  path: DocumentPath,
+  text: string,
+): Pick<MachineConfig, 'bootAt' | 'bootSpreadUs'> {
+  if (text === 'never') return { bootAt: null }
+  if (!text.includes('..')) return { bootAt: resolveDuration(context, path, text) }
+  const { from, to } = resolveDurationRange(context, path, text, { from: 0, to: 0 })
+  return { bootAt: from, ...(from === to ? {} : { bootSpreadUs: to - from }) }
 }
 
 function validateName(

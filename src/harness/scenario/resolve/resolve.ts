@@ -13,15 +13,23 @@ import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { DEFAULT_ETCD_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { isFault } from '../../../world/runtime/action-properties.ts'
-import { DEFAULT_NETWORK, type NetworkConfig } from '../../../world/runtime/config.ts'
+import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/runtime/config.ts'
 import { readIncludedFile } from '../included-file.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
-import { type ClauseShape, type ScenarioShape, type StepShape, stepSchema } from '../schema.ts'
+import {
+  type ClauseShape,
+  type ClusterOptions,
+  type ScenarioShape,
+  type StepShape,
+  stepSchema,
+} from '../schema.ts'
 import { resolveFirewallRule } from '../steps/firewall-rule.ts'
+import { resolveUserData } from '../user-data.ts'
 import { resolveEventPattern } from './assertions.ts'
+import { expandCluster, listSrvRecords, toClusterOptions, validateCluster } from './cluster.ts'
 import {
   createRoleScope,
   enablesV2Api,
@@ -78,8 +86,12 @@ export function resolveScenario(
     read,
     readBytes,
   }
-  const { service, token } = resolveDiscovery(initialContext, shape.discovery)
-  const machines = resolveMachines(initialContext, shape, service)
+  const { service = null, address } =
+    resolveDiscovery(initialContext, shape, (text) => peekUserData(initialContext, text)) ?? {}
+  const cluster = shape.cluster === undefined ? undefined : toClusterOptions(shape.cluster)
+  if (cluster !== undefined) validateCluster(initialContext, cluster)
+  const members = cluster === undefined ? [] : expandCluster(cluster, etcdVersion, address)
+  const machines = resolveMachines({ ...initialContext, discovery: service }, shape, members)
   const context: ResolveContext = { ...initialContext, machines, discovery: service }
   validateVersionAndSeed(context, shape)
   const endsAt = resolveDuration(context, ['duration'], shape.duration)
@@ -109,9 +121,9 @@ export function resolveScenario(
     fixedSeed: shape['fixed-seed'] ?? false,
     expectedFailure: shape['expected-failure'] ?? null,
     startUs: resolveStartTime(context, shape.start ?? DEFAULT_START),
-    network: resolveNetwork(context, shape.network),
+    network: resolveNetwork(context, shape.network, cluster),
     discovery: service,
-    token,
+    token: service?.tokens[0] ?? null,
     machines: [...machines.values()],
     steps: sortByTime(triggered),
     bugs: resolveBugs(context, shape.bugs ?? []),
@@ -125,8 +137,17 @@ export function resolveScenario(
     ...(shape['end-with-workload'] === true ? { endsWithWorkload: true } : {}),
     ...(shape.limits === undefined ? {} : { limits: resolveLimits(shape.limits) }),
   }
-  return { scenario, errors, warnings }
+  return { scenario, errors: withoutRepeats(errors), warnings }
 }
+
+/** The machines of `cluster` share their settings, so each of them reports the same errors. */
+const withoutRepeats = (issues: readonly ScenarioIssue[]): readonly ScenarioIssue[] => [
+  ...new Map(issues.map((issue) => [`${issue.path.join()} ${issue.message}`, issue])).values(),
+]
+
+/** Reads user-data without reporting errors, which the machine that has it reports. */
+const peekUserData = (context: ResolveContext, text: string): string =>
+  resolveUserData({ ...context, errors: [] }, [], text).userData ?? ''
 
 function warnIfNeverBooted(
   { machines, warnings }: ResolveContext,
@@ -141,9 +162,11 @@ function warnIfNeverBooted(
     ),
   )
   for (const { name, bare, bootAt } of machines.values()) {
-    if (bare || bootAt !== null || booted.has(name)) continue
+    const path = findMachinePath(shape, name)
+    // The spares of `cluster` may be meant for steps that a test applies later.
+    if (bare || bootAt !== null || booted.has(name) || path[0] === 'cluster') continue
     warnings.push({
-      ...createIssue('SCENARIO_NEVER_BOOTED', findMachinePath(shape, name), { name }),
+      ...createIssue('SCENARIO_NEVER_BOOTED', path, { name }),
       severity: 'warning',
     })
   }
@@ -178,9 +201,13 @@ function resolveStartTime(context: ResolveContext, text: string): number {
   return 0
 }
 
-function resolveNetwork(context: ResolveContext, shape: ScenarioShape['network']): NetworkConfig {
+function resolveNetwork(
+  context: ResolveContext,
+  shape: ScenarioShape['network'] = {},
+  cluster?: ClusterOptions,
+): NetworkConfig {
   const base = DEFAULT_NETWORK
-  if (shape === undefined) return base
+  const srv = { ...(cluster && listSrvRecords(cluster, context.etcdVersion)), ...shape.srv }
   const path: DocumentPath = ['network']
   const links = (shape.links ?? []).map((link, index) => {
     const at = [...path, 'links', index]
@@ -202,7 +229,7 @@ function resolveNetwork(context: ResolveContext, shape: ScenarioShape['network']
     bootTime: range('boot-time', base.bootTime),
     fsyncLatency: range('fsync-latency', base.fsyncLatency),
     links,
-    ...(shape.srv === undefined ? {} : { srv: resolveSrvRecords(context, shape.srv) }),
+    ...(Object.keys(srv).length === 0 ? {} : { srv: resolveSrvRecords(context, srv) }),
     firewall: (shape.firewall ?? []).map((rule, index) =>
       resolveFirewallRule(context, [...path, 'firewall', index], rule),
     ),
@@ -281,7 +308,7 @@ function validateSchedule(context: ResolveContext, endsAt: number, schedule: Sch
   if (endsAt === 0) return
   for (const machine of context.machines.values()) {
     const path = findMachinePath(schedule.shape, machine.name)
-    validateTime([...path, 'boot-at'], machine.bootAt ?? 0)
+    validateTime([...path, 'boot-at'], latestBootOf(machine))
     for (const [sourceIndex, source] of (machine.datasources ?? []).entries()) {
       validateTime([...path, 'datasources', sourceIndex, 'available'], source.availableAt ?? 0)
       validateTime([...path, 'datasources', sourceIndex, 'recovers-at'], source.recoversAt ?? 0)

@@ -1,0 +1,46 @@
+// Finds out from flags, variables and user-data which discovery service a machine uses.
+
+/** Where members register: the URL of 0.4 and v2 discovery, or the settings of v3 discovery. */
+export type DiscoveryAddress =
+  | { readonly url: string }
+  | { readonly url?: undefined; readonly token: string; readonly endpoint: string }
+
+/**
+ * Flattens the settings of machines or steps into a text that can be searched: a list becomes a
+ * command line, and each entry of a mapping becomes `key=value` on a line of its own.
+ *
+ * @param readUserData - Returns the document that the value of a `user-data` key stands for.
+ */
+export function toSettingsText(
+  value: unknown,
+  readUserData: (text: string) => string = (text) => text,
+): string {
+  if (typeof value !== 'object' || value === null) return String(value ?? '')
+  if (Array.isArray(value)) return value.map((item) => toSettingsText(item, readUserData)).join(' ')
+  return Object.entries(value)
+    .map(([key, item]) => {
+      const isUserData = key === 'user-data' && typeof item === 'string'
+      return `${key}=${isUserData ? readUserData(item) : toSettingsText(item, readUserData)}\n`
+    })
+    .join('')
+}
+
+/** Returns the values of a setting, given as an option, a flag or an environment variable. */
+function findValues(text: string, setting: string): readonly string[] {
+  const name = setting.replaceAll('-', '[-_]')
+  const pattern = new RegExp(`(?<![a-z])${name}(?:: *|[= ])\\\\?["']?([^\\s"'\\\\,]+)`, 'gi')
+  const withoutComments = text.replace(/(^|[ =])#.*/gm, '')
+  return [...withoutComments.matchAll(pattern)].map(([, value = '']) => value)
+}
+
+export const findDiscoveryUrls = (text: string): readonly string[] =>
+  findValues(text, 'discovery').filter((value) => /^https?:\/\/[\w.-]/.test(value))
+
+/** Returns the first discovery URL in a text, or else its first token for v3 discovery. */
+export function findDiscoveryAddress(text: string): DiscoveryAddress | undefined {
+  const [url] = findDiscoveryUrls(text)
+  if (url !== undefined) return { url }
+  const [token] = findValues(text, 'discovery-token')
+  const [endpoint] = findValues(text, 'discovery-endpoints')
+  return token === undefined || endpoint === undefined ? undefined : { token, endpoint }
+}
