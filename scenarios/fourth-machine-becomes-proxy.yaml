@@ -14,7 +14,7 @@ machines:
   - { name: m4, private-ipv4: 10.10.10.4, boot-at: 20s, user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 15s, crash: m3 }
-  - { at: 30s, put: { key: /message, value: hello, from: m4 }, as: through-proxy }
+  - { at: 30s, put: { key: /message, value: hello, from: m4, api: v2 }, as: through-proxy }
   - { at: 40s, reboot: m4 }
 expect:
   - { by: 15s, members: [m1, m2, m3], on: m1 }

@@ -11,8 +11,8 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 8s, user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 2500ms, curl: { url: "http://10.10.10.1:2379/health", timeout: 1s }, as: too-early }
-  - { at: 20s, put: { key: /message, value: hello, from: m1 }, as: write }
-  - { at: 21s, get: { key: /message, from: m3 }, as: read }
+  - { at: 20s, put: { key: /message, value: hello, from: m1, api: v2 }, as: write }
+  - { at: 21s, get: { key: /message, from: m3, api: v2 }, as: read }
 expect:
   - { at: 7s, registry: [m1, m2] }
   - { never: { event: { kind: raft.became-leader, machine: { matches: "^m" } } }, until: 8s }

@@ -17,7 +17,7 @@ steps:
       machine: m4
       env: { ETCD_DISCOVERY: *token, ETCD_ENABLE_V2: "true" }
       flags: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 13s, put: { key: /message, value: hello, from: m4 }, as: through-proxy }
+  - { at: 13s, put: { key: /message, value: hello, from: m4, api: v2 }, as: through-proxy }
   - { at: 15s, member: { add: m4, from: m1 }, as: add }
   - { at: 16s, kill: { machine: m4, signal: SIGTERM } }
   - { at: 17s, wipe: m4 }
@@ -30,7 +30,7 @@ steps:
         ETCD_ENABLE_V2: "true"
       flags: *m4
   - { at: 24s, crash: m3 }
-  - { at: 28s, get: { key: /message, from: m4, quorum: true }, as: as-member }
+  - { at: 28s, get: { key: /message, from: m4, quorum: true, api: v2 }, as: as-member }
 expect:
   - { at: 14s, journal: falling back to proxy, on: m4 }
   - { at: 14s, response: through-proxy, status: 201 }

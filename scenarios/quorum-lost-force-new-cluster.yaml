@@ -27,23 +27,23 @@ steps:
       machine: m3
       env: *cluster
       flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 10s, put: { key: /colour, value: green, from: m1 }, as: before }
+  - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
   - { at: 15s, crash: { machine: m1, disk: wiped } }
   - { at: 15s, crash: { machine: m2, disk: wiped } }
-  - { at: 20s, get: { key: /colour, from: m3 }, as: stale }
-  - { at: 20s, put: { key: /colour, value: red, from: m3, timeout: 10s }, as: refused }
+  - { at: 20s, get: { key: /colour, from: m3, api: v2 }, as: stale }
+  - { at: 20s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: refused }
   - { at: 30s, kill: { machine: m3, signal: SIGTERM } }
   - { at: 32s, start: { machine: m3, env: *cluster, flags: *m3 } }
-  - { at: 42s, get: { key: /colour, from: m3 }, as: unserved }
+  - { at: 42s, get: { key: /colour, from: m3, api: v2 }, as: unserved }
   - { at: 50s, kill: { machine: m3, signal: SIGTERM } }
   - { at: 52s, start: { machine: m3, env: { ETCD_ENABLE_V2: "true", ETCD_FORCE_NEW_CLUSTER: "true" }, flags: *m3 } }
-  - { at: 55s, get: { key: /colour, from: m3 }, as: rescued }
+  - { at: 55s, get: { key: /colour, from: m3, api: v2 }, as: rescued }
   - { at: 55s, curl: { url: "http://10.10.10.3:2379/v2/members", from: m3 }, as: alone }
   # Restart without the flag: every start with it would remove the other members again.
   - { at: 56s, kill: { machine: m3, signal: SIGTERM } }
   - { at: 57s, start: { machine: m3, env: *cluster, flags: *m3 } }
   - { at: 65s, member: { add: m1, from: m3 }, as: add-m1 }
-  - { at: 66s, put: { key: /colour, value: red, from: m3, timeout: 10s }, as: one-of-two }
+  - { at: 66s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: one-of-two }
   - { at: 75s, boot: m1 }
   - at: 76s
     start:
@@ -53,7 +53,7 @@ steps:
         ETCD_INITIAL_CLUSTER_STATE: existing
         ETCD_ENABLE_V2: "true"
       flags: *m1
-  - { at: 85s, put: { key: /colour, value: blue, from: m3 }, as: two-of-two }
+  - { at: 85s, put: { key: /colour, value: blue, from: m3, api: v2 }, as: two-of-two }
   - { at: 86s, member: { add: m2, from: m3 }, as: add-m2 }
   - { at: 87s, boot: m2 }
   - at: 88s

@@ -11,11 +11,11 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m4, private-ipv4: 10.10.10.4, boot-at: 32s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 10s, put: { key: /message, value: hello, from: m1 }, as: before }
+  - { at: 10s, put: { key: /message, value: hello, from: m1, api: v2 }, as: before }
   - { at: 15s, discovery: unknown-host }
   - { at: 20s, crash: [m1, m2, m3] }
   - { at: 25s, boot: [m1, m2, m3] }
-  - { at: 34s, get: { key: /message, from: m2, quorum: true }, as: after }
+  - { at: 34s, get: { key: /message, from: m2, quorum: true, api: v2 }, as: after }
 expect:
   - { at: 11s, response: before, status: 201 }
   - { at: 31s, journal: "discovery token is ignored since cluster already initialized", on: m1 }

@@ -14,8 +14,8 @@ machines:
 steps:
   - { at: 12s, crash: { machine: m3, disk: wiped } }
   - { at: 20s, curl: { url: "https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3/c6e7b570fbaf7827", method: DELETE }, as: deregister }
-  - { at: 28s, get: { key: /a, from: m5 }, as: unserved }
-  - { at: 28s, put: { key: /a, value: "1", from: m1 }, as: others }
+  - { at: 28s, get: { key: /a, from: m5, api: v2 }, as: unserved }
+  - { at: 28s, put: { key: /a, value: "1", from: m1, api: v2 }, as: others }
   - { at: 30s, curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 }, as: list }
 expect:
   - { by: 12s, members: [m1, m2, m3], on: m1 }

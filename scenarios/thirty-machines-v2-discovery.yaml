@@ -38,9 +38,9 @@ machines:
   - { name: m29, private-ipv4: 10.10.10.29, boot-at: 28s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m30, private-ipv4: 10.10.10.30, boot-at: 29s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 45s, put: { key: /message, value: hello, from: m30 }, as: last }
+  - { at: 45s, put: { key: /message, value: hello, from: m30, api: v2 }, as: last }
   - { at: 50s, crash: m2 }
-  - { at: 60s, put: { key: /message, value: again, from: m30 }, as: after }
+  - { at: 60s, put: { key: /message, value: again, from: m30, api: v2 }, as: after }
 expect:
   - { by: 20s, members: [m1, m2, m3], on: m1 }
   - { at: 40s, registry: [m1, m2, m3] }

@@ -10,10 +10,10 @@ machines:
   - { name: m2, region: here, private-ipv4: 10.10.10.2, public-ipv4: 203.0.113.2, boot-at: 1s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m3, region: there, private-ipv4: 10.10.10.3, public-ipv4: 203.0.113.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
 steps:
-  - { at: 12s, put: { key: /message, value: hello, from: m1 }, as: here }
-  - { at: 12s, get: { key: /message, from: m3 }, as: there }
+  - { at: 12s, put: { key: /message, value: hello, from: m1, api: v2 }, as: here }
+  - { at: 12s, get: { key: /message, from: m3, api: v2 }, as: there }
   - { at: 20s, crash: m2 }
-  - { at: 24s, put: { key: /message, value: again, from: m1, timeout: 8s }, as: stuck }
+  - { at: 24s, put: { key: /message, value: again, from: m1, timeout: 8s, api: v2 }, as: stuck }
 expect:
   - { by: 10s, registry: [m1, m2, m3] }
   - { at: 12s, members: [m1, m2, m3], on: m1 }

@@ -28,7 +28,7 @@ steps:
       machine: m3
       env: *cluster
       flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
-  - { at: 10s, put: { key: /colour, value: green, from: m1 }, as: before }
+  - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
   - { at: 12s, member: { add: m4, from: m1 }, as: add }
   - at: 14s
     start:
@@ -38,16 +38,16 @@ steps:
         ETCD_INITIAL_CLUSTER_STATE: new
         ETCD_ENABLE_V2: "true"
       flags: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 20s, get: { key: /colour, from: m4 }, as: unserved }
-  - { at: 20s, put: { key: /colour, value: blue, from: m2 }, as: others }
+  - { at: 20s, get: { key: /colour, from: m4, api: v2 }, as: unserved }
+  - { at: 20s, put: { key: /colour, value: blue, from: m2, api: v2 }, as: others }
   - { at: 28s, curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 }, as: list }
   - { at: 30s, kill: m4 }
   - { at: 31s, start: { machine: m4, env: &existing { ETCD_INITIAL_CLUSTER: *four, ETCD_INITIAL_CLUSTER_STATE: existing, ETCD_ENABLE_V2: "true" }, flags: *m4 } }
-  - { at: 36s, get: { key: /colour, from: m4 }, as: still-unserved }
+  - { at: 36s, get: { key: /colour, from: m4, api: v2 }, as: still-unserved }
   - { at: 42s, crash: { machine: m4, disk: wiped } }
   - { at: 43s, boot: m4 }
   - { at: 44s, start: { machine: m4, env: *existing, flags: *m4 } }
-  - { at: 50s, get: { key: /colour, from: m4 }, as: served }
+  - { at: 50s, get: { key: /colour, from: m4, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
   - { at: 13s, response: add, status: 201, body: { contains: '"id":"278a0e1b1776ea8d","name":""' } }

@@ -124,7 +124,7 @@ steps:
     etcd-version: "3.5"
     cluster: { size: 1, flags: [--enable-v2] }
     steps:
-      - { at: 10s, put: { key: /a, value: "1", ttl: 60, to: m1 } }
+      - { at: 10s, put: { key: /a, value: "1", ttl: 60, to: m1, api: v2 } }
       - { at: 11s, clock-skew: { machine: m1, by: 2m } }
     expect:
       - { by: 15s, since: 11s, event: { kind: store.expired, key: /a } }
@@ -318,7 +318,7 @@ steps:
     cluster: { size: 3, flags: [--enable-v2] }
     steps:
       - { at: 10s, drop-response: { from: operator, method: PUT, path: /v2/keys/a } }
-      - { at: 11s, put: { key: /a, value: "1", from: operator, to: m1 }, as: w }
+      - { at: 11s, put: { key: /a, value: "1", from: operator, to: m1, api: v2 }, as: w }
     expect:
       - { at: 17s, response: w, failure: reset }
       - { at: 17s, store: { /a: "1" }, on: m1 }
@@ -333,41 +333,38 @@ steps:
       - { at: 14s, response: r, status: 200 }
     duration: 14s
   put: |
-    etcd-version: "3.5"
-    cluster: { size: 3, flags: [--enable-v2] }
+    cluster: 3
     steps:
-      - { at: 10s, put: { key: /a, value: "1", to: m1 }, as: first }
+      - { at: 10s, put: { key: /a, value: "1" } }
       - { at: 11s, put: { key: /a, value: "2", prev-exist: false, to: m2 }, as: second }
     expect:
-      - { at: 12s, response: first, status: 201 }
-      - { at: 12s, response: second, status: 412 }
+      - { at: 12s, response: second, output: { contains: compare failed } }
+      - { at: 12s, store: { /a: "1" }, on: m3 }
     duration: 12s
   get: |
-    etcd-version: "3.5"
-    cluster: { size: 3, flags: [--enable-v2] }
+    cluster: 3
     steps:
-      - { at: 10s, put: { key: /a, value: blue, to: m1 } }
-      - { at: 11s, get: { key: /a, quorum: true, to: m2 }, as: r }
+      - { at: 10s, put: { key: /a, value: blue } }
+      - { at: 11s, get: { key: /a, to: follower }, as: r }
     expect:
-      - { at: 12s, response: r, body: { contains: blue } }
+      - { at: 12s, response: r, value: blue }
     duration: 12s
   delete: |
     etcd-version: "3.5"
     cluster: { size: 3, flags: [--enable-v2] }
     steps:
-      - { at: 10s, put: { key: /a, value: blue, to: m1 } }
-      - { at: 11s, delete: { key: /a, to: m2 } }
+      - { at: 10s, put: { key: /a, value: blue, api: v2 } }
+      - { at: 11s, delete: { key: /a, api: v2 } }
     expect:
       - { at: 12s, store: { /a: null }, on: m3 }
     duration: 12s
   watch: |
-    etcd-version: "3.5"
-    cluster: { size: 3, flags: [--enable-v2] }
+    cluster: 3
     steps:
       - { at: 10s, watch: { key: /a, to: m2 }, as: w }
       - { at: 11s, put: { key: /a, value: blue, to: m1 } }
     expect:
-      - { at: 12s, response: w, body: { contains: blue } }
+      - { at: 12s, response: w, value: blue }
     duration: 12s
   curl: |
     cluster: 3
@@ -415,7 +412,7 @@ steps:
     steps:
       - { at: 10s, raw-request: { to: "10.10.10.1:2379", path: "/v2/keys/a?wait=true" }, as: w, allow-failure: true }
       - { at: 11s, disconnect: w }
-      - { at: 12s, put: { key: /a, value: blue, to: m1 } }
+      - { at: 12s, put: { key: /a, value: blue, to: m1, api: v2 } }
     expect:
       - { never: { event: { kind: client.responded, id: w } } }
     duration: 13s

@@ -13,7 +13,7 @@ import { propertyRuns } from '../support/long-suite.ts'
 
 type StepAction = TimedStep[1]
 
-const write = { put: { key: '/a', value: '1', from: 'm1' } }
+const write = { put: { key: '/a', value: '1', from: 'm1', api: 'v2' as const } }
 const numbersTo = (size: number) => Array.from({ length: size }, (_, index) => index + 1)
 
 /** A temporary fault on one of five members, with the steps that heal it. */

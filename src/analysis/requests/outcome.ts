@@ -7,10 +7,12 @@
 
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
+import type { KeyResult } from '../../etcd/client/key-request.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
 import { isRequestAction, type RequestAction } from '../../world/runtime/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import { parseV2Result } from './v2-result.ts'
 
 /** The state of an HTTP request or etcdctl command, after the events seen so far. */
 export interface RequestOutcome {
@@ -33,6 +35,11 @@ export interface RequestOutcome {
   readonly exitCode: number | null
   /** The output of a command, or the bytes of a response body. See `readOutput`. */
   readonly text: string
+  /**
+   * The decoded result of a `put`, `get`, `delete` or `watch` step, with either API. Null until the
+   * response arrives, and after any failure except a v2 "Key not found".
+   */
+  readonly result: KeyResult | null
   /** True if a `disconnect` step ended the request. */
   readonly isDisconnected: boolean
 }
@@ -46,6 +53,7 @@ const NO_RESULT = {
   failure: null,
   exitCode: null,
   text: '',
+  result: null,
   isDisconnected: false,
 } as const
 
@@ -64,6 +72,16 @@ export const REQUEST_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([
 
 /** Matches the limit on the text in `client.responded` and `etcdctl.exited` events. */
 const MAX_TEXT_LENGTH = 1_048_576
+
+/** Returns true if an action is an HTTP request to the v2 keys API. */
+const isV2KeyRequest = (
+  action: RequestAction,
+): action is Extract<RequestAction, { kind: 'request' }> =>
+  action.kind === 'request' && action.url.includes('/v2/keys/')
+
+/** Returns true if the outcome of an action can have a `result`. */
+export const isKeyRequest = (action: RequestAction): boolean =>
+  action.kind === 'etcdctl' ? action.keyRequest !== undefined : isV2KeyRequest(action)
 
 /** Returns the ID of the request that an event is about, if any. */
 export function requestIdOf({ event }: TraceRecord): string | undefined {
@@ -106,11 +124,20 @@ export function advanceOutcome(
         status: event.status,
         headers: event.headers,
         text: event.body,
+        result: isV2KeyRequest(outcome.action)
+          ? parseV2Result(outcome.action.method, decodeUtf8(event.body))
+          : null,
       }
     case 'client.failed':
       return { ...outcome, endedAt: t, failure: event.failure }
     case 'etcdctl.exited':
-      return { ...outcome, endedAt: t, exitCode: event.code, text: event.output }
+      return {
+        ...outcome,
+        endedAt: t,
+        exitCode: event.code,
+        text: event.output,
+        result: event.result ?? null,
+      }
     default:
       return outcome
   }
@@ -162,8 +189,9 @@ export function hasSucceeded(outcome: RequestOutcome): boolean {
  * leadership or lease, and then keeps running. A `listening` one may never print anything.
  */
 export function getLifetime(action: RequestAction): 'finite' | 'holding' | 'listening' {
-  const line = action.kind === 'etcdctl' ? parseEtcdctlArgs(action.args) : undefined
-  if (line === undefined || 'kind' in line) return 'finite'
+  if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) return 'finite'
+  const line = parseEtcdctlArgs(action.args)
+  if ('kind' in line) return 'finite'
   const { name, flags, positionals } = line
   if (name === 'watch' || flags.get('listen') === 'true') return 'listening'
   const isHolding =

@@ -1,8 +1,13 @@
+import type { KeyResult } from '../../etcd/client/key-request.ts'
 import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
 import { hasSucceeded, type RequestOutcome, readOutput } from './outcome.ts'
 
-/** The result of a step that sends a request, such as `put`, `get`, `curl` or `etcdctl`. */
-export interface RequestResult {
+/**
+ * The result of a step that sends a request, such as `put`, `get`, `curl` or `etcdctl`.
+ * It has the fields of `KeyResult` if it is a `put`, `get`, `delete` or `watch` that succeeded or
+ * found no key.
+ */
+export interface RequestResult extends Partial<KeyResult> {
   /** True after a 2xx status or exit code 0, and once a command such as `lock` has printed. */
   readonly ok: boolean
   /** The response body, or the standard output and standard error of a command. */
@@ -21,7 +26,7 @@ export interface RequestResult {
 export function toRequestResult(outcome: RequestOutcome | null): RequestResult {
   if (outcome === null)
     return { ok: false, output: '', status: null, headers: [], exitCode: null, failure: null }
-  const { status, headers, exitCode, failure } = outcome
+  const { status, headers, exitCode, failure, result } = outcome
   const ok = hasSucceeded(outcome)
-  return { ok, output: readOutput(outcome), status, headers, exitCode, failure }
+  return { ok, output: readOutput(outcome), status, headers, exitCode, failure, ...result }
 }

@@ -87,8 +87,8 @@ export interface CurlFields extends CallLimits {
 
 const FORM: Headers = [['Content-Type', 'application/x-www-form-urlencoded']]
 const DEFAULT_TIMEOUT_US = seconds(5)
-const WATCH_TIMEOUT_US = seconds(60)
-const DEFAULT_REDIRECTS = 10
+export const WATCH_TIMEOUT_US = seconds(60)
+export const DEFAULT_REDIRECTS = 10
 
 /**
  * Builds `PUT /v2/keys/<key>`, with `value`, `ttl` and `dir` in the form body and the conditions in

@@ -2,6 +2,7 @@ import type { Micros } from '../../base/time.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
 import type { MethodName, RequestOf, ResponseOf } from '../api/methods.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
+import type { KeyResult } from '../client/key-request.ts'
 
 /**
  * The next step of a command, with its continuation. Continuations are never stored, so process
@@ -86,6 +87,8 @@ interface FileTask {
 interface EndTask {
   readonly kind: 'end'
   readonly code: number
+  /** The result of a `KeyRequest` that succeeded. */
+  readonly result?: KeyResult
 }
 
 /** The effect of one stream message on the command. */

@@ -1,3 +1,5 @@
+import type { KeyResult } from '../client/key-request.ts'
+
 /** Trace events of an `etcdctl` process. */
 export type EtcdctlEvent =
   | {
@@ -17,6 +19,8 @@ export type EtcdctlEvent =
       readonly id: string
       readonly code: number
       readonly output: string
+      /** Set if the command is a `put`, `get`, `delete` or `watch` step that succeeded. */
+      readonly result?: KeyResult
     }
 
 /** Trace events of `snapshot save` and `snapshot restore`. `file` is the path as given. */

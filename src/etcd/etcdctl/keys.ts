@@ -155,7 +155,7 @@ export const KEY_COMMANDS = {
   compaction: { flags: { physical: 'switch' }, run: compact },
 } as const satisfies Readonly<Record<string, Command>>
 
-const COMPACTED = 'etcdserver: mvcc: required revision has been compacted'
+export const COMPACTED = 'etcdserver: mvcc: required revision has been compacted'
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/watch_command.go, watchCommandFunc. */
 function watch(invocation: Invocation): Task {

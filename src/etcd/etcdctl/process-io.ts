@@ -7,6 +7,7 @@ import type { EtcdVersion } from '../../base/version.ts'
 import type { System } from '../../sim/host/system.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import { parseGrpcEndpoint, readTlsFlags } from '../client/grpc-endpoint.ts'
+import type { KeyRequest } from '../client/key-request.ts'
 import type { Invocation } from './args.ts'
 import { parseEtcdctlArgs } from './command-line.ts'
 import {
@@ -21,6 +22,7 @@ import {
 } from './command-step.ts'
 import type { EtcdctlEvent } from './event.ts'
 import { deriveLeaseId } from './id-variables.ts'
+import { runKeyRequest } from './key-request.ts'
 import type { PendingRpc } from './rpc.ts'
 
 export interface EtcdctlOptions {
@@ -39,6 +41,8 @@ export interface EtcdctlOptions {
   readonly endpoints: readonly string[]
   /** Timeout for each RPC that has one. If null, `--command-timeout` or 5 s. */
   readonly limitUs: Micros | null
+  /** The request to send instead of running `args`. `limitUs` then also applies to a watch. */
+  readonly keyRequest?: KeyRequest | undefined
 }
 
 /** The process state of `etcdctl`. */
@@ -92,7 +96,10 @@ const closeSession = (session: Session | null): Task =>
 
 const AUTH_NOT_ENABLED = 'etcdserver: authentication is not enabled'
 
-function initialTask({ id, tool, args, input, endpoints, etcdVersion }: EtcdctlOptions): Task {
+function initialTask(options: EtcdctlOptions): Task {
+  const { id, tool, args, input, endpoints, etcdVersion, keyRequest } = options
+  const leaseId = String(BigInt(`0x${deriveLeaseId(id)}`))
+  if (keyRequest !== undefined) return runKeyRequest(keyRequest, leaseId)
   const line = parseEtcdctlArgs(args.map(encodeUtf8), tool)
   if ('kind' in line) {
     return exitWithError(
@@ -107,7 +114,7 @@ function initialTask({ id, tool, args, input, endpoints, etcdVersion }: EtcdctlO
     input: encodeUtf8(input),
     endpoints: given,
     etcdVersion,
-    leaseId: String(BigInt(`0x${deriveLeaseId(id)}`)),
+    leaseId,
     execute: (argv: readonly string[]) => runSubprocess(argv, invocation),
   }
   const user = flags.get('user')
@@ -133,7 +140,8 @@ export function exitEtcdctl(
 ): void {
   const { id } = state.options
   const output = decodeUtf8(`${joinOutput(state.printed)}${task.out ?? ''}${task.errors ?? ''}`)
-  emitEtcdctlEvent(system, { kind: 'etcdctl.exited', id, code: task.code, output })
+  const result = task.result === undefined ? {} : { result: task.result }
+  emitEtcdctlEvent(system, { kind: 'etcdctl.exited', id, code: task.code, output, ...result })
   system.exit(task.code)
 }
 

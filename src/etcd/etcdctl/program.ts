@@ -54,6 +54,7 @@ import {
   withChunk,
 } from './rpc.ts'
 
+const DEADLINE_EXCEEDED = 'context deadline exceeded'
 const DEFAULT_COMMAND_TIMEOUT_US = seconds(5)
 /** Source: etcd v3.4.23, clientv3/options.go, defaultBackoffWaitBetween; grpc-go v1.33.3, backoff. */
 const RETRY_BACKOFF_US = ms(25)
@@ -106,8 +107,9 @@ function advance(state: EtcdctlState, system: ToolSystem): void {
   printOutput(state, `${task.out ?? ''}${task.errors ?? ''}`, system)
   state.rpcStartUs = system.monotonic()
   if (task.kind === 'wait') system.setTimer('limit', 0, task.us)
-  if (task.kind === 'rpc' && !task.hasNoTimeout)
-    system.setTimer('limit', 0, commandTimeoutUs(state))
+  const hasTimeout =
+    task.kind === 'rpc' ? !task.hasNoTimeout : state.options.keyRequest !== undefined
+  if (hasTimeout) system.setTimer('limit', 0, commandTimeoutUs(state))
   if (task.kind === 'renew' && !task.isOnce)
     system.setTimer('limit', 0, FIRST_KEEP_ALIVE_TIMEOUT_US)
   send(state, task, system)
@@ -226,10 +228,11 @@ function onTimer(state: EtcdctlState, timer: string, system: ToolSystem): void {
     else if (pending !== null) sendKeepAlive(pending, task, system)
     else send(state, task, system)
   } else if (timer === 'resend') send(state, task, system)
+  else if (task.kind === 'stream') exitIfEnded(state, task.fail(DEADLINE_EXCEEDED), system)
   else {
     if (pending !== null) system.abort(pending.exchange)
     system.clearTimer('resend', 0)
-    completeTask(state, { kind: 'failed', text: 'context deadline exceeded' }, system)
+    completeTask(state, { kind: 'failed', text: DEADLINE_EXCEEDED }, system)
   }
 }
 

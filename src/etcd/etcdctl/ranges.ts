@@ -17,16 +17,16 @@ export interface KeyRangeArgs {
   readonly rangeEnd: string
 }
 
+/** Returns the range of the keys that start with a prefix. */
+export const prefixRange = (key: string): KeyRangeArgs =>
+  key === '' ? { key: ZERO_BYTE, rangeEnd: ZERO_BYTE } : { key, rangeEnd: prefixRangeEnd(key) }
+
 /** Returns the key range selected by the arguments and by `--prefix` or `--from-key`. */
 export function parseKeyRange(
   invocation: Pick<Invocation, 'flags'>,
   [key = '', rangeEnd = '']: readonly string[],
 ): KeyRangeArgs {
-  if (isFlagSet(invocation, 'prefix')) {
-    return key === ''
-      ? { key: ZERO_BYTE, rangeEnd: ZERO_BYTE }
-      : { key, rangeEnd: prefixRangeEnd(key) }
-  }
+  if (isFlagSet(invocation, 'prefix')) return prefixRange(key)
   if (!isFlagSet(invocation, 'from-key')) return { key, rangeEnd }
   return { key: key === '' ? ZERO_BYTE : key, rangeEnd: ZERO_BYTE }
 }

@@ -275,6 +275,7 @@ function coversFailure(
 
 /** Returns true if the assertion expects a successful result and checks nothing else. */
 function describesSuccess(assertion: Assertion): boolean {
+  if ('id' in assertion && assertion.value !== undefined) return false
   if (assertion.kind === 'command') return (assertion.exit ?? 0) === 0 && assertion.output === null
   if (assertion.kind !== 'response') return false
   const { status, body, failure } = assertion

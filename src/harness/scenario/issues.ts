@@ -190,17 +190,26 @@ const ISSUES = {
     message: (d) => `"learner" has no effect with "${d.change}".`,
     hint: () => 'Remove it. Only "add" takes it.',
   }),
-  SCENARIO_NO_V2_API: defineIssue<{ step: string; version: string; command: string }>({
+  SCENARIO_NO_V2_API: defineIssue<{ step: string; version: string }>({
     message: (d) => `The "${d.step}" step uses the v2 API, which etcd ${d.version} does not have.`,
-    hint: (d) => `Write \`etcdctl: ${d.command}\`, or use etcd 3.5 with --enable-v2.`,
+    hint: () => 'Remove `api: v2`, or use etcd 3.5 with --enable-v2.',
+  }),
+  SCENARIO_WRONG_API: defineIssue<{
+    option: string
+    api: string
+    alternative: string
+    otherApi: string | null
+  }>({
+    message: (d) => `The ${d.api} API has no option "${d.option}".`,
+    hint: (d) => `${d.alternative}.${d.otherApi === null ? '' : ` Or add \`api: ${d.otherApi}\`.`}`,
   }),
   SCENARIO_NOTHING_TO_ISOLATE_FROM: defineIssue<Record<string, never>>({
     message: () => 'This step has no effect: it leaves no host on the other side of the partition.',
     hint: () => 'To separate machines from each other, write `partition: [[m1], [m2], [m3]]`.',
   }),
-  SCENARIO_NO_V3_API: defineIssue<Record<string, never>>({
-    message: () => 'The "etcdctl" step uses the v3 API, which etcd 0.4 does not have.',
-    hint: () => 'Write `etcd-version: "3.4"`, or use put, get, delete and watch.',
+  SCENARIO_NO_V3_API: defineIssue<{ step: string }>({
+    message: (d) => `The "${d.step}" step uses the v3 API, which etcd 0.4 does not have.`,
+    hint: () => 'Write `etcd-version: "3.4"`, or use put, get, delete and watch without `api`.',
   }),
   SCENARIO_UNCLOSED_QUOTE: defineIssue<{ text: string }>({
     message: (d) => `Unclosed quote in "${d.text}".`,

@@ -194,6 +194,8 @@ export interface CommandAssertion {
   readonly exit: number | null
   /** Standard output and standard error, ignoring one final newline. */
   readonly output: TextMatcher | null
+  /** The value in the result of a key request. Null: the key has none. Not checked if absent. */
+  readonly value?: TextMatcher | null
 }
 
 /**
@@ -210,6 +212,8 @@ export interface ResponseAssertion {
   readonly body: TextMatcher | null
   /** The connection failure that ends the request instead of a response. */
   readonly failure: string | null
+  /** The value in the result of a key request. Null: the key has none. Not checked if absent. */
+  readonly value?: TextMatcher | null
 }
 
 /** Options for generating a fuzz run. The seed determines everything else. */

@@ -327,6 +327,12 @@ const assertionFields = {
     .describe(
       'The etcdctl output, including errors. A plain string must match exactly, but for a final newline.',
     ),
+  value: textMatcher
+    .nullable()
+    .optional()
+    .describe(
+      'The value that a `get` or `watch` step returned, with either API. A plain string must match exactly. null asserts that the key does not exist.',
+    ),
   failure: enumHintSchema(CONNECTION_FAILURES)
     .optional()
     .describe('The reason the request got no response, such as total-timeout.'),

@@ -67,18 +67,20 @@ function serializeAssertion(assertion: Assertion, fields: AssertionsInput): Asse
     case 'exit':
       return { 'exit-code': assertion.code, program: assertion.program, ...onField(assertion) }
     case 'response': {
-      const { id, status, body, failure } = assertion
+      const { id, status, body, failure, value } = assertion
       return {
         response: id,
+        ...(value === undefined ? {} : { value }),
         ...(status === null ? {} : { status }),
         ...(body === null ? {} : { body }),
         ...(failure === null ? {} : { failure }),
       }
     }
     case 'command': {
-      const { id, exit, output } = assertion
+      const { id, exit, output, value } = assertion
       return {
         response: id,
+        ...(value === undefined ? {} : { value }),
         ...(exit === null ? {} : { 'exit-code': exit }),
         ...(output === null ? {} : { output }),
       }

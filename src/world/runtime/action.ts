@@ -1,5 +1,6 @@
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { KeyRequest } from '../../etcd/client/key-request.ts'
 import type { MemberChange } from '../../etcd/client/member-change.ts'
 import type { WorkloadConfig } from '../../etcd/workload/config.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
@@ -322,6 +323,11 @@ export type InstantAction =
       readonly endpoints: readonly string[]
       /** Timeout of each RPC that has one. Null selects etcdctl's default. */
       readonly limitUs: Micros | null
+      /**
+       * The request of a `put`, `get`, `delete` or `watch` step. If it is set, `args` and `input`
+       * only describe it, and have no variables.
+       */
+      readonly keyRequest?: KeyRequest
     }
   /**
    * Forwards an external client's request verbatim from the host `from`. The response is emitted as

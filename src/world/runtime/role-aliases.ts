@@ -168,16 +168,14 @@ export function renameHosts(action: Action, lookup: HostLookup): Action {
       return { ...renamed, groups: renamed.groups.map((group) => group.map(rename)) }
     case 'member':
       return { ...renamed, change: renameInMemberChange(renamed.change, lookup) }
-    case 'etcdctl':
-      return {
-        ...renamed,
-        endpoints: renamed.endpoints.map((url) => renameInUrl(url, lookup)),
-        args: renamed.args.map((arg) =>
-          arg.startsWith('--peer-urls=')
-            ? renameInUrl(arg, lookup)
-            : renameIdVariables(arg, rename),
-        ),
-      }
+    case 'etcdctl': {
+      const endpoints = renamed.endpoints.map((url) => renameInUrl(url, lookup))
+      if (renamed.keyRequest !== undefined) return { ...renamed, endpoints }
+      const args = renamed.args.map((arg) =>
+        arg.startsWith('--peer-urls=') ? renameInUrl(arg, lookup) : renameIdVariables(arg, rename),
+      )
+      return { ...renamed, endpoints, args }
+    }
     default:
       return renamed
   }

@@ -188,7 +188,7 @@ const TABLE: FieldTable = {
   'client.failed': { id: 'text', failure: 'text' },
   'etcdctl.started': { id: 'text', args: 'texts', input: 'text' },
   'etcdctl.output': { id: 'text', text: 'text' },
-  'etcdctl.exited': { id: 'text', code: 'number', output: 'text' },
+  'etcdctl.exited': { id: 'text', code: 'number', output: 'text', result: 'optional object' },
   'snapshot.saved': { file: 'text', revision: 'number' },
   'snapshot.restored': { file: 'text', dataDir: 'text', clusterId: 'text', revision: 'number' },
   'app.requested': { to: 'text', method: 'text', path: 'text', type: 'text' },

@@ -103,7 +103,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   ),
   'clock-skew': scenario(
     V2_CLUSTER,
-    'put: { key: /a, value: "1", ttl: 60, to: m1 }',
+    'put: { key: /a, value: "1", ttl: 60, to: m1, api: v2 }',
     'clock-skew: { machine: m1, by: 2m }',
   ),
   'compacted-revision': scenario(
@@ -270,8 +270,12 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   unexplained: scenario(cluster(1, '--auth-token=nonsense')),
   'unknown-specifier': provisioned(butane('[Service]', `${RUN_ETCD} --name=%z`)),
   'user-data-error': edited(CLOUD_CONFIG, /addr: /g, 'addr: http://'),
-  'v2-api-disabled': scenario(cluster(1), 'get: { key: /a, to: m1 }'),
-  'wrong-api-version': scenario(V2_CLUSTER, 'etcdctl: put /a 1', 'get: { key: /a, to: m1 }'),
+  'v2-api-disabled': scenario(cluster(1), 'get: { key: /a, to: m1, api: v2 }'),
+  'wrong-api-version': scenario(
+    V2_CLUSTER,
+    'etcdctl: put /a 1',
+    'get: { key: /a, to: m1, api: v2 }',
+  ),
   'wrong-port': scenario(cluster(1), 'curl: { url: "http://10.10.10.1:4001/version" }'),
 
   // Findings in files

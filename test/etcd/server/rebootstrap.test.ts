@@ -3,10 +3,10 @@ import { runOnBareMachines, start } from './bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3'] as const
 const startAll = ALL.map((machine, index) => ({ at: `${index}s`, ...start(machine, ALL) }))
-const write = { at: '10s', put: { from: 'm1', key: '/a', value: '1' } }
+const write = { at: '10s', put: { from: 'm1', key: '/a', value: '1', api: 'v2' as const } }
 const read = (machine: string) => ({
   at: '48s',
-  get: { from: machine, key: '/a' },
+  get: { from: machine, key: '/a', api: 'v2' as const },
   as: machine,
 })
 

@@ -73,3 +73,13 @@ test('rejects a fork inside a listener, and stays usable', () => {
   fork.runUntil('10s')
   expect(fork.fingerprint).toBe(startCluster().fingerprint)
 })
+
+test('the result of a get has the value', () => {
+  const run = startCluster()
+  run.apply({ put: { key: '/job', value: 'worker-1' } })
+  run.runUntil('11s')
+  run.apply({ get: { key: '/job', to: 'leader' }, as: 'read' })
+  run.runUntil('12s')
+
+  expect(run.result('read')).toMatchObject({ ok: true, value: 'worker-1' })
+})

@@ -79,8 +79,8 @@ const COMMON_ROWS: readonly Row[] = [
 ]
 
 const V2_STEPS: Steps = [
-  { at: '15s', put: { key: '/a', value: '100', from: 'm1' } },
-  { at: '21s', get: { key: '/a', from: 'm1', quorum: true }, as: 'read' },
+  { at: '15s', put: { key: '/a', value: '100', from: 'm1', api: 'v2' as const } },
+  { at: '21s', get: { key: '/a', from: 'm1', quorum: true, api: 'v2' as const }, as: 'read' },
 ]
 
 const V2_ROWS: readonly Row[] = [

@@ -152,7 +152,11 @@ describe('a step that targets the leader', () => {
 })
 
 describe('the message of a failed expectation', () => {
-  const get = (key: string) => ({ at: '5s', get: { key, from: 'm1' }, as: 'read' })
+  const get = (key: string) => ({
+    at: '5s',
+    get: { key, from: 'm1', api: 'v2' as const },
+    as: 'read',
+  })
   const start = { at: '1s', start: { machine: 'm1', flags: VALID_ARGS } }
 
   test('shows the response status and body, or the connection failure', () => {
@@ -178,7 +182,7 @@ describe('the message of a failed expectation', () => {
     const steps: ScenarioInput['steps'] = [
       { at: '1s', host: { host: 'm1', state: 'silent' } },
       { at: '2s', curl: { url: 'http://10.10.10.1:2379/' }, as: 'late' },
-      { at: '2s', get: { key: '/a', from: 'm2', to: 'm1' }, as: 'dark' },
+      { at: '2s', get: { key: '/a', from: 'm2', to: 'm1', api: 'v2' }, as: 'dark' },
     ]
     const expected: Expect = [
       { at: '9s', response: 'late', status: 200 },

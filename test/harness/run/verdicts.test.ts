@@ -310,10 +310,10 @@ ${steps.map((step) => `  - ${step}\n`).join('')}`),
 
 describe('a step that cannot work', () => {
   test.each([
-    'put: { key: /a, value: b, from: m1 }',
-    'get: { key: /a, from: leader }',
-    'delete: { key: /a, from: m1 }',
-    'watch: { key: /a, from: m1 }',
+    'put: { key: /a, value: b, from: m1, api: v2 }',
+    'get: { key: /a, from: leader, api: v2 }',
+    'delete: { key: /a, from: m1, api: v2 }',
+    'watch: { key: /a, from: m1, api: v2 }',
   ])('%s is an input error without the v2 API', (step) => {
     const rest = `steps: [{ at: 5s, ${step} }]\nduration: 9s\n`
 

@@ -64,7 +64,7 @@ seed: "1"
 machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
 steps:
   - { at: 0s, start: { machine: m1${options} } }
-  - { at: 5s, put: { key: /a, value: "1", from: m1 } }
+  - { at: 5s, put: { key: /a, value: "1", from: m1, api: v2 } }
 duration: 10s
 `
 

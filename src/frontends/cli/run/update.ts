@@ -64,7 +64,16 @@ interface Difference {
  * The assertion keys that `--update` may rewrite. Roles such as `leader` are omitted, because they
  * depend on the seed.
  */
-const UPDATABLE_KEYS = ['status', 'body', 'exit-code', 'output', 'store', 'members', 'registry']
+const UPDATABLE_KEYS = [
+  'value',
+  'status',
+  'body',
+  'exit-code',
+  'output',
+  'store',
+  'members',
+  'registry',
+]
 
 /**
  * Replaces the values of failed expectations in a scenario's source with the actual values. Returns
@@ -115,6 +124,7 @@ function explainWeakening({ path, value, node }: Difference): string | undefined
   if (path[0] === 'store') {
     return typeof value === 'string' ? undefined : `${key} no longer has a value`
   }
+  if (key === 'value') return value === null ? 'the key no longer has a value' : undefined
   if (key === 'status' || key === 'exit-code') {
     if (typeof value !== 'number') return 'the step has not finished'
     const isSuccess = (code: number) => (key === 'status' ? isSuccessStatus(code) : code === 0)

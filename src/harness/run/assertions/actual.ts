@@ -8,6 +8,7 @@ import { formatFields } from '../../scenario/serialize-assertions.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import type { History } from './history.ts'
+import { matchesValue } from './history.ts'
 import { matchesOutput, trimFinalNewline } from './text.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
@@ -92,6 +93,10 @@ function observeRequest(
   const received = formatRequestResult(request, offset)
   const { status, exitCode, failure } = request
   if (failure !== null) return { actual, received, values: { failure } }
+  if (request.result !== null && !matchesValue(assertion, request)) {
+    const values = { value: request.result.value }
+    return { actual, received: formatFields(values, 'all'), values }
+  }
   const text = readOutput(request, offset)
   const [codeKey, code, expectedCode, textKey, matcher] =
     assertion.kind === 'command'

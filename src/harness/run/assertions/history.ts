@@ -77,15 +77,29 @@ function matchesEvent(
   return matchesText(assertion.matcher, event.text)
 }
 
+/** Returns true if a request returned the expected value, or if the assertion expects none. */
+export function matchesValue(
+  { value: expected }: CommandAssertion | ResponseAssertion,
+  { result }: RequestOutcome,
+): boolean {
+  if (expected === undefined) return true
+  if (result === null) return false
+  if (expected === null || result.value === null) return expected === result.value
+  return matchesText(expected, result.value)
+}
+
 function matchesRequest(
   assertion: CommandAssertion | ResponseAssertion,
   request: RequestOutcome,
   offset: number,
 ): boolean {
+  if (!matchesValue(assertion, request)) return false
+  // A missing key fails a v2 request, but is what `value: null` asserts.
+  const isExpected = assertion.value !== undefined || hasSucceeded(request)
   const text = readOutput(request, offset)
   if (assertion.kind === 'command') {
     const { exit, output } = assertion
-    if (exit === null && output === null) return hasSucceeded(request)
+    if (exit === null && output === null) return isExpected
     if (request.endedAt === null && getLifetime(request.action) === 'finite' && text === '') {
       return false
     }
@@ -96,7 +110,7 @@ function matchesRequest(
   }
   const { status, body, failure } = assertion
   if (failure !== null) return failure === request.failure
-  if (status === null && body === null) return hasSucceeded(request)
+  if (status === null && body === null) return isExpected
   if (request.status === null) return false
   return (
     (status === null || status === request.status) && (body === null || matchesOutput(body, text))

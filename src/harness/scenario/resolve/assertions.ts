@@ -1,5 +1,8 @@
+import { isKeyRequest } from '../../../analysis/requests/outcome.ts'
 import { hasV3Api } from '../../../base/version.ts'
+import { isRequestAction } from '../../../world/runtime/action-properties.ts'
 import type { EventPattern, PatternValue } from '../../../world/runtime/pattern.ts'
+import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../../world/trace/event-schema.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { StartablePrograms } from '../programs.ts'
@@ -45,6 +48,7 @@ export const QUALIFIER_KEYS: readonly (readonly [
   ['status', ['response']],
   ['body', ['response']],
   ['output', ['response']],
+  ['value', ['response']],
   ['failure', ['response']],
   ['count', ['event']],
 ]
@@ -276,11 +280,12 @@ function resolveResponseAssertions(
   const { response: id, status = null, failure = null } = shape
   if (id === undefined) return []
   const step = steps.find(({ response }) => response === id)?.step
-  const isCommand = step?.actions.some(({ kind }) => kind === 'etcdctl') === true
+  const requests = (step?.actions ?? []).map(withoutTrigger).filter(isRequestAction)
+  const isCommand = requests.some(({ kind }) => kind === 'etcdctl')
   if (step === undefined) {
     const data = { name: id, known: steps.flatMap(({ response }) => response ?? []) }
     context.errors.push(createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, 'response'], data))
-  } else validateResponseKeys(input, id, isCommand)
+  } else validateResponseKeys(input, id, isCommand, requests.some(isKeyRequest))
   if (failure !== null && !CONNECTION_FAILURES.some((known) => known === failure)) {
     const data = { name: failure, known: CONNECTION_FAILURES }
     context.errors.push(createIssue('SCENARIO_UNKNOWN_FAILURE', [...path, 'failure'], data))
@@ -289,21 +294,47 @@ function resolveResponseAssertions(
     const value = shape[key]
     return value === undefined ? null : resolveTextMatcher(context, [...path, key], value)
   }
+  const value =
+    shape.value === undefined
+      ? {}
+      : {
+          value:
+            shape.value === null
+              ? null
+              : resolveTextMatcher(context, [...path, 'value'], shape.value),
+        }
   return isCommand
-    ? [{ kind: 'command', id, exit: shape['exit-code'] ?? null, output: resolveText('output') }]
-    : [{ kind: 'response', id, status, body: resolveText('body'), failure }]
+    ? [
+        {
+          kind: 'command',
+          id,
+          exit: shape['exit-code'] ?? null,
+          output: resolveText('output'),
+          ...value,
+        },
+      ]
+    : [{ kind: 'response', id, status, body: resolveText('body'), failure, ...value }]
 }
 
 /**
  * Reports assertion keys that do not apply to the named step's kind of result (HTTP response or
  * etcdctl output), and keys that conflict with each other.
  */
-function validateResponseKeys(input: AssertionSource, name: string, isCommand: boolean): void {
+function validateResponseKeys(
+  input: AssertionSource,
+  name: string,
+  isCommand: boolean,
+  hasValue: boolean,
+): void {
   const { context, path, shape } = input
-  const subject = isCommand ? 'an etcdctl command' : 'an HTTP request'
-  const known = isCommand ? COMMAND_KEYS : HTTP_KEYS
-  for (const key of isCommand ? HTTP_KEYS : COMMAND_KEYS) {
-    if (shape[key] === undefined) continue
+  const commandSubject = hasValue ? 'a request to the v3 API' : 'an etcdctl command'
+  const subject = isCommand ? commandSubject : 'an HTTP request'
+  const known: readonly string[] = [
+    ...(hasValue ? ['value'] : []),
+    ...(isCommand ? COMMAND_KEYS : HTTP_KEYS),
+  ]
+  for (const key of ['value', ...HTTP_KEYS, ...COMMAND_KEYS] as const) {
+    if (shape[key] === undefined || known.includes(key)) continue
     const data = { key, name, subject, known }
     context.errors.push(createIssue('SCENARIO_WRONG_SUBJECT', [...path, key], data, 'key'))
   }
@@ -314,6 +345,7 @@ function validateResponseKeys(input: AssertionSource, name: string, isCommand: b
   }
   reportConflict('status', 'failure')
   reportConflict('body', 'failure')
+  reportConflict('value', 'failure')
   reportConflict('program', 'response')
   const usesOn = shape.journal ?? shape.store ?? shape.members ?? shape.diagnosis
   if (usesOn === undefined && shape['exit-code'] !== undefined) reportConflict('on', 'response')

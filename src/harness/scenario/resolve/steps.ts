@@ -87,14 +87,6 @@ export function resolveSteps(
   })
 }
 
-/** The step types that use the v2 API, each with an etcdctl command to use instead. */
-const V3_COMMANDS: Readonly<Partial<Record<string, string>>> = {
-  put: 'put KEY VALUE',
-  get: 'get KEY',
-  delete: 'del KEY',
-  watch: 'watch KEY',
-}
-
 /**
  * Reports each step that must succeed and uses the v2 API, if no etcd version in the scenario has
  * that API. Nothing is reported if a machine has user-data, whose image tag may select any version.
@@ -114,10 +106,9 @@ function validateV2Steps(
   if (version === undefined || versions.some((one) => capabilitiesOf(one).hasV2Api)) return
   for (const [index, shape] of shapes.entries()) {
     const [step = ''] = listStepTypes(shape)
-    const command = V3_COMMANDS[step]
-    if (command === undefined || shape['allow-failure'] === true) continue
-    const path: DocumentPath = ['steps', index, step]
-    errors.push(createIssue('SCENARIO_NO_V2_API', path, { step, version, command }, 'key'))
+    const { api } = shape.put ?? shape.get ?? shape.delete ?? shape.watch ?? {}
+    if (api !== 'v2' || shape['allow-failure'] === true) continue
+    errors.push(createIssue('SCENARIO_NO_V2_API', ['steps', index, step, 'api'], { step, version }))
   }
 }
 
@@ -188,7 +179,7 @@ export function validateIdVariables(
   known: ReadonlySet<string>,
 ): void {
   for (const action of actions) {
-    if (action.kind !== 'etcdctl') continue
+    if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) continue
     for (const name of [...action.args, action.input].flatMap(findIdVariables)) {
       if (name === REVISION_VARIABLE) continue
       if (context.machines.has(name) || context.roles?.aliases.has(name) || known.has(name))

@@ -2,16 +2,7 @@ import * as z from 'zod'
 import { parseUrl } from '../../../base/go/url.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
-import {
-  type CallLimits,
-  type ClientRequest,
-  curlRequest,
-  deleteRequest,
-  getRequest,
-  type KeyTarget,
-  putRequest,
-  watchRequest,
-} from '../../../etcd/client/v2-requests.ts'
+import { curlRequest } from '../../../etcd/client/v2-requests.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName } from '../resolve/context.ts'
@@ -22,49 +13,8 @@ import {
   serializeMethod,
   stringSchema,
 } from '../schema-primitives.ts'
-import {
-  type ActionOfKind,
-  defineInstantStep,
-  defineShorthandStep,
-  type StepContext,
-} from './define-step.ts'
-import { requestTargetFields, resolveRequestTarget, resolveTimeout } from './request-target.ts'
-
-const redirectsField = z.int().min(0).max(20).optional()
-
-const keyRequestFields = {
-  key: stringSchema.describe('The key, starting with a slash.'),
-  ...requestTargetFields,
-  redirects: redirectsField.describe('How many redirects to follow. Default: 10.'),
-}
-
-const conditionFields = {
-  'prev-value': stringSchema.optional().describe('Succeeds only if the key has this value.'),
-  'prev-index': z
-    .int()
-    .min(0)
-    .optional()
-    .describe('Succeeds only if the key was last modified at this index.'),
-}
-
-/** The endpoint, key and limits shared by all v2 key requests. */
-type KeyRequestOptions = KeyTarget & CallLimits
-
-/** Resolves a v2 key request to one member, sent from the machine in `from`. */
-function resolveKeyRequest(
-  step: StepContext,
-  input: z.output<z.ZodObject<typeof keyRequestFields>>,
-  build: (call: KeyRequestOptions) => ClientRequest,
-): Action {
-  const { context, path, name } = step
-  const { from, endpoint } = resolveRequestTarget(step, input)
-  const { key, redirects } = input
-  if (!key.startsWith('/')) {
-    context.errors.push(createIssue('SCENARIO_BAD_KEY', [...path, 'key'], { key }))
-  }
-  const timeoutUs = resolveTimeout(step, input.timeout)
-  return { kind: 'request', id: name, from, ...build({ endpoint, key, redirects, timeoutUs }) }
-}
+import { type ActionOfKind, defineInstantStep, type StepContext } from './define-step.ts'
+import { resolveTimeout } from './request-target.ts'
 
 const curl = z
   .strictObject({
@@ -75,7 +25,12 @@ const curl = z
     method: methodSchema.optional().describe('Default: GET.'),
     headers: z.record(z.string(), stringSchema).optional().describe('Request headers, by name.'),
     body: stringSchema.optional().describe('The request body.'),
-    redirects: redirectsField.describe('How many redirects to follow. Default: 0.'),
+    redirects: z
+      .int()
+      .min(0)
+      .max(20)
+      .optional()
+      .describe('How many redirects to follow. Default: 0.'),
     timeout: durationSchema
       .optional()
       .describe('Timeout of the whole request, like curl -m. Default: 5s.'),
@@ -132,91 +87,7 @@ function serializeCurl(action: ActionOfKind<'request'>): z.input<typeof curl> {
   }
 }
 
-/**
- * HTTP client steps. `put`, `get`, `delete` and `watch` are shorthands that serialize as `curl`.
- */
 export const CLIENT_STEPS = {
-  put: defineShorthandStep({
-    schema: z
-      .strictObject({
-        ...keyRequestFields,
-        ...conditionFields,
-        value: stringSchema.optional().describe('The value to store.'),
-        ttl: z.int().optional().describe('TTL in seconds.'),
-        dir: z.boolean().optional().describe('The key is a directory.'),
-        'prev-exist': z
-          .boolean()
-          .optional()
-          .describe('Succeeds only if the key exists (true) or does not (false).'),
-      })
-      .describe('Sets a key with the v2 API. For the v3 API, use `etcdctl`.'),
-    resolve(step, input) {
-      const { value, ttl, dir } = input
-      const prevValue = input['prev-value']
-      const prevIndex = input['prev-index']
-      const prevExist = input['prev-exist']
-      return resolveKeyRequest(step, input, (call) =>
-        putRequest({ ...call, value, ttl, dir, prevValue, prevIndex, prevExist }),
-      )
-    },
-  }),
-  get: defineShorthandStep({
-    schema: z
-      .strictObject({
-        ...keyRequestFields,
-        recursive: z.boolean().optional().describe('Includes everything below the key.'),
-        sorted: z.boolean().optional().describe('Sorts the keys of a directory.'),
-        consistent: z.boolean().optional().describe('Reads from the leader (etcd 0.4).'),
-        quorum: z
-          .boolean()
-          .optional()
-          .describe('Makes the read linearizable by sending it through Raft.'),
-      })
-      .describe('Reads a key with the v2 API. For the v3 API, use `etcdctl`.'),
-    resolve(step, input) {
-      const { recursive, sorted, consistent, quorum } = input
-      return resolveKeyRequest(step, input, (call) =>
-        getRequest({ ...call, recursive, sorted, consistent, quorum }),
-      )
-    },
-  }),
-  delete: defineShorthandStep({
-    schema: z
-      .strictObject({
-        ...keyRequestFields,
-        ...conditionFields,
-        recursive: z.boolean().optional().describe('Includes everything below the key.'),
-        dir: z.boolean().optional().describe('The key is a directory.'),
-      })
-      .describe('Deletes a key with the v2 API. For the v3 API, use `etcdctl`.'),
-    resolve(step, input) {
-      const { recursive, dir } = input
-      const prevValue = input['prev-value']
-      const prevIndex = input['prev-index']
-      return resolveKeyRequest(step, input, (call) =>
-        deleteRequest({ ...call, recursive, dir, prevValue, prevIndex }),
-      )
-    },
-  }),
-  watch: defineShorthandStep({
-    schema: z
-      .strictObject({
-        ...keyRequestFields,
-        recursive: z.boolean().optional().describe('Includes everything below the key.'),
-        'wait-index': z
-          .int()
-          .min(0)
-          .optional()
-          .describe('Reports changes from this index on (waitIndex).'),
-      })
-      .describe(
-        'Waits for the next change of a key with the v2 API. For the v3 API, use `etcdctl`.',
-      ),
-    resolve: (step, input) =>
-      resolveKeyRequest(step, input, (call) =>
-        watchRequest({ ...call, recursive: input.recursive, waitIndex: input['wait-index'] }),
-      ),
-  }),
   curl: defineInstantStep({
     schema: curl,
     resolve: resolveCurl,

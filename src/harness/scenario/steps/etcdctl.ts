@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
+import { hasV3Api } from '../../../base/version.ts'
 import {
   type CommandLineError,
   parseEtcdctlArgs,
@@ -8,7 +8,6 @@ import {
 } from '../../../etcd/etcdctl/command-line.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
-import { addressOf } from '../../../world/runtime/config.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
 import {
@@ -23,7 +22,7 @@ import {
   type SerializeContext,
   type StepContext,
 } from './define-step.ts'
-import { resolveRequestTarget, resolveTimeout } from './request-target.ts'
+import { findEndpointMachine, resolveRequestTarget, resolveTimeout } from './request-target.ts'
 
 const command = z
   .union([stringSchema, z.array(stringSchema).min(1)])
@@ -84,7 +83,7 @@ export function resolveEtcdctl(
 ): readonly ActionOfKind<'etcdctl'>[] {
   const { context, path, name } = step
   if (!hasV3Api(context.etcdVersion)) {
-    context.errors.push(createIssue('SCENARIO_NO_V3_API', path, {}, 'key'))
+    context.errors.push(createIssue('SCENARIO_NO_V3_API', path, { step: tool ?? 'etcdctl' }, 'key'))
     return []
   }
   const isLongForm = typeof value === 'object' && 'run' in value
@@ -101,22 +100,34 @@ export function resolveEtcdctl(
   // `isRoleOrAlias` is called for its side effect: it records each use of `$leader` or `$follower`,
   // so that the role is selected before the step runs.
   for (const variable of args.flatMap(findIdVariables)) isRoleOrAlias(context, variable)
-  const route = chooseRoute(context, from, to)
-  const members = route.to.map((machine) =>
-    resolveRequestTarget(step, { from: route.from, to: machine }),
-  )
+  const route = resolveEtcdctlRoute(step, { from, to })
   return [
     {
       kind: 'etcdctl',
       ...(tool === undefined ? {} : { tool }),
       id: name,
-      from: members[0]?.from ?? 'operator',
+      from: route.from,
       args,
       input,
-      endpoints: members.map(({ endpoint }) => endpoint),
+      endpoints: route.endpoints,
       limitUs: resolveTimeout(step, timeout) ?? null,
     },
   ]
+}
+
+/** Returns the host that runs etcdctl and the client URLs that it tries. */
+export function resolveEtcdctlRoute(
+  step: StepContext,
+  { from, to }: Pick<LongForm, 'from' | 'to'>,
+): Pick<ActionOfKind<'etcdctl'>, 'from' | 'endpoints'> {
+  const route = chooseRoute(step.context, from, to)
+  const members = route.to.map((machine) =>
+    resolveRequestTarget(step, { from: route.from, to: machine }),
+  )
+  return {
+    from: members[0]?.from ?? 'operator',
+    endpoints: members.map(({ endpoint }) => endpoint),
+  }
 }
 
 /**
@@ -154,22 +165,22 @@ function toScenarioIssue(error: CommandLineError, at: DocumentPath): ScenarioIss
 }
 
 function serializeEtcdctl(
-  { from, args, input, endpoints, limitUs }: ActionOfKind<'etcdctl'>,
-  { etcdVersion, machines }: SerializeContext,
+  action: ActionOfKind<'etcdctl'>,
+  context: SerializeContext,
 ): z.input<typeof etcdctl> {
-  const { clientPort } = capabilitiesOf(etcdVersion)
-  const to = endpoints.map((endpoint) => {
-    const target = machines.find(
-      (machine) => endpoint === `http://${addressOf(machine)}:${clientPort}`,
-    )
-    const [, alias = from] = /^http:\/\/([A-Za-z][^:]*):/.exec(endpoint) ?? []
-    return target?.name ?? alias
-  })
+  const { args, input } = action
   return {
     run: [...args],
-    from,
-    to,
-    ...(limitUs === null ? {} : { timeout: formatDuration(limitUs) }),
+    ...serializeEtcdctlRoute(action, context),
     ...(input === '' ? {} : { input }),
   }
+}
+
+/** Returns the keys `from`, `to` and `timeout` of an action. */
+export function serializeEtcdctlRoute(
+  { from, endpoints, limitUs }: ActionOfKind<'etcdctl'>,
+  context: SerializeContext,
+): Pick<z.input<typeof longForm>, 'from' | 'to' | 'timeout'> {
+  const to = endpoints.map((endpoint) => findEndpointMachine(endpoint, context) ?? from)
+  return { from, to, ...(limitUs === null ? {} : { timeout: formatDuration(limitUs) }) }
 }

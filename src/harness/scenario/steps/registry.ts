@@ -13,6 +13,7 @@ import { CONNECTION_STEPS } from './connections.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
 import { DISCOVERY_STEPS } from './discovery.ts'
 import { ETCDCTL_STEPS } from './etcdctl.ts'
+import { KEY_STEPS, serializeKeyStep } from './keys.ts'
 import { MACHINE_STEPS } from './machines.ts'
 import { MEMBER_STEPS } from './members.ts'
 import { NETWORK_STEPS } from './network.ts'
@@ -48,6 +49,7 @@ export const STEP_TYPES = {
   ...NETWORK_STEPS,
   ...CONNECTION_STEPS,
   ...DISCOVERY_STEPS,
+  ...KEY_STEPS,
   ...CLIENT_STEPS,
   ...ETCDCTL_STEPS,
   ...RAW_REQUEST_STEPS,
@@ -73,6 +75,8 @@ export const listStepTypes = (step: { readonly [W in StepType]?: unknown }): rea
 
 /** Converts an action to a step type and its value, such as `{ crash: 'm1' }`. */
 export function serializeAction(action: Action, context: SerializeContext): object {
+  const keyStep = serializeKeyStep(action, context)
+  if (keyStep !== undefined) return keyStep
   const type = getStepType(action)
   const serialize: (action: never, context: SerializeContext) => unknown =
     SERIALIZERS[type].serialize

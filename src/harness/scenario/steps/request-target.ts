@@ -4,7 +4,7 @@ import { addressOf } from '../../../world/runtime/config.ts'
 import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName, validateMachineName } from '../resolve/context.ts'
 import { durationSchema, machineNameSchema } from '../schema-primitives.ts'
-import type { StepContext } from './define-step.ts'
+import type { SerializeContext, StepContext } from './define-step.ts'
 
 /** The schema fields shared by all steps that send a request to a member. */
 export const requestTargetFields = {
@@ -40,6 +40,20 @@ export function resolveRequestTarget(
   // A role or alias stays in the URL as the hostname, and is replaced when the step runs.
   const ip = machine === undefined ? (to ?? '0.0.0.0') : addressOf(machine)
   return { from, endpoint: `http://${ip}:${capabilitiesOf(context.etcdVersion).clientPort}` }
+}
+
+/**
+ * Returns the machine or alias for which `resolveRequestTarget` returns a client URL, or undefined
+ * if there is none.
+ */
+export function findEndpointMachine(
+  endpoint: string,
+  { etcdVersion, machines }: SerializeContext,
+): string | undefined {
+  const [, host = '', port] = /^http:\/\/([^:]+):(\d+)$/.exec(endpoint) ?? []
+  if (Number(port) !== capabilitiesOf(etcdVersion).clientPort) return undefined
+  const machine = machines.find((config) => addressOf(config) === host)
+  return machine?.name ?? (/^[A-Za-z][^.]*$/.test(host) ? host : undefined)
 }
 
 export function resolveTimeout(

@@ -37,7 +37,7 @@ export function changeMembership(core: Core, action: Of<'member'>): void {
 }
 
 export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
-  const { id, tool, from, limitUs } = action
+  const { id, tool, from, limitUs, keyRequest } = action
   const hostsOf = (name: string): readonly string[] | undefined => {
     const number = core.hostNumbers.get(name)
     const config = number === undefined ? null : core.machine(number).config
@@ -46,8 +46,10 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
     return [addressOf(config), ...(publicIpv4 === null ? [] : [publicIpv4]), ...names]
   }
   const getRevision = () => findLeader(listRunningMembers(core))?.view.keys().v3?.revision ?? 0
-  const args = action.args.map((arg) => expandIdVariables(arg, hostsOf, getRevision))
-  const input = expandIdVariables(action.input, hostsOf, getRevision)
+  const expand = (text: string) =>
+    keyRequest === undefined ? expandIdVariables(text, hostsOf, getRevision) : text
+  const args = action.args.map(expand)
+  const input = expand(action.input)
   const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
   const unexpanded = { args: action.args, input: action.input }
   const { etcdVersion } = core.machineByName(from)
@@ -60,6 +62,7 @@ export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
     input,
     endpoints,
     limitUs,
+    keyRequest,
   })
 }
 

@@ -106,7 +106,10 @@ describe('etcd 0.4', () => {
       [1, start04(2, 1)],
       ...Array.from(
         { length: keys },
-        (_, key): TimedStep => [3, { put: { key: `/${key}`, value: 'v', from: 'm1' } }],
+        (_, key): TimedStep => [
+          3,
+          { put: { key: `/${key}`, value: 'v', from: 'm1', api: 'v2' as const } },
+        ],
       ),
       [4, wiped('m2')],
       ...more,

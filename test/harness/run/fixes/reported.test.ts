@@ -24,7 +24,7 @@ type ReportedProblem = readonly [
 ]
 
 const THREE = bootstrapSteps(1, 2, 3)
-const put = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via } })
+const put = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via, api: 'v2' as const } })
 const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, from: via, ...more } })
 const add = (member: string) => ({ member: { add: member, from: 'm1' } })
 const wiped = (machine: string) => ({ crash: { machine, disk: 'wiped' as const } })
@@ -237,7 +237,7 @@ const CLIENT_PROBLEMS: readonly ReportedProblem[] = [
     1,
     [
       [5, etcdctl('put /a 1')],
-      [6, { get: { key: '/a', from: 'm1' } }],
+      [6, { get: { key: '/a', from: 'm1', api: 'v2' as const } }],
     ],
   ],
   [

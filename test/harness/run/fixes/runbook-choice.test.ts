@@ -67,7 +67,10 @@ test('an upgrade with v2 keys is taken back, and the report names the release th
 })
 
 test('a v2 request after an upgrade to 3.6 is not answered with --enable-v2', () => {
-  const steps = [upgrade('m1', '3.6'), { at: '14s', get: { key: '/a', to: 'm1' } }]
+  const steps = [
+    upgrade('m1', '3.6'),
+    { at: '14s', get: { key: '/a', to: 'm1', api: 'v2' as const } },
+  ]
 
   expect(diagnose({ 'etcd-version': '3.5', cluster: 1, steps, duration: '16s' })).toMatchObject([
     {

@@ -10,7 +10,7 @@ import {
   type TimedStep,
 } from './clusters.ts'
 
-const write = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via } })
+const write = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via, api: 'v2' as const } })
 const add = (member: string, url?: string) => ({
   member: { add: member, from: 'm1', ...(url === undefined ? {} : { 'peer-urls': [url] }) },
 })
@@ -140,7 +140,11 @@ describe('etcd 3.4 clusters', () => {
       'a request goes to a crashed member of a cluster with quorum',
       'member-unavailable m3',
       3,
-      [...THREE, [9, { crash: 'm3' }], [12, { get: { key: '/', from: 'm1', to: 'm3' } }]],
+      [
+        ...THREE,
+        [9, { crash: 'm3' }],
+        [12, { get: { key: '/', from: 'm1', to: 'm3', api: 'v2' as const } }],
+      ],
     ],
     [
       'a firewall blocks the client port',
@@ -149,7 +153,7 @@ describe('etcd 3.4 clusters', () => {
       [
         [0, { firewall: { from: 'm2', to: 'm1', port: 2379, action: 'reject' } }],
         [0, start(1, [1])],
-        [5, { get: { key: '/', from: 'm2', to: 'm1' } }],
+        [5, { get: { key: '/', from: 'm2', to: 'm1', api: 'v2' as const } }],
       ],
     ],
     [
@@ -180,7 +184,7 @@ describe('etcd 3.4 clusters', () => {
   })
 
   test('attributes an early TTL expiry to clock skew', () => {
-    const key = { put: { key: '/a', value: '1', ttl: 60, from: 'm1' } }
+    const key = { put: { key: '/a', value: '1', ttl: 60, from: 'm1', api: 'v2' as const } }
     const world = bareWorld(1, [
       [0, start(1, [1])],
       [5, key],
