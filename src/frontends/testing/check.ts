@@ -1,12 +1,12 @@
 import { randomInt } from 'node:crypto'
 import fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
-import { type Micros, ms, seconds } from '../../base/time.ts'
+import { ms, seconds } from '../../base/time.ts'
 import { enumerateFaults, type RunStep, type Trial } from '../../harness/explore/enumerate.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { toDuration, toMicros } from './duration.ts'
-import type { Fault } from './faults/fault.ts'
-import { type FaultOptions, faults, listFaultsAtCall } from './faults/generate.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { toDuration } from './duration.ts'
+import { createFaultArbitrary, type FaultOptions, listFaultsAtCall } from './faults/generate.ts'
 import { validateOptions } from './options.ts'
 import { findReplay, identifyTest } from './replay.ts'
 import {
@@ -31,7 +31,7 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
    * Options for the `faults` arbitrary, or a custom arbitrary. By default, faults start while the
    * applications are making calls, and within the first 30 s.
    */
-  readonly faults?: FaultOptions | fc.Arbitrary<readonly Fault[]>
+  readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]>
   /**
    * If true, faults are enumerated instead of generated, and `runs` is ignored: there is one run
    * for each combination of a call of the fault-free run and a kind of fault that can be injected
@@ -49,7 +49,7 @@ export interface CheckResult {
   readonly seed: number
 }
 
-type Run = (faults: readonly Fault[], seed: number) => Promise<Outcome<unknown>>
+type Run = (faults: readonly Step[], seed: number) => Promise<Outcome<unknown>>
 
 interface Counterexample {
   readonly outcome: Outcome<unknown>
@@ -73,8 +73,8 @@ const MIN_FAULT_WINDOW_US = ms(100)
  * run that fails is repeated, to make sure that it is deterministic, and then shrunk to the fewest
  * and mildest faults that fail in the same way. Prints the number of runs to standard error.
  *
- * Faults slow applications down, so the default time limit of `runApp` is extended by twice the
- * time at which the run's last fault ends.
+ * The error lists the faults as steps. With the printed seed, they reproduce the failure as the
+ * `steps` of a scenario that is passed to `simulate`.
  *
  * @param cluster The size of the cluster, or a scenario, as for `simulate`.
  * @throws The error of the smallest failing run, with a timeline and a command that reruns the test
@@ -128,7 +128,6 @@ export async function check(
   const run: Run = (list, worldSeed) =>
     runWorld(cluster, { echo: false, ...shared, invariants, faults: list, seed: worldSeed }, body, {
       test,
-      extraTimeUs: 2 * endOf(list),
     })
   const baseline = await run([], seed)
   const difference = findDifference(baseline, await run([], seed))
@@ -156,14 +155,16 @@ function createArbitrary(
   { faults: given = {}, hosts = [] }: CheckOptions,
 ) {
   if ('generate' in given) return given
-  const { calls, machines, timeline } = baseline
+  const { calls, machines, timeline, simulation } = baseline
   const lastCallAt = calls.at(-1)?.at ?? Number.POSITIVE_INFINITY
   const windowUs = Math.min(lastCallAt - timeline.origin, MAX_FAULT_WINDOW_US)
-  return faults(machines, {
+  const options = {
     appHosts: hosts,
+    etcdVersion: simulation.scenario.etcdVersion,
     within: toDuration(Math.max(windowUs, MIN_FAULT_WINDOW_US)),
     ...given,
-  })
+  }
+  return createFaultArbitrary(machines, options, [...new Set(calls.map(({ caller }) => caller))])
 }
 
 /**
@@ -172,7 +173,7 @@ function createArbitrary(
  */
 async function tryGeneratedFaults(
   run: Run,
-  arbitrary: fc.Arbitrary<readonly Fault[]>,
+  arbitrary: fc.Arbitrary<readonly Step[]>,
   { runs, seed }: CheckResult,
 ): Promise<number | Counterexample> {
   let smallest: FailedWorld | undefined
@@ -207,7 +208,7 @@ async function tryGeneratedFaults(
 async function reproduce(
   run: Run,
   known: FailedWorld,
-  list: readonly Fault[],
+  list: readonly Step[],
 ): Promise<FailedWorld | undefined> {
   const attempts = list.length > 0 && list.length < known.faultCount ? SEEDS_PER_REMOVAL : 1
   for (let seed = known.seed; seed < known.seed + attempts; seed += 1) {
@@ -224,7 +225,7 @@ async function tryEveryStep(
   baseline: Outcome<unknown>,
   { faults: given = {}, everyStep, seed }: CheckOptions & { readonly seed: number },
 ): Promise<number | Counterexample> {
-  const callNumbers = new WeakMap<RunStep, number>()
+  const faultsAt = new WeakMap<RunStep, readonly (readonly Step[])[]>()
   let failed: Omit<Counterexample, 'runs'> | undefined
   const toTrial = ({ calls, failure }: Outcome<unknown>): Trial => ({
     outcome: failure
@@ -232,23 +233,23 @@ async function tryEveryStep(
       : { kind: 'passed' },
     steps: calls.map(({ at, caller, path }, index) => {
       const step = { at, machine: caller, description: path }
-      callNumbers.set(step, index + 1)
+      faultsAt.set(
+        step,
+        'generate' in given ? [] : listFaultsAtCall(calls.slice(0, index + 1), given),
+      )
       return step
     }),
   })
-  const { runs } = await enumerateFaults<{ readonly fault: Fault }>(
+  const { runs } = await enumerateFaults<{ readonly steps: readonly Step[] }>(
     {
       async run(injected) {
-        const list = injected.map(({ fault }) => fault)
+        const list = injected.flatMap(({ steps }) => steps)
         const outcome = list.length === 0 ? baseline : await run(list, seed)
         if (outcome.failure)
           failed = { outcome, note: findDifference(outcome, await run(list, seed)) }
         return toTrial(outcome)
       },
-      faultsAt: (step) =>
-        'generate' in given
-          ? []
-          : listFaultsAtCall(callNumbers.get(step) ?? 1, given).map((fault) => ({ fault })),
+      faultsAt: (step) => (faultsAt.get(step) ?? []).map((steps) => ({ steps })),
     },
     { maxFaults: everyStep === 'pairs' ? 2 : 1, shouldStop: () => failed !== undefined },
   )
@@ -256,7 +257,7 @@ async function tryEveryStep(
   return throwIssue({
     code: 'TESTING_NO_STEPS',
     message: `everyStep has nothing to try: the test makes ${baseline.calls.length} calls.`,
-    hint: 'Run an application that makes calls, and allow a kind of fault that is injected at a call, such as lose-response.',
+    hint: 'Run an application that makes calls, and allow a kind of fault that is injected at a call, such as drop-response.',
   })
 }
 
@@ -276,14 +277,6 @@ function findDifference(first: Outcome<unknown>, second: Outcome<unknown>): stri
     'Look for state that outlives a run: a variable outside the test, a file, or a library that the test file imports. An entry module gets fresh libraries.',
   ].join('\n')
 }
-
-const endOf = (list: readonly Fault[]): Micros =>
-  Math.max(
-    0,
-    ...list.map(
-      ({ at, duration = 0 }) => toMicros(at, 'fault time') + toMicros(duration, 'fault duration'),
-    ),
-  )
 
 function validateRuns(runs: number): void {
   if (Number.isInteger(runs) && runs > 0) return

@@ -12,10 +12,11 @@ import type { Simulation } from '../../harness/run/simulation.ts'
 import { renderLastRows } from '../../harness/run/view/last-rows.ts'
 import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import { packageVersion } from '../../package.ts'
 import { toPortablePath, toUserShell } from '../../platform.ts'
-import { formatFaults } from './faults/fault.ts'
+import { formatLiteral } from './faults/format.ts'
 import type { Replay, TestIdentity } from './replay.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -36,6 +37,8 @@ export interface FailedRun {
   readonly timeline: Timeline
   readonly test: TestIdentity
   readonly replay: Replay
+  /** The steps of the `faults` option that have started, with times as in a scenario. */
+  readonly steps: readonly Step[]
   /** Whether the test is being replayed, in which case the whole timeline is shown. */
   readonly isReplay: boolean
 }
@@ -115,17 +118,14 @@ function formatFailureReport(
   { message, ...upTo }: { readonly message: string; readonly upTo?: number },
   describe: () => TestError,
 ): string {
-  const { run, timeline, replay, isReplay, test } = failed
+  const { run, timeline, replay, steps, isReplay, test } = failed
   const isTestAssertion = upTo.upTo === undefined
   const hasApps = timeline.rows.some(({ kind }) => kind === 'process')
   const rows =
     isTestAssertion && hasApps
       ? timeline.format(isReplay)
       : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, ...upTo })
-  const lines = [
-    `World: { seed: '${replay.seed}', faults: ${formatFaults(replay.faults)} }`,
-    ...rows,
-  ]
+  const lines = [`Scenario: ${formatLiteral({ seed: replay.seed, steps })}`, ...rows]
   const baseName = toBaseName(
     failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,
   )

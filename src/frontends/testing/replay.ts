@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
 import { toPortablePath } from '../../platform.ts'
-import type { Fault } from './faults/fault.ts'
 
 /** Identifies the running test, as far as its runner reveals it. */
 export interface TestIdentity {
@@ -18,9 +18,7 @@ export interface TestIdentity {
 export interface Replay {
   readonly test: string
   readonly seed: string
-  readonly faults: readonly Fault[]
-  /** See `RunSettings.extraTimeUs`. */
-  readonly extraTimeUs: number
+  readonly faults: readonly Step[]
 }
 
 interface MatcherState {

@@ -2,20 +2,21 @@ import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
-import type { Micros } from '../../base/time.ts'
 import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../base/version.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { createClusterScenario, withAppHosts } from './cluster.ts'
 import { type Duration, toMicros } from './duration.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
-import { type Fault, violatedInvariants } from './faults/fault.ts'
-import { FaultInjector } from './faults/injector.ts'
+import { extendStepsToApps } from './faults/effects.ts'
+import { violatedInvariants } from './faults/format.ts'
+import { FaultSchedule } from './faults/schedule.ts'
 import type { Call } from './network/calls.ts'
 import { AppNetwork } from './network/network.ts'
 import { SimulatedPorts } from './network/simulated-ports.ts'
@@ -45,8 +46,10 @@ export interface WorldOptions {
    * `check`.
    */
   readonly echo?: boolean
-  /** Faults to inject. Default: none. */
-  readonly faults?: readonly Fault[]
+  /**
+   * Steps whose `at` counts from the start of the test body, such as those that `faults()` generates. A `heal: true` of the test cancels those that have not started. Default: none.
+   */
+  readonly faults?: readonly Step[]
   /**
    * When the test body starts and fault times are measured from: once the cluster is up, or at
    * power-on. Default: `up`.
@@ -88,8 +91,6 @@ export const WORLD_OPTIONS: OptionNames<WorldOptions> = {
  */
 export interface RunSettings {
   readonly test: TestIdentity
-  /** Added to the default time limit of `runApp`. */
-  readonly extraTimeUs: Micros
   readonly isReplay?: boolean
 }
 
@@ -99,6 +100,7 @@ export interface Outcome<T> {
   readonly failure: Failure | undefined
   readonly fingerprint: string
   readonly timeline: Timeline
+  readonly simulation: Simulation
   /** The machines of the cluster. */
   readonly machines: readonly string[]
   /** The calls that applications made. */
@@ -121,8 +123,7 @@ installShims()
  * ```ts
  * import { simulate } from 'etcdsim/testing'
  *
- * const crash = { kind: 'crash', machine: 'leader', disk: 'kept' } as const
- * const faults = [{ at: '1s', duration: '10s', action: crash }] as const
+ * const faults = [{ at: '1s', crash: 'leader', duration: '10s' }]
  *
  * await simulate(3, { seed: 7, faults }, (world) => {
  *   world.advance('5s')
@@ -140,7 +141,7 @@ export async function simulate<T>(
   const test = identifyTest(options.name)
   const replay = findReplay(test)
   if (replay !== undefined) return replayWorld(cluster, options, body, { test, replay })
-  return unwrap(await runWorld(cluster, options, body, { test, extraTimeUs: 0 }))
+  return unwrap(await runWorld(cluster, options, body, { test }))
 }
 
 /** Runs a test with the seed and the faults from a replay file. */
@@ -148,12 +149,9 @@ export async function replayWorld<T>(
   cluster: number | Scenario,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
-  {
-    test,
-    replay: { seed, faults, extraTimeUs },
-  }: { readonly test: TestIdentity; readonly replay: Replay },
+  { test, replay: { seed, faults } }: { readonly test: TestIdentity; readonly replay: Replay },
 ): Promise<T> {
-  const settings = { test, extraTimeUs, isReplay: true }
+  const settings = { test, isReplay: true }
   return unwrap(await runWorld(cluster, { ...options, seed, faults }, body, settings))
 }
 
@@ -170,25 +168,24 @@ export async function runWorld<T>(
   cluster: number | Scenario,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
-  { test, extraTimeUs, isReplay = false }: RunSettings,
+  { test, isReplay = false }: RunSettings,
 ): Promise<Outcome<T>> {
   const { allowViolations = [], name, faults = [], hosts = [] } = options
   validateAllowedViolations(options)
-  validateFaultList(faults)
   const run = startSimulation(cluster, options)
   const runtime = createRuntime(run, options)
   const { scheduler, timeline, network } = runtime
   const ports = new SimulatedPorts(runtime)
   const apps = new Apps(runtime)
+  extendStepsToApps(runtime, apps)
   const machines = run.scenario.machines
     .map((machine) => machine.name)
     .filter((host) => !hosts.includes(host))
   const parts: WorldParts = {
     runtime,
     apps,
-    faults: new FaultInjector(runtime, apps),
+    faults: new FaultSchedule(scheduler),
     machines,
-    extraTimeUs,
   }
   const world = new World(parts)
   scheduler.observers.add(() => checkInvariants(run, options))
@@ -199,12 +196,12 @@ export async function runWorld<T>(
     if (options.from !== 'power-on')
       waitForCluster(scheduler, typeof cluster === 'number' ? cluster : 0)
     timeline.start()
-    for (const fault of faults) parts.faults.schedule(fault)
+    parts.faults.start(faults)
     value = await enterTest(runtime, () => body(world))
     await world.finishClients()
-    // Check the triggers of `world.inject` only if the run has no other faults. Generated faults
+    // Check the test's triggers only if the run has no other faults. Generated faults
     // may wait for calls that never come, and may prevent the calls that other faults wait for.
-    if (faults.length === 0) parts.faults.requireTriggersMatched()
+    if (faults.length === 0) network.calls.requireTriggersMatched()
     checkInvariants(scheduler.simulation, options)
   } catch (thrown) {
     scheduler.fail(thrown)
@@ -215,10 +212,27 @@ export async function runWorld<T>(
   apps.stopAll()
   ports.closeAll()
   disableAsyncHook()
-  const replay = { test: test.name, seed: run.seed, faults, extraTimeUs }
-  const failed = { run, name, allowViolations, timeline, test, replay, isReplay }
+  const replay = { test: test.name, seed: run.seed, faults }
+  const failed = {
+    run,
+    name,
+    allowViolations,
+    timeline,
+    test,
+    replay,
+    isReplay,
+    steps: parts.faults.started,
+  }
   const failure = scheduler.failure && createFailure(failed, scheduler.failure.value)
-  return { value, failure, fingerprint, timeline, machines, calls: network.calls.all }
+  return {
+    value,
+    failure,
+    fingerprint,
+    timeline,
+    simulation: run,
+    machines,
+    calls: network.calls.all,
+  }
 }
 
 function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime {
@@ -229,15 +243,6 @@ function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime 
   const runtime = { scheduler, hosts, timeline, network, echoesOutput: echo }
   confineGlobals(runtime)
   return runtime
-}
-
-function validateFaultList(faults: readonly Fault[]): void {
-  if (Array.isArray(faults)) return
-  throwIssue({
-    code: 'TESTING_BAD_FAULT',
-    message: 'The faults option of simulate is not a list.',
-    hint: 'Pass a list of faults, or use check() from etcdsim/testing to generate them.',
-  })
 }
 
 function startSimulation(cluster: number | Scenario, options: WorldOptions): Simulation {

@@ -22,7 +22,6 @@ export type { App, AppContext, AppOptions, RunAppOptions, Service, ServiceOption
 export { type CheckOptions, type CheckResult, check } from './check.ts'
 export { type Coverage, coverage } from './coverage.ts'
 export { type Duration, days, hours, minutes, ms, seconds } from './duration.ts'
-export type { AppFaultAction, Fault, FaultAction, FaultTrigger } from './faults/fault.ts'
 export { type FaultOptions, faults } from './faults/generate.ts'
 export type { FaultKind } from './faults/kinds.ts'
 export type {

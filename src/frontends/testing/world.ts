@@ -9,6 +9,8 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import { parseSteps } from '../../harness/scenario/parse-steps.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import {
   type App,
@@ -22,8 +24,7 @@ import {
 } from './app.ts'
 import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
 import { type Duration, toDuration, toMicros } from './duration.ts'
-import type { Fault, FaultAction } from './faults/fault.ts'
-import type { FaultInjector } from './faults/injector.ts'
+import type { FaultSchedule } from './faults/schedule.ts'
 import { validateOptions } from './options.ts'
 import {
   type EtcdctlResult,
@@ -42,10 +43,8 @@ import { V3Client, type V3Options } from './v3.ts'
 export interface WorldParts {
   readonly runtime: Runtime
   readonly apps: Apps
-  readonly faults: FaultInjector
+  readonly faults: FaultSchedule
   readonly machines: readonly string[]
-  /** Added to the default time limit of `runApp`. */
-  readonly extraTimeUs: Micros
 }
 
 /** Default time for a cluster to start or recover, and for an application to finish. */
@@ -167,17 +166,22 @@ export class World {
   }
 
   /**
-   * Injects a fault now or, with `at` or `on`, later. Times are relative to now.
-   * @throws {SimError} If the fault is invalid.
+   * Applies a step, such as a fault. No time passes.
+   * @throws {SimError} If the step is invalid.
    */
-  inject(action: FaultAction, timing: Partial<Omit<Fault, 'action'>> = {}): void {
-    validateOptions('inject', timing, { at: true, on: true, duration: true })
-    outsideApps(() => this.parts.faults.schedule({ at: 0, ...timing, action }))
+  inject(step: Step): void {
+    const { simulation } = this
+    simulation.scheduleSteps(parseSteps(step, simulation.stepScope))
   }
 
   /** Heals all faults, cancels the pending ones and powers on every machine. No time passes. */
   heal(): void {
-    outsideApps(() => this.parts.faults.healAll())
+    const { scheduler, simulation } = this
+    this.parts.faults.cancel()
+    scheduler.apply({ kind: 'heal' })
+    for (const { name: machine, power } of simulation.machines()) {
+      scheduler.apply({ kind: power === 'off' ? 'boot' : 'resume', machine })
+    }
   }
 
   /**
@@ -196,7 +200,7 @@ export class World {
     scheduler.runWithoutApps(simulation.now + 1)
     const by = simulation.now + withinUs
     for (let stableSince = simulation.now; simulation.now < stableSince + STABLE_PERIOD_US; ) {
-      const isUp = isClusterUp(simulation, 0) && !this.parts.faults.isReplacingMember
+      const isUp = isClusterUp(simulation, 0)
       if (!isUp) stableSince = simulation.now + POLL_INTERVAL_US
       if (stableSince > by) {
         throw new Error(
@@ -220,7 +224,7 @@ export class World {
     const { on = this.machines, duration } = options
     const limitUs =
       duration === undefined
-        ? DEFAULT_TIMEOUT_US + this.parts.extraTimeUs
+        ? DEFAULT_TIMEOUT_US + this.parts.faults.extraTimeUs
         : toMicros(duration, 'duration')
     if (!Array.isArray(on) || on.length === 0) {
       throwIssue({

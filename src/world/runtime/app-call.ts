@@ -20,4 +20,6 @@ export interface AppCallEvent {
   readonly type: 'unary' | 'stream'
 }
 
-export const isAppCall = ({ kind }: { readonly kind: string }): boolean => kind.startsWith('app.')
+/** Returns true for an `AppCallEvent`, or a pattern of one. */
+export const isAppCall = (event: { readonly kind: string }): event is Pick<AppCallEvent, 'kind'> =>
+  event.kind.startsWith('app.')

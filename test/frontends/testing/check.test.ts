@@ -2,7 +2,8 @@ import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { check, type Fault, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import { check, faults, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import type { Step } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
@@ -62,16 +63,16 @@ describe('check', () => {
   })
 
   test('shrinks a failure to one fault, shows one timeline and can rerun the test', async () => {
-    const faults = { kinds: ['lose-response', 'compact'] } as const
+    const faults = { kinds: ['drop-response', 'etcdctl compaction'] } as const
 
     const message = await messageOf(check(1, { ...OPTIONS, faults }, writesOnce(false)))
 
     expect(message).toMatch(/^written twice/)
     expect(message).toMatch(
-      /faults: \[\{ at: '0s', duration: '\w+', action: \{ kind: 'lose-response', host: '\w+' \} \}\]/,
+      /steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app' \}, duration: '\w+' \}\]/,
     )
     expect(message).toMatch(
-      /FAULT +lose-response[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
+      /FAULT +response 1 to any request from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
     )
     const assignment = IS_WINDOWS
       ? "$env:ETCDSIM_REPLAY='.etcdsim/retry.json';"
@@ -86,7 +87,7 @@ describe('check', () => {
   })
 
   test('removes a fault that is needed only with the seed of the first failure', async () => {
-    const slow = { at: 0, action: { kind: 'delay', from: 'app', to: 'm1', byUs: 1 } } as const
+    const slow = { at: '0s', delay: { from: 'app', to: 'm1', by: '1us' } }
     const faults = fc.array(fc.constant(slow), { maxLength: 2 })
     let firstSeed: string | undefined
 
@@ -96,22 +97,22 @@ describe('check', () => {
       expect(actions.length).toBeLessThan(needed)
     })
 
-    expect((await messageOf(result)).match(/kind: 'delay'/g)).toHaveLength(1)
+    expect((await messageOf(result)).match(/delay: \{/g)).toHaveLength(1)
   })
 
   longTest('with everyStep, tries each kind of fault at each call', async () => {
     const options = {
       ...OPTIONS,
       everyStep: true,
-      faults: { kinds: ['lose-response', 'pause-app'] },
+      faults: { kinds: ['drop-response', 'pause'] },
     } as const
 
     expect((await check(1, options, writesOnce(true))).runs).toBe(4)
-    const pairs = { ...options, everyStep: 'pairs', faults: { kinds: ['lose-response'] } } as const
+    const pairs = { ...options, everyStep: 'pairs', faults: { kinds: ['drop-response'] } } as const
     // One run for each of the two calls, and one for each call that follows a lost write.
     expect((await check(1, pairs, writesOnce(true))).runs).toBe(4)
     expect(await messageOf(check(1, options, writesOnce(false)))).toContain(
-      "on: { step: 'request', nth: 1 }, duration: '20s', action: { kind: 'lose-response', host: 'caller' }",
+      "'drop-response': { from: 'app', path: '/etcdserverpb.KV/Txn', nth: 1 }",
     )
   })
 
@@ -131,25 +132,16 @@ describe('check', () => {
 })
 
 describe('a fault', () => {
-  const withFault = <T>(
-    fault: Fault,
-    body: (world: World) => T | Promise<T>,
-    etcdVersion?: '0.4',
-  ) =>
-    simulate(
-      3,
-      { seed: 1, echo: false, faults: [fault], ...(etcdVersion && { etcdVersion }) },
-      body,
-    )
+  const withFault = <T>(fault: Step, body: (world: World) => T | Promise<T>) =>
+    simulate(3, { seed: 1, echo: false, faults: [fault] }, body)
   const memberCounts = (world: World) =>
     world.simulation.members().map(({ view }) => view.members.length)
 
-  test('pause-app freezes the application but not the member on its machine', async () => {
-    const fault: Fault = {
-      at: 0,
-      on: { step: 'response', of: 'Put' },
+  test('a pause of the program app freezes the application but not the member on its machine', async () => {
+    const fault: Step = {
+      when: { kind: 'app.responded', path: { contains: 'Put' } },
+      pause: { machine: 'event-machine', program: 'app' },
       duration: '7s',
-      action: { kind: 'pause-app', host: 'caller' },
     }
 
     await withFault(fault, async (world) => {
@@ -171,39 +163,36 @@ describe('a fault', () => {
     })
   })
 
-  test('tamper-response applies to the calls of an application', async () => {
-    const action = {
-      kind: 'tamper-response',
-      from: 'operator',
-      method: 'POST',
-      path: '*/Put',
-      nth: 2,
-      effect: { kind: 'lost' },
-    } as const
-    const results: unknown[] = []
+  test.each(['operator', 'm1', 'm2'])(
+    'drop-response applies to the calls of an application on %s',
+    async (from) => {
+      const results: unknown[] = []
 
-    await withFault({ at: 0, action }, (world) =>
-      world.runApp(
-        async () => {
-          const etcd = world.v3('m1')
-          for (const value of '123')
-            results.push(
-              await etcd.put('a', value).then(
-                () => 'ok',
-                ({ code }) => code,
-              ),
-            )
-          results.push((await etcd.get('a')).kvs[0]?.version)
-        },
-        { on: ['operator'] },
-      ),
-    )
+      await withFault(
+        { 'drop-response': { from, method: 'POST', path: '*/Put', nth: 2 } },
+        (world) =>
+          world.runApp(
+            async () => {
+              const etcd = world.v3('m1')
+              for (const value of '123')
+                results.push(
+                  await etcd.put('a', value).then(
+                    () => 'ok',
+                    ({ code }) => code,
+                  ),
+                )
+              results.push((await etcd.get('a')).kvs[0]?.version)
+            },
+            { on: [from] },
+          ),
+      )
 
-    expect(results).toEqual(['ok', 14, 'ok', 3])
-  })
+      expect(results).toEqual(['ok', 14, 'ok', 3])
+    },
+  )
 
-  test('compact discards old revisions', async () => {
-    const { output } = await withFault({ at: '5s', action: { kind: 'compact' } }, (world) => {
+  test('a compaction at $revision discards old revisions', async () => {
+    const { output } = await withFault({ at: '5s', etcdctl: 'compaction $revision' }, (world) => {
       for (const value of '12') world.request({ etcdctl: `put a ${value}` })
       world.advance('6s')
       return world.request({ etcdctl: 'get a --rev=2' })
@@ -213,8 +202,7 @@ describe('a fault', () => {
   })
 
   test('a member that is cut off from its peers still serves stale reads', async () => {
-    const action = { kind: 'partition', groups: [['m2'], ['peers']] } as const
-    await withFault({ at: '1s', duration: '1m', action }, (world) => {
+    await withFault({ at: '1s', partition: [['m2'], ['m1', 'm3']] }, (world) => {
       world.advance('6s')
       const etcdctl = (run: string, to: string) =>
         world.request({ etcdctl: { run, from: 'operator', to } })
@@ -246,50 +234,23 @@ describe('a fault', () => {
     expect(printed.slice(0, -1)).toEqual(warnings)
   })
 
-  test('partition-peers is harmless in a cluster of one', () =>
-    check(1, { seed: 1, runs: 3, faults: { kinds: ['partition-peers'] } }, (world) =>
-      world.advance('1m'),
-    ))
+  test('partition does not apply to a cluster of one', async () => {
+    const result = check(1, { faults: { kinds: ['partition'] } }, (world) => world.advance('1m'))
 
-  test('replace-member ends with a new member that has the data', async () => {
-    await withFault(
-      { at: '1s', duration: '1m', action: { kind: 'replace-member', host: 'leader' } },
-      (world) => {
-        world.request({ etcdctl: 'put a 1' })
-        const before = world.request({ etcdctl: 'member list' }).output
-        world.advance('15s')
-        expect(memberCounts(world)).toEqual([2, 2])
-        world.healAndWait()
-
-        expect(world.simulation.members().map(({ view }) => view.keys().v3?.count)).toEqual([
-          1, 1, 1,
-        ])
-        expect(world.request({ etcdctl: 'member list' }).output).not.toBe(before)
-      },
-    )
+    await expect(result).rejects.toThrow('TESTING_NO_APPLICABLE_FAULT')
   })
 
-  test.each([undefined, '0.4'] as const)(
-    'remove-member removes a member of etcd %s',
-    async (version) => {
-      const change = { kind: 'remove', member: 'follower', hosts: [] } as const
-      const action = {
-        kind: 'member',
-        id: '',
-        from: 'operator',
-        endpoint: '',
-        timeoutUs: 5e6,
-        change,
-      } as const
-      const leaderCount = (world: World) => {
-        world.advance('8s')
-        return world.simulation.members().find(({ view }) => view.role === 'leader')?.view.members
-          .length
-      }
+  test('etcdctl member remove removes a member', async () => {
+    const kinds = ['etcdctl member remove'] as const
+    const [[step = {}] = []] = fc.sample(faults(['follower'], { kinds, keepQuorum: true }), 1)
 
-      expect(await withFault({ at: '6s', action }, leaderCount, version)).toBe(2)
-    },
-  )
+    const counts = await withFault({ ...step, at: '6s' }, async (world) => {
+      await world.run('20s')
+      return memberCounts(world)
+    })
+
+    expect(counts).toEqual([2, 2])
+  })
 })
 
 test('always fails as soon as its assertion does, and eventually rethrows the last error', async () => {

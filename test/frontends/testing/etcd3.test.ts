@@ -2,7 +2,8 @@ import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Etcd3, type IOptions } from 'etcd3'
 import { afterAll, expect, test } from 'vitest'
-import { type Fault, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import { simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import type { Step } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { longTest } from '../../support/long-suite.ts'
@@ -14,10 +15,10 @@ afterAll(() => {
     rmSync(file, { force: true })
 })
 
-const outage = (machine: string, kind: 'stop' | 'crash', at: number, duration: number): Fault => ({
+const outage = (machine: string, kind: 'stop' | 'crash', at: number, duration: number): Step => ({
   at: `${at}s`,
   duration: `${duration}s`,
-  action: kind === 'stop' ? { kind, machine } : { kind, machine, disk: 'kept' },
+  [kind]: machine,
 })
 
 /** Returns the error of a call as a string, or "ok". */

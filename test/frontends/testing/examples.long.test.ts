@@ -23,19 +23,18 @@ import type { World, WorldOptions } from '../../../src/frontends/testing/testing
 
 type TestBody = (world: World) => Promise<void>
 
-const SETTINGS = { test: { name: 'example', command: '' }, extraTimeUs: 60e6 }
-const isolate = (host: string) => ({ kind: 'partition', groups: [[host], ['*']] }) as const
+const SETTINGS = { test: { name: 'example', command: '' } }
 
 const CASES: readonly (readonly [string, WorldOptions, TestBody, TestBody | undefined])[] = [
   [
     'two leaders',
-    { etcdVersion: '3.4', faults: [{ at: '100ms', duration: '20s', action: isolate('m2') }] },
+    { etcdVersion: '3.4', faults: [{ at: '100ms', isolate: 'm2', duration: '20s' }] },
     atMostOneLeader(campaignWithoutDeadline),
     atMostOneLeader(campaign),
   ],
   [
     'duplicate ticket',
-    { faults: [{ at: '1s', duration: '7s', action: { kind: 'pause-app', host: 'm2' } }] },
+    { faults: [{ at: '1s', pause: { machine: 'm2', program: 'app' }, duration: '7s' }] },
     ticketsAreUnique(issueTicketUnfenced),
     ticketsAreUnique(issueTicket),
   ],
@@ -45,9 +44,9 @@ const CASES: readonly (readonly [string, WorldOptions, TestBody, TestBody | unde
       hosts: HOSTS,
       faults: [
         {
-          at: 0,
-          on: { step: 'request', of: 'Put' },
-          action: { kind: 'reset-connections', host: 'shop' },
+          at: '0s',
+          when: { kind: 'app.requested', path: { contains: 'Put' } },
+          'reset-connections': 'shop',
         },
       ],
     },
@@ -59,8 +58,8 @@ const CASES: readonly (readonly [string, WorldOptions, TestBody, TestBody | unde
     {
       hosts: CANDIDATES,
       faults: [
-        { at: '1s', duration: '8s', action: isolate('a') },
-        { at: '1s', duration: '8s', action: isolate('b') },
+        { at: '1s', isolate: 'a', duration: '8s' },
+        { at: '1s', isolate: 'b', duration: '8s' },
       ],
     },
     oneLeaderRemains('documented'),
@@ -71,11 +70,11 @@ const CASES: readonly (readonly [string, WorldOptions, TestBody, TestBody | unde
     {
       hosts: ['watcher'],
       faults: [
-        { at: '5s', action: { kind: 'lose-response', host: 'watcher' } },
+        { at: '5s', 'reset-connections': 'watcher' },
         {
           at: '5s',
-          on: { step: 'response', of: 'Watch' },
-          action: { kind: 'reset-connections', host: 'watcher' },
+          when: { kind: 'app.responded', path: { contains: 'Watch' } },
+          'reset-connections': 'watcher',
         },
       ],
     },

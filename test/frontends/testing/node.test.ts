@@ -122,7 +122,7 @@ describe('nothing escapes:', () => {
 
 describe('no vacuous pass:', () => {
   test('an unfinished client fails the test, which lists its pending calls', async () => {
-    const faults = [{ at: 0, duration: '100s', action: { kind: 'pause', machine: 'm1' } }] as const
+    const faults = [{ at: '0s', pause: 'm1', duration: '100s' }]
     const client = (world: World) => () =>
       Promise.all([
         new Etcd3({ hosts: world.endpoints }).get('a'),
@@ -184,19 +184,14 @@ describe('no vacuous pass:', () => {
     ],
     ['Did you mean "faults"?', () => simulate(1, untyped({ fault: [] }), () => 0)],
     ['List at least one', (world) => world.runApp(() => 0, untyped({ on: 'a' }))],
-    ['Unknown option "for"', (world) => world.inject({ kind: 'compact' }, untyped({ for: '1s' }))],
-    ['Use a kind such as', (world) => world.inject(untyped({ kind: 'explode' }))],
-    [
-      "like { kind: 'kill-app', host:",
-      (world) => world.inject(untyped({ kind: 'kill-app', machine: 'a' })),
-    ],
-    ["like { kind: 'kill', machine:", (world) => world.inject(untyped({ kind: 'restart-etcd' }))],
+    ['Unknown key "for"', (world) => world.inject(untyped({ pause: 'a', for: '1s' }))],
+    ['Unknown key "explode"', (world) => world.inject(untyped({ explode: 'a' }))],
     ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
     ['check() must be synchronous', (world) => world.check(async () => expect.fail())],
     [
-      "no call matched of: 'verson'. Use a part of the path of a call. The test called: /version.",
+      'no call matched app.requested with path containing "verson". Match a part of a path, as in path: { contains: \'Put\' }. The test called: /version.',
       (world) => {
-        world.inject({ kind: 'compact' }, { on: { step: 'request', of: 'verson' } })
+        world.inject({ when: { kind: 'app.requested', path: { contains: 'verson' } }, kill: 'm1' })
         return getVersion(world)
       },
     ],
@@ -227,7 +222,7 @@ describe('sockets', () => {
       return runOnA(world, async () => {
         const first = await fetch('http://b:8081')
         const seen = [await first.text(), first.headers.get('date')?.slice(12, 16)]
-        world.inject({ kind: 'partition', groups: [['a'], ['b']] })
+        world.inject({ partition: [['a'], ['b']] })
         await sleep(5000)
         const attempts = ['b:8081', 'localhost:8081', 'a:8082', 'c:8081'].map((to) =>
           fetch(`http://${to}`),
@@ -267,7 +262,7 @@ describe('sockets', () => {
     const numbers = Array.from({ length: 50 }, (_, index) => `${index} `)
 
     const echoed = await inWorld((world) => {
-      world.inject({ kind: 'packet-loss', from: 'a', to: 'b', perMillion: 200_000 })
+      world.inject({ 'packet-loss': { from: 'a', to: 'b', rate: '20%' } })
       world.start('b', () =>
         net.createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)).listen(7),
       )
@@ -282,31 +277,33 @@ describe('sockets', () => {
   })
 
   test.each([
-    [{ kind: 'reset-connections', host: 'b' }, 0, 'ECONNRESET after 2s'],
-    [{ kind: 'kill-app', host: 'b' }, 0, 'end after 2s'],
-    [{ kind: 'half-open', host: 'b' }, 0, 'ECONNRESET after 30s'],
-    [{ kind: 'crash', machine: 'b', disk: 'kept' }, 0, 'ECONNRESET after 30s'],
-    [{ kind: 'idle-drop', host: 'b' }, 0, 'ECONNRESET after 30s'],
-    [{ kind: 'idle-drop', host: 'b' }, 5000, 'ETIMEDOUT after 15s'],
-    [{ kind: 'half-open', host: 'b' }, 5000, 'ECONNRESET after 5s'],
+    [{ 'reset-connections': 'b' }, 0, 'ECONNRESET after 2s'],
+    [{ kill: { machine: 'b', program: 'app' } }, 0, 'end after 2s'],
+    [{ 'half-open': 'b' }, 0, 'ECONNRESET after 30s'],
+    [{ crash: 'b', duration: '20s' }, 0, 'ECONNRESET after 30s'],
+    [{ 'idle-drop': 'b', duration: '20s' }, 0, 'ECONNRESET after 30s'],
+    [{ 'idle-drop': 'b', duration: '20s' }, 5000, 'ETIMEDOUT after 15s'],
+    [{ 'half-open': 'b' }, 5000, 'ECONNRESET after 5s'],
   ] as const)(
     'a quiet client after %j, with a keepalive of %i ms, sees %s',
-    async (action, keepAliveMs, expected) => {
-      const seen = await inWorld((world) => {
-        world.inject(action, { at: '2s', duration: '20s' })
-        world.start('b', () =>
-          net.createServer((socket) => socket.on('error', () => undefined)).listen(7),
-        )
-        return runOnA(world, async () => {
-          const socket = net
-            .connect(7, 'b')
-            .setKeepAlive(keepAliveMs > 0, keepAliveMs)
-            .resume()
-          setTimeout(() => socket.write('hello'), 30_000).unref()
-          const code = await codeOf(once(socket, 'end'))
-          return `${code === 'ok' ? 'end' : code} after ${Math.round(process.uptime())}s`
-        })
-      })
+    async (step, keepAliveMs, expected) => {
+      const seen = await inWorld(
+        (world) => {
+          world.start('b', () =>
+            net.createServer((socket) => socket.on('error', () => undefined)).listen(7),
+          )
+          return runOnA(world, async () => {
+            const socket = net
+              .connect(7, 'b')
+              .setKeepAlive(keepAliveMs > 0, keepAliveMs)
+              .resume()
+            setTimeout(() => socket.write('hello'), 30_000).unref()
+            const code = await codeOf(once(socket, 'end'))
+            return `${code === 'ok' ? 'end' : code} after ${Math.round(process.uptime())}s`
+          })
+        },
+        { faults: [{ at: '2s', ...step }] },
+      )
 
       expect(seen).toBe(expected)
     },
@@ -449,8 +446,9 @@ describe('every process has its own', () => {
         args: ['--fast'],
         restartsOnExit: true,
       })
-      world.inject({ kind: 'crash', machine: 'a', disk: 'kept' }, { at: '500ms', duration: '5s' })
-      await world.run('6s')
+      await world.run('500ms')
+      world.inject({ crash: 'a', duration: '5s' })
+      await world.run('5.5s')
       return service.output
     })
 

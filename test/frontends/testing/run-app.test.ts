@@ -6,12 +6,13 @@ import tls from 'node:tls'
 import { Worker } from 'node:worker_threads'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { type App, type Fault, faults, simulate } from '../../../src/frontends/testing/testing.ts'
+import { type App, faults, simulate } from '../../../src/frontends/testing/testing.ts'
+import type { Step } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { runMixedApp } from './mixed-app.ts'
 
 longTest('concurrent application code is deterministic for the same seed and faults', async () => {
-  const run = (seed: number, faults: readonly Fault[]) =>
+  const run = (seed: number, faults: readonly Step[]) =>
     simulate(3, { seed, faults, etcdVersion: '3.4' }, async (world) => {
       const seen = await runMixedApp(world)
       return [...seen, world.fingerprint]
@@ -29,8 +30,7 @@ longTest('concurrent application code is deterministic for the same seed and fau
 
 test('restarts the application after a crash and never settles its old promises', async () => {
   const seen: string[] = []
-  const crash = { kind: 'crash', machine: 'm2', disk: 'kept' } as const
-  const faults = [{ at: '1s', duration: '2s', action: crash }] as const
+  const faults = [{ at: '1s', crash: 'm2', duration: '2s' }]
 
   await simulate(3, { seed: 1, faults }, (world) =>
     world.runApp(
@@ -49,7 +49,7 @@ test('restarts the application after a crash and never settles its old promises'
 
 test('suspends the application while its machine is paused', async () => {
   const times: number[] = []
-  const faults = [{ at: '1s', duration: '7s', action: { kind: 'pause', machine: 'm1' } }] as const
+  const faults = [{ at: '1s', pause: 'm1', duration: '7s' }]
 
   await simulate(3, { seed: 1, faults }, (world) =>
     world.runApp(

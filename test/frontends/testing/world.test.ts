@@ -2,10 +2,16 @@ import { readFileSync, rmSync } from 'node:fs'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
-import { type Duration, toMicros } from '../../../src/frontends/testing/duration.ts'
-import { coverage, type Fault, faults, simulate } from '../../../src/frontends/testing/testing.ts'
+import { parseDuration } from '../../../src/base/text/duration.ts'
+import { coverage, faults, simulate } from '../../../src/frontends/testing/testing.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
-import { type Program, runScenario, type Scenario, scenario } from '../../../src/index.ts'
+import {
+  type Program,
+  runScenario,
+  type Scenario,
+  type Step,
+  scenario,
+} from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { longTest } from '../../support/long-suite.ts'
 
@@ -18,7 +24,7 @@ afterAll(() => {
   for (const file of [...FILES, ...replays]) rmSync(file, { force: true })
 })
 
-const CRASH = { kind: 'crash', machine: 'leader', disk: 'kept' } as const
+const CRASH = { crash: 'leader' }
 
 test('a write survives a leader crash and is readable after healAndWait', async () => {
   const results = await simulate(
@@ -26,7 +32,7 @@ test('a write survives a leader crash and is readable after healAndWait', async 
     {
       seed: 1,
       etcdVersion: '3.4',
-      faults: [{ at: '1s', duration: '600s', action: CRASH }],
+      faults: [{ at: '1s', ...CRASH, duration: '600s' }],
     },
     (world) => {
       const write = world.request({ put: { key: '/a', value: '1', from: 'leader' } })
@@ -73,7 +79,7 @@ describe('a failed test saves', () => {
       }),
     )
 
-    expect(message).toMatch(/^expected .*\nWorld: \{ seed: '4', faults: \[\] \}\nTimeline/)
+    expect(message).toMatch(/^expected .*\nScenario: \{ seed: '4', steps: \[\] \}\nTimeline/)
     expect(message).toMatch(/m3 +FAILED +m3 GET \/v2\/keys\/m3: 404 .*Key not found/)
     expect(message).toContain('npx etcdsim walk .etcdsim/assertion.yaml')
     const saved = loadScenario('.etcdsim/assertion.yaml')
@@ -193,7 +199,7 @@ test('coverage fails for conditions that occurred too rarely', () => {
 })
 
 describe('faults', () => {
-  const toUs = (duration: Duration = 0) => toMicros(duration, 'duration')
+  const toUs = (duration: Step['at'] = '0s') => parseDuration(String(duration)) ?? Number.NaN
   const sample = <T>(arbitrary: fc.Arbitrary<T>, numRuns = 200) => fc.sample(arbitrary, { numRuns })
 
   test('print as JavaScript that evaluates to the same faults', () => {
@@ -206,30 +212,30 @@ describe('faults', () => {
     let runs = 0
     const property = fc.property(faults(3), (list) => {
       runs += 1
-      const isBad = ({ duration, action }: Fault) =>
-        action.kind === 'pause' && toUs(duration) >= toUs('5s')
+      const isBad = ({ duration, pause }: Step) =>
+        typeof pause === 'string' && toUs(duration) >= toUs('5s')
       return !list.some(isBad)
     })
     const { counterexample, numRuns } = fc.check(property, { seed: 1 })
 
     const [shrunk = []] = counterexample ?? []
-    expect([...shrunk]).toEqual([
-      { at: '0s', duration: '5s', action: { kind: 'pause', machine: expect.any(String) } },
-    ])
+    expect([...shrunk]).toEqual([{ at: '0s', pause: expect.any(String), duration: '5s' }])
     expect(runs - numRuns).toBeLessThan(35)
   })
 
   test('leave a majority unaffected with keepQuorum', () => {
-    const affectedAt = (time: number, list: readonly Fault[]) =>
+    const affectedAt = (time: number, list: readonly Step[]) =>
       new Set(
         list
           .filter(({ at, duration }) => toUs(at) <= time && time < toUs(at) + toUs(duration))
-          .map(({ action }) => ('machine' in action ? action.machine : '')),
+          .map(({ crash, pause }) => /m\d/.exec(JSON.stringify(crash ?? pause))?.[0]),
       )
     const kinds = ['crash', 'pause'] as const
 
-    for (const list of sample(faults(5, { keepQuorum: true, kinds, max: 9 }))) {
-      expect(list.filter(({ on }) => on !== undefined)).toEqual([])
+    for (const all of sample(faults(5, { keepQuorum: true, kinds, max: 9 }))) {
+      // A pause of the applications leaves the member running.
+      const list = all.filter(({ pause }) => typeof pause !== 'object')
+      expect(list.filter(({ when }) => when !== undefined)).toEqual([])
       for (const { at } of list) expect(affectedAt(toUs(at), list).size).toBeLessThanOrEqual(2)
     }
   })
@@ -239,14 +245,14 @@ describe('faults', () => {
     expect(
       sample(faults(['discovery']))
         .flat()
-        .some(({ action }) => action.kind === 'pause'),
+        .some(({ pause }) => pause !== undefined),
     ).toBe(false)
   })
 })
 
 test('a crash of the leader hits the new leader, not a paused one that was deposed', async () => {
   const { leaders, off } = await simulate(3, { seed: 7 }, (world) => {
-    world.inject({ kind: 'pause', machine: 'leader' })
+    world.inject({ pause: 'leader' })
     world.advance('10s')
     const leaders = world.simulation
       .members()

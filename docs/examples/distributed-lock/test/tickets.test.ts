@@ -4,7 +4,7 @@ import { issueTicket, issueTicketUnfenced } from '../src/tickets.ts'
 import { ticketsAreUnique } from './property.ts'
 
 // Remove the fixed seed to try different faults on every run.
-const options = { seed: 1, runs: 30, faults: { kinds: ['pause-app', 'partition'] } } as const
+const options = { seed: 1, runs: 30, faults: { kinds: ['pause', 'isolate'] } } as const
 
 test('never issues a ticket number twice', () => check(3, options, ticketsAreUnique(issueTicket)))
 

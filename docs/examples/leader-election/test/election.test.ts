@@ -4,7 +4,7 @@ import { campaign, campaignWithoutDeadline } from '../src/election.ts'
 import { atMostOneLeader } from './property.ts'
 
 // No election survives a pause of its leader; that takes fencing, as in ../distributed-lock.
-const kinds = ['delay', 'lose-response', 'partition-oneway', 'partition', 'crash'] as const
+const kinds = ['delay', 'drop-response', 'partition-oneway', 'isolate', 'crash'] as const
 // Remove the fixed seed to try different faults on every run.
 const options = { etcdVersion: '3.4', seed: 1, runs: 20, faults: { kinds } } as const
 

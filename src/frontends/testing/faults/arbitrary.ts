@@ -1,16 +1,17 @@
 import fc from 'fast-check'
-import type { FaultTrigger } from './fault.ts'
+import type { AppCallEvent } from '../../../world/runtime/app-call.ts'
 
 /**
- * The triggers that a generated fault can wait for. `EncodedFault.trigger` is an index into this
+ * The calls that a generated fault can wait for. `EncodedFault.trigger` is an index into this
  * list.
  */
-export const TRIGGERS: readonly (FaultTrigger | undefined)[] = [
-  undefined,
-  { step: 'request' },
-  { step: 'response' },
-  { step: 'response', of: 'stream' },
-]
+export const TRIGGERS: readonly ((Pick<AppCallEvent, 'kind'> & { type?: 'stream' }) | undefined)[] =
+  [
+    undefined,
+    { kind: 'app.requested' },
+    { kind: 'app.responded' },
+    { kind: 'app.responded', type: 'stream' },
+  ]
 const ON_STREAM = 3
 /** The maximum `nth` of a generated trigger. */
 const MAX_NTH = 8

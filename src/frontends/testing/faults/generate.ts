@@ -1,26 +1,38 @@
 import fc from 'fast-check'
 import { throwIssue } from '../../../base/errors.ts'
+import { formatDuration } from '../../../base/text/duration.ts'
 import { ms, seconds } from '../../../base/time.ts'
+import {
+  DEFAULT_ETCD_VERSION,
+  type EtcdVersion,
+  hasV3Api,
+  requireEtcdVersion,
+} from '../../../base/version.ts'
+import type { Step } from '../../../harness/scenario/schema.ts'
+import { matchesRequest } from '../../../sim/network/deliver.ts'
 import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
-import { type Duration, toDuration, toMicros } from '../duration.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
+import { type Duration, toMicros } from '../duration.ts'
+import type { Call } from '../network/calls.ts'
 import { type OptionNames, validateOptions } from '../options.ts'
 import { type EncodedFault, FaultListArbitrary, TRIGGERS } from './arbitrary.ts'
-import { type Fault, formatFaults, violatedInvariants } from './fault.ts'
+import { formatLiteral, violatedInvariants } from './format.ts'
 import {
   DEFAULT_FAULT_KINDS,
-  FAULT_KIND_SPECS,
   FAULT_KINDS,
+  FAULT_SPECS,
   type FaultKind,
-  type FaultKindSpec,
-  targetRoleOf,
+  type FaultSpec,
 } from './kinds.ts'
 
 /** Options of `faults`. */
 export interface FaultOptions {
-  /** The kinds to generate. Default: all except `clock-skew`, `wipe` and `remove-member`. */
+  /** The types of step to generate. Default: all except `clock-skew`, `wipe` and `etcdctl member remove`. */
   readonly kinds?: readonly FaultKind[]
   /** Hosts that run applications and no etcd (see `WorldOptions.hosts`). Default: none. */
   readonly appHosts?: readonly string[]
+  /** The cluster's version, so that only steps that it supports are generated. Default: 3.6. */
+  readonly etcdVersion?: EtcdVersion
   /** Maximum number of faults. Default: 3. */
   readonly max?: number
   /** Latest start time of a fault. Default: 30 s. */
@@ -34,6 +46,7 @@ export interface FaultOptions {
 const FAULT_OPTIONS: OptionNames<FaultOptions> = {
   kinds: true,
   appHosts: true,
+  etcdVersion: true,
   max: true,
   within: true,
   maxDuration: true,
@@ -56,15 +69,14 @@ const RECOVERY_US = seconds(5)
 const RESTART_US = seconds(10)
 
 interface Choice {
-  readonly kind: FaultKind
   readonly host: string
-  readonly spec: FaultKindSpec
+  readonly spec: FaultSpec
 }
 
 /**
- * Generates fault schedules that shrink towards fewer, earlier, shorter and milder faults. Some
- * faults start at a time, and some on a call of an application. A counterexample prints as
- * JavaScript that can be pasted into the `faults` option of `simulate`.
+ * Generates lists of steps that shrink towards fewer, earlier, shorter and milder faults. Some
+ * faults start at a time, and some on a call of an application. The lists are for the `faults`
+ * option of `simulate`, so their times count from the start of the test body.
  *
  * Put this arbitrary before the seed in a property: `fast-check` shrinks arguments in order, and a
  * different seed gives a different run.
@@ -89,7 +101,20 @@ interface Choice {
 export function faults(
   hosts: number | readonly string[],
   options: FaultOptions = {},
-): fc.Arbitrary<readonly Fault[]> {
+): fc.Arbitrary<readonly Step[]> {
+  return createFaultArbitrary(hosts, options)
+}
+
+/**
+ * Implements `faults`.
+ * @param callers The hosts from which applications are known to make calls.
+ */
+export function createFaultArbitrary(
+  hosts: number | readonly string[],
+  options: FaultOptions,
+  callers: readonly string[] = [],
+): fc.Arbitrary<readonly Step[]> {
+  const specs = selectSpecs(options)
   const {
     appHosts = [],
     max = 3,
@@ -99,13 +124,12 @@ export function faults(
   } = options
   const names =
     typeof hosts === 'number' ? Array.from({ length: hosts }, (_, index) => `m${index + 1}`) : hosts
-  const kinds = selectKinds(options)
-  const choices = kinds.flatMap((kind) => listChoices(kind, names, appHosts))
-  if (choices.length === 0) throwNoApplicableFault(names, kinds)
+  const choices = specs.flatMap((spec) => listChoices(spec, names, appHosts, callers))
+  if (choices.length === 0) throwNoApplicableFault(names, options.kinds ?? DEFAULT_FAULT_KINDS)
   // Half of a kind's weight goes to the application hosts and half to the other hosts, if the kind
   // applies to both groups.
-  const weightedChoices = choices.flatMap(({ kind, host, spec }, index) => {
-    const sameKind = choices.filter((other) => other.kind === kind)
+  const weightedChoices = choices.flatMap(({ host, spec }, index) => {
+    const sameKind = choices.filter((other) => other.spec === spec)
     const sameGroup = sameKind.filter(
       (other) => appHosts.includes(other.host) === appHosts.includes(host),
     )
@@ -119,7 +143,7 @@ export function faults(
   const arbitrary = new FaultListArbitrary({
     weightedChoices,
     breakingChoices: weightedChoices.filter((index) => choices[index]?.spec.breaksConnections),
-    followUpChoices: indexesOf(({ kind }) => kind === 'reset-connections'),
+    followUpChoices: indexesOf(({ spec }) => spec.kind === 'reset-connections'),
     max,
     within: toMicros(within, 'within') / 1000,
     maxDuration: toMicros(maxDuration, 'maxDuration') / 1000,
@@ -135,8 +159,8 @@ export function faults(
       const choice = choices[fault.choice]
       return choice === undefined ? [] : [{ ...fault, ...choice }]
     })
-    const list = limitToMinority(chosen, minority, appHosts).map((fault) =>
-      decode(fault, keepQuorum),
+    const list = limitToMinority(chosen, minority, appHosts).flatMap((fault) =>
+      decode(fault, machines, keepQuorum),
     )
     return Object.defineProperty(list, fc.toStringMethod, {
       value: () => formatCounterexample(list),
@@ -144,67 +168,100 @@ export function faults(
   })
 }
 
-/** Returns a fault of each kind that can be injected at the nth call of a run. */
-export function listFaultsAtCall(nth: number, options: FaultOptions): readonly Fault[] {
-  const { maxDuration: duration = '20s' } = options
-  return selectKinds(options).flatMap((kind): readonly Fault[] => {
-    const spec = FAULT_KIND_SPECS[kind]
-    const { step, isInstant, createAction } = spec
-    if (step === undefined) return []
-    return [
-      {
-        at: '0s',
-        on: { step, nth },
-        ...(isInstant ? {} : { duration }),
-        action: createAction(targetRoleOf(spec), 1),
-      },
-    ]
+/**
+ * Returns the faults that can be injected at the last of a run's calls so far, each as its steps.
+ */
+export function listFaultsAtCall(
+  calls: readonly Call[],
+  options: FaultOptions,
+): readonly (readonly Step[])[] {
+  const call = calls.at(-1)
+  if (call === undefined) return []
+  const duration = formatDuration(toMicros(options.maxDuration ?? '20s', 'maxDuration'))
+  return selectSpecs(options).flatMap((spec): readonly (readonly Step[])[] => {
+    if (spec.atCall === undefined) return []
+    if (spec.kind === 'drop-response')
+      return [[{ at: '0s', 'drop-response': selectResponse(call, calls) }]]
+    const timing = { at: '0s', when: { kind: spec.atCall }, nth: calls.length }
+    const steps = spec.create({ host: targetAtCall(spec), peers: [], strength: 1, duration })
+    return [steps.map((step) => ({ ...timing, ...step }))]
   })
 }
 
-function selectKinds(options: FaultOptions): readonly FaultKind[] {
+/** Returns the value of a `drop-response` step that selects the last of the calls. */
+function selectResponse({ caller: from, path: target }: Call, calls: readonly Call[]) {
+  const path = target.replace(/\?.*/, '').replace(/^\/+/, '/')
+  const matching = calls.filter((call) => call.caller === from && matchesRequest(call, { path }))
+  return { from, path, nth: matching.length }
+}
+
+/** Returns which side of the triggering call is the target of a fault. */
+const targetAtCall = ({ on }: FaultSpec): string => (on === 'etcd' ? EVENT_PEER : EVENT_MACHINE)
+
+/** @throws {SimError} TESTING_BAD_OPTION, TESTING_UNKNOWN_FAULT_KIND. */
+export function selectSpecs(options: FaultOptions): readonly FaultSpec[] {
   validateOptions('faults', options, FAULT_OPTIONS)
-  const { kinds = DEFAULT_FAULT_KINDS } = options
+  const { kinds = DEFAULT_FAULT_KINDS, etcdVersion = DEFAULT_ETCD_VERSION } = options
+  const hasV3 = hasV3Api(requireEtcdVersion(etcdVersion))
   const unknown = kinds.find((kind) => !FAULT_KINDS.includes(kind))
-  if (unknown === undefined) return FAULT_KINDS.filter((kind) => kinds.includes(kind))
+  if (unknown === undefined)
+    return FAULT_SPECS.filter(({ kind, needsV3 }) => kinds.includes(kind) && (hasV3 || !needsV3))
   return throwIssue({
     code: 'TESTING_UNKNOWN_FAULT_KIND',
-    message: `Unknown kind of fault "${unknown}".`,
+    message: `Cannot generate steps of the type "${unknown}".`,
     hint: `Use one of ${FAULT_KINDS.join(', ')}.`,
   })
 }
 
 function listChoices(
-  kind: FaultKind,
+  spec: FaultSpec,
   names: readonly string[],
   appHosts: readonly string[],
+  callers: readonly string[],
 ): readonly Choice[] {
-  const spec = FAULT_KIND_SPECS[kind]
   const machines = names.filter((name) => !NON_MACHINE_HOSTS.includes(name))
+  const app = appHosts.length > 0 ? appHosts : machines
   const hosts = {
     network: [...names, ...appHosts],
     machine: [...machines, ...appHosts],
     etcd: machines,
-    app: appHosts.length > 0 ? appHosts : machines,
+    app,
+    caller: callers.length > 0 ? callers : [...app, 'operator'],
   }[spec.on]
-  return hosts.map((host) => ({ kind, host, spec }))
-}
-
-function decode(fault: EncodedFault & Choice, keepQuorum: boolean): Fault {
-  const { at, duration, strength, nth, host, spec } = fault
-  // The time of a triggered fault is unknown, so it could overlap any other fault and break quorum.
-  const trigger = keepQuorum && !spec.keepsQuorum ? undefined : TRIGGERS[fault.trigger]
-  return {
-    at: toDuration(ms(at)),
-    ...(trigger === undefined ? {} : { on: { ...trigger, nth } }),
-    ...(spec.isInstant ? {} : { duration: toDuration(ms(duration)) }),
-    action: spec.createAction(trigger === undefined ? host : targetRoleOf(spec), strength / 1000),
+  // A single machine has no other machine to be isolated from.
+  if (spec.kind === 'isolate' && hosts.length === 1 && machines.length === 1) return []
+  const hasSteps = (host: string) => {
+    const peers = machines.filter((machine) => machine !== host && !ROLES.includes(machine))
+    return spec.create({ host, peers, strength: 1, duration: '1s' }).length > 0
   }
+  return hosts.filter(hasSteps).map((host) => ({ host, spec }))
 }
 
-function formatCounterexample(list: readonly Fault[]): string {
+function decode(
+  fault: EncodedFault & Choice,
+  machines: readonly string[],
+  keepQuorum: boolean,
+): readonly Step[] {
+  const { strength, nth, spec } = fault
+  const at = formatDuration(ms(fault.at))
+  // The time of a triggered fault is unknown, so it could overlap any other fault and break quorum.
+  const when = keepQuorum && !spec.keepsQuorum ? undefined : TRIGGERS[fault.trigger]
+  const count = nth === 1 ? {} : { nth }
+  // `drop-response` counts calls itself. With `when`, it would start too late for the call.
+  if (when !== undefined && spec.kind === 'drop-response')
+    return [{ at, 'drop-response': { from: fault.host, ...count } }]
+  const host = when === undefined ? fault.host : targetAtCall(spec)
+  const peers = machines.filter((machine) => machine !== host)
+  const duration = formatDuration(ms(fault.duration))
+  const timing = when === undefined ? { at } : { at, when: { ...when }, ...count }
+  return spec
+    .create({ host, peers, strength: strength / 1000, duration })
+    .map((step) => ({ ...timing, ...step }))
+}
+
+function formatCounterexample(list: readonly Step[]): string {
   const invariant = violatedInvariants.get(list)
-  return `${formatFaults(list)}${invariant === undefined ? '' : ` /* violates ${invariant} */`}`
+  return `${formatLiteral(list)}${invariant === undefined ? '' : ` /* violates ${invariant} */`}`
 }
 
 /** Drops each fault that would make more than `minority` members faulty at the same time. */
@@ -226,15 +283,15 @@ function limitToMinority<F extends EncodedFault & Choice>(
   return kept
 }
 
-function recoveredAt({ at, duration, kind }: EncodedFault & Choice): number {
-  if (kind === 'remove-member' || kind === 'replace-member') return Number.POSITIVE_INFINITY
-  return ms(at) + (kind === 'restart-etcd' ? RESTART_US : ms(duration)) + RECOVERY_US
+function recoveredAt({ at, duration, spec: { kind } }: EncodedFault & Choice): number {
+  if (kind === 'etcdctl member remove' || kind === 'replace-member') return Number.POSITIVE_INFINITY
+  return ms(at) + (kind === 'kill' ? RESTART_US : ms(duration)) + RECOVERY_US
 }
 
 function throwNoApplicableFault(hosts: readonly string[], kinds: readonly string[]): never {
   return throwIssue({
     code: 'TESTING_NO_APPLICABLE_FAULT',
     message: `None of the fault kinds [${kinds.join(', ')}] applies to the hosts [${hosts.join(', ')}].`,
-    hint: 'Add a machine to the hosts, or a network fault such as partition to the kinds.',
+    hint: 'Add a machine to the hosts, or a network fault such as isolate to the kinds.',
   })
 }

@@ -1,40 +1,57 @@
+// The faults that `check` and `faults` generate. Each is a step, named by its type. generate.ts
+// draws and arbitrary.ts shrinks lists of them, and schedule.ts applies a list to a world.
+
+import { formatDuration } from '../../../base/text/duration.ts'
 import { ms, seconds } from '../../../base/time.ts'
-import type { AppFaultAction, FaultAction, FaultTrigger } from './fault.ts'
+import type { Step } from '../../../harness/scenario/schema.ts'
+import { APP_PROGRAM, type AppCallEvent } from '../../../world/runtime/app-call.ts'
 
 /**
- * A kind of generated fault. `partition-peers` cuts a member off from the other members, but not
- * from its clients. `restart-etcd` kills the etcd process, which systemd restarts. `wipe` is a
- * crash that also erases the disk. `remove-member` removes the member permanently. `AppFaultAction`
- * documents the application faults.
+ * A type of step that can be generated, followed by the command in the case of `etcdctl`.
+ *
+ * - `partition` separates one member from the others, so its clients still reach it.
+ * - `pause` freezes a machine, or only its applications. `kill` kills etcd, or the applications.
+ * - `crash` keeps or loses the writes that were not synced; the step says which.
+ * - `wipe` comes with a `crash`, since etcd notices an empty disk only when it starts.
  */
 export type FaultKind =
   | 'delay'
   | 'packet-loss'
   | 'reset-connections'
-  | 'lose-response'
+  | 'drop-response'
   | 'half-open'
   | 'idle-drop'
   | 'partition-oneway'
-  | 'partition-peers'
   | 'partition'
-  | 'compact'
-  | 'pause-app'
+  | 'isolate'
+  | 'etcdctl compaction'
   | 'pause'
   | 'clock-skew'
-  | 'kill-app'
-  | 'restart-etcd'
+  | 'kill'
   | 'crash'
   | 'wipe'
   | 'replace-member'
-  | 'remove-member'
+  | 'etcdctl member remove'
 
-/** Describes how faults of one kind are created. */
-export interface FaultKindSpec {
+/** The inputs from which the steps of one fault are created. */
+export interface FaultParameters {
+  /** The target: a host, a role, `event-machine` or `event-peer`. */
+  readonly host: string
+  /** The machines that run etcd, other than `host`. */
+  readonly peers: readonly string[]
+  /** Severity in (0, 1]. Most faults ignore it. */
+  readonly strength: number
+  readonly duration: string
+}
+
+/** Describes how one fault is generated. A kind can have one for etcd and one for applications. */
+export interface FaultSpec {
+  readonly kind: FaultKind
   /**
-   * The hosts that the fault applies to: any host (`network`), any machine, or the machines that
-   * run etcd or an application.
+   * The hosts that the fault applies to: any host (`network`), any machine, the machines that run
+   * etcd or an application, or the hosts from which applications make calls.
    */
-  readonly on: 'network' | 'machine' | 'etcd' | 'app'
+  readonly on: 'network' | 'machine' | 'etcd' | 'app' | 'caller'
   /**
    * Relative frequency. Partitions and pauses find the most bugs, because the affected process does
    * not notice them.
@@ -46,144 +63,173 @@ export interface FaultKindSpec {
   readonly keepsQuorum?: true
   /** True if the fault soon forces a client to reconnect. */
   readonly breaksConnections?: true
+  readonly needsV3?: true
   /**
-   * The step of a call at which `CheckOptions.everyStep` injects the fault. Absent if `everyStep`
-   * skips this kind.
+   * The event of a call at which `CheckOptions.everyStep` injects the fault. Absent if `everyStep`
+   * skips this fault.
    */
-  readonly step?: FaultTrigger['step']
-  /** @param strength Severity in (0, 1]. Most kinds ignore it. */
-  readonly createAction: (host: string, strength: number) => FaultAction
+  readonly atCall?: AppCallEvent['kind']
+  /** Returns the steps without their time, or none if the cluster is too small for the fault. */
+  readonly create: (parameters: FaultParameters) => readonly Step[]
 }
 
-const onHost = (kind: Extract<AppFaultAction, { host: string }>['kind']) => ({
-  createAction: (host: string) => ({ kind, host }),
-})
-
-const crash = (disk: 'kept' | 'wiped') => ({
-  createAction: (machine: string) => ({ kind: 'crash', machine, disk }) as const,
-})
-
-const CONNECTIONS = { on: 'network', keepsQuorum: true } as const
-
 /** Ordered from mild to severe. Shrinking moves a fault towards the first entry. */
-export const FAULT_KIND_SPECS: Readonly<Record<FaultKind, FaultKindSpec>> = {
-  delay: {
+export const FAULT_SPECS: readonly FaultSpec[] = [
+  {
+    kind: 'delay',
     on: 'network',
     weight: 1,
-    createAction: (from, strength) => ({
-      kind: 'delay',
-      from,
-      to: '*',
-      byUs: ms(Math.ceil(2000 * strength)),
-    }),
+    create: ({ host, strength, duration }) => [
+      {
+        delay: { from: host, to: '*', by: formatDuration(ms(Math.ceil(2000 * strength))) },
+        duration,
+      },
+    ],
   },
-  'packet-loss': {
+  {
+    kind: 'packet-loss',
     on: 'network',
     weight: 1,
-    createAction: (from, strength) => ({
-      kind: 'packet-loss',
-      from,
-      to: '*',
-      perMillion: Math.ceil(9 * strength) * 100_000,
-    }),
+    create: ({ host, strength, duration }) => [
+      {
+        'packet-loss': { from: host, to: '*', rate: `${Math.ceil(9 * strength) * 10}%` },
+        duration,
+      },
+    ],
   },
-  'reset-connections': {
-    ...CONNECTIONS,
-    weight: 1,
-    isInstant: true,
-    step: 'response',
-    ...onHost('reset-connections'),
-  },
-  'lose-response': {
-    ...CONNECTIONS,
+  {
+    kind: 'reset-connections',
+    on: 'network',
     weight: 2,
+    isInstant: true,
+    keepsQuorum: true,
     breaksConnections: true,
-    step: 'request',
-    ...onHost('lose-response'),
+    atCall: 'app.responded',
+    create: ({ host }) => [{ 'reset-connections': host }],
   },
-  'half-open': {
-    ...CONNECTIONS,
+  {
+    kind: 'drop-response',
+    on: 'caller',
+    weight: 2,
+    keepsQuorum: true,
+    atCall: 'app.requested',
+    create: ({ host, duration }) => [{ 'drop-response': { from: host }, duration }],
+  },
+  {
+    kind: 'half-open',
+    on: 'network',
     weight: 1,
     isInstant: true,
-    step: 'response',
-    ...onHost('half-open'),
+    keepsQuorum: true,
+    atCall: 'app.responded',
+    create: ({ host }) => [{ 'half-open': host }],
   },
-  'idle-drop': { ...CONNECTIONS, weight: 1, ...onHost('idle-drop') },
-  'partition-oneway': {
+  {
+    kind: 'idle-drop',
+    on: 'network',
+    weight: 1,
+    keepsQuorum: true,
+    create: ({ host, duration }) => [{ 'idle-drop': host, duration }],
+  },
+  {
+    kind: 'partition-oneway',
     on: 'network',
     weight: 2,
-    createAction: (from) => ({ kind: 'partition-oneway', from, to: '*' }),
+    create: ({ host, duration }) => [{ 'partition-oneway': { from: host, to: '*' }, duration }],
   },
-  'partition-peers': {
+  {
+    kind: 'partition',
     on: 'etcd',
     weight: 2,
-    createAction: (member) => ({ kind: 'partition', groups: [[member], ['peers']] }),
+    create: ({ host, peers, duration }) =>
+      peers.length === 0 ? [] : [{ partition: [[host], [...peers]], duration }],
   },
-  partition: {
+  {
+    kind: 'isolate',
     on: 'network',
     weight: 3,
-    step: 'request',
-    createAction: (host) => ({ kind: 'partition', groups: [[host], ['*']] }),
+    atCall: 'app.requested',
+    create: ({ host, duration }) => [{ isolate: host, duration }],
   },
-  compact: {
+  {
+    kind: 'etcdctl compaction',
     on: 'etcd',
     weight: 1,
     isInstant: true,
     keepsQuorum: true,
-    createAction: () => ({ kind: 'compact' }),
+    needsV3: true,
+    create: () => [{ etcdctl: { run: 'compaction $revision', from: 'leader' } }],
   },
-  'pause-app': {
+  {
+    kind: 'pause',
     on: 'app',
     weight: 2,
     keepsQuorum: true,
-    step: 'response',
-    ...onHost('pause-app'),
+    atCall: 'app.responded',
+    create: ({ host, duration }) => [{ pause: { machine: host, program: APP_PROGRAM }, duration }],
   },
-  pause: { on: 'machine', weight: 2, createAction: (machine) => ({ kind: 'pause', machine }) },
-  'clock-skew': {
+  {
+    kind: 'pause',
     on: 'machine',
     weight: 2,
-    createAction: (machine, strength) => ({
-      kind: 'clock-skew',
-      machine,
-      driftPpm: 0,
-      byUs: seconds(Math.ceil(60 * strength)),
-    }),
+    create: ({ host, duration }) => [{ pause: host, duration }],
   },
-  'kill-app': { on: 'app', weight: 1, keepsQuorum: true, step: 'request', ...onHost('kill-app') },
-  'restart-etcd': {
+  {
+    kind: 'clock-skew',
+    on: 'machine',
+    weight: 2,
+    create: ({ host, strength, duration }) => [
+      {
+        'clock-skew': { machine: host, by: formatDuration(seconds(Math.ceil(60 * strength))) },
+        duration,
+      },
+    ],
+  },
+  {
+    kind: 'kill',
+    on: 'app',
+    weight: 1,
+    isInstant: true,
+    keepsQuorum: true,
+    atCall: 'app.requested',
+    create: ({ host }) => [{ kill: { machine: host, program: APP_PROGRAM } }],
+  },
+  {
+    kind: 'kill',
+    on: 'etcd',
+    weight: 2,
+    isInstant: true,
     breaksConnections: true,
+    atCall: 'app.requested',
+    create: ({ host }) => [{ kill: host }],
+  },
+  {
+    kind: 'crash',
+    on: 'machine',
+    weight: 2,
+    create: ({ host, strength, duration }) => [
+      { crash: strength <= 0.5 ? host : { machine: host, disk: 'unsynced-lost' }, duration },
+    ],
+  },
+  {
+    kind: 'wipe',
+    on: 'etcd',
+    weight: 2,
+    create: ({ host, duration }) => [{ crash: host, duration }, { wipe: host }],
+  },
+  {
+    kind: 'etcdctl member remove',
     on: 'etcd',
     weight: 2,
     isInstant: true,
-    step: 'request',
-    createAction: (machine) => ({ kind: 'kill', machine, program: 'etcd', signal: 'SIGKILL' }),
+    needsV3: true,
+    create: ({ host }) => [{ etcdctl: { run: `member remove $${host}`, from: 'leader' } }],
   },
-  crash: { on: 'machine', weight: 2, ...crash('kept') },
-  wipe: { on: 'etcd', weight: 2, ...crash('wiped') },
-  'replace-member': { on: 'etcd', weight: 1, ...onHost('replace-member') },
-  'remove-member': {
-    on: 'etcd',
-    weight: 2,
-    isInstant: true,
-    createAction: (member) => ({
-      kind: 'member',
-      id: '',
-      from: 'operator',
-      endpoint: '',
-      timeoutUs: seconds(5),
-      change: { kind: 'remove', member, hosts: [] },
-    }),
-  },
-}
+]
 
-export const FAULT_KINDS = Object.keys(FAULT_KIND_SPECS) as readonly FaultKind[]
+export const FAULT_KINDS: readonly FaultKind[] = [...new Set(FAULT_SPECS.map(({ kind }) => kind))]
 
 /** All kinds except those that etcd or its clients are not designed to survive. */
 export const DEFAULT_FAULT_KINDS = FAULT_KINDS.filter(
-  (kind) => kind !== 'clock-skew' && kind !== 'wipe' && kind !== 'remove-member',
+  (kind) => kind !== 'clock-skew' && kind !== 'wipe' && kind !== 'etcdctl member remove',
 )
-
-/** Returns which side of the triggering call is the target of a fault of this kind. */
-export const targetRoleOf = ({ on }: FaultKindSpec): 'caller' | 'callee' =>
-  on === 'etcd' ? 'callee' : 'caller'

@@ -1,6 +1,9 @@
+import { throwIssue } from '../../../base/errors.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
 import type { Action } from '../../../world/runtime/action.ts'
+import { type AppCallEvent, isAppCall } from '../../../world/runtime/app-call.ts'
+import { type EventPattern, formatPattern, matchesPattern } from '../../../world/runtime/pattern.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
 /** An application's request that has reached its server. */
@@ -19,38 +22,43 @@ export interface Call {
   readonly at: SimTime
 }
 
-/** Called when a request arrives, and when the first part of its response leaves. */
-export type CallListener = (step: 'request' | 'response', call: Call) => void
-
 type Tampering = Extract<Action, { readonly kind: 'tamper-response' }>
 
-/**
- * Returns the fault's effect on a call's response: `lost`, a delay, or undefined if the fault does
- * not apply to the call.
- */
-type ResponseFault = (call: Call) => 'lost' | Micros | undefined
+const MAX_LISTED_PATHS = 10
 
-/** Records the calls of applications, and applies the faults that affect single responses. */
+/**
+ * Records the calls of applications, reports them to the steps that wait for one, and applies the
+ * faults that affect single responses.
+ */
 export class Calls {
   /** The calls so far, in order of arrival. */
   readonly all: Call[] = []
-  readonly listeners = new Set<CallListener>()
-  /** Pending faults. Each is removed once it has affected one response. */
-  readonly responseFaults = new Set<ResponseFault>()
   private readonly scheduler: Scheduler
+  /** The active response faults, each with the number of matching requests still to arrive. */
+  private readonly tamperings = new Set<{ readonly fault: Tampering; remaining: number }>()
+  private readonly responseEffects = new WeakMap<Call, Tampering['effect']>()
   private readonly responded = new WeakSet<Call>()
+  /** The patterns of calls for which a step without `within` has waited. */
+  private readonly required: EventPattern[] = []
 
   constructor(scheduler: Scheduler) {
     this.scheduler = scheduler
     scheduler.on('action.applied', ({ event: { action } }) => {
-      if (action.kind === 'tamper-response') this.tamper(action)
+      if (action.kind !== 'trigger' || action.withinUs !== undefined) return
+      this.required.push(...action.when.filter((pattern) => isAppCall(pattern)))
     })
   }
 
   request(fields: Omit<Call, 'at'>): Call {
     const call = { ...fields, at: this.scheduler.now }
     this.all.push(call)
-    for (const listener of this.listeners) listener('request', call)
+    for (const tampering of this.tamperings) {
+      const { fault } = tampering
+      if (fault.from !== call.caller || !matchesRequest(call, fault)) continue
+      tampering.remaining -= 1
+      if (tampering.remaining === 0) this.responseEffects.set(call, fault.effect)
+    }
+    this.report('app.requested', call)
     return call
   }
 
@@ -59,35 +67,51 @@ export class Calls {
    * the response, or else its delay.
    */
   respond(call: Call): 'lost' | Micros {
-    let faultEffect: ReturnType<ResponseFault>
-    for (const fault of this.responseFaults) {
-      faultEffect = fault(call)
-      if (faultEffect === undefined) continue
-      this.responseFaults.delete(fault)
-      break
-    }
-    if (faultEffect === 'lost' || this.responded.has(call)) return faultEffect ?? 0
+    if (this.responded.has(call)) return 0
     this.responded.add(call)
-    for (const listener of this.listeners) listener('response', call)
-    return faultEffect ?? 0
+    const effect = this.responseEffects.get(call)
+    if (effect?.kind === 'lost') return 'lost'
+    this.report('app.responded', call)
+    return effect?.byUs ?? 0
   }
 
   /**
-   * Applies a `tamper-response` action to an application's calls. The simulation
-   * cannot do so, because it sees each such request as coming from the server's own host.
+   * Applies a `tamper-response` action to the calls of applications, which the simulation cannot
+   * do: it sees each call as coming from the server's own host. Returns a function that ends the
+   * fault.
    */
-  private tamper({ from, method, path, nth, effect, durationUs = Infinity }: Tampering): void {
-    const until = this.scheduler.now + durationUs
-    let left = nth
-    const listener: CallListener = (step, call) => {
-      if (step !== 'request' || call.caller !== from) return
-      if (call.at > until || !matchesRequest(call, { method, path })) return
-      left -= 1
-      if (left > 0) return
-      this.listeners.delete(listener)
-      const faultEffect = effect.kind === 'lost' ? 'lost' : effect.byUs
-      this.responseFaults.add((other) => (other === call ? faultEffect : undefined))
-    }
-    this.listeners.add(listener)
+  tamper(fault: Tampering): () => void {
+    const tampering = { fault, remaining: fault.nth }
+    this.tamperings.add(tampering)
+    return () => this.tamperings.delete(tampering)
   }
+
+  /** @throws {SimError} TESTING_UNUSED_TRIGGER if a step's `when` matches none of the run's calls. */
+  requireTriggersMatched(): void {
+    const matches = (pattern: EventPattern, call: Call) =>
+      isAppCall(pattern) &&
+      matchesPattern(pattern, { machine: call.caller, event: toEvent(pattern.kind, call) })
+    const unused = this.required.find((pattern) => !this.all.some((call) => matches(pattern, call)))
+    if (unused === undefined) return
+    const paths = [...new Set(this.all.map(({ path }) => path))].slice(0, MAX_LISTED_PATHS)
+    throwIssue({
+      code: 'TESTING_UNUSED_TRIGGER',
+      message: `A step never ran, because no call matched ${formatPattern(unused)}.`,
+      hint: `Match a part of a path, as in path: { contains: 'Put' }. The test called: ${paths.join(', ') || 'nothing'}.`,
+    })
+  }
+
+  /** Records an event in the simulation, but only if a step waits for one, since that takes time. */
+  private report(kind: AppCallEvent['kind'], call: Call): void {
+    const { armedTriggers } = this.scheduler.lagging
+    if (!armedTriggers.some(({ trigger }) => trigger.when.some((one) => one.kind === kind))) return
+    this.scheduler.apply({ kind: 'app-call', from: call.caller, event: toEvent(kind, call) })
+  }
+}
+
+function toEvent(
+  kind: AppCallEvent['kind'],
+  { callee, method, path, isStream }: Call,
+): AppCallEvent {
+  return { kind, to: callee, method, path, type: isStream ? 'stream' : 'unary' }
 }

@@ -38,8 +38,6 @@ export class RunningApp {
   isFinished = false
   /** True once the application has been stopped permanently. */
   isStopped = false
-  /** The number of active `kill-app` faults that keep the application from starting. */
-  activeKillFaults = 0
 
   constructor(spec: AppSpec) {
     this.spec = spec
@@ -100,22 +98,9 @@ export class Apps {
     for (const app of this.apps) this.stop(app, 'the end of the test')
   }
 
-  /**
-   * Kills the applications on a host and keeps them from restarting. Returns a function that lets
-   * them start again.
-   */
-  killUntilReleased(host: string): () => void {
-    const apps = this.on(host)
-    for (const app of apps) {
-      app.activeKillFaults += 1
-      app.process?.end({ kind: 'killed', reason: 'SIGKILL' })
-    }
-    return () => {
-      for (const app of apps) {
-        app.activeKillFaults -= 1
-        this.startProcess(app)
-      }
-    }
+  /** Sends a signal to the processes on a host. */
+  kill(host: string, signal: string): void {
+    for (const { process } of this.on(host)) process?.kill(signal)
   }
 
   /** Pauses the processes on a host. Returns a function that resumes them. */
@@ -135,8 +120,7 @@ export class Apps {
   private startProcess(app: RunningApp): void {
     const { runtime } = this
     const { host, main, env, argv, finishes, staysAliveWhenFinished } = app.spec
-    const canStart = app.activeKillFaults === 0 && runtime.network.isPowered(host)
-    if (app.isStopped || app.process !== undefined || !canStart) return
+    if (app.isStopped || app.process !== undefined || !runtime.network.isPowered(host)) return
     this.nextPid += 1
     const process = new AppProcess(runtime, {
       host,

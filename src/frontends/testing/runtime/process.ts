@@ -64,7 +64,7 @@ export class AppProcess implements TaskOwner {
   readonly startedAt: SimTime
   isAlive = true
   /**
-   * The number of active `pause-app` faults on this process. A pause of the whole host is not
+   * The number of active faults that pause this process. A pause of the whole host is not
    * counted.
    */
   pauses = 0

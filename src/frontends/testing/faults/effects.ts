@@ -1,0 +1,89 @@
+// The effects of steps on applications. Every step runs in the simulation, whatever its source. The
+// applications and their connections are outside the simulation, so this file watches the actions
+// that it applies and repeats them there. Power, clocks and links need nothing here: hosts.ts and
+// network.ts read them from the simulation.
+
+import { formatAction, formatHealedFault } from '../../../analysis/render/format-action.ts'
+import { MIN_IDLE_US } from '../../../sim/network/connection-faults.ts'
+import type { Action, Fault } from '../../../world/runtime/action.ts'
+import { hasProperty } from '../../../world/runtime/action-properties.ts'
+import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
+import type { Apps } from '../runtime/apps.ts'
+import type { Runtime } from '../runtime/process.ts'
+
+/** Makes the steps of a simulation affect applications, and records them in the timeline. */
+export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
+  const { scheduler, timeline } = runtime
+  /** For each active fault, by its number, the function that undoes its effect, if it has one. */
+  const active = new Map<number, (() => void) | undefined>()
+  const updateFaults = (): void => {
+    const { activeFaults } = scheduler.simulation
+    for (const [number, undo] of active) {
+      if (activeFaults.some((fault) => fault.number === number)) continue
+      active.delete(number)
+      undo?.()
+    }
+    for (const { number, action } of activeFaults) {
+      if (!active.has(number)) active.set(number, startFault(runtime, apps, action))
+    }
+  }
+  // An action is recorded before it takes effect, so its consequences are read in a later task.
+  scheduler.on('action.applied', ({ event: { action } }) => {
+    if (isShownInTimeline(action)) timeline.add('fault', '', formatAction(action))
+    if (hasProperty(action, 'traffic')) return
+    scheduler.after(0, () => {
+      applyInstantly(runtime, apps, action)
+      updateFaults()
+    })
+  })
+  scheduler.on('fault.healed', ({ event }) => {
+    timeline.add('fault', '', formatHealedFault(event.action))
+    scheduler.after(0, updateFaults)
+  })
+  scheduler.on('raft.became-leader', ({ machine }) => {
+    if (!isDiscoveryHost(machine)) timeline.add('cluster', machine ?? '', "becomes etcd's leader")
+  })
+}
+
+function isShownInTimeline(action: Action): boolean {
+  if (action.kind === 'etcdctl') return /^(compaction|member remove)/.test(action.args.join(' '))
+  return (
+    action.kind !== 'boot' && !hasProperty(action, 'traffic') && !hasProperty(action, 'reactive')
+  )
+}
+
+function applyInstantly({ network }: Runtime, apps: Apps, action: Action): void {
+  if (action.kind === 'reset-connections') {
+    for (const server of network.connectionsOf(action.host)) server.fail('ECONNRESET', true)
+  } else if (action.kind === 'half-open') {
+    for (const server of network.connectionsOf(action.host)) server.fail('ETIMEDOUT')
+  } else if (action.kind === 'kill' && action.program === APP_PROGRAM) {
+    apps.kill(action.machine, action.signal)
+  }
+}
+
+/** Returns a function that undoes the fault, or undefined if it needs no effect here. */
+function startFault(runtime: Runtime, apps: Apps, fault: Fault): (() => void) | undefined {
+  switch (fault.kind) {
+    case 'idle-drop':
+      return forgetIdleConnections(runtime, fault.host)
+    case 'pause-program':
+      return apps.pause(fault.machine)
+    case 'tamper-response':
+      return runtime.network.calls.tamper(fault)
+    default:
+      return undefined
+  }
+}
+
+function forgetIdleConnections({ network, scheduler }: Runtime, host: string): () => void {
+  const idle = network
+    .connectionsOf(host)
+    .filter(({ lastActiveAt }) => scheduler.now - lastActiveAt >= MIN_IDLE_US)
+    .flatMap((server) => [server, server.peer ?? server])
+  for (const socket of idle) socket.forgottenUntil = Number.POSITIVE_INFINITY
+  return () => {
+    for (const socket of idle) socket.forgottenUntil = scheduler.now
+  }
+}
