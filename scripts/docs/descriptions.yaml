@@ -81,6 +81,8 @@ events:
   snapshot.restored: A data directory was created from a snapshot file.
   app.requested: The request of a test's application reached its server. `type` is `unary` or `stream`. Recorded only while a step waits for it.
   app.responded: The response to a test's application left the server. Recorded only while a step waits for it.
+  join.finished: The machine of a `join` or `replace-member` step has become a member and serves clients.
+  join.failed: A `join` or `replace-member` step gave up.
   workload.finished: The final audit of a workload succeeded.
   action.applied: A step was carried out.
   fault.healed: A fault ended.

@@ -424,6 +424,23 @@ steps:
     expect:
       - { at: 20s, members: [m1, m2] }
     duration: 20s
+  join: |
+    cluster: 3
+    steps:
+      - { at: 10s, join: m4 }
+      - { at: 20s, join: { machine: m5, learner: true } }
+    expect:
+      - { at: 19s, healthy: true }
+      - { at: 30s, members: [m1, m2, m3, m4, m5] }
+    duration: 30s
+  replace-member: |
+    cluster: 3
+    steps:
+      - { at: 10s, replace-member: m2, duration: 10s }
+    expect:
+      - { at: 19s, members: [m1, m3] }
+      - { at: 30s, members: [m1, m2, m3], healthy: true }
+    duration: 30s
   workload: |
     cluster: 3
     steps:

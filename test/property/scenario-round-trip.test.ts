@@ -131,6 +131,8 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   'delay-response': fc.record({ ...requestMatcher, by: duration }),
   workload: fc.record({ for: duration, clients: fc.nat({ max: 5 }), pause: duration }),
   bug: fc.constant('assume-dead-means-new'),
+  join: fc.oneof(machine, fc.record({ machine, learner: fc.boolean(), timeout: duration })),
+  'replace-member': machine,
   member: fc.oneof(
     fc.record({ ...requestOptions, add: machine, 'peer-urls': fc.array(text, { minLength: 1 }) }),
     fc.record({

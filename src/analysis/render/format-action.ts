@@ -71,6 +71,7 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
     shows: 'note',
     format: ({ state }) => `the discovery service ${SERVICE_STATES[state]}`,
   },
+  'replace-member': { shows: 'note', format: ({ machine }) => `replace the member on ${machine}` },
   stop: { shows: 'lane', format: formatCommand },
   crash: {
     shows: 'lane',
@@ -144,6 +145,10 @@ const OTHER_ACTIONS: {
     shows: 'note',
     format: ({ clients, lengthUs }) =>
       `${clients} clients send random requests for ${formatElapsed(lengthUs)}`,
+  },
+  join: {
+    shows: 'note',
+    format: ({ machine, isLearner }) => `join ${machine}${isLearner ? ' as a learner' : ''}`,
   },
   trigger: { shows: 'lane', format: formatTrigger },
   kill: {

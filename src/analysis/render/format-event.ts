@@ -146,6 +146,10 @@ function formatEvent(event: TraceEvent): string {
       return `an application's request ${event.path} reaches ${event.to}`
     case 'app.responded':
       return `${event.to} responds to an application's request ${event.path}`
+    case 'join.finished':
+      return 'has joined the cluster'
+    case 'join.failed':
+      return `cannot join: ${event.reason}`
     case 'workload.finished':
       return `every member has passed the final audit, after ${event.requests} requests`
     case 'action.applied':

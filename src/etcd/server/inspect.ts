@@ -46,6 +46,8 @@ function inspectServer(server: Server): MemberView {
       peerUrl: peerUrls[0] ?? '',
       clientUrl: clientUrls[0] ?? '',
     })),
+    peerUrlsOf: ({ peerUrl }) =>
+      members.find(({ peerUrls }) => peerUrls[0] === peerUrl)?.peerUrls ?? [],
     commitIndex: raft.log.committed,
     lastIndex: driver.storage.lastIndex,
     appliedIndex: applied.index,

@@ -35,3 +35,26 @@ export function staticMemberFlags(
     `--advertise-client-urls=${clientUrl}`,
   ]
 }
+
+/** The settings that tell etcd how to find or create its cluster. A joiner must have none. */
+const BOOTSTRAP_SETTING =
+  /^(discovery(-srv|-srv-name|-token|-endpoints)?|initial-cluster(-state)?|force-new-cluster|proxy)$/
+
+export const isBootstrapSetting = (name: string): boolean => BOOTSTRAP_SETTING.test(name)
+
+/**
+ * Replaces the bootstrap flags in a command line with those that `etcdctl member add` prints.
+ * @param cluster The member list, including the new member.
+ */
+export function withJoinFlags(
+  args: readonly string[],
+  cluster: readonly InitialMember[],
+): readonly string[] {
+  const isBootstrapFlag = (arg: string) => isBootstrapSetting(/^--?([^=]+)/.exec(arg)?.[1] ?? '')
+  const kept = args.filter((arg, index) => {
+    const previous = args[index - 1] ?? ''
+    const isSeparateValue = !arg.startsWith('-') && !previous.includes('=')
+    return !isBootstrapFlag(isSeparateValue ? previous : arg)
+  })
+  return [...kept, initialClusterFlag(cluster), '--initial-cluster-state=existing']
+}

@@ -5,7 +5,7 @@ import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
-import { initialClusterFlag } from '../shared/member-flags.ts'
+import { withJoinFlags } from '../shared/member-flags.ts'
 import { listAlarms } from './admin.ts'
 import { type Call, type CallContext, type CallOptions, rpc } from './call.ts'
 import type { WorkloadConfig } from './config.ts'
@@ -48,12 +48,7 @@ export function listJoinerStarts(
       ({ name, isOn, member }) => name === machine && isOn && member === undefined,
     )
     if (args === null || !isIdle || !listed.some((member) => member.peerUrl === peerUrl)) return []
-    return [
-      {
-        machine,
-        args: [...args, initialClusterFlag(cluster), '--initial-cluster-state=existing'],
-      },
-    ]
+    return [{ machine, args: withJoinFlags(args, cluster) }]
   })
 }
 

@@ -1,6 +1,7 @@
 import type { Action } from '../../world/runtime/action.ts'
 import { hasProperty } from '../../world/runtime/action-properties.ts'
 import { addressOf, latestBootOf } from '../../world/runtime/config.ts'
+import { isJoinAction, isPartOfJoin } from '../../world/runtime/joins.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import { isRecoveryAssertion } from '../fuzz/generate.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
@@ -23,8 +24,13 @@ export function withFixedSteps(
     ),
   )
   const steps: ScenarioStep[] = []
-  for (const { t, event } of trace) {
+  const joining = new Set<string | null>()
+  for (const { t, machine, event } of trace) {
+    if (event.kind === 'join.finished' || event.kind === 'join.failed') joining.delete(machine)
     if (event.kind !== 'action.applied' || isReactive(event.action)) continue
+    // A join stays one step, and sends its own requests again.
+    if (isJoinAction(event.action)) joining.add(event.action.machine)
+    else if (isPartOfJoin(event.action, joining)) continue
     if (t === 0 && event.action.kind === 'boot' && bootsAtStart.has(event.action.machine)) continue
     steps.push({ at: t, actions: [event.action] })
   }

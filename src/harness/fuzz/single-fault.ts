@@ -6,6 +6,7 @@ import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3Call } from '../../etcd/client/v3-call.ts'
+import { withJoinFlags } from '../../etcd/shared/member-flags.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import {
   type Cluster,
@@ -13,7 +14,6 @@ import {
   drawQuickCluster,
   drawTuning,
   type FuzzPlan,
-  initialClusterOf,
   ipOf,
   memberFlags,
   peerUrlOf,
@@ -178,12 +178,10 @@ function missNewMember(random: Random, cluster: Cluster): FuzzPlan {
   const [joiner = ''] = spares
   const after = (elections: number) => settledAt(cluster) + elections * electionUs
   const add = ['cluster/member/add', { peerURLs: [peerUrlOf(joiner)] }] as const
-  const args = [
-    ...memberFlags(joiner, etcdVersion),
-    ...flags,
-    initialClusterOf([...members, joiner]),
-    '--initial-cluster-state=existing',
-  ]
+  const args = withJoinFlags(
+    [...memberFlags(joiner, etcdVersion), ...flags],
+    [...members, joiner].map((name) => ({ name, peerUrl: peerUrlOf(name) })),
+  )
   const steps: readonly ScheduledStep[] = [
     // Make sure that `absent` is not the leader when it stops.
     ...delayBy(after(0), moveLeader(members, random.pick(present))),

@@ -25,7 +25,7 @@ const installsEtcd = ({ etcd, userData }: MachineConfig): boolean =>
 
 /**
  * Tracks which machines are meant to be members, for the `healthy` expectation: those on the member
- * list, and those that run etcd or are scheduled to, except for proxies and removed members. Unlike
+ * list, and those that are joining, run etcd or are scheduled to, except for proxies and removed members. Unlike
  * diagnosis, it needs no trace and assumes that a scenario intends one cluster.
  */
 export class IntendedMembers implements WorldSink {
@@ -54,6 +54,9 @@ export class IntendedMembers implements WorldSink {
       case 'process.started':
         if (isEtcd(event.program) && (progress.get(machine)?.kind ?? 'expected') === 'expected')
           progress.set(machine, { kind: 'started' })
+        break
+      case 'join.failed':
+        if (progress.get(machine)?.kind === 'expected') progress.delete(machine)
         break
       case 'proxy.started':
         progress.set(machine, { kind: 'proxy' })
@@ -97,7 +100,8 @@ export class IntendedMembers implements WorldSink {
     const listed = new Set(reference?.members.map(machineOf))
     const machines = [...states.keys()].filter((machine) => {
       const isLeader = running.some((own) => own.machine === machine && own.view.role === 'leader')
-      return isLeader || this.isIntended(machine, listed.has(machine), reference)
+      const isJoining = view.pendingJoins.some((join) => join.machine === machine)
+      return isLeader || isJoining || this.isIntended(machine, listed.has(machine), reference)
     })
     if (machines.length === 0) return null
     return findHealthProblems({

@@ -5,6 +5,7 @@ import type { LinearizabilityResult } from '../../analysis/linearizability/v2-ch
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
+import type { PendingJoin } from '../../world/runtime/joins.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 
@@ -27,6 +28,8 @@ export interface RunView {
   reachability(from: string, target: Endpoint): Reachability
   /** Returns why the cluster is not healthy: nothing if it is, and null if it has no members. */
   healthProblems(): readonly HealthProblem[] | null
+  /** The `join` and `replace-member` steps that are in progress. */
+  readonly pendingJoins: readonly PendingJoin[]
   /** Returns the invariant violations so far, oldest first. */
   violations(): readonly Violation[]
   /** Returns whether the v3 KV history so far is linearizable. */

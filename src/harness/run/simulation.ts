@@ -22,6 +22,7 @@ import type { Action, ActiveFault } from '../../world/runtime/action.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import { isV3Registry } from '../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
+import type { PendingJoin } from '../../world/runtime/joins.ts'
 import type { RaftHistory } from '../../world/runtime/raft-history.ts'
 import type { RaftObserver } from '../../world/runtime/raft-observer.ts'
 import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
@@ -235,6 +236,15 @@ export class Simulation implements RunView {
    */
   get activeFaults(): readonly ActiveFault[] {
     return this.world.activeFaults
+  }
+
+  /**
+   * The `join` and `replace-member` steps that are in progress.
+   *
+   * @internal
+   */
+  get pendingJoins(): readonly PendingJoin[] {
+    return this.world.pendingJoins
   }
 
   /** The triggers that are still waiting for their events, or for the delay after them. */

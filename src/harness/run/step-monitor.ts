@@ -14,6 +14,7 @@ import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { hasProperty, isFault, isRequestAction } from '../../world/runtime/action-properties.ts'
 import { isPermanentFault } from '../../world/runtime/actions/active-faults.ts'
+import { isJoinAction } from '../../world/runtime/joins.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { MachineView } from '../../world/runtime/view.ts'
@@ -52,6 +53,8 @@ export class StepMonitor implements WorldSink {
    * message, so only the end of the run shows whether it had an effect.
    */
   private readonly countingActions: AppliedAction[]
+  /** The `join` and `replace-member` actions that have not ended. */
+  private readonly joins: AppliedAction[]
   /**
    * The IDs of the faults injected so far. Contains undefined once there has been a link fault,
    * which a `heal` without an ID ends.
@@ -65,6 +68,7 @@ export class StepMonitor implements WorldSink {
     this.added = [...(from?.added ?? [])]
     this.ineffective = [...(from?.ineffective ?? [])]
     this.countingActions = [...(from?.countingActions ?? [])]
+    this.joins = [...(from?.joins ?? [])]
     this.healable = new Set(from?.healable)
   }
 
@@ -84,6 +88,7 @@ export class StepMonitor implements WorldSink {
     // Sinks are typed with the base event type, but the world only emits TraceEvents.
     const recorded = event as TraceRecord
     if (recorded.event.kind === 'action.applied') this.checkEffect(recorded.event.action, event.t)
+    if (this.joins.length > 0) this.checkJoin(recorded)
     const id = this.requests.size === 0 ? undefined : requestIdOf(recorded)
     const request = id === undefined ? undefined : this.requests.get(id)
     if (id === undefined || request === undefined) return
@@ -123,7 +128,36 @@ export class StepMonitor implements WorldSink {
       if (expectations.some((result) => coversFailure(result, outcome))) return []
       return [describeRequestFailure(step, outcome, this.view, now)]
     })
-    return [...this.ineffective, ...unmatched, ...requests].sort((a, b) => a.at - b.at)
+    const joins = this.view.pendingJoins.flatMap(({ machine, reason }) => {
+      const applied = this.joins.find(({ action }) => isOn(action, machine))
+      const outcome = 'had not finished when the run ended'
+      return applied === undefined ? [] : this.describeJoinFailure(applied, outcome, reason, now)
+    })
+    return [...this.ineffective, ...unmatched, ...requests, ...joins].sort((a, b) => a.at - b.at)
+  }
+
+  /** If two joins of one machine are pending, the later one is rejected first. */
+  private checkJoin({ event, machine, t }: TraceRecord): void {
+    if (event.kind !== 'join.finished' && event.kind !== 'join.failed') return
+    const index = this.joins.findLastIndex(({ action }) => isOn(action, machine))
+    const [applied] = this.joins.splice(index, 1)
+    if (applied === undefined || event.kind === 'join.finished') return
+    this.ineffective.push(...this.describeJoinFailure(applied, 'failed', event.reason, t))
+  }
+
+  private describeJoinFailure(
+    applied: AppliedAction,
+    outcome: string,
+    reason: string,
+    at: SimTime,
+  ): readonly FailureFacts[] {
+    const step = `The step at ${formatDuration(applied.at)} (${formatAction(applied.action)})`
+    return this.describeNoEffect(applied, reason).map((failure) => ({
+      ...failure,
+      message: `${step} ${outcome}, because ${reason}.`,
+      expected: 'the machine to join',
+      at,
+    }))
   }
 
   /** An action is recorded before it takes effect, so the view still shows the state before it. */
@@ -134,6 +168,7 @@ export class StepMonitor implements WorldSink {
     if (action.kind === 'tamper-response' || action.kind === 'drop-message') {
       this.countingActions.push({ action, at })
     }
+    if (isJoinAction(action)) this.joins.push({ action, at })
     const reason = this.explainNoEffect(action)
     if (reason !== undefined)
       this.ineffective.push(...this.describeNoEffect({ action, at }, reason))
@@ -207,6 +242,9 @@ export class StepMonitor implements WorldSink {
     )
   }
 }
+
+const isOn = (action: Action, machine: string | null): boolean =>
+  'machine' in action && action.machine === machine
 
 const listCheckedRequests = ({ steps }: Scenario): readonly [string, CheckedRequest][] =>
   steps

@@ -49,6 +49,11 @@ const ISSUES = {
           : `Use one of ${formatList(d.known)}, or declare "${d.name}" under "machines".`,
       ),
   }),
+  SCENARIO_UNKNOWN_JOINER: defineIssue<{ name: string }>({
+    message: (d) => `Unknown machine "${d.name}".`,
+    hint: () =>
+      'Declare it as a spare, as in `cluster: { size: 3, spares: 1 }`. Only the steps of the scenario itself can join the next machine of `cluster` without that.',
+  }),
   SCENARIO_DUPLICATE_MACHINE: defineIssue<{ name: string }>({
     message: (d) => `Duplicate machine name "${d.name}".`,
     hint: () => 'Give each machine a unique name, such as m1, m2, m3.',

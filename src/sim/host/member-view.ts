@@ -66,6 +66,12 @@ export interface MemberView {
   readonly clusterId: string | null
   /** This member's copy of the member list, sorted by name in byte order. */
   readonly members: readonly ListedMember[]
+  /**
+   * Returns all peer URLs of an entry of `members`. Absent if a member has only one.
+   *
+   * @internal
+   */
+  readonly peerUrlsOf?: (entry: ListedMember) => readonly string[]
   /** Highest log index known to be committed; 0 if there is none. */
   readonly commitIndex: number
   /** Index of the last entry in the Raft log. */

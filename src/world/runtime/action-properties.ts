@@ -81,6 +81,9 @@ const PROPERTIES = {
   'app-call': ['instant', 'traffic'],
   workload: ['instant', 'traffic', 'reactive'],
 
+  join: ['instant', 'recovery', 'conditional'],
+  'replace-member': ['fault', 'disruptive', 'conditional'],
+
   select: ['instant', 'reactive', 'conditional'],
   trigger: ['instant', 'reactive'],
   bug: ['instant'],

@@ -87,6 +87,11 @@ export type Fault = (
   | { readonly kind: 'stop'; readonly machine: string }
   /** Cuts a machine's power. `disk` selects which data survives. It boots when the fault ends. */
   | { readonly kind: 'crash'; readonly machine: string; readonly disk: DiskCrashMode }
+  /**
+   * Removes the member on a machine, powers the machine off and erases its disk. When the fault has
+   * ended, the machine joins again as with `join`, but without a timeout.
+   */
+  | { readonly kind: 'replace-member'; readonly machine: string }
   /** Adds `byUs` to the latency of every fsync on a machine. */
   | { readonly kind: 'slow-disk'; readonly machine: string; readonly byUs: Micros }
   /** Makes a machine's disk too full to create a file. Only simulated for etcd 3.x. */
@@ -191,6 +196,14 @@ export type InstantAction =
   | ({ readonly kind: 'boot'; readonly machine: string } & BootOptions)
   /** Shuts a machine down cleanly, then boots it. */
   | ({ readonly kind: 'reboot'; readonly machine: string } & BootOptions)
+  /** Erases a machine's disk, adds the machine to the cluster and starts its etcd. See joins.ts. */
+  | {
+      readonly kind: 'join'
+      readonly machine: string
+      readonly isLearner: boolean
+      /** Counts from the end of the earlier joins. */
+      readonly timeoutUs: Micros
+    }
   /** Takes a backup of a machine's disk, replacing the previous backup. */
   | { readonly kind: 'backup-disk'; readonly machine: string }
   /**

@@ -24,6 +24,12 @@ export interface FaultHealed {
   readonly action: Fault
 }
 
+/** The end of a `join` or `replace-member` action, recorded on the machine that joins. */
+export type JoinEvent =
+  | { readonly kind: 'join.finished' }
+  /** `reason` is a clause, such as `m2 is already a member`. */
+  | { readonly kind: 'join.failed'; readonly reason: string }
+
 /** Any event that a world can record. */
 export type WorldEvent =
   | HostEvent
@@ -37,6 +43,7 @@ export type WorldEvent =
   | EtcdctlEvent
   | SnapshotEvent
   | WorkloadFinished
+  | JoinEvent
   | AppCallEvent
   | ActionApplied
   | FaultHealed

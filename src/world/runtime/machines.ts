@@ -1,4 +1,5 @@
 import type { EtcdVersion } from '../../base/version.ts'
+import type { InitialMember } from '../../etcd/shared/member-flags.ts'
 import { StoredDisk } from '../../machine/init/disk.ts'
 import type { ProcessId } from '../../sim/host/program.ts'
 import { type MachineClock, TRUE_CLOCK } from '../../sim/kernel/clock.ts'
@@ -25,6 +26,11 @@ export interface Machine {
   change: MachineChange | null
   /** The latest `start` action, which `respawn` repeats. */
   lastStart: Extract<Action, { readonly kind: 'start' }> | null
+  /**
+   * How a `join` action affects the etcd of the machine's units: `held` keeps it from starting, and a
+   * member list replaces its bootstrap settings. A boot with other settings resets this to null.
+   */
+  join: 'held' | readonly InitialMember[] | null
   /** The latest disk backup, keyed like `disks`. Its content is never modified. */
   backup: ReadonlyMap<string, StoredDisk> | null
   /** The version that the program "etcd" runs on this host. */
@@ -98,6 +104,7 @@ export function createMachine({
     isUpgraded: false,
     change: null,
     lastStart: null,
+    join: null,
     backup: null,
     power: 'off',
     paused: false,

@@ -27,6 +27,8 @@ export function powerOn(core: Core, machine: Machine): void {
   deactivateFaults(core, (fault) => keepsPoweredOff(fault, machine.name))
   const { rerunsIgnition = false, ...settings } = machine.change ?? {}
   if (rerunsIgnition) machine.disks.delete('init')
+  const hasNewSettings = settings.etcd !== undefined || settings.userData !== undefined
+  if (hasNewSettings && machine.join !== 'held') machine.join = null
   const config = { ...machine.config, ...settings }
   if (machine.change !== null) {
     machine.config = config

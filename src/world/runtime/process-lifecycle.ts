@@ -1,9 +1,11 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import type { MachineEvent } from '../../machine/init/event.ts'
-import type { ProcessId, Signal } from '../../sim/host/program.ts'
+import type { ProcessId, Signal, StartOptions } from '../../sim/host/program.ts'
 import { eventRank, PROCESS_EVENT, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
 import { closeProcessConnections } from '../../sim/network/teardown.ts'
+import { isEtcd } from '../trace/is-etcd.ts'
 import type { Core } from './core.ts'
+import { withJoinSettings } from './join-settings.ts'
 import { INIT_PID, type Machine } from './machines.ts'
 import type { Process } from './processes.ts'
 import { ETCD2_VERSION } from './programs.ts'
@@ -55,14 +57,21 @@ function drawStartTime(core: Core, machine: Machine, { program, etcdVersion }: P
   return core.prng.between(core.prng.stream(`start-time ${key} ${machine.name}`), from, to)
 }
 
-/** Starts the program of a spawned process. */
+/** Starts the program of a spawned process, unless a `join` action holds it back. */
 export function startProcess(core: Core, id: ProcessId): void {
   const process = core.processes.get(id)
   if (process === undefined || process.status !== 'starting') return
+  const join =
+    process.parent !== 0 && isEtcd(process.program) ? core.machine(process.machine).join : null
+  if (join === 'held') return
+  const options =
+    join === null
+      ? process.options
+      : withJoinSettings(process.options as StartOptions, join, process.etcdVersion)
   const event: MachineEvent = { kind: 'process.started', process: id, program: process.program }
   core.record(process.machine, event)
   const { entry, system } = core.contextOf(process)
-  const state = entry.program.start(system as never, process.options)
+  const state = entry.program.start(system as never, options)
   // A program may exit during `start`.
   if (core.processes.get(id)?.status !== 'starting') return
   process.state = state

@@ -2,10 +2,12 @@ import { NEVER, type SimTime } from '../../base/time.ts'
 import { InFlightMap } from '../../sim/network/in-flight.ts'
 import type { Action } from './action.ts'
 
+/** An action to apply, or the part of the world whose `wake` method to call. */
+export type StepWork = Action | 'workloads' | 'joins'
+
 interface PendingStep {
   readonly at: SimTime
-  /** The action to apply. Null for a step that only calls `Workloads.wake`. */
-  readonly action: Action | null
+  readonly action: StepWork
 }
 
 /** Steps that have not run yet, by ID. IDs are assigned in scheduling order. */
@@ -19,7 +21,7 @@ export class ScheduledSteps {
   }
 
   /** Adds a step and returns its ID. */
-  add(at: SimTime, action: Action | null): number {
+  add(at: SimTime, action: StepWork): number {
     const id = this.nextId
     this.nextId += 1
     this.pending.set(id, { at, action })
@@ -27,7 +29,7 @@ export class ScheduledSteps {
   }
 
   /** Removes a step and returns its action. */
-  take(id: number): Action | null | undefined {
+  take(id: number): StepWork | undefined {
     const step = this.pending.get(id)
     this.pending.delete(id)
     return step?.action

@@ -26,13 +26,14 @@ import { startDiscovery } from './discovery-host.ts'
 import { handleNext } from './dispatch.ts'
 import { FastForwarder } from './fast-forward/fast-forward.ts'
 import { DISCOVERY, FIRST_MACHINE, OPERATOR } from './hosts.ts'
+import { isJoinAction, Joins, type PendingJoin } from './joins.ts'
 import { connectMachine } from './power.ts'
 import { ProcessHost } from './process-host.ts'
 import type { AnyProgram } from './processes.ts'
 import { createProgramTable } from './programs.ts'
 import { RaftObserver } from './raft-observer.ts'
 import { RoleAliases, type UnresolvedRole } from './role-aliases.ts'
-import { ScheduledSteps } from './scheduled-steps.ts'
+import { ScheduledSteps, type StepWork } from './scheduled-steps.ts'
 import type { WorldSink } from './trace-record.ts'
 import { type ArmedTrigger, bindEventHosts, Triggers } from './triggers.ts'
 import {
@@ -102,6 +103,7 @@ export class World {
   private readonly aliases: RoleAliases
   private readonly triggers: Triggers
   private readonly workloads: Workloads
+  private readonly joins: Joins
 
   private constructor(core: Core, extensions: WorldExtensions, from?: World) {
     this.core = core
@@ -113,11 +115,15 @@ export class World {
     this.triggers = new Triggers(from?.triggers)
     this.workloads = new Workloads(
       core,
-      (at, action) => this.enqueue(at, action, REACTION_STEP_RANK),
+      (at, action) => this.enqueue(at, action ?? 'workloads', REACTION_STEP_RANK),
       from?.workloads,
     )
+    const execute = (action: Action) => applyAction(core, action)
+    const wakeAt = (at: SimTime) => this.enqueue(at, 'joins', REACTION_STEP_RANK)
+    this.joins = new Joins({ core, execute, wakeAt }, from?.joins)
     core.observe = (record) => {
       this.workloads.observe(record.event)
+      this.joins.observe(record.event)
       for (const { at, action } of this.triggers.observe(core, record))
         this.enqueue(at, action, REACTION_STEP_RANK)
     }
@@ -271,6 +277,7 @@ export class World {
       if (action.kind === 'trigger') this.triggers.arm(action, this.now)
       if (action.kind === 'heal' && action.id === undefined) this.triggers.disarmAppTriggers()
       if (action.kind === 'workload') this.workloads.start(action)
+      if (isJoinAction(action)) this.joins.start(action)
     }
   }
 
@@ -316,12 +323,17 @@ export class World {
     return this.core.faults
   }
 
+  /** The `join` and `replace-member` actions that are in progress. */
+  get pendingJoins(): readonly PendingJoin[] {
+    return this.joins.pending
+  }
+
   /** The triggers whose action has not run. */
   get armedTriggers(): readonly ArmedTrigger[] {
     return this.triggers.pendingAt(this.now)
   }
 
-  private enqueue(at: SimTime, action: Action | null, rank: number): number {
+  private enqueue(at: SimTime, action: StepWork, rank: number): number {
     const stepId = this.steps.add(at, action)
     this.core.queue.push(at, rank, stepId, null, 0)
     return stepId
@@ -418,7 +430,7 @@ export class World {
   private readonly doStep = (stepId: number): void => {
     const action = this.steps.take(stepId)
     // The action was validated when it was scheduled.
-    if (action === null) this.workloads.wake()
+    if (typeof action === 'string') this[action].wake()
     else if (action !== undefined) this.execute(action)
   }
 

@@ -193,6 +193,8 @@ const TABLE: FieldTable = {
   'snapshot.restored': { file: 'text', dataDir: 'text', clusterId: 'text', revision: 'number' },
   'app.requested': { to: 'text', method: 'text', path: 'text', type: 'text' },
   'app.responded': { to: 'text', method: 'text', path: 'text', type: 'text' },
+  'join.finished': {},
+  'join.failed': { reason: 'text' },
   'workload.finished': { id: 'text', requests: 'number' },
   'action.applied': { action: 'object' },
   'fault.healed': { action: 'object' },

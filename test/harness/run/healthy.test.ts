@@ -25,11 +25,11 @@ describe.each(ETCD_VERSIONS)('healthy on etcd %s', (version) => {
       steps: [{ at: '12s', crash: 'follower', duration: '3s' }],
       expect: [
         { at: '1s', healthy: false },
-        { by: '10s', from: '0s', healthy: true },
-        { always: { healthy: true }, from: '10s', until: '11.9s' },
-        { never: { healthy: true }, from: '12s', until: '15s' },
-        { by: '25s', from: '12s', healthy: true },
-        { always: { healthy: true }, from: '10s' },
+        { by: '10s', since: '0s', healthy: true },
+        { always: { healthy: true }, since: '10s', until: '11.9s' },
+        { never: { healthy: true }, since: '12s', until: '15s' },
+        { by: '25s', since: '12s', healthy: true },
+        { always: { healthy: true }, since: '10s' },
       ],
     })
     expect(results).toEqual([
@@ -89,7 +89,7 @@ describe('healthy', () => {
   })
 
   test('does not hold for two clusters', () => {
-    const machines = [{ name: 'm4', 'private-ipv4': '10.10.10.4', etcd: { args: [] } }]
+    const machines = [{ name: 'm4', 'private-ipv4': '10.10.10.4', etcd: { flags: [] } }]
     expect(check({ machines, expect: [{ at: '25s', healthy: true }] })).toEqual([
       'healthy: false (a separate cluster runs on m4)',
     ])
@@ -97,7 +97,7 @@ describe('healthy', () => {
 
   test('ignores a machine that never boots', () => {
     const machines = [
-      { name: 'm4', 'private-ipv4': '10.10.10.4', 'boot-at': 'never', etcd: { args: [] } },
+      { name: 'm4', 'private-ipv4': '10.10.10.4', 'boot-at': 'never', etcd: { flags: [] } },
     ]
     expect(check({ machines, expect: [{ at: '25s', healthy: true }] })).toEqual([''])
   })
@@ -112,7 +112,7 @@ describe('healthy', () => {
   })
 
   test('does not change the run', () => {
-    const always = { always: { healthy: true }, from: '10s' }
+    const always = { always: { healthy: true }, since: '10s' }
     expect(run({ expect: [always] }).fingerprint).toBe(run({}).fingerprint)
   })
 })

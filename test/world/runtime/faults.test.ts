@@ -86,9 +86,11 @@ const byUs = fc.nat({ max: 1_000_000 })
 const ends = { from: anyHost, to: anyHost }
 const one = <K extends string>(kind: K) => fc.constant(kind)
 
-/** Every fault kind, as enforced by the type. `discovery` is tested separately. */
+/** Every fault kind, as enforced by the type. `discovery` and `replace-member` are tested separately. */
 const KINDS: {
-  readonly [K in Exclude<Fault['kind'], 'discovery'>]: fc.Arbitrary<Extract<Fault, { kind: K }>>
+  readonly [K in Exclude<Fault['kind'], 'discovery' | 'replace-member'>]: fc.Arbitrary<
+    Extract<Fault, { kind: K }>
+  >
 } = {
   'partition-oneway': fc.record({ kind: one('partition-oneway'), ...ends }),
   block: fc.record({ kind: one('block'), ...ends, port: fc.constantFrom(1, 2) }),

@@ -12,7 +12,9 @@ import {
   type ClusterShape,
   MAX_CLUSTER_SIZE,
   type MachineShape,
+  type StepShape,
 } from '../schema.ts'
+import { listJoiners } from '../steps/join.ts'
 import type { ResolveContext } from './context.ts'
 
 /** The domain of the hostnames and SRV records of `bootstrap: dns`. */
@@ -20,6 +22,21 @@ const DOMAIN = 'example.com'
 
 export const toClusterOptions = (shape: ClusterShape): ClusterOptions =>
   typeof shape === 'number' ? { size: shape } : shape
+
+/** Adds a spare for each next machine name, such as m4 after m3, that only a `join` step names. */
+export function withSparesForJoins(
+  cluster: ClusterOptions,
+  declared: readonly MachineShape[],
+  steps: readonly StepShape[],
+): ClusterOptions {
+  const joiners = new Set(
+    steps.flatMap(({ join }) => (join === undefined ? [] : listJoiners(join))),
+  )
+  for (const { name } of declared) joiners.delete(name)
+  let { spares = 0 } = cluster
+  while (joiners.has(`m${cluster.size + spares + 1}`)) spares += 1
+  return spares === 0 ? cluster : { ...cluster, spares }
+}
 
 export const usesDiscovery = ({ bootstrap }: ClusterOptions): boolean =>
   bootstrap?.startsWith('discovery') === true

@@ -29,7 +29,13 @@ import {
 import { resolveFirewallRule } from '../steps/firewall-rule.ts'
 import { resolveUserData } from '../user-data.ts'
 import { resolveEventPattern } from './assertions.ts'
-import { expandCluster, listSrvRecords, toClusterOptions, validateCluster } from './cluster.ts'
+import {
+  expandCluster,
+  listSrvRecords,
+  toClusterOptions,
+  validateCluster,
+  withSparesForJoins,
+} from './cluster.ts'
 import {
   createRoleScope,
   enablesV2Api,
@@ -88,7 +94,11 @@ export function resolveScenario(
   }
   const { service = null, address } =
     resolveDiscovery(initialContext, shape, (text) => peekUserData(initialContext, text)) ?? {}
-  const cluster = shape.cluster === undefined ? undefined : toClusterOptions(shape.cluster)
+  const stepShapes = [...(shape.steps ?? []), ...readStepsFile(initialContext, shape['steps-file'])]
+  const cluster =
+    shape.cluster === undefined
+      ? undefined
+      : withSparesForJoins(toClusterOptions(shape.cluster), shape.machines ?? [], stepShapes)
   if (cluster !== undefined) validateCluster(initialContext, cluster)
   const members = cluster === undefined ? [] : expandCluster(cluster, etcdVersion, address)
   const machines = resolveMachines({ ...initialContext, discovery: service }, shape, members)
@@ -98,7 +108,6 @@ export function resolveScenario(
   if (parseDuration(shape.duration) === 0)
     errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
   const roles = createRoleScope()
-  const stepShapes = [...(shape.steps ?? []), ...readStepsFile(context, shape['steps-file'])]
   const enablesV2 = enablesV2Api(etcdVersion, [...machines.values(), ...stepShapes])
   const steps = resolveSteps({ ...context, roles, enablesV2 }, stepShapes)
   const triggered = steps.map(({ step }, index) => ({
@@ -156,7 +165,7 @@ function warnIfNeverBooted(
 ): void {
   const booted = new Set(
     actions.flatMap((action) =>
-      (action.kind === 'boot' || action.kind === 'reboot' || isFault(action)) && 'machine' in action
+      (['boot', 'reboot', 'join'].includes(action.kind) || isFault(action)) && 'machine' in action
         ? [action.machine]
         : [],
     ),

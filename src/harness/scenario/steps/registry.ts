@@ -13,6 +13,7 @@ import { CONNECTION_STEPS } from './connections.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
 import { DISCOVERY_STEPS } from './discovery.ts'
 import { ETCDCTL_STEPS } from './etcdctl.ts'
+import { JOIN_STEPS } from './join.ts'
 import { KEY_STEPS, serializeKeyStep } from './keys.ts'
 import { MACHINE_STEPS } from './machines.ts'
 import { MEMBER_STEPS } from './members.ts'
@@ -54,6 +55,7 @@ export const STEP_TYPES = {
   ...ETCDCTL_STEPS,
   ...RAW_REQUEST_STEPS,
   ...MEMBER_STEPS,
+  ...JOIN_STEPS,
   ...WORKLOAD_STEPS,
 }
 

@@ -198,6 +198,8 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   },
   // `World` handles these actions itself.
   workload: { hosts: ({ joiners }) => joiners.map(({ machine }) => machine), apply() {} },
+  join: { hosts: onMachine, apply() {} },
+  'replace-member': { hosts: onMachine, start() {}, heal() {} },
   trigger: { hosts: noHosts, apply() {} },
   select: { hosts: noHosts, apply() {} },
   bug: { hosts: noHosts, apply() {} },

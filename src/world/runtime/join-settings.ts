@@ -1,0 +1,52 @@
+// Rewrites the settings of an etcd so that it joins an existing cluster, as an operator edits a unit
+// after `etcdctl member add`. It works on the options of the process, so it does not matter whether
+// they came from flags, variables, a configuration file or user-data.
+
+import { hostPortOf } from '../../base/address.ts'
+import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
+import {
+  type InitialMember,
+  isBootstrapSetting,
+  withJoinFlags,
+} from '../../etcd/shared/member-flags.ts'
+import type { StartOptions } from '../../sim/host/process.ts'
+
+/**
+ * @param cluster The member list. For etcd 3.x it includes the new member, and for etcd 0.4 it does
+ *   not.
+ */
+export function withJoinSettings(
+  options: StartOptions,
+  cluster: readonly InitialMember[],
+  etcdVersion: EtcdVersion,
+): StartOptions {
+  if (!hasV3Api(etcdVersion)) {
+    // etcd 0.4 tries its discovery URL first, if it has one, and then its peers.
+    const peers = cluster.map(({ peerUrl }) => hostPortOf(peerUrl))
+    const args = options.args.filter((arg) => !/^--?peers=/.test(arg))
+    return { ...options, args: [...args, `-peers=${peers.join()}`] }
+  }
+  const env = [...options.env].filter(([name]) => !isBootstrapSetting(flagOfVariable(name)))
+  const rewritten = { ...options, args: withJoinFlags(options.args, cluster), env: new Map(env) }
+  const path = findConfigFile(options)
+  const text = options.files?.get(path)
+  if (text === undefined) return rewritten
+  return { ...rewritten, files: new Map(options.files).set(path, withJoinKeys(text, cluster)) }
+}
+
+const flagOfVariable = (name: string): string =>
+  name.startsWith('ETCD_') ? name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-') : ''
+
+/** Returns the path of the configuration file, which makes etcd ignore its flags, or ''. */
+function findConfigFile({ args, env }: StartOptions): string {
+  const flag = /(?:^|\n)--?config-file[=\n](.*)/.exec(args.join('\n'))
+  return flag?.[1] ?? env.get('ETCD_CONFIG_FILE') ?? ''
+}
+
+/** Replaces the bootstrap keys of a configuration file in block style. */
+function withJoinKeys(text: string, cluster: readonly InitialMember[]): string {
+  const entries = text.split(/^(?=[\w-]+:)/m)
+  const kept = entries.filter((entry) => !isBootstrapSetting(entry.split(':')[0] ?? ''))
+  const added = withJoinFlags([], cluster).map((flag) => flag.slice(2).replace('=', ': '))
+  return `${kept.join('')}\n${added.join('\n')}\n`
+}
