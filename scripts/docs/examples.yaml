@@ -489,8 +489,8 @@ assertions:
     steps:
       - { at: 10s, isolate: follower, duration: 5s }
     expect:
-      - { never: { healthy: true }, from: 10s, until: 14s }
-      - { by: 25s, from: 15s, healthy: true }
+      - { never: { healthy: true }, since: 10s, until: 14s }
+      - { by: 25s, since: 15s, healthy: true }
     duration: 25s
   leader: |
     cluster: 3
