@@ -51,16 +51,6 @@ steps:
     expect:
       - { at: 13s, response: r, output: OK }
     duration: 15s
-  respawn: |
-    machines:
-      - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-    steps:
-      - { at: 1s, start: { machine: m1, flags: [--name=m1] } }
-      - { at: 5s, kill: m1 }
-      - { at: 6s, respawn: m1 }
-    expect:
-      - { at: 10s, leader: m1 }
-    duration: 10s
   upgrade: |
     etcd-version: "3.5"
     cluster: 3
@@ -174,14 +164,6 @@ steps:
     expect:
       - { by: 15s, since: 10s, event: { kind: raft.became-leader } }
     duration: 15s
-  block: |
-    cluster: 1
-    steps:
-      - { at: 10s, block: { from: operator, to: m1, port: 2379 } }
-      - { at: 11s, curl: { url: "http://10.10.10.1:2379/health", connect-timeout: 1s }, as: r }
-    expect:
-      - { at: 13s, response: r, failure: dial-timeout }
-    duration: 13s
   firewall: |
     cluster: 1
     steps:
@@ -296,23 +278,6 @@ steps:
     expect:
       - { by: 30s, since: 5s, exit-code: 1, on: m1 }
     duration: 30s
-  create-token: |
-    discovery: { token: first }
-    machines:
-      - name: m1
-        private-ipv4: 10.10.10.1
-        boot-at: 5s
-        etcd:
-          flags:
-            - --discovery-token=second
-            - --discovery-endpoints=http://10.10.10.200:2379
-            - --listen-peer-urls=http://10.10.10.1:2380
-            - --initial-advertise-peer-urls=http://10.10.10.1:2380
-    steps:
-      - { at: 4s, create-token: { token: second, size: 1 } }
-    expect:
-      - { at: 20s, leader: m1 }
-    duration: 20s
   drop-response: |
     etcd-version: "3.5"
     cluster: { size: 3, flags: [--enable-v2] }

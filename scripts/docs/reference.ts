@@ -13,7 +13,7 @@ import { OBSTACLE_NAMES } from '../../src/harness/deployment/deployment.ts'
 import { ASSERTION_KEYS, QUALIFIER_KEYS } from '../../src/harness/scenario/resolve/assertions.ts'
 import { TIMING_KEYS } from '../../src/harness/scenario/resolve/expectations.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
-import { STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
+import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
 import { BUGS } from '../../src/world/bugs/registry.ts'
 import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../src/world/trace/event-schema.ts'
 import { findErrorCodes } from './error-codes.ts'
@@ -83,8 +83,12 @@ const linkList = (names: readonly string[]): string =>
 
 function stepsPage(): string {
   const step = fieldOf(SCHEMA, 'steps').schema
-  const names = Object.keys(STEP_TYPES).sort()
-  const exampleOf = requireEntries(EXAMPLES.steps, names, 'examples.yaml under steps')
+  const names = DOCUMENTED_STEP_TYPES.toSorted()
+  const exampleOf = requireEntries(
+    EXAMPLES.steps,
+    Object.keys(STEP_TYPES),
+    'examples.yaml under steps',
+  )
   const faults = Object.entries(STEP_TYPES)
     .filter(([, type]) => 'isFault' in type && type.isFault)
     .map(([name]) => name)
@@ -99,10 +103,10 @@ function stepsPage(): string {
     'Steps',
     'Each item of `steps` has one of the step types below, and these keys. Every example on this page is a complete scenario that passes, and does not pass without the step that it shows.',
     fieldTable(
-      fieldsOf(step).filter(({ name }) => !names.includes(name)),
+      fieldsOf(step).filter(({ name }) => !Object.hasOwn(STEP_TYPES, name)),
       ['when'],
     ),
-    'Where a step takes a machine, it also takes a [role or an alias](../guide/scenarios.md#targeting-the-leader-or-a-follower). A host is a machine, `discovery` or `operator`.',
+    'Where a step takes a machine, it also takes a [role or an alias](../guide/scenarios.md#targeting-the-leader-or-a-follower), and a fault takes a list of them. A host is a machine, `discovery` or `operator`.',
     `**Faults** last until their \`duration\` has elapsed or they are healed: ${linkList(faults.toSorted())}.`,
     `**Other steps** take effect once: ${linkList(names.filter((name) => !faults.includes(name)))}.`,
     ...names.flatMap((name) => section(fieldOf(step, name))),

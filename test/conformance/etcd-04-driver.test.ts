@@ -119,7 +119,14 @@ describe('environment entries', () => {
     })
 
     const [first, ...others] = steps.map(({ action }) => action)
-    expect(first).toEqual({ kind: 'block', from: '*', to: 'm1', port: 7001, id: '* m1 7001' })
+    expect(first).toEqual({
+      kind: 'firewall',
+      from: '*',
+      to: 'm1',
+      port: 7001,
+      action: 'drop',
+      id: '* m1 7001',
+    })
     expect(others.slice(2)).toEqual([{ kind: 'heal', id: '* m1 7001' }])
   })
 

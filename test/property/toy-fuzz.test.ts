@@ -28,7 +28,7 @@ const fault: fc.Arbitrary<Action> = fc.oneof(
     .map(([machine, signal]) => ({ ...killAction(machine), signal }) as const),
   fc.constant({ kind: 'partition', groups: [['a'], ['b', 'c']] } as const),
   pair.map((link) => ({ kind: 'partition-oneway', ...link }) as const),
-  pair.map((link) => ({ kind: 'block', ...link, port: 9000 }) as const),
+  pair.map((link) => ({ kind: 'firewall', ...link, port: 9000, action: 'drop' }) as const),
   fc
     .tuple(pair, fc.constantFrom('packet-loss', 'duplicate'), perMillion)
     .map(([link, kind, rate]) => ({ kind, ...link, perMillion: rate }) as const),

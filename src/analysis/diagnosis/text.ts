@@ -17,7 +17,6 @@ export function formatFault(action: Action): string | undefined {
     case 'partition':
       return `the partition between ${action.groups.map((group) => group.join(', ')).join(' and ')}`
     case 'partition-oneway':
-    case 'block':
       return `the cut link from ${hosts(action.from)} to ${hosts(action.to)}`
     case 'delay':
       return `the delay of ${formatElapsed(action.byUs)} from ${hosts(action.from)} to ${hosts(action.to)}`

@@ -32,11 +32,6 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
     shows: 'note',
     format: ({ from, to }) => `one-way partition: packets from ${from} to ${to} are dropped`,
   },
-  block: {
-    shows: 'note',
-    format: ({ from, to, port }) =>
-      `firewall: ${from} cannot connect to ${to}${port === undefined ? '' : ` port ${port}`}`,
-  },
   delay: {
     shows: 'note',
     format: ({ from, to, byUs }) =>
@@ -114,7 +109,7 @@ const OTHER_ACTIONS: {
   },
   heal: {
     shows: 'note',
-    format: ({ id }) => (id === undefined ? 'the network heals' : `healed: ${id}`),
+    format: ({ id }) => (id === undefined ? 'all faults are healed' : `healed: ${id}`),
   },
   boot: { shows: 'lane', format: formatBoot },
   reboot: { shows: 'lane', format: formatBoot },
@@ -140,7 +135,7 @@ const OTHER_ACTIONS: {
     shows: 'note',
     format: ({ machine, etcdVersion }) => `etcd ${etcdVersion} is installed on ${machine}`,
   },
-  respawn: { shows: 'lane', format: formatCommand },
+  respawn: { shows: 'lane', format: ({ machine }) => `start ${machine}` },
   workload: {
     shows: 'note',
     format: ({ clients, lengthUs }) =>

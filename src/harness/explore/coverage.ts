@@ -6,7 +6,7 @@ import type { Run } from '../run/run.ts'
 const FAULTS: readonly Action['kind'][] = [
   'partition',
   'partition-oneway',
-  'block',
+  'firewall',
   'delay',
   'packet-loss',
   'duplicate',

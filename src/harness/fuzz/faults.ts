@@ -191,7 +191,10 @@ export const FAULT_KINDS = {
     kind: 'delay',
     ...drawLink(context, { byUs: drawDelay(context) }),
   })),
-  block: single('degrades', (context) => ({ kind: 'block', ...drawLink(context, {}) })),
+  firewall: single('degrades', (context) => ({
+    kind: 'firewall',
+    ...drawLink(context, { port: null, action: 'drop' } as const),
+  })),
   'clock-step': single('degrades', ({ random, machine, durationUs }) => {
     return {
       kind: 'clock-skew',

@@ -56,10 +56,12 @@ export class StepMonitor implements WorldSink {
   /** The `join` and `replace-member` actions that have not ended. */
   private readonly joins: AppliedAction[]
   /**
-   * The IDs of the faults injected so far. Contains undefined once there has been a link fault,
+   * The IDs of the faults injected so far. Contains undefined once there has been any fault,
    * which a `heal` without an ID ends.
    */
   private readonly healable: Set<string | undefined>
+  /** The program of each machine's last `start` action. */
+  private readonly startedPrograms: Map<string, string>
 
   constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
     this.scenario = scenario
@@ -70,6 +72,7 @@ export class StepMonitor implements WorldSink {
     this.countingActions = [...(from?.countingActions ?? [])]
     this.joins = [...(from?.joins ?? [])]
     this.healable = new Set(from?.healable)
+    this.startedPrograms = new Map(from?.startedPrograms)
   }
 
   /** Monitors a step that is not in the scenario. Its response is kept even without a `check`. */
@@ -162,8 +165,8 @@ export class StepMonitor implements WorldSink {
 
   /** An action is recorded before it takes effect, so the view still shows the state before it. */
   private checkEffect(action: Action, at: SimTime): void {
-    if (isFault(action) && action.id !== undefined) this.healable.add(action.id)
-    if (hasProperty(action, 'link')) this.healable.add(undefined)
+    if (isFault(action)) this.healable.add(action.id).add(undefined)
+    if (action.kind === 'start') this.startedPrograms.set(action.machine, action.program)
     if (!hasProperty(action, 'conditional')) return
     if (action.kind === 'tamper-response' || action.kind === 'drop-message') {
       this.countingActions.push({ action, at })
@@ -186,7 +189,7 @@ export class StepMonitor implements WorldSink {
     return [
       {
         kind: 'step',
-        name: action.kind,
+        name: action.kind === 'respawn' ? 'start' : action.kind,
         message,
         expected: 'the step to take effect',
         received: reason,
@@ -206,14 +209,17 @@ export class StepMonitor implements WorldSink {
     if (action.kind === 'heal') {
       if (this.healable.has(action.id)) return undefined
       return action.id === undefined
-        ? 'no network fault had been injected, and other faults are only healed by name'
+        ? 'no fault had been injected'
         : `"${action.id}" had not been injected`
     }
     const name = 'machine' in action ? action.machine : undefined
     if (name === undefined) return undefined
     const machine = this.view.machine(name)
     const isBare = this.scenario.machines.some((config) => config.name === name && config.bare)
-    return machine === undefined ? undefined : explainNoEffectOn(machine, action, isBare)
+    if (machine === undefined) return undefined
+    return action.kind === 'respawn'
+      ? explainNoRestart(machine, this.startedPrograms.get(name))
+      : explainNoEffectOn(machine, action, isBare)
   }
 
   /**
@@ -285,6 +291,17 @@ function explainNoEffectOn(
     default:
       return undefined
   }
+}
+
+/** Explains why `start: NAME` cannot repeat the machine's last start, which ran `program`. */
+function explainNoRestart(
+  { name, power, programs }: MachineView,
+  program: string | undefined,
+): string | undefined {
+  if (power === 'off') return `${name} was powered off, which only a "boot" step changes`
+  if (power !== 'on') return `${name} had not finished booting`
+  if (program === undefined) return `no earlier "start" step gave the flags for ${name}`
+  return programs.includes(program) ? `${program} was already running on ${name}` : undefined
 }
 
 function isFailedOrStuck(outcome: RequestOutcome): boolean {

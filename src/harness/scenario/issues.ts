@@ -21,6 +21,8 @@ export interface ScenarioIssue extends Issue {
   readonly target: 'key' | 'value'
 }
 
+const STEP_REFERENCE = 'The reference lists the step types, in docs/reference/steps.md.'
+
 /** The message and hint for every scenario issue code. */
 const ISSUES = {
   SCENARIO_UNKNOWN_KEY: defineIssue<UnknownName>({
@@ -90,6 +92,14 @@ const ISSUES = {
   SCENARIO_NO_EFFECT: defineIssue<{ reason: string }>({
     message: (d) => `This step can have no effect, because ${d.reason}.`,
     hint: () => 'Correct the step, or remove it.',
+  }),
+  SCENARIO_UNSTARTABLE_PROGRAM: defineIssue<UnknownName>({
+    message: (d) => `Unknown program "${d.name}".`,
+    hint: (d) =>
+      withSuggestion(
+        d,
+        `Use one of ${formatList(d.known)}. Only a test can add others, with the option "programs".`,
+      ),
   }),
   SCENARIO_BAD_ALIAS: defineIssue<{ name: string }>({
     message: (d) => `"${d.name}" already names a host or a role, so it cannot be an alias.`,
@@ -323,9 +333,20 @@ const ISSUES = {
     message: (d) => `The time ${d.at} is after the end of the scenario (${d.duration}).`,
     hint: (d) => `Set \`duration: ${d.at}\` or more, or use an earlier time.`,
   }),
-  SCENARIO_EMPTY_STEP: defineIssue<{ known: readonly string[] }>({
+  SCENARIO_EMPTY_STEP: defineIssue<object>({
     message: () => 'This step has no action.',
-    hint: (d) => `Add one of ${formatList(d.known)}.`,
+    hint: () => `Add a step type, such as \`crash: m1\`. ${STEP_REFERENCE}`,
+  }),
+  SCENARIO_UNKNOWN_STEP_KEY: defineIssue<{ name: string; suggestions: readonly string[] }>({
+    message: (d) => `"${d.name}" is neither a step type nor an option of a step.`,
+    hint: (d) =>
+      d.suggestions.length === 0
+        ? STEP_REFERENCE
+        : `Did you mean ${d.suggestions.map((name) => `"${name}"`).join(' or ')}?`,
+  }),
+  SCENARIO_MISTAKEN_KEY: defineIssue<{ name: string; instead: string }>({
+    message: (d) => `"${d.name}" does not exist here.`,
+    hint: (d) => d.instead,
   }),
   SCENARIO_NESTED_STEP: defineIssue<{ flat: string }>({
     message: () => 'A step has no "do": its type is a key of the step itself.',
@@ -380,9 +401,9 @@ const ISSUES = {
     message: (d) => `No request can finish within ${d.timeout}.`,
     hint: () => 'Use a timeout of at least 1ms.',
   }),
-  SCENARIO_UNUSED_DURATION: defineIssue<{ faults: readonly string[] }>({
+  SCENARIO_UNUSED_DURATION: defineIssue<object>({
     message: () => '"duration" only applies to faults, and this step is instantaneous.',
-    hint: (d) => `Remove "duration", or use it with one of ${formatList(d.faults)}.`,
+    hint: () => 'Remove "duration", or use a fault such as "crash", "pause" or "isolate".',
   }),
   SCENARIO_UNKNOWN_FAULT: defineIssue<UnknownName>({
     message: (d) => `Unknown fault "${d.name}".`,
@@ -390,7 +411,7 @@ const ISSUES = {
       withSuggestion(
         d,
         d.known.length === 0
-          ? `Name a fault with \`as: ${d.name}\`, or use \`heal\` without a name to heal all link faults.`
+          ? `Name a fault with \`as: ${d.name}\`, or write \`heal: true\` to end every fault.`
           : `Use one of ${formatList(d.known)}, or name a fault with \`as: ${d.name}\`.`,
       ),
   }),

@@ -48,7 +48,10 @@ export function lintDocument(
   }
   try {
     const { warnings } = parseScenarioWithWarnings(raw, { file, read: read ?? (() => undefined) })
-    return warnings
+    // A file that is checked on its own has no test that could add a program.
+    return warnings.map((issue) =>
+      issue.code === 'SCENARIO_UNSTARTABLE_PROGRAM' ? { ...issue, severity: 'error' } : issue,
+    )
   } catch (error) {
     if (!(error instanceof SimError)) throw error
     return error.issues

@@ -214,7 +214,7 @@ function resolveNamedStep(
   const isChecked = step['allow-failure'] !== true && actions.some(canFail)
   return {
     at,
-    actions: resolveTrigger(context, path, step, actions),
+    actions: resolveTrigger({ context, path, name: defaultName }, step, actions),
     ...(isChecked ? { check: { location: null } } : {}),
   }
 }

@@ -1,5 +1,9 @@
 import type { Action } from '../../world/runtime/action.ts'
+import { APP_PROGRAM } from '../../world/runtime/app-call.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
+import { createIssue } from './issues.ts'
+import type { ResolveContext } from './resolve/context.ts'
+import type { StepShape } from './schema.ts'
 
 /** The programs that a scenario may start, used to validate `exit-code` assertions. */
 export interface StartablePrograms {
@@ -36,5 +40,35 @@ export function findStartablePrograms(
   return {
     known,
     mayRun: (name) => known.includes(name) || documents.some((text) => text.includes(name)),
+  }
+}
+
+/** The built-in programs that take a command line. */
+const COMMAND_LINE_PROGRAMS = ['etcd', 'etcd2']
+
+/**
+ * Warns of each `start` or `kill` step that names an unknown program. That is no error yet, because
+ * a test may pass the program to the simulation.
+ */
+export function warnOfUnknownPrograms(
+  { warnings }: ResolveContext,
+  steps: readonly StepShape[],
+  programs: StartablePrograms,
+): void {
+  const check = (index: number, type: 'start' | 'kill', { known, mayRun }: StartablePrograms) => {
+    const value = steps[index]?.[type]
+    const name = typeof value === 'object' && 'program' in value ? value.program : undefined
+    if (name === undefined || mayRun(name)) return
+    const path = ['steps', index, type, 'program']
+    const issue = createIssue('SCENARIO_UNSTARTABLE_PROGRAM', path, { name, known })
+    warnings.push({ ...issue, severity: 'warning' })
+  }
+  const known = COMMAND_LINE_PROGRAMS
+  for (const index of steps.keys()) {
+    check(index, 'start', { known, mayRun: (name) => known.includes(name) })
+    check(index, 'kill', {
+      ...programs,
+      mayRun: (name) => name === APP_PROGRAM || programs.mayRun(name),
+    })
   }
 }

@@ -88,6 +88,9 @@ export const etcdServiceSchema = z.strictObject({
     .describe('The content of files on the machine, such as a configuration file, by path.'),
 })
 
+/** A name, or a list of at least one. */
+export const oneOrMoreNamesSchema = z.union([z.string(), z.array(z.string()).min(1)])
+
 export const machineNamesSchema = z.union([z.string(), z.array(z.string())])
 
 /** An etcd version. The resolver validates it, so that its error can list the supported ones. */

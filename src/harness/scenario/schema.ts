@@ -16,6 +16,7 @@ import {
   firewallRuleFields,
   ipv4Schema,
   machineNameSchema,
+  oneOrMoreNamesSchema,
   stringSchema,
 } from './schema-primitives.ts'
 import { STEP_FIELDS } from './steps/registry.ts'
@@ -240,7 +241,7 @@ const cluster = z
 const pattern = z
   .looseObject({ kind: enumHintSchema(EVENT_KINDS).describe('The kind of event.') })
   .describe(
-    'Event fields to match. Each is an exact value, { contains: substring }, or { matches: regular expression }. Numbers are matched in decimal.',
+    'Event fields to match. Each is an exact value, { contains: substring }, or { matches: regular expression }. Numbers are matched in decimal. `machine` may be an alias, a list of machines or, in `when`, a role.',
   )
 
 const textMatcher = z.union([
@@ -286,10 +287,10 @@ const assertionFields = {
     .enum(['started', 'none'])
     .optional()
     .describe('Whether the _state key of the discovery token exists.'),
-  on: machineNameSchema
+  on: oneOrMoreNamesSchema
     .optional()
     .describe(
-      'The machine that journal, exit-code, store and members refer to. If it runs several etcd processes, the leader or else the oldest follower is used.',
+      'The machine that journal, exit-code, store and members refer to. With a list, the expectation is checked for each. If a machine runs several etcd processes, the leader or else the oldest follower is used.',
     ),
   source: stringSchema
     .optional()
@@ -526,10 +527,13 @@ export type Step = Partial<z.input<typeof stepSchema>>
 export type ScenarioShape = z.output<typeof scenarioSchema>
 
 export type ExpectationShape = z.output<typeof expectation>
-export type AssertionsShape = Omit<
-  ExpectationShape,
-  'by' | 'at' | 'always' | 'never' | 'since' | 'until'
->
+/** The assertions of an expectation. `on` may list several machines. */
+export type WrittenAssertions = z.output<z.ZodObject<typeof assertionFields>>
+/** The assertions of an expectation, for one machine. */
+export type AssertionsShape = Omit<WrittenAssertions, 'on'> & { readonly on?: string | undefined }
+/** An expectation about at most one machine. */
+export type SingleExpectation = Omit<ExpectationShape, 'on' | 'always' | 'never'> &
+  AssertionsShape & { readonly [K in 'always' | 'never']?: string | AssertionsShape | undefined }
 export type MachineShape = z.output<typeof machine>
 export type MachineInput = z.input<typeof machine>
 export type ClusterShape = z.output<typeof cluster>

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { truncate } from '../../base/text/truncate.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './issues.ts'
 import { scenarioSchema } from './schema.ts'
+import { createUnknownKeyIssue, isStepPath } from './unknown-key.ts'
 
 type ZodIssue = z.core.$ZodIssue
 
@@ -25,7 +26,14 @@ function convertIssue(
   const path = [...parent, ...issue.path.map(toPathKey)]
   switch (issue.code) {
     case 'unrecognized_keys':
-      return issue.keys.map((name) => unknownKeyIssue(path, name, value))
+      return issue.keys.map((name) =>
+        createUnknownKeyIssue({
+          path,
+          name,
+          value: valueAt(value, [...path, name]),
+          known: allowedKeysAt(path),
+        }),
+      )
     case 'invalid_union':
       return convertUnionIssue(issue.errors, path, value)
     case 'invalid_value':
@@ -39,27 +47,6 @@ function convertIssue(
     default:
       return [invalidTypeIssue(path, value, 'a different value')]
   }
-}
-
-const isStepPath = (path: DocumentPath): boolean => path.length === 2 && path[0] === 'steps'
-
-function unknownKeyIssue(path: DocumentPath, name: string, value: unknown): ScenarioIssue {
-  const keyPath = [...path, name]
-  if (name === 'do' && isStepPath(path)) {
-    const flat = formatFlatStep(valueAt(value, keyPath))
-    return createIssue('SCENARIO_NESTED_STEP', keyPath, { flat }, 'key')
-  }
-  return createIssue('SCENARIO_UNKNOWN_KEY', keyPath, { name, known: allowedKeysAt(path) }, 'key')
-}
-
-/** Formats the value of a `do` key, which etcdsim 0.3 required, as the key that replaces it. */
-function formatFlatStep(nested: unknown): string {
-  if (nested === 'heal') return 'heal: true'
-  const [entry] = typeof nested === 'object' && nested !== null ? Object.entries(nested) : []
-  if (entry === undefined) return 'stop: m1'
-  const [type, value] = entry
-  if (Array.isArray(value)) return `${type}: [...]`
-  return `${type}: ${typeof value === 'object' ? '{ ... }' : shorten(value)}`
 }
 
 const toPathKey = (key: PropertyKey): string | number =>

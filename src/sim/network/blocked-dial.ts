@@ -3,8 +3,7 @@ import type { NetworkEnv } from './environment.ts'
 import type { BlockReason } from './event.ts'
 import { evaluateFirewall } from './firewall.ts'
 import type { Endpoint } from './http.ts'
-import { isPortBlocked } from './link.ts'
-import { type Connection, findLink, type Network } from './state.ts'
+import type { Connection, Network } from './state.ts'
 import type { HandshakeFailure } from './tls.ts'
 
 /**
@@ -54,9 +53,6 @@ function findBlockReason(
   target: Endpoint,
 ): BlockReason | undefined {
   if (resolveHost(network, from, target.host).kind === 'silent') return 'no-route'
-  const link = findLink(network, from, owner)
-  // A `block` fault is reported as a firewall, because it acts like a DROP rule until it is healed.
-  if (link !== undefined && isPortBlocked(link, target.port)) return 'firewall'
   if (network.firewall.length === 0) return undefined
   const dial = {
     from: network.hosts[from]?.name ?? '',

@@ -77,7 +77,7 @@ export interface LinkDelivering {
 
 /**
  * A host dialled an address that is blocked by a firewall or has no route. Emitted for the first
- * such dial, and again after a firewall rule or `block` fault is added. The simulated programs
+ * such dial, and again after a firewall rule is added. The simulated programs
  * cannot see this information.
  */
 export interface DialBlocked {
@@ -90,6 +90,6 @@ export interface DialBlocked {
 }
 
 /**
- * `no-route`: a private address in another region. `firewall`: a firewall rule or a `block` fault.
+ * `no-route`: a private address in another region. `firewall`: a firewall rule.
  */
 export type BlockReason = 'no-route' | 'firewall'

@@ -7,8 +7,6 @@ import type { Micros } from '../../base/time.ts'
 export type LinkFault =
   /** Drops every packet. */
   | { readonly kind: 'partition-oneway' }
-  /** Drops new connections to `port` (default: all ports). Established connections keep working. */
-  | { readonly kind: 'block'; readonly port?: number }
   /** Adds `byUs` to the latency. */
   | { readonly kind: 'delay'; readonly byUs: Micros }
   /** Drops packets at random; TCP retransmits them. */
@@ -21,8 +19,6 @@ export type LinkFault =
 /** The combined effect of a link's active faults, precomputed for the per-packet path. */
 export interface LinkState {
   cut: boolean
-  /** The ports to which new connections are dropped. */
-  blockedPorts: 'none' | 'all' | readonly number[]
   slowUs: Micros
   losePerMillion: number
   duplicatePerMillion: number
@@ -41,11 +37,6 @@ const EFFECTS: {
 } = {
   'partition-oneway'(link) {
     link.cut = true
-  },
-  block(link, { port }) {
-    if (port === undefined) link.blockedPorts = 'all'
-    else if (link.blockedPorts === 'none') link.blockedPorts = [port]
-    else if (link.blockedPorts !== 'all') link.blockedPorts = [...link.blockedPorts, port]
   },
   delay(link, { byUs }) {
     link.slowUs += byUs
@@ -93,7 +84,6 @@ export function removeLinkFault(link: FaultyLink, number: number): void {
   if (remaining.length === link.faults.length) return
   link.faults = remaining.length === 0 ? NO_FAULTS : remaining
   link.cut = false
-  link.blockedPorts = 'none'
   link.slowUs = 0
   link.losePerMillion = 0
   link.duplicatePerMillion = 0

@@ -47,7 +47,6 @@ export function createLink(options: {
     sent: 0,
     faults: NO_FAULTS,
     cut: false,
-    blockedPorts: 'none',
     slowUs: 0,
     losePerMillion: 0,
     duplicatePerMillion: 0,
@@ -86,17 +85,9 @@ export function shouldDuplicate(link: Link, prng: Prng): boolean {
   return drawWithProbability(prng, `duplicate ${link.label}`, link.duplicatePerMillion)
 }
 
-/** Passed as the dialled port for a packet that is not a SYN. */
-export const NO_DIAL = -1
-
-/**
- * Returns the reason to drop a packet on this link; undefined if it is delivered.
- *
- * @param dialledPort `NO_DIAL` for a packet of an established connection.
- */
-export function checkLinkDrop(link: Link, prng: Prng, dialledPort: number): DropReason | undefined {
+/** Returns the reason to drop a packet on this link; undefined if it is delivered. */
+export function checkLinkDrop(link: Link, prng: Prng): DropReason | undefined {
   if (link.cut) return 'partition'
-  if (dialledPort !== NO_DIAL && isPortBlocked(link, dialledPort)) return 'blocked'
   if (
     link.losePerMillion > 0 &&
     drawWithProbability(prng, `loss ${link.label}`, link.losePerMillion)
@@ -132,12 +123,6 @@ export function endsDropPeriod(link: Link, now: SimTime): boolean {
   if (mayLose) return false
   const isBlocked = (link.dropReasons & (1 << packetFateCode('blocked'))) !== 0
   return !isBlocked || now - link.droppedAt >= BLOCKED_PERIOD_TIMEOUT_US
-}
-
-/** Returns true if the link drops new connections to `port`. */
-export function isPortBlocked(link: Link, port: number): boolean {
-  if (link.blockedPorts === 'none') return false
-  return link.blockedPorts === 'all' || link.blockedPorts.includes(port)
 }
 
 function drawWithProbability(prng: Prng, stream: string, perMillion: number): boolean {

@@ -2,7 +2,6 @@ import { isWildcardHost } from '../../base/address.ts'
 import { destinationAddress, resolveHost } from './dns.ts'
 import { evaluateFirewall } from './firewall.ts'
 import type { Endpoint } from './http.ts'
-import { isPortBlocked } from './link.ts'
 import { findLink, type Network, type NetworkHost } from './state.ts'
 
 /**
@@ -47,8 +46,6 @@ export function checkReachability(
   const routeFailure = checkRoute(network, { from, to: resolved.number, client, server })
   if (routeFailure !== undefined) return routeFailure
   const { port } = target
-  const link = findLink(network, from, resolved.number)
-  if (link !== undefined && isPortBlocked(link, port)) return { kind: 'silent', reason: 'firewall' }
   const dial = { from: client.name, to: server.name, port }
   const action = evaluateFirewall(network.firewall, dial)
   if (action === 'drop') return { kind: 'silent', reason: 'firewall' }

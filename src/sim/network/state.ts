@@ -150,7 +150,7 @@ export interface Network {
   /** The last matching rule wins. */
   firewall: readonly FirewallRule[]
   /**
-   * The dials reported as blocked since the last firewall rule or `block` fault was added, as
+   * The dials reported as blocked since the last firewall rule was added, as
    * `<host index> <address>`.
    */
   readonly blocked: Set<string>

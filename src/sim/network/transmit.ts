@@ -6,7 +6,6 @@ import {
   drawTransitTime,
   endsDropPeriod,
   type Link,
-  NO_DIAL,
   recordDrop,
   retransmitDelay,
   shouldDuplicate,
@@ -246,10 +245,11 @@ function checkDrop(
   if (packet.from === packet.to) return undefined
   if (dropsAllPackets(target.mode) || dropsAllPackets(network.hosts[packet.from]?.mode))
     return 'partition'
-  if (packet.kind !== 'syn') return checkLinkDrop(link, env.prng, NO_DIAL)
-  const connection = network.connections.get(packet.connection)
-  if (firewallActionFor(network, connection) === 'drop') return 'blocked'
-  return checkLinkDrop(link, env.prng, connection?.port ?? 0)
+  if (packet.kind === 'syn') {
+    const connection = network.connections.get(packet.connection)
+    if (firewallActionFor(network, connection) === 'drop') return 'blocked'
+  }
+  return checkLinkDrop(link, env.prng)
 }
 
 function dropsAllPackets(mode: HostMode | undefined): boolean {

@@ -8,7 +8,7 @@ export type ActionProperty =
   | 'fault'
   /** Takes effect once and has nothing to heal. */
   | 'instant'
-  /** A partition or another fault of network links. A `heal` without an ID ends it. */
+  /** A partition or another fault of network links. */
   | 'link'
   /** A fault that keeps a machine from running. A `boot` or `resume` ends it. */
   | 'outage'
@@ -34,7 +34,6 @@ type Timing<K> = K extends Fault['kind'] ? 'fault' : 'instant'
 const PROPERTIES = {
   partition: ['fault', 'link', 'disruptive'],
   'partition-oneway': ['fault', 'link', 'disruptive'],
-  block: ['fault', 'link', 'disruptive'],
   delay: ['fault', 'link', 'disruptive'],
   'packet-loss': ['fault', 'link', 'disruptive'],
   duplicate: ['fault', 'link', 'disruptive'],
@@ -59,7 +58,7 @@ const PROPERTIES = {
   resume: ['instant', 'recovery', 'conditional'],
 
   start: ['instant', 'recovery', 'conditional'],
-  respawn: ['instant', 'recovery'],
+  respawn: ['instant', 'recovery', 'conditional'],
   upgrade: ['instant', 'disruptive'],
   kill: ['instant', 'disruptive', 'conditional'],
 

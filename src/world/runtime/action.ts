@@ -291,7 +291,7 @@ export type InstantAction =
       readonly to: string
       readonly nth: number
     }
-  /** Heals the faults with this ID. Without an ID, heals all partitions and link faults only. */
+  /** Heals the faults with this ID. Without an ID, heals every fault. */
   | { readonly kind: 'heal'; readonly id?: string }
   /** Sends one HTTP request from the host `from`. */
   | {

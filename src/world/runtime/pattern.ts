@@ -25,7 +25,7 @@ export type PatternValue =
 /**
  * A pattern that matches events. Every listed field must match, and other fields are ignored. A
  * dotted name selects a nested field: `'action.kind': 'boot'`. `machine` is the machine on which
- * the event occurred.
+ * the event occurred, or a list of machines on any of which it occurred.
  */
 export interface EventPattern {
   readonly kind: string
@@ -37,9 +37,31 @@ export function matchesPattern(pattern: EventPattern, record: ObservedEvent): bo
   for (const field of Object.keys(pattern)) {
     const expected = pattern[field]
     if (field === 'kind' || expected === undefined) continue
-    if (!matchesValue(expected, fieldOf(record, field))) return false
+    const isMatch =
+      field === 'machine' && Array.isArray(expected)
+        ? expected.includes(record.machine)
+        : matchesValue(expected, fieldOf(record, field))
+    if (!isMatch) return false
   }
   return true
+}
+
+/** Returns the names in the `machine` of a pattern. A condition such as `contains` has none. */
+export const listMachines = ({
+  machine,
+}: {
+  readonly [field: string]: unknown
+}): readonly string[] => [machine].flat().filter((name) => typeof name === 'string')
+
+/** Replaces each name in the `machine` of a pattern with one name or a list of names. */
+export function renameMachines(
+  pattern: EventPattern,
+  rename: (name: string) => string | readonly string[],
+): EventPattern {
+  const { machine } = pattern
+  if (typeof machine === 'string') return { ...pattern, machine: rename(machine) }
+  if (!Array.isArray(machine)) return pattern
+  return { ...pattern, machine: listMachines(pattern).flatMap((name) => rename(name)) }
 }
 
 /** Formats a pattern for messages: `discovery.registered on m1 with url "http://..."`. */

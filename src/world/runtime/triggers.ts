@@ -3,8 +3,8 @@ import type { Action, Trigger } from './action.ts'
 import { isAppCall } from './app-call.ts'
 import { addressOf, type ScheduledStep } from './config.ts'
 import type { Core } from './core.ts'
-import { matchesPattern, type ObservedEvent } from './pattern.ts'
-import { listHosts, renameHosts } from './role-aliases.ts'
+import { matchesPattern, type ObservedEvent, renameMachines } from './pattern.ts'
+import { listHosts, type RoleAliases, renameHosts } from './role-aliases.ts'
 
 /** In the action of a trigger, the name of the machine on which the triggering event occurred. */
 export const EVENT_MACHINE = 'event-machine'
@@ -59,13 +59,15 @@ export class Triggers {
   }
 
   /** Counts a recorded event, and returns the steps of the triggers that it fires. */
-  observe(core: Core, record: ObservedEvent): readonly ScheduledStep[] {
+  observe(core: Core, record: ObservedEvent, aliases: RoleAliases): readonly ScheduledStep[] {
     if (!this.awaits(record.event.kind, core.now)) return NO_STEPS
     const steps: ScheduledStep[] = []
     this.armed = this.armed.flatMap((armed) => {
       if (core.now > expiryOf(armed)) return []
       const pattern = nextPattern(armed)
-      if (pattern === undefined || !matchesPattern(pattern, record)) return [armed]
+      if (pattern?.kind !== record.event.kind) return [armed]
+      const withMachines = renameMachines(pattern, (name) => aliases.machinesOf(name) ?? name)
+      if (!matchesPattern(withMachines, record)) return [armed]
       const { when, nth, afterUs, action } = armed.trigger
       const matched = armed.matched + 1
       if (matched < nth * when.length) return [{ ...armed, matched }]

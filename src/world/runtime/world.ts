@@ -124,7 +124,7 @@ export class World {
     core.observe = (record) => {
       this.workloads.observe(record.event)
       this.joins.observe(record.event)
-      for (const { at, action } of this.triggers.observe(core, record))
+      for (const { at, action } of this.triggers.observe(core, record, this.aliases))
         this.enqueue(at, action, REACTION_STEP_RANK)
     }
   }

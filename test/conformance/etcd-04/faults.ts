@@ -113,13 +113,15 @@ function path(recording: Recording, entry: Of<'path'>): readonly Action[] {
     return lifted.map((other) => ({ kind: 'heal', id: faultId(other as Of<'path'>) }))
   }
   const { from, to, port } = entry
-  const block = {
-    kind: 'block',
+  const rule = {
+    kind: 'firewall',
     from: from === '*' ? from : hostName(recording, from),
     to: to === '*' ? to : hostName(recording, to),
+    port: port ?? null,
+    action: 'drop',
     id: faultId(entry),
   } as const
-  return [port === undefined ? block : { ...block, port }]
+  return [rule]
 }
 
 const faultId = ({ from, to, port }: Of<'path'>): string => `${from} ${to} ${port}`

@@ -160,7 +160,9 @@ function path(recording: Recording, entry: Of<'path'>): readonly Action[] {
   const id = faultId(entry)
   const ends = { from: hostName(recording, from), to: hostName(recording, to), id }
   return [
-    port === undefined ? { kind: 'partition-oneway', ...ends } : { kind: 'block', ...ends, port },
+    port === undefined
+      ? { kind: 'partition-oneway', ...ends }
+      : { kind: 'firewall', ...ends, port, action: 'drop' },
   ]
 }
 

@@ -51,10 +51,17 @@ describe('v3 discovery', () => {
     expect(run.registry).toMatchObject({ size: '3', entries: { length: 3 } })
   })
 
-  it('fails on a token that does not exist yet, and succeeds after create-token', () => {
+  it('fails on a token that does not exist yet, and succeeds once its size is put', () => {
     const steps = [
       discover('1s', 'm1', 'green'),
-      { at: '2s', 'create-token': { token: 'green', size: 3 } },
+      {
+        at: '2s',
+        etcdctl: {
+          run: 'put /_etcd/registry/green/_config/size 3 --endpoints=10.10.10.200:2379',
+          from: 'operator',
+          to: 'm1',
+        },
+      },
       ...ALL.map((name) => discover('3s', name, 'green')),
     ]
     const run = runScenario(world({ discovery, steps, expect: formed('10s') }))
@@ -140,7 +147,7 @@ describe('the scenario keys', () => {
     [{ discovery: {} }, 'needs either "token" or "url"'],
     [{ discovery: { token: 'a', service: 'registry' } }, 'another discovery protocol'],
     [{ discovery: { token: 'a', endpoint: 'http://a/b' } }, 'expected http://HOST:PORT'],
-    [{ discovery: { token: 'a' }, steps: [{ at: '1s', discovery: 'new-token' }] }, 'create-token'],
+    [{ discovery: { token: 'a' }, steps: [{ at: '1s', discovery: 'new-token' }] }, '_config/size'],
     [{ network: { srv: { 'example.com': [] } } }, 'Invalid SRV record "example.com"'],
     [{ network: { srv: { '_a._tcp.b': ['m1'] } } }, 'Invalid SRV record "m1"'],
   ])('reject %j', (parts, message) => {

@@ -156,7 +156,7 @@ test('an acknowledged write survives a power loss', () => {
 
 test('the cluster loses quorum when the leader cannot reach the second member', () => {
   const lab = new Lab()
-  lab.action({ kind: 'block', from: 'm1', to: 'm2', port: 7001 })
+  lab.action({ kind: 'firewall', from: 'm1', to: 'm2', port: 7001, action: 'drop' })
   lab.cluster(2)
 
   const write = lab.request(1, 'PUT', '/v2/keys/a', 'value=1')

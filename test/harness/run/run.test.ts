@@ -354,7 +354,7 @@ test('errors in a scenario built in TypeScript include their path', () => {
 })
 
 describe('a block step', () => {
-  const blockedRun = { block: { from: 'm2', to: 'm1', port: 7001 } }
+  const blockedRun = { firewall: { from: 'm2', to: 'm1', port: 7001 } }
   const diagnosed = { at: '10s', diagnosis: 'firewall', on: 'm2' }
 
   test('is diagnosed as a firewall', () => {
@@ -363,8 +363,8 @@ describe('a block step', () => {
 
   test('is not diagnosed for another port, for the opposite direction or after healing', () => {
     const outcomes = [
-      [{ at: '1s', block: { from: 'm2', to: 'm1', port: 7002 } }],
-      [{ at: '1s', block: { from: 'm1', to: 'm2', port: 7001 } }],
+      [{ at: '1s', firewall: { from: 'm2', to: 'm1', port: 7002 } }],
+      [{ at: '1s', firewall: { from: 'm1', to: 'm2', port: 7001 } }],
       [
         { at: '1s', ...blockedRun },
         { at: '1500ms', heal: true as const },

@@ -114,7 +114,6 @@ describe('a step', () => {
     ['resume: m1', 'm1 was not paused'],
     ['kill: m3', 'etcd was not running on m3'],
     ['start: { machine: m3 }', 'm3 had not finished booting'],
-    ['heal: true', 'no network fault had been injected'],
     ['when: { kind: machine.paused }, boot: m3', 'never ran'],
     ['when: { kind: action.applied }, after: 1m, boot: m3 }, { at: 11s, kill: m1', 'after the end'],
   ]
@@ -123,6 +122,12 @@ describe('a step', () => {
   test.each(failing)('with { %s } fails the run', (step, message) => {
     expect(run([crash, `{ at: 10s, ${step} }`]).failures).toMatchObject([
       { kind: 'step', message: expect.stringContaining(message) },
+    ])
+  })
+
+  test('that heals before any fault fails the run', () => {
+    expect(run([crash, '{ at: 4s, heal: true }']).failures).toMatchObject([
+      { kind: 'step', message: expect.stringContaining('no fault had been injected') },
     ])
   })
 

@@ -65,13 +65,12 @@ describe('schema errors', () => {
       a.yaml:3:7: Expected a string or a number, but found a list. Write \`seed: "1"\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:13: Expected a string, but found the number 1. Write \`name: m1\`. [SCENARIO_WRONG_TYPE]
       a.yaml:5:42: Unknown key "boot". Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
-      a.yaml:7:15: Unknown key "heel". Did you mean "heal"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
-      a.yaml:8:15: Unknown key "sotp". Did you mean "stop"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
+      a.yaml:7:15: "heel" is neither a step type nor an option of a step. Did you mean "heal"? [SCENARIO_UNKNOWN_STEP_KEY]
+      a.yaml:8:15: "sotp" is neither a step type nor an option of a step. Did you mean "stop"? [SCENARIO_UNKNOWN_STEP_KEY]
       a.yaml:9:5: Missing key "at". Add it, for example \`at: 30s\`. [SCENARIO_MISSING_KEY]
       a.yaml:9:13: Missing key "machine". Add it, for example \`machine: m1\`. [SCENARIO_MISSING_KEY]
       a.yaml:9:15: Unknown key "machin". Did you mean "machine"? Use one of machine, program, signal. [SCENARIO_UNKNOWN_KEY]
       a.yaml:10:43: Invalid value "broken". Use one of kept, unsynced-lost, torn, wiped. [SCENARIO_WRONG_CHOICE]
-      a.yaml:11:22: Expected a mapping, but found the string m1. Write \`start: { machine: m1 }\`. [SCENARIO_WRONG_TYPE]
       a.yaml:13:15: Unknown key "leeder". Did you mean "leader"? Use one of NAMES. [SCENARIO_UNKNOWN_KEY]
       a.yaml:14:28: Expected a list, but found the string m1. Write \`followers: [m2, m3]\`. [SCENARIO_WRONG_TYPE]"
     `)
@@ -226,7 +225,7 @@ duration: 9s
   expect(locations).toEqual([
     '5 SCENARIO_BAD_DURATION',
     '7 SCENARIO_UNKNOWN_MACHINE',
-    '8 SCENARIO_UNKNOWN_KEY',
+    '8 SCENARIO_UNKNOWN_STEP_KEY',
     '9 SCENARIO_BAD_DURATION',
     '11 SCENARIO_UNKNOWN_KEY',
   ])

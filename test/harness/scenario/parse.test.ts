@@ -151,11 +151,11 @@ describe('each step type resolves to its action', () => {
       { kind: 'partition-oneway', from: 'm1', to: '*' },
     ],
     [
-      '{ block: { from: m1, to: m2, port: 7001 } }',
-      { kind: 'block', from: 'm1', to: 'm2', port: 7001 },
+      '{ firewall: { from: m1, to: m2, port: 7001 } }',
+      { kind: 'firewall', from: 'm1', to: 'm2', port: 7001, action: 'drop' },
     ],
     ['{ heal: true }', { kind: 'heal' }],
-    ['{ heal }', { kind: 'heal' }],
+    ['{ start: m1 }', { kind: 'respawn', machine: 'm1' }],
     [
       '{ delay: { from: m1, to: m2, by: 5ms } }',
       { kind: 'delay', from: 'm1', to: 'm2', byUs: 5000 },

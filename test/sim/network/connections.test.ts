@@ -116,10 +116,12 @@ test('a blocked port drops new connections but not established ones', () => {
   const sim = new RequestWorld().startServer().startClient()
   sim.run(seconds(1))
 
-  const established = sim.do({ kind: 'block', from: 'b', to: 'a', port: 9000 }).run(seconds(1))
+  const established = sim
+    .do({ kind: 'firewall', from: 'b', to: 'a', port: 9000, action: 'drop' })
+    .run(seconds(1))
   const fresh = new RequestWorld()
     .startServer()
-    .do({ kind: 'block', from: 'b', to: 'a', port: 9000 })
+    .do({ kind: 'firewall', from: 'b', to: 'a', port: 9000, action: 'drop' })
     .startClient()
     .run(seconds(2))
 
@@ -227,7 +229,7 @@ test('emits link.dropping once per reason in a drop period', () => {
 test('dials to a blocked port are one drop period, although other packets are delivered', () => {
   const sim = new RequestWorld().startServer().startClient()
   sim.run(seconds(1))
-  sim.do({ kind: 'block', from: 'b', to: 'a', port: 9001 })
+  sim.do({ kind: 'firewall', from: 'b', to: 'a', port: 9001, action: 'drop' })
   const curl = { headers: [], body: '', redirects: 0, timeoutUs: seconds(1) } as const
   for (let call = 0; call < 20; call += 1) {
     const url = 'http://10.0.0.1:9001/'

@@ -27,23 +27,12 @@ describe('combining faults on one link', () => {
 
     expect(link(half, half).losePerMillion).toBe(750_000)
   })
-
-  test('blocks each listed port, or all ports if a fault names none', () => {
-    const ports = [
-      { kind: 'block', port: 4001 },
-      { kind: 'block', port: 7001 },
-    ] as const
-
-    expect(link(...ports).blockedPorts).toEqual([4001, 7001])
-    expect(link(...ports, { kind: 'block' }).blockedPorts).toBe('all')
-  })
 })
 
 const rate = fc.nat({ max: 1_000_000 })
 const duration = fc.nat({ max: 1_000_000 })
 const fault: fc.Arbitrary<LinkFault> = fc.oneof(
   fc.constant({ kind: 'partition-oneway' } as const),
-  fc.record({ kind: fc.constant('block'), port: fc.constantFrom(1, 2) } as const),
   fc.record({ kind: fc.constant('delay'), byUs: duration } as const),
   fc.record({ kind: fc.constantFrom('packet-loss', 'duplicate'), perMillion: rate } as const),
   fc.record({ kind: fc.constant('reorder'), perMillion: rate, byUs: duration } as const),

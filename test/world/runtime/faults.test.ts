@@ -55,13 +55,11 @@ class FaultWorld {
   get state() {
     const { network, machines } = this.core
     const links = network.links.flat().flatMap((link) => {
-      const { label, cut, blockedPorts, slowUs, losePerMillion, duplicatePerMillion } = link
+      const { label, cut, slowUs, losePerMillion, duplicatePerMillion } = link
       const { reorderPerMillion, reorderUs } = link
       const rates = { losePerMillion, duplicatePerMillion, reorderPerMillion, reorderUs }
       const isHealthy = !cut && slowUs + Object.values(rates).reduce((a, b) => a + b) === 0
-      return isHealthy && blockedPorts === 'none'
-        ? []
-        : [{ label, cut, blockedPorts, slowUs, ...rates }]
+      return isHealthy ? [] : [{ label, cut, slowUs, ...rates }]
     })
     return {
       links: links.sort((one, other) => (one.label < other.label ? -1 : 1)),
@@ -93,7 +91,6 @@ const KINDS: {
   >
 } = {
   'partition-oneway': fc.record({ kind: one('partition-oneway'), ...ends }),
-  block: fc.record({ kind: one('block'), ...ends, port: fc.constantFrom(1, 2) }),
   delay: fc.record({ kind: one('delay'), ...ends, byUs }),
   'packet-loss': fc.record({ kind: one('packet-loss'), ...ends, perMillion }),
   duplicate: fc.record({ kind: one('duplicate'), ...ends, perMillion }),

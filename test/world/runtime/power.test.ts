@@ -60,17 +60,18 @@ test("request timeouts run on the client's drifting clock", () => {
 test('drift affects both clocks, and an offset affects only the wall clock', () => {
   const tape = new RecordingSink()
   const world = toyWorld('s', tape)
-  world.runUntil(seconds(1))
+  // The toy world heals all faults at 4 s.
+  world.runUntil(seconds(5))
   world.apply({ kind: 'clock-skew', machine: 'c', byUs: -seconds(100), driftPpm: -100_000 })
   const before = eventsOfKind(tape, 'toy.counted').length
 
-  world.runUntil(seconds(11))
+  world.runUntil(seconds(15))
 
   const counted = eventsOfKind(tape, 'toy.counted')
   const wall = (counted.at(-1) as { wall?: number }).wall ?? 0
   // At -10% drift, 10 s yield 900 ticks instead of 1000, regardless of the wall-clock offset.
   expect(counted.length - before).toBeGreaterThan(890)
   expect(counted.length - before).toBeLessThan(910)
-  expect(wall - (1_407_628_800_000_000 + seconds(1 + 9 - 100))).toBeLessThan(ms(10))
-  expect(wall - (1_407_628_800_000_000 + seconds(1 + 9 - 100))).toBeGreaterThan(-ms(30))
+  expect(wall - (1_407_628_800_000_000 + seconds(5 + 9 - 100))).toBeLessThan(ms(10))
+  expect(wall - (1_407_628_800_000_000 + seconds(5 + 9 - 100))).toBeGreaterThan(-ms(30))
 })

@@ -106,9 +106,7 @@ function handleAction(builder: FactsBuilder, action: Action, fact: MachineFact):
   }
   if (action.kind !== 'heal') return
   const { id } = action
-  retainFaults(builder, (fault) =>
-    id === undefined ? !hasProperty(fault, 'link') : fault.id !== id,
-  )
+  retainFaults(builder, (fault) => id !== undefined && fault.id !== id)
 }
 
 function recordMachineChange(
@@ -271,7 +269,7 @@ function handleProcessStarted(
     service === undefined
       ? null
       : { kind: 'start' as const, machine, program, ...commandOfService(service) }
-  // `respawn` repeats the last command line.
+  // A `start` step without settings repeats the last command line.
   const repeated = builder.units.has(process) ? null : (builder.lastLaunch.get(machine) ?? null)
   const [startAction = installed ?? repeated, ...others] = builder.startAction.get(machine) ?? []
   if (startAction !== null) builder.lastLaunch.set(machine, startAction)

@@ -232,7 +232,7 @@ function describeAction(action: AppliedAction): string {
     case 'start':
       return `${action.program} is started on ${action.machine}.`
     case 'heal':
-      return action.id === undefined ? 'The network heals.' : toSentence(formatAction(action))
+      return action.id === undefined ? 'All faults are healed.' : toSentence(formatAction(action))
     case 'partition-oneway':
       return `Packets from ${action.from} to ${action.to} are dropped${formatDurationSuffix(action.durationUs)}.`.replace(
         '*',

@@ -1,3 +1,4 @@
+import { renameMachines } from '../../../world/runtime/pattern.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
@@ -50,9 +51,9 @@ export function bindAlias(
   { machine }: TraceRecord,
 ): HistoryAssertion {
   if (aliases.size === 0 || machine === null || 'id' in assertion) return assertion
-  const name = assertion.kind === 'event' ? assertion.pattern.machine : assertion.on
-  if (typeof name !== 'string' || aliases.get(name)?.includes(machine) !== true) return assertion
-  return assertion.kind === 'event'
-    ? { ...assertion, pattern: { ...assertion.pattern, machine } }
-    : { ...assertion, on: machine }
+  const bind = (name: string): string => (aliases.get(name)?.includes(machine) ? machine : name)
+  if (assertion.kind === 'event') {
+    return { ...assertion, pattern: renameMachines(assertion.pattern, bind) }
+  }
+  return assertion.on === null ? assertion : { ...assertion, on: bind(assertion.on) }
 }

@@ -1,7 +1,11 @@
 import { isKeyRequest } from '../../../analysis/requests/outcome.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { isRequestAction } from '../../../world/runtime/action-properties.ts'
-import type { EventPattern, PatternValue } from '../../../world/runtime/pattern.ts'
+import {
+  type EventPattern,
+  listMachines,
+  type PatternValue,
+} from '../../../world/runtime/pattern.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../../world/trace/event-schema.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
@@ -12,6 +16,7 @@ import { CONNECTION_FAILURES } from '../schema-primitives.ts'
 import {
   isMachineGroup,
   isMachineRole,
+  locateNames,
   type ResolveContext,
   validateHostName,
   validateMachineName,
@@ -115,7 +120,7 @@ function validateRoles(context: ResolveContext, path: DocumentPath, shape: Asser
     context.errors.push(createIssue('SCENARIO_ROLE_NOT_ALLOWED', [...path, ...at], { role, key }))
   }
   check(['leader'], 'leader', leader)
-  check(['event', 'machine'], 'event', event?.machine)
+  for (const name of listMachines(event ?? {})) check(['event', 'machine'], 'event', name)
   for (const [index, name] of leaders.entries()) check(['leaders', index], 'leaders', name)
   for (const [index, name] of followers.entries()) check(['followers', index], 'followers', name)
   for (const key of ['journal', 'exit-code'] as const) {
@@ -405,6 +410,7 @@ function validateEventValues(
     report('machine', 'always null (use "action.machine")')
   }
   for (const [key, value] of Object.entries(fields)) {
+    if (key === 'machine' && Array.isArray(value)) continue
     const type = key === 'machine' ? 'text?' : eventFieldsOf(kind)?.get(key)
     const needed = type === undefined ? undefined : findTypeMismatch(type, value)
     if (needed !== undefined) report(key, needed)
@@ -443,7 +449,16 @@ export function resolveEventPattern(
   }
   const known = eventFieldsOf(shape.kind)
   const { machine } = shape
-  if (typeof machine === 'string') validateHostName(context, [...path, 'machine'], machine)
+  if (typeof machine === 'string' || Array.isArray(machine)) {
+    const names = typeof machine === 'string' ? machine : machine.map(String)
+    const located = locateNames([...path, 'machine'], names)
+    for (const [at, name] of located) validateHostName(context, at, name)
+    if (located.length === 0) {
+      context.errors.push(
+        createIssue('SCENARIO_BAD_PATTERN', [...path, 'machine'], { key: 'machine' }),
+      )
+    }
+  }
   const fields: Record<string, PatternValue> = {}
   for (const [key, value] of Object.entries(shape)) {
     if (value === undefined) continue

@@ -130,6 +130,16 @@ export function resolveRate(context: ResolveContext, path: DocumentPath, text: s
   return 0
 }
 
+/** One name, or a list of names. */
+export type Names = string | readonly string[]
+
+/** Returns each name with its location. */
+export const locateNames = (
+  path: DocumentPath,
+  names: Names,
+): readonly (readonly [path: DocumentPath, name: string])[] =>
+  typeof names === 'string' ? [[path, names]] : names.map((name, index) => [[...path, index], name])
+
 /** Reports an error unless the name is a machine, a role or an alias. */
 export function validateMachineName(
   context: ResolveContext,

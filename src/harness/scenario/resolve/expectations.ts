@@ -3,7 +3,12 @@ import type { SimTime } from '../../../base/time.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { Assertion, Expectation, Timing } from '../scenario.ts'
-import type { AssertionsShape, ExpectationShape } from '../schema.ts'
+import type {
+  AssertionsShape,
+  ExpectationShape,
+  SingleExpectation,
+  WrittenAssertions,
+} from '../schema.ts'
 import { formatFields } from '../serialize-assertions.ts'
 import { type AssertionScope, resolveAssertions } from './assertions.ts'
 import { type ResolveContext, resolveDuration } from './context.ts'
@@ -27,14 +32,28 @@ export function resolveExpectations(
     const errorCount = context.errors.length
     const timing = resolveTiming(context, path, shape, scope)
     if (timing === undefined) return []
-    const assertions = resolveNestedAssertions(context, path, shape, scope)
-    // Skip the soundness check after an error, because the timing and the assertions then contain
-    // placeholders.
-    if (context.errors.length === errorCount) {
-      validateSoundness(context, path, { shape, timing, assertions, steps: scope.steps })
-    }
-    return [{ timing, assertions, text: formatFields(shape), location: context.locate(path) }]
+    return splitByMachine(shape).map((single) => {
+      const assertions = resolveNestedAssertions(context, path, single, scope)
+      // Skip the soundness check after an error, because the timing and the assertions then contain
+      // placeholders.
+      if (context.errors.length === errorCount) {
+        validateSoundness(context, path, { shape: single, timing, assertions, steps: scope.steps })
+      }
+      return { timing, assertions, text: formatFields(single), location: context.locate(path) }
+    })
   })
+}
+
+/** Returns one expectation for each machine in `on`. */
+function splitByMachine(shape: ExpectationShape): readonly SingleExpectation[] {
+  const split = <A extends WrittenAssertions>(fields: A) =>
+    Array.isArray(fields.on) ? fields.on.map((on) => ({ ...fields, on })) : [fields]
+  const key = shape.always === undefined ? 'never' : 'always'
+  const inner = shape[key]
+  const shapes =
+    typeof inner === 'object' ? split(inner).map((one) => ({ ...shape, [key]: one })) : split(shape)
+  // The cast is safe: an `on` that was not split is beside `always` or `never`, and only reported.
+  return shapes as readonly SingleExpectation[]
 }
 
 function resolveTiming(
@@ -110,7 +129,7 @@ function resolveTime(
 function resolveNestedAssertions(
   context: ResolveContext,
   path: DocumentPath,
-  shape: ExpectationShape,
+  shape: SingleExpectation,
   scope: ExpectationScope,
 ): readonly Assertion[] {
   const parentKey = shape.always !== undefined ? 'always' : 'never'
@@ -131,7 +150,7 @@ function resolveNestedAssertions(
   return [{ kind: 'holds', invariant: inner }]
 }
 
-function omitTimingKeys(shape: ExpectationShape): AssertionsShape {
+function omitTimingKeys(shape: SingleExpectation): AssertionsShape {
   const { by: _by, at: _at, always: _a, never: _n, since: _s, until: _u, ...assertions } = shape
   return assertions
 }

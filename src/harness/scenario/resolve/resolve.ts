@@ -17,7 +17,7 @@ import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../worl
 import { readIncludedFile } from '../included-file.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { resolveLimits } from '../limits.ts'
-import { findStartablePrograms } from '../programs.ts'
+import { findStartablePrograms, warnOfUnknownPrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
 import {
   type ClauseShape,
@@ -112,12 +112,17 @@ export function resolveScenario(
   const steps = resolveSteps({ ...context, roles, enablesV2 }, stepShapes)
   const triggered = steps.map(({ step }, index) => ({
     ...step,
-    actions: resolveTrigger(context, ['steps', index], stepShapes[index] ?? {}, step.actions),
+    actions: resolveTrigger(
+      { context: { ...context, roles }, path: ['steps', index], name: `step-${index + 1}` },
+      stepShapes[index] ?? {},
+      step.actions,
+    ),
   }))
   validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), shape })
   const actions = steps.flatMap(({ step }) => step.actions)
   warnIfNeverBooted(context, shape, actions)
   const programs = findStartablePrograms([...machines.values()], actions)
+  warnOfUnknownPrograms(context, stepShapes, programs)
   const name = options.file === null ? (shape.title ?? 'untitled') : baseName(options.file)
   const title = shape.title ?? name
   const scenario: Scenario = {

@@ -5,13 +5,13 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { Assertion, Timing } from '../scenario.ts'
-import type { AssertionsShape, ExpectationShape } from '../schema.ts'
+import type { AssertionsShape, SingleExpectation } from '../schema.ts'
 import { deadlineOf, isHistoryAssertion } from '../timing.ts'
 import type { ResolveContext } from './context.ts'
 import type { ResolvedStep } from './steps.ts'
 
 interface ResolvedExpectation {
-  readonly shape: ExpectationShape
+  readonly shape: SingleExpectation
   readonly timing: Timing
   readonly assertions: readonly Assertion[]
   readonly steps: readonly ResolvedStep[]

@@ -12,7 +12,7 @@ import { createIssue, type DocumentPath } from '../issues.ts'
 import type { ScenarioStep } from '../scenario.ts'
 import type { StepShape } from '../schema.ts'
 import type { StepContext } from '../steps/define-step.ts'
-import { listStepTypes, STEP_FIELDS, STEP_TYPES } from '../steps/registry.ts'
+import { listStepTypes, STEP_TYPES } from '../steps/registry.ts'
 import {
   declareAlias,
   isMachineGroup,
@@ -210,9 +210,7 @@ export function resolveStepActions(
   const types = listStepTypes(shape)
   const [type] = types
   if (type === undefined) {
-    context.errors.push(
-      createIssue('SCENARIO_EMPTY_STEP', path, { known: Object.keys(STEP_FIELDS) }),
-    )
+    context.errors.push(createIssue('SCENARIO_EMPTY_STEP', path, {}))
     return []
   }
   if (types.length > 1) {
@@ -314,12 +312,7 @@ function withNameAndDuration(
   const isInstantaneous = actions.length > 0 && !hasFault
   if (duration === undefined && (id === undefined || !hasFault)) return actions
   if (duration !== undefined && isInstantaneous) {
-    const faults = Object.entries(STEP_TYPES).flatMap(([type, entry]) =>
-      'isFault' in entry && entry.isFault ? [type] : [],
-    )
-    context.errors.push(
-      createIssue('SCENARIO_UNUSED_DURATION', [...path, 'duration'], { faults }, 'key'),
-    )
+    context.errors.push(createIssue('SCENARIO_UNUSED_DURATION', [...path, 'duration'], {}, 'key'))
   }
   const faultOptions = {
     ...(id === undefined ? {} : { id }),

@@ -1,16 +1,28 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Action, Trigger } from '../../../world/runtime/action.ts'
+import { type EventPattern, renameMachines } from '../../../world/runtime/pattern.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
-import type { StepShape } from '../schema.ts'
+import type { PatternShape, StepShape } from '../schema.ts'
 import { resolveEventPattern } from './assertions.ts'
-import { type ResolveContext, resolveDuration } from './context.ts'
+import { createRoleScope, isMachineRole, type ResolveContext, resolveDuration } from './context.ts'
 
 type TriggerShape = Pick<StepShape, 'when' | 'nth' | 'after' | 'within'>
 
-/** Wraps each action of a step in a trigger if the step has `when`. */
+/** The step that a trigger belongs to. */
+interface TriggeredStep {
+  readonly context: ResolveContext
+  readonly path: DocumentPath
+  /** A name that no other step has. */
+  readonly name: string
+}
+
+/**
+ * Wraps each action of a step in a trigger if the step has `when`. A role in `when` is selected
+ * when the step begins to wait.
+ */
 export function resolveTrigger(
-  context: ResolveContext,
-  path: DocumentPath,
+  { context, path, name }: TriggeredStep,
   shape: TriggerShape,
   actions: readonly Action[],
 ): readonly Action[] {
@@ -23,20 +35,28 @@ export function resolveTrigger(
     }
     return actions
   }
-  // A pattern is compared with the recorded machine name, so it cannot use a role.
-  const plain = { ...context, roles: null }
+  const roles = createRoleScope(context.roles?.aliases)
+  for (const alias of [EVENT_MACHINE, EVENT_PEER]) roles.aliases.delete(alias)
+  const aliasOf = (role: string): string => `${role}-when-${name}`
+  const resolvePattern = (at: DocumentPath, pattern: PatternShape): EventPattern =>
+    renameMachines(resolveEventPattern({ ...context, roles }, at, pattern), (machine) =>
+      isMachineRole(machine) ? aliasOf(machine) : machine,
+    )
   const trigger = {
     kind: 'trigger',
     when: Array.isArray(when)
-      ? when.map((pattern, index) => resolveEventPattern(plain, [...path, 'when', index], pattern))
-      : [resolveEventPattern(plain, [...path, 'when'], when)],
+      ? when.map((pattern, index) => resolvePattern([...path, 'when', index], pattern))
+      : [resolvePattern([...path, 'when'], when)],
     nth,
     afterUs: after === undefined ? 0 : resolveDuration(context, [...path, 'after'], after),
     ...(within === undefined
       ? {}
       : { withinUs: resolveDuration(context, [...path, 'within'], within) }),
   } as const
-  return actions.map((action) => ({ ...trigger, action }))
+  const selections = [...roles.used].map(
+    (role) => ({ kind: 'select', role, name: aliasOf(role) }) as const,
+  )
+  return [...selections, ...actions.map((action) => ({ ...trigger, action }))]
 }
 
 /** The inverse of `resolveTrigger`. */

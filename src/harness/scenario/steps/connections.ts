@@ -1,5 +1,5 @@
 import type { Action } from '../../../world/runtime/action.ts'
-import { validateHostName } from '../resolve/context.ts'
+import { locateNames, validateHostName } from '../resolve/context.ts'
 import { machineNamesSchema } from '../schema-primitives.ts'
 import { defineFaultStep, defineInstantStep, type StepContext } from './define-step.ts'
 
@@ -10,8 +10,8 @@ const hostStep = <K extends 'reset-connections' | 'half-open' | 'idle-drop'>(
 ) => ({
   schema: machineNamesSchema.describe(description),
   resolve: ({ context, path }: StepContext, names: string | readonly string[]) =>
-    [names].flat().map((host, index): Action => {
-      validateHostName(context, typeof names === 'string' ? path : [...path, index], host)
+    locateNames(path, names).map(([at, host]): Action => {
+      validateHostName(context, at, host)
       return { kind, host }
     }),
   serialize: ({ host }: { readonly kind: K; readonly host: string }) => host,

@@ -4,7 +4,13 @@ import type { Action, Fault } from '../../../world/runtime/action.ts'
 import type { MachineConfig } from '../../../world/runtime/config.ts'
 import type { CompanionFiles } from '../companion-files.ts'
 import type { DocumentPath } from '../issues.ts'
-import { type ResolveContext, validateMachineName } from '../resolve/context.ts'
+import {
+  locateNames,
+  type Names,
+  type ResolveContext,
+  validateHostName,
+  validateMachineName,
+} from '../resolve/context.ts'
 
 export type ActionOfKind<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
@@ -60,15 +66,51 @@ export const defineShorthandStep = <S extends z.ZodType>(definition: StepResolve
 /** Validates one machine name or a list of names, and creates an action for each. */
 export function forEachMachine(
   step: StepContext,
-  names: string | readonly string[],
+  names: Names,
   createAction: (machine: string) => Action,
 ): readonly Action[] {
-  if (typeof names === 'string') {
-    validateMachineName(step.context, step.path, names)
-    return [createAction(names)]
-  }
-  return names.map((machine, index) => {
-    validateMachineName(step.context, [...step.path, index], machine)
+  return locateNames(step.path, names).map(([path, machine]) => {
+    validateMachineName(step.context, path, machine)
     return createAction(machine)
   })
+}
+
+/** Returns the context for one key of the step's value. */
+export const atKey = (step: StepContext, key: string): StepContext => ({
+  ...step,
+  path: [...step.path, key],
+})
+
+/** Validates the hosts under a key of the step's value, and returns them as a list. */
+export function resolveHosts(
+  { context, path }: StepContext,
+  key: string,
+  names: Names,
+  extraNames: string[] = [],
+): readonly string[] {
+  return locateNames([...path, key], names).map(([at, host]) => {
+    validateHostName(context, at, host, extraNames)
+    return host
+  })
+}
+
+/** The two ends of a link. */
+export interface LinkEnds {
+  readonly from: string
+  readonly to: string
+}
+
+/**
+ * Validates `from` and `to`, and returns each pair of their hosts. Where two lists have a host in
+ * common, that host is not paired with itself.
+ */
+export function resolveLinks(
+  step: StepContext,
+  input: { readonly from: Names; readonly to: Names },
+  extraNames = ['*'],
+): readonly LinkEnds[] {
+  const senders = resolveHosts(step, 'from', input.from, extraNames)
+  const receivers = resolveHosts(step, 'to', input.to, extraNames)
+  const links = senders.flatMap((from) => receivers.map((to) => ({ from, to })))
+  return links.length === 1 ? links : links.filter(({ from, to }) => from !== to || from === '*')
 }

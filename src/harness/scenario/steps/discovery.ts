@@ -4,11 +4,11 @@ import { v3SizeKey } from '../../../etcd/discovery/v3/registry.ts'
 import { isV3Registry } from '../../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../../world/runtime/discovery-storage.ts'
 import { createIssue } from '../issues.ts'
-import { resolveDuration, validateHostName } from '../resolve/context.ts'
+import { resolveDuration } from '../resolve/context.ts'
 import {
   durationSchema,
-  machineNameSchema,
   methodSchema,
+  oneOrMoreNamesSchema,
   serializeMethod,
   stringSchema,
 } from '../schema-primitives.ts'
@@ -16,13 +16,12 @@ import { resolveCurl } from './clients.ts'
 import {
   type ActionOfKind,
   defineFaultStep,
-  defineShorthandStep,
+  resolveHosts,
   type StepContext,
 } from './define-step.ts'
-import { resolveEtcdctl } from './etcdctl.ts'
 
 const responseFields = {
-  from: machineNameSchema.describe('The host that sends the request.'),
+  from: oneOrMoreNamesSchema.describe('The hosts that send the request.'),
   method: methodSchema.optional().describe('The method of the request. Default: any.'),
   path: stringSchema
     .optional()
@@ -34,18 +33,14 @@ const responseFields = {
 
 type ResponseSelector = z.output<z.ZodObject<typeof responseFields>>
 
-function resolveResponseSelector(
+function resolveResponseSelectors(
   step: StepContext,
-  { from, method, path = '*', nth = 1 }: ResponseSelector,
+  { from: names, method, path = '*', nth = 1 }: ResponseSelector,
 ) {
-  validateHostName(step.context, [...step.path, 'from'], from)
-  return {
-    kind: 'tamper-response',
-    from,
-    ...(method === undefined ? {} : { method }),
-    path,
-    nth,
-  } as const
+  const request = { ...(method === undefined ? {} : { method }), path, nth }
+  return resolveHosts(step, 'from', names).map(
+    (from) => ({ kind: 'tamper-response', from, ...request }) as const,
+  )
 }
 
 const serializeResponseSelector = ({
@@ -73,43 +68,28 @@ export const DISCOVERY_STEPS = {
     resolve(step, state) {
       requireDiscovery(step, 'discovery')
       if (state !== 'new-token') return { kind: 'discovery', state }
-      if (isV3Registry(step.context.discovery)) {
-        const data = { step: 'new-token', other: 'create-token: { token: NAME, size: 3 }' }
+      const { discovery } = step.context
+      if (discovery !== null && isV3Registry(discovery)) {
+        const { port } = getTokenLocation(discoveryServiceOf(discovery))
+        const data = {
+          step: 'new-token',
+          other: `etcdctl: put ${v3SizeKey('TOKEN')} 3 --endpoints=${discovery.ip}:${port}`,
+        }
         step.context.errors.push(createIssue('SCENARIO_WRONG_DISCOVERY', step.path, data))
       }
-      return resolveCurl(step, { url: `http://${step.context.discovery?.ip ?? '0.0.0.0'}/new` })
+      return resolveCurl(step, { url: `http://${discovery?.ip ?? '0.0.0.0'}/new` })
     },
     serialize: ({ state }: ActionOfKind<'discovery'>) => state,
-  }),
-  'create-token': defineShorthandStep({
-    schema: z
-      .strictObject({
-        token: stringSchema.describe('The value of --discovery-token.'),
-        size: z.int().min(1).describe('The expected number of members.'),
-      })
-      .describe('Creates a token for v3 discovery: puts its size into the service with etcdctl.'),
-    resolve(step, { token, size }) {
-      const { discovery, machines, errors } = step.context
-      requireDiscovery(step, 'create-token')
-      if (discovery === null) return []
-      if (!isV3Registry(discovery)) {
-        const data = { step: 'create-token', other: 'discovery: new-token' }
-        errors.push(createIssue('SCENARIO_WRONG_DISCOVERY', step.path, data, 'key'))
-      }
-      const { port } = getTokenLocation(discoveryServiceOf(discovery))
-      const run = ['put', v3SizeKey(token), String(size), `--endpoints=${discovery.ip}:${port}`]
-      const [to] = machines.keys()
-      return resolveEtcdctl(step, { run, from: 'operator', to })
-    },
   }),
   'drop-response': defineFaultStep({
     schema: z
       .strictObject(responseFields)
       .describe('Loses the response to one HTTP request. The server still executes the request.'),
-    resolve: (step, input) => ({
-      ...resolveResponseSelector(step, input),
-      effect: { kind: 'lost' },
-    }),
+    resolve: (step, input) =>
+      resolveResponseSelectors(step, input).map((selector) => ({
+        ...selector,
+        effect: { kind: 'lost' },
+      })),
     serialize: (action: ActionOfKind<'tamper-response'>) => serializeResponseSelector(action),
   }),
   'delay-response': defineFaultStep({
@@ -118,10 +98,10 @@ export const DISCOVERY_STEPS = {
       .describe('Delays the response to one HTTP request.'),
     resolve(step, input) {
       const byUs = resolveDuration(step.context, [...step.path, 'by'], input.by)
-      return {
-        ...resolveResponseSelector(step, input),
+      return resolveResponseSelectors(step, input).map((selector) => ({
+        ...selector,
         effect: { kind: 'delayed', byUs },
-      }
+      }))
     },
     serialize(action: ActionOfKind<'tamper-response'>) {
       const byUs = action.effect.kind === 'delayed' ? action.effect.byUs : 0

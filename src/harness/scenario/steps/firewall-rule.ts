@@ -10,16 +10,22 @@ export interface FirewallRuleShape {
   readonly action?: FirewallRule['action'] | undefined
 }
 
-/** Validates the hosts of a rule. Omitted fields match all hosts and all ports. */
+/** Applies the defaults: a rule drops, and omitted fields match all hosts and all ports. */
+export function toFirewallRule(shape: FirewallRuleShape): FirewallRule {
+  const { from = '*', to = '*', port = null, action = 'drop' } = shape
+  return { from, to, port, action }
+}
+
+/** Resolves a rule of `network.firewall`, and validates its hosts. */
 export function resolveFirewallRule(
   context: ResolveContext,
   path: DocumentPath,
   shape: FirewallRuleShape,
 ): FirewallRule {
-  const { from = '*', to = '*', port = null, action = 'drop' } = shape
-  validateHostName(context, [...path, 'from'], from, ['*'])
-  validateHostName(context, [...path, 'to'], to, ['*'])
-  return { from, to, port, action }
+  const rule = toFirewallRule(shape)
+  validateHostName(context, [...path, 'from'], rule.from, ['*'])
+  validateHostName(context, [...path, 'to'], rule.to, ['*'])
+  return rule
 }
 
 export function serializeFirewallRule({ from, to, port, action }: FirewallRule) {

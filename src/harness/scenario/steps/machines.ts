@@ -8,6 +8,7 @@ import { createIssue } from '../issues.ts'
 import {
   declareAlias,
   MACHINE_ROLES,
+  type Names,
   resolveDuration,
   resolveOwnEtcdVersion,
   resolveSignedDuration,
@@ -19,11 +20,13 @@ import {
   etcdVersionSchema,
   machineNameSchema,
   machineNamesSchema,
+  oneOrMoreNamesSchema,
   stringSchema,
 } from '../schema-primitives.ts'
 import { resolveUserData } from '../user-data.ts'
 import {
   type ActionOfKind,
+  atKey,
   defineFaultStep,
   defineInstantStep,
   forEachMachine,
@@ -31,14 +34,7 @@ import {
   type StepContext,
 } from './define-step.ts'
 
-type SimpleMachineStep =
-  | 'stop'
-  | 'wipe'
-  | 'resume'
-  | 'respawn'
-  | 'backup-disk'
-  | 'full-disk'
-  | 'corrupt-disk'
+type SimpleMachineStep = 'stop' | 'wipe' | 'resume' | 'backup-disk' | 'full-disk' | 'corrupt-disk'
 
 /** A step type whose only argument is one or more machine names. */
 const machineStep = <K extends SimpleMachineStep>(kind: K, description: string) => ({
@@ -48,21 +44,25 @@ const machineStep = <K extends SimpleMachineStep>(kind: K, description: string) 
   serialize: ({ machine }: { readonly kind: K; readonly machine: string }) => machine,
 })
 
-const targetMachine = machineNameSchema.describe('A machine, role or alias.')
+const targetMachines = oneOrMoreNamesSchema.describe('Machines, roles or aliases.')
 
 const programField = stringSchema.optional().describe('The name of the program. Default: etcd.')
 
 const directoryStep = <K extends 'move-dir' | 'copy-dir'>(kind: K, verb: string) => ({
   schema: z
     .strictObject({
-      machine: targetMachine,
+      machine: targetMachines,
       path: stringSchema.describe('The existing path.'),
       'new-path': stringSchema.describe('The new path.'),
     })
     .describe(`${verb} a data directory.`),
-  resolve(step: StepContext, input: Record<'machine' | 'path' | 'new-path', string>) {
-    validateMachineName(step.context, [...step.path, 'machine'], input.machine)
-    return { kind, machine: input.machine, from: input.path, to: input['new-path'] } as Action
+  resolve(step: StepContext, input: { machine: Names; path: string; 'new-path': string }) {
+    const { machine: names, path: from, 'new-path': to } = input
+    return forEachMachine(
+      atKey(step, 'machine'),
+      names,
+      (machine) => ({ kind, machine, from, to }) as Action,
+    )
   },
   serialize: ({
     machine,
@@ -82,7 +82,7 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K, description: string) => 
       machineNamesSchema,
       z
         .strictObject({
-          machine: targetMachine,
+          machine: targetMachines,
           'private-ipv4': stringSchema.optional().describe('A new private address.'),
           'public-ipv4': stringSchema.optional().describe('A new public address.'),
           'user-data': stringSchema
@@ -99,11 +99,13 @@ const bootStep = <K extends 'boot' | 'reboot'>(kind: K, description: string) => 
     if (!isBootShape(input)) {
       return forEachMachine(step, input, (machine) => ({ kind, machine }) as Action)
     }
-    const { machine } = input
-    validateMachineName(step.context, [...step.path, 'machine'], machine)
     const change = resolveMachineChange(step, input)
     const isChange = Object.keys(change).length > 0
-    return { kind, machine, ...(isChange ? { change } : {}) } as Action
+    return forEachMachine(
+      atKey(step, 'machine'),
+      input.machine,
+      (machine) => ({ kind, machine, ...(isChange ? { change } : {}) }) as Action,
+    )
   },
   serialize({ machine, change }: BootAction<K>, { companionFiles }: SerializeContext) {
     if (change === undefined) return machine
@@ -126,7 +128,7 @@ export interface BootAction<K> {
 
 /** The long form of a `boot` or `reboot` step. */
 export interface BootShape {
-  readonly machine: string
+  readonly machine: Names
   readonly 'private-ipv4'?: string | undefined
   readonly 'public-ipv4'?: string | undefined
   readonly 'user-data'?: string | undefined
@@ -151,14 +153,15 @@ function resolveMachineChange({ context, path }: StepContext, input: BootShape):
   const privateIpv4 = address('private-ipv4')
   const publicIpv4 = address('public-ipv4')
   const { userData } = resolveUserData(context, [...path, 'user-data'], input['user-data'])
-  const { etcd, machine } = input
-  const declared = context.machines.get(machine)
-  if (etcd !== undefined && declared !== undefined && declared.etcd === undefined) {
+  const { etcd } = input
+  const declared = [input.machine].flat().flatMap((name) => context.machines.get(name) ?? [])
+  const machine = declared.find((config) => config.etcd === undefined)?.name
+  if (etcd !== undefined && machine !== undefined) {
     context.errors.push(
       createIssue('SCENARIO_NO_SERVICE_TO_CHANGE', [...path, 'etcd'], { machine }, 'key'),
     )
   }
-  if (userData !== null && declared?.etcd !== undefined) {
+  if (userData !== null && declared.some((config) => config.etcd !== undefined)) {
     const key = 'user-data'
     context.errors.push(createIssue('SCENARIO_UNUSED_WITH_SERVICE', [...path, key], { key }, 'key'))
   }
@@ -194,7 +197,7 @@ export const MACHINE_STEPS = {
       .union([
         machineNamesSchema,
         z.strictObject({
-          machine: targetMachine,
+          machine: targetMachines,
           of: machineNameSchema.describe('The machine whose backup is restored.'),
         }),
       ])
@@ -207,9 +210,12 @@ export const MACHINE_STEPS = {
           return { kind: 'restore-disk', machine, of: machine }
         })
       }
-      validateMachineName(step.context, [...step.path, 'machine'], input.machine)
       validateMachineName(step.context, [...step.path, 'of'], input.of)
-      return { kind: 'restore-disk', ...input }
+      return forEachMachine(atKey(step, 'machine'), input.machine, (machine) => ({
+        kind: 'restore-disk',
+        machine,
+        of: input.of,
+      }))
     },
     serialize: ({ machine, of }: ActionOfKind<'restore-disk'>) =>
       machine === of ? machine : { machine, of },
@@ -219,7 +225,7 @@ export const MACHINE_STEPS = {
       .union([
         machineNamesSchema,
         z.strictObject({
-          machine: machineNamesSchema.describe('Machines, roles or aliases.'),
+          machine: targetMachines,
           program: z
             .literal(APP_PROGRAM)
             .describe('Freezes only the applications of a test, and not etcd.'),
@@ -233,7 +239,7 @@ export const MACHINE_STEPS = {
         return forEachMachine(step, input, (machine) => ({ kind: 'pause', machine }))
       }
       const { machine: names, program } = input
-      return forEachMachine({ ...step, path: [...step.path, 'machine'] }, names, (machine) => ({
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'pause-program',
         machine,
         program,
@@ -245,16 +251,10 @@ export const MACHINE_STEPS = {
         : { machine: action.machine, program: action.program },
   }),
   resume: defineInstantStep(machineStep('resume', 'Ends all `pause` faults of machines.')),
-  respawn: defineInstantStep(
-    machineStep(
-      'respawn',
-      'Repeats the last `start` step of machines on which that program is no longer running.',
-    ),
-  ),
   upgrade: defineInstantStep({
     schema: z
       .strictObject({
-        machine: machineNamesSchema.describe('The machines to change, all at once.'),
+        machine: oneOrMoreNamesSchema.describe('The machines to change, all at once.'),
         to: etcdVersionSchema.describe('The version to install.'),
       })
       .describe('Installs a newer or older etcd. A running etcd restarts with the same settings.'),
@@ -265,7 +265,7 @@ export const MACHINE_STEPS = {
         [...path, 'to'],
         to,
       )
-      return forEachMachine({ ...step, path: [...path, 'machine'] }, names, (machine) => ({
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'upgrade',
         machine,
         etcdVersion,
@@ -281,7 +281,7 @@ export const MACHINE_STEPS = {
       .union([
         machineNamesSchema,
         z.strictObject({
-          machine: targetMachine,
+          machine: targetMachines,
           disk: z
             .enum(['kept', 'unsynced-lost', 'torn', 'wiped'])
             .optional()
@@ -295,24 +295,27 @@ export const MACHINE_STEPS = {
       if (typeof input === 'string' || Array.isArray(input)) {
         return forEachMachine(step, input, (machine) => ({ kind: 'crash', machine, disk: 'kept' }))
       }
-      const { machine, disk = 'kept' } = input
-      validateMachineName(step.context, [...step.path, 'machine'], machine)
-      return { kind: 'crash', machine, disk }
+      const { machine: names, disk = 'kept' } = input
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
+        kind: 'crash',
+        machine,
+        disk,
+      }))
     },
     serialize: ({ machine, disk }: ActionOfKind<'crash'>) =>
       disk === 'kept' ? machine : { machine, disk },
   }),
   'slow-disk': defineFaultStep({
     schema: z
-      .strictObject({ machine: targetMachine, by: durationSchema.describe('The added latency.') })
+      .strictObject({ machine: targetMachines, by: durationSchema.describe('The added latency.') })
       .describe('Adds latency to every fsync on a machine.'),
-    resolve(step, { machine, by }) {
-      validateMachineName(step.context, [...step.path, 'machine'], machine)
-      return {
+    resolve(step, { machine: names, by }) {
+      const byUs = resolveDuration(step.context, [...step.path, 'by'], by)
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
         kind: 'slow-disk',
         machine,
-        byUs: resolveDuration(step.context, [...step.path, 'by'], by),
-      }
+        byUs,
+      }))
     },
     serialize: ({ machine, byUs }: ActionOfKind<'slow-disk'>) => ({
       machine,
@@ -338,7 +341,7 @@ export const MACHINE_STEPS = {
       .union([
         machineNamesSchema,
         z.strictObject({
-          machine: targetMachine,
+          machine: targetMachines,
           program: programField,
           signal: z.enum(['SIGTERM', 'SIGINT', 'SIGKILL']).optional().describe('Default: SIGKILL.'),
         }),
@@ -351,9 +354,13 @@ export const MACHINE_STEPS = {
       if (typeof input === 'string' || Array.isArray(input)) {
         return forEachMachine(step, input, (machine) => ({ kind: 'kill', machine, ...defaults }))
       }
-      const { machine, program = defaults.program, signal = defaults.signal } = input
-      validateMachineName(step.context, [...step.path, 'machine'], machine)
-      return { kind: 'kill', machine, program, signal }
+      const { machine: names, program = defaults.program, signal = defaults.signal } = input
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
+        kind: 'kill',
+        machine,
+        program,
+        signal,
+      }))
     },
     serialize({ machine, program, signal }: ActionOfKind<'kill'>) {
       const isDefault = program === 'etcd' && signal === 'SIGKILL'
@@ -362,24 +369,40 @@ export const MACHINE_STEPS = {
   }),
   start: defineInstantStep({
     schema: z
-      .strictObject({
-        machine: targetMachine,
-        program: programField,
-        env: z.record(z.string(), stringSchema).optional().describe('Environment variables.'),
-        flags: z.array(stringSchema).optional().describe('Command-line flags.'),
-        'etcd-version': etcdVersionSchema
-          .optional()
-          .describe('Default: the version installed on the machine.'),
-      })
+      .union([
+        machineNamesSchema,
+        z.strictObject({
+          machine: targetMachines,
+          program: programField,
+          env: z.record(z.string(), stringSchema).optional().describe('Environment variables.'),
+          flags: z.array(stringSchema).optional().describe('Command-line flags.'),
+          'etcd-version': etcdVersionSchema
+            .optional()
+            .describe('Default: the version installed on the machine.'),
+        }),
+      ])
       .describe(
-        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports.',
+        'Starts a program without a systemd unit. A second etcd needs its own name, data directory and ports. `start: m1` repeats the last `start` of that machine, once its program has ended.',
       ),
-    resolve(step, { machine, program = 'etcd', env = {}, flags = [], 'etcd-version': version }) {
-      validateMachineName(step.context, [...step.path, 'machine'], machine)
-      const own = resolveOwnEtcdVersion(step.context, [...step.path, 'etcd-version'], version)
-      return { kind: 'start', machine, program, env, args: flags, ...own }
+    resolve(step, input) {
+      if (typeof input === 'string' || Array.isArray(input)) {
+        return forEachMachine(step, input, (machine) => ({ kind: 'respawn', machine }))
+      }
+      const { machine: names, program = 'etcd', env = {}, flags: args = [] } = input
+      const versionPath = [...step.path, 'etcd-version']
+      const own = resolveOwnEtcdVersion(step.context, versionPath, input['etcd-version'])
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
+        kind: 'start',
+        machine,
+        program,
+        env,
+        args,
+        ...own,
+      }))
     },
-    serialize: ({ machine, program, env, args, etcdVersion }: ActionOfKind<'start'>) => {
+    serialize(action: ActionOfKind<'start' | 'respawn'>) {
+      if (action.kind === 'respawn') return action.machine
+      const { machine, program, env, args, etcdVersion } = action
       const own = etcdVersion === undefined ? {} : { 'etcd-version': etcdVersion }
       return { machine, program, env: { ...env }, flags: [...args], ...own }
     },
@@ -387,7 +410,7 @@ export const MACHINE_STEPS = {
   'clock-skew': defineFaultStep({
     schema: z
       .strictObject({
-        machine: targetMachine,
+        machine: targetMachines,
         by: durationSchema
           .optional()
           .describe('The shift of the wall clock, which may be negative. Default: 0s.'),
@@ -399,13 +422,17 @@ export const MACHINE_STEPS = {
           .describe('Clock drift in parts per million. Default: 0.'),
       })
       .describe(
-        'Shifts a clock and sets its drift. Without "as" or "duration", the change is permanent.',
+        'Shifts a clock and sets its drift. Without "as" or "duration", it replaces the drift of earlier steps.',
       ),
-    resolve(step, { machine, by, drift: driftPpm = 0 }) {
-      validateMachineName(step.context, [...step.path, 'machine'], machine)
+    resolve(step, { machine: names, by, drift: driftPpm = 0 }) {
       const byUs =
         by === undefined ? 0 : resolveSignedDuration(step.context, [...step.path, 'by'], by)
-      return { kind: 'clock-skew', machine, byUs, driftPpm }
+      return forEachMachine(atKey(step, 'machine'), names, (machine) => ({
+        kind: 'clock-skew',
+        machine,
+        byUs,
+        driftPpm,
+      }))
     },
     serialize: ({ machine, byUs, driftPpm }: ActionOfKind<'clock-skew'>) => {
       return { machine, by: formatDuration(byUs), drift: driftPpm }

@@ -4,6 +4,7 @@ import type { Micros } from '../../../base/time.ts'
 import { createIssue } from '../issues.ts'
 import {
   discoveryHostNames,
+  locateNames,
   resolveDuration,
   resolveRate,
   validateHostName,
@@ -12,6 +13,7 @@ import {
   durationSchema,
   firewallRuleFields,
   machineNameSchema,
+  oneOrMoreNamesSchema,
   rateSchema,
   stringSchema,
 } from '../schema-primitives.ts'
@@ -20,24 +22,16 @@ import {
   defineFaultStep,
   defineInstantStep,
   defineShorthandStep,
+  type LinkEnds,
+  resolveHosts,
+  resolveLinks,
   type StepContext,
 } from './define-step.ts'
-import { resolveFirewallRule, serializeFirewallRule } from './firewall-rule.ts'
+import { serializeFirewallRule, toFirewallRule } from './firewall-rule.ts'
 
 const linkFields = {
-  from: machineNameSchema.describe('The sending host, or `*` for all.'),
-  to: machineNameSchema.describe('The receiving host, or `*` for all.'),
-}
-
-interface LinkEnds {
-  readonly from: string
-  readonly to: string
-}
-
-function resolveLink(step: StepContext, input: LinkEnds): LinkEnds {
-  validateHostName(step.context, [...step.path, 'from'], input.from, ['*'])
-  validateHostName(step.context, [...step.path, 'to'], input.to, ['*'])
-  return { from: input.from, to: input.to }
+  from: oneOrMoreNamesSchema.describe('The sending hosts, or `*` for all.'),
+  to: oneOrMoreNamesSchema.describe('The receiving hosts, or `*` for all.'),
 }
 
 const serializeLink = ({ from, to }: LinkEnds): LinkEnds => ({ from, to })
@@ -73,9 +67,7 @@ function resolveIsolate(
 ): ActionOfKind<'partition'> {
   const { context, path } = step
   const isolated = [input].flat()
-  for (const [index, name] of isolated.entries()) {
-    validateHostName(context, typeof input === 'string' ? path : [...path, index], name)
-  }
+  for (const [at, name] of locateNames(path, input)) validateHostName(context, at, name)
   const hosts = [...context.machines.keys(), ...discoveryHostNames(context)]
   const others = hosts.filter((name) => !isolated.includes(name))
   if (others.length === 0)
@@ -100,70 +92,54 @@ export const NETWORK_STEPS = {
   }),
   isolate: {
     ...defineShorthandStep({
-      schema: z
-        .union([machineNameSchema, z.array(machineNameSchema).min(1)])
-        .describe(
-          'Partitions these machines from all other machines and from the discovery service. The operator, a host outside the cluster, can still reach them.',
-        ),
+      schema: oneOrMoreNamesSchema.describe(
+        'Partitions these machines from all other machines and from the discovery service. The operator, a host outside the cluster, can still reach them.',
+      ),
       resolve: resolveIsolate,
     }),
     isFault: true,
   },
   'partition-oneway': defineFaultStep({
     schema: z.strictObject(linkFields).describe('Drops all packets in one direction.'),
-    resolve: (step, input) => ({ kind: 'partition-oneway', ...resolveLink(step, input) }),
+    resolve: (step, input) =>
+      resolveLinks(step, input).map((link) => ({ kind: 'partition-oneway', ...link })),
     serialize: (action: ActionOfKind<'partition-oneway'>) => serializeLink(action),
-  }),
-  block: defineFaultStep({
-    schema: z
-      .strictObject({
-        ...linkFields,
-        port: z
-          .int()
-          .min(1)
-          .max(65535)
-          .optional()
-          .describe('The destination port. Default: all ports.'),
-      })
-      .describe(
-        'Drops new connection attempts in this direction. Established connections are not affected.',
-      ),
-    resolve(step, input) {
-      const { port } = input
-      return { kind: 'block', ...resolveLink(step, input), ...(port === undefined ? {} : { port }) }
-    },
-    serialize: ({ from, to, port }: ActionOfKind<'block'>) => {
-      return { from, to, ...(port === undefined ? {} : { port }) }
-    },
   }),
   firewall: defineFaultStep({
     schema: z
-      .strictObject(firewallRuleFields)
+      .strictObject({
+        ...firewallRuleFields,
+        from: oneOrMoreNamesSchema.optional().describe('The hosts that dial. Default: all hosts.'),
+        to: oneOrMoreNamesSchema.optional().describe('The hosts being dialed. Default: all hosts.'),
+      })
       .describe(
-        'Adds a firewall rule for new connections. The last matching rule wins. Only a heal step with its name removes it.',
+        'Adds a firewall rule for new connections. Established connections are not affected. The last matching rule wins.',
       ),
-    resolve: (step, input) => ({
-      kind: 'firewall',
-      ...resolveFirewallRule(step.context, step.path, input),
-    }),
+    resolve: (step, { from = '*', to = '*', ...rule }) =>
+      resolveLinks(step, { from, to }).map((link) => ({
+        kind: 'firewall',
+        ...toFirewallRule({ ...rule, ...link }),
+      })),
     serialize: (action: ActionOfKind<'firewall'>) => serializeFirewallRule(action),
   }),
   heal: defineInstantStep({
     schema: z
-      .union([z.literal(true), z.null(), stringSchema])
-      .describe('Heals all link faults, or the faults with this name (set by `as`).'),
-    resolve: (_, name) => ({ kind: 'heal', ...(typeof name === 'string' ? { id: name } : {}) }),
+      .union([z.literal(true), stringSchema, z.array(stringSchema).min(1)])
+      .describe(
+        '`true` ends every fault: links and disks recover, and machines that were crashed, stopped or paused run again. A name, or a list of names, ends the faults that have it as their `as`.',
+      ),
+    resolve: (_, names) =>
+      names === true ? { kind: 'heal' } : [names].flat().map((id) => ({ kind: 'heal', id })),
     serialize: ({ id }: ActionOfKind<'heal'>) => id ?? true,
   }),
   delay: defineFaultStep({
     schema: z
       .strictObject({ ...linkFields, by: durationSchema.describe('The added latency.') })
       .describe('Adds latency in one direction.'),
-    resolve: (step, input) => ({
-      kind: 'delay',
-      ...resolveLink(step, input),
-      byUs: resolveDelay(step, input),
-    }),
+    resolve(step, input) {
+      const byUs = resolveDelay(step, input)
+      return resolveLinks(step, input).map((link) => ({ kind: 'delay', ...link, byUs }))
+    },
     serialize: (action: ActionOfKind<'delay'>) => ({
       ...serializeLink(action),
       by: formatDuration(action.byUs),
@@ -174,11 +150,8 @@ export const NETWORK_STEPS = {
       .strictObject({ ...linkFields, rate: rateSchema })
       .describe('Drops packets at random in one direction. TCP retransmits them.'),
     resolve(step, input) {
-      return {
-        kind: 'packet-loss',
-        ...resolveLink(step, input),
-        perMillion: resolveStepRate(step, input),
-      }
+      const perMillion = resolveStepRate(step, input)
+      return resolveLinks(step, input).map((link) => ({ kind: 'packet-loss', ...link, perMillion }))
     },
     serialize: (action: ActionOfKind<'packet-loss'>) => ({
       ...serializeLink(action),
@@ -190,11 +163,8 @@ export const NETWORK_STEPS = {
       .strictObject({ ...linkFields, rate: rateSchema })
       .describe('Delivers random packets twice in one direction.'),
     resolve(step, input) {
-      return {
-        kind: 'duplicate',
-        ...resolveLink(step, input),
-        perMillion: resolveStepRate(step, input),
-      }
+      const perMillion = resolveStepRate(step, input)
+      return resolveLinks(step, input).map((link) => ({ kind: 'duplicate', ...link, perMillion }))
     },
     serialize: (action: ActionOfKind<'duplicate'>) => ({
       ...serializeLink(action),
@@ -211,12 +181,13 @@ export const NETWORK_STEPS = {
       .describe('Delays random packets in one direction, so that later ones overtake them.'),
     resolve(step, input) {
       const perMillion = resolveStepRate(step, input)
-      return {
+      const byUs = resolveDelay(step, input)
+      return resolveLinks(step, input).map((link) => ({
         kind: 'reorder',
-        ...resolveLink(step, input),
+        ...link,
         perMillion,
-        byUs: resolveDelay(step, input),
-      }
+        byUs,
+      }))
     },
     serialize(action: ActionOfKind<'reorder'>) {
       const { perMillion, byUs } = action
@@ -226,8 +197,8 @@ export const NETWORK_STEPS = {
   'drop-message': defineInstantStep({
     schema: z
       .strictObject({
-        from: machineNameSchema.describe('The sending machine.'),
-        to: machineNameSchema.describe('The receiving machine.'),
+        from: oneOrMoreNamesSchema.describe('The sending machines.'),
+        to: oneOrMoreNamesSchema.describe('The receiving machines.'),
         nth: z
           .int()
           .min(1)
@@ -238,18 +209,15 @@ export const NETWORK_STEPS = {
       .describe(
         'Drops one Raft message that arrives from one machine at another. TCP does not retransmit it.',
       ),
-    resolve(step, { from, to, nth = 1 }) {
-      validateHostName(step.context, [...step.path, 'from'], from)
-      validateHostName(step.context, [...step.path, 'to'], to)
-      return { kind: 'drop-message', from, to, nth }
-    },
+    resolve: (step, { nth = 1, ...ends }) =>
+      resolveLinks(step, ends, []).map((link) => ({ kind: 'drop-message', ...link, nth })),
     serialize: ({ from, to, nth }: ActionOfKind<'drop-message'>) =>
       nth === 1 ? { from, to } : { from, to, nth },
   }),
   host: defineFaultStep({
     schema: z
       .strictObject({
-        host: machineNameSchema.describe('A machine, or `discovery`.'),
+        host: oneOrMoreNamesSchema.describe('Machines, or `discovery`.'),
         state: z
           .enum(['up', 'silent', 'refusing', 'absent', 'hanging'])
           .describe(
@@ -257,10 +225,8 @@ export const NETWORK_STEPS = {
           ),
       })
       .describe('Sets how a host treats packets, whatever runs on it.'),
-    resolve(step, input) {
-      validateHostName(step.context, [...step.path, 'host'], input.host)
-      return { kind: 'host', ...input }
-    },
+    resolve: (step, { host: names, state }) =>
+      resolveHosts(step, 'host', names).map((host) => ({ kind: 'host', host, state })),
     serialize: ({ host, state }: ActionOfKind<'host'>) => ({ host, state }),
   }),
 }

@@ -29,13 +29,13 @@ interface Serializer<K extends Action['kind']> {
 
 /**
  * Each action kind is serialized by the step type of the same name, except `request`,
- * `tamper-response`, `pause-program` and an `etcdctl` action that runs etcdutl. A trigger is not a step type, but
- * the `when` key of any step.
+ * `tamper-response`, `pause-program`, `respawn` and an `etcdctl` action that runs etcdutl. A
+ * trigger is not a step type, but the `when` key of any step.
  */
 type Serializers = {
   readonly [K in Exclude<
     Action['kind'],
-    'request' | 'tamper-response' | 'pause-program' | 'trigger'
+    'request' | 'tamper-response' | 'pause-program' | 'respawn' | 'trigger'
   >]: Serializer<K>
 } & {
   readonly etcdutl: Serializer<'etcdctl'>
@@ -64,6 +64,14 @@ const SERIALIZERS: Serializers = STEP_TYPES
 
 export type StepType = keyof typeof STEP_TYPES
 
+/**
+ * The step types that the reference describes and that errors suggest. The others occur only in the
+ * recordings of `serve`.
+ */
+export const DOCUMENTED_STEP_TYPES = (Object.keys(STEP_TYPES) as readonly StepType[]).filter(
+  (type) => !Object.hasOwn(RAW_REQUEST_STEPS, type),
+)
+
 /** The schema fields of the step types. A step must set exactly one of them. */
 export const STEP_FIELDS = Object.fromEntries(
   Object.entries(STEP_TYPES).map(([type, { schema }]) => [type, schema.optional()]),
@@ -89,6 +97,7 @@ function getStepType(action: Action): keyof Serializers {
   assert(action.kind !== 'trigger', 'a trigger has no step type')
   if (action.kind === 'request') return 'curl'
   if (action.kind === 'pause-program') return 'pause'
+  if (action.kind === 'respawn') return 'start'
   if (action.kind === 'etcdctl') return action.tool ?? 'etcdctl'
   if (action.kind !== 'tamper-response') return action.kind
   return action.effect.kind === 'lost' ? 'drop-response' : 'delay-response'

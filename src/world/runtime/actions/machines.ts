@@ -105,6 +105,15 @@ export function endSkew(core: Core, action: Of<'clock-skew'>): void {
   adjustClock(core, core.machineByName(action.machine))
 }
 
+/** Undoes the skews that have neither a name nor a duration, and so are not in `core.faults`. */
+export function resetClocks(core: Core): void {
+  for (const machine of core.machines) {
+    if (machine.baseClock === TRUE_CLOCK) continue
+    machine.baseClock = TRUE_CLOCK
+    adjustClock(core, machine)
+  }
+}
+
 type ActiveSkew = ActiveFault & { readonly action: Of<'clock-skew'> }
 
 const changesClock = (fault: ActiveFault, { name }: Machine): fault is ActiveSkew =>

@@ -21,7 +21,6 @@ import {
 } from '../../../sim/network/link-faults.ts'
 import { getOrCreateLink } from '../../../sim/network/state.ts'
 import type { Action, ActiveFault, Fault } from '../action.ts'
-import { hasProperty } from '../action-properties.ts'
 import type { Core } from '../core.ts'
 import { backUpDisk, restoreDisk, resumeMachine, wipeDisk } from '../power.ts'
 import { activateFault, deactivateFaults, isPauseOn } from './active-faults.ts'
@@ -71,7 +70,6 @@ const noHosts = () => []
 const LINK_FAULT: FaultHandler<Of<LinkFault['kind']>> = {
   hosts: onBoth,
   start(core, action, number) {
-    if (action.kind === 'block') core.network.blocked.clear()
     for (const link of linksBetween(core, action.from, action.to))
       addLinkFault(link, number, action)
   },
@@ -99,9 +97,8 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   heal: {
     hosts: noHosts,
     apply(core, { id }) {
-      healFaults(core, ({ action }) =>
-        id === undefined ? hasProperty(action, 'link') : action.id === id,
-      )
+      healFaults(core, ({ action }) => id === undefined || action.id === id)
+      if (id === undefined) machines.resetClocks(core)
     },
   },
   'reset-connections': {
@@ -234,7 +231,10 @@ function healFaults(
   predicate: (fault: ActiveFault) => boolean,
   shouldRecord = false,
 ): void {
-  for (const { number, action } of deactivateFaults(core, predicate)) {
+  // Faults end one at a time, so that a machine with two outages boots once, after the second.
+  for (const fault of core.faults.filter(predicate)) {
+    const { number, action } = fault
+    deactivateFaults(core, (active) => active === fault)
     if (shouldRecord) core.record(null, { kind: 'fault.healed', action })
     const handler: AnyHandler = HANDLERS[action.kind]
     if ('heal' in handler) handler.heal(core, action as never, number)

@@ -1,0 +1,63 @@
+import { suggestNames } from '../../base/text/suggest.ts'
+import { truncate } from '../../base/text/truncate.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from './issues.ts'
+import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from './steps/registry.ts'
+
+/** A key that the schema does not allow in its mapping. */
+export interface UnknownKey {
+  /** The location of the mapping. */
+  readonly path: DocumentPath
+  readonly name: string
+  readonly value: unknown
+  /** The keys that the mapping allows. */
+  readonly known: readonly string[]
+}
+
+/** Returns true for the location of an item of `steps`. */
+export const isStepPath = (path: DocumentPath): boolean => path.length === 2 && path[0] === 'steps'
+
+/**
+ * Keys whose right spelling no edit distance finds. An entry applies to the mappings that allow the
+ * key `beside`.
+ */
+const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: string])[] = [
+  [
+    'restart',
+    'reboot',
+    'Use "reboot" for the machine, or "kill" for etcd, which systemd restarts.',
+  ],
+  ['block', 'firewall', 'Use "firewall", which takes the same keys.'],
+  ['respawn', 'crash', 'Write `start: m1`, which repeats the last "start" of that machine.'],
+  ['member', 'etcdctl', 'Use "join" to add a member, or write `etcdctl: member remove $m3`.'],
+  ['create-token', 'etcdctl', 'Use "etcdctl" to put the size of the token, or `discovery.tokens`.'],
+  ['args', 'flags', 'Use "flags".'],
+  ['version', 'flags', 'Use "etcd-version". For a cluster, it is a key at the top level.'],
+  ['from', 'since', 'Use "since" for the start of the window, or "on" for a machine.'],
+]
+
+/** Describes an unknown key. The issue for a step lists no keys, because a step has too many. */
+export function createUnknownKeyIssue({ path, name, value, known }: UnknownKey): ScenarioIssue {
+  const at = [...path, name]
+  const [, , instead] =
+    MISTAKEN_KEYS.find(([mistaken, beside]) => mistaken === name && known.includes(beside)) ?? []
+  if (instead !== undefined) {
+    return createIssue('SCENARIO_MISTAKEN_KEY', at, { name, instead }, 'key')
+  }
+  if (!isStepPath(path)) return createIssue('SCENARIO_UNKNOWN_KEY', at, { name, known }, 'key')
+  if (name === 'do') {
+    return createIssue('SCENARIO_NESTED_STEP', at, { flat: formatFlatStep(value) }, 'key')
+  }
+  const options = known.filter((key) => !Object.hasOwn(STEP_TYPES, key))
+  const suggestions = suggestNames(name, [...DOCUMENTED_STEP_TYPES, ...options])
+  return createIssue('SCENARIO_UNKNOWN_STEP_KEY', at, { name, suggestions }, 'key')
+}
+
+/** Formats the value of a `do` key, which etcdsim 0.3 required, as the key that replaces it. */
+function formatFlatStep(nested: unknown): string {
+  if (nested === 'heal') return 'heal: true'
+  const [entry] = typeof nested === 'object' && nested !== null ? Object.entries(nested) : []
+  if (entry === undefined) return 'stop: m1'
+  const [type, value] = entry
+  if (Array.isArray(value)) return `${type}: [...]`
+  return `${type}: ${typeof value === 'object' ? '{ ... }' : truncate(String(value), 60)}`
+}
