@@ -35,11 +35,11 @@ const TYPESCRIPT_CONSUMER = `
 import fc from 'fast-check'
 import { type Run, runScenario, type Simulation } from 'etcdsim'
 import { loadScenario } from 'etcdsim/node'
-import { faults, seconds, simulate, type World } from 'etcdsim/testing'
+import { faults, simulate, type World } from 'etcdsim/testing'
 
 export const run: Run = runScenario(loadScenario('scenario.yaml'))
 export const property = fc.asyncProperty(faults(3), (faults) =>
-  simulate(3, { faults }, (world: World) => world.advance(seconds(1))),
+  simulate(3, { faults }, (world: World) => world.advance('1s')),
 )
 
 // These calls would compile if an entry point's types had degraded to any.

@@ -10,6 +10,7 @@ import {
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { SimError, throwIssue } from './base/errors.ts'
 import { decodeUtf8Lossless } from './base/text/utf8.ts'
+import { type ScenarioArgument, toScenario } from './harness/scenario/build.ts'
 import { type ParsedScenario, parseScenarioWithWarnings } from './harness/scenario/parse.ts'
 import type { Scenario } from './harness/scenario/scenario.ts'
 
@@ -32,6 +33,15 @@ const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
 export function loadScenario(path: string, displayName: string = path): Scenario {
   return loadScenarioWithWarnings(path, displayName).scenario
 }
+
+/**
+ * Resolves the first argument of `simulate`, `check` or `serve`. The paths of user-data in it are
+ * relative to the working directory.
+ *
+ * @throws {SimError} as `scenario` does.
+ */
+export const loadScenarioArgument = (argument: ScenarioArgument): Scenario =>
+  toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read })
 
 export interface LoadedScenario extends ParsedScenario {
   /** The real path of each file that the scenario includes, by the name that it uses. */

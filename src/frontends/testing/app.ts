@@ -2,7 +2,7 @@ import { realpathSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { throwIssue } from '../../base/errors.ts'
-import { type Duration, toMicros } from './duration.ts'
+import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { isolateLoadedLibraries } from './node/libraries.ts'
 import { loadEntry } from './node/modules.ts'
 import type { OptionNames } from './options.ts'
@@ -147,7 +147,7 @@ function createAppContext(process: AppProcess): AppContext {
     fetch: (input, init) => process.enter(() => fetch(input, init)),
     sleep: (duration) =>
       new Promise((done) =>
-        process.enter(() => setTimeout(done, toMicros(duration, 'duration') / 1000)),
+        process.enter(() => setTimeout(done, requireDuration(duration, 'duration') / 1000)),
       ),
     now: () => Math.floor(process.wallClock() / 1000),
     random: () => process.random(),

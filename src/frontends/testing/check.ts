@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto'
 import fc from 'fast-check'
 import { throwIssue } from '../../base/errors.ts'
+import { type Duration, formatDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { enumerateFaults, type RunStep, type Trial } from '../../harness/explore/enumerate.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { toDuration } from './duration.ts'
 import { createFaultArbitrary, type FaultOptions, listFaultsAtCall } from './faults/generate.ts'
 import { validateOptions } from './options.ts'
 import { findReplay, identifyTest } from './replay.ts'
@@ -90,7 +90,7 @@ const MIN_FAULT_WINDOW_US = ms(100)
  * ```
  */
 export async function check(
-  cluster: number | Scenario,
+  cluster: ScenarioArgument,
   options: CheckOptions,
   body: (world: World) => unknown,
 ): Promise<CheckResult> {
@@ -161,7 +161,7 @@ function createArbitrary(
   const options = {
     appHosts: hosts,
     etcdVersion: simulation.scenario.etcdVersion,
-    within: toDuration(Math.max(windowUs, MIN_FAULT_WINDOW_US)),
+    within: formatDuration(Math.max(windowUs, MIN_FAULT_WINDOW_US)) as Duration,
     ...given,
   }
   return createFaultArbitrary(machines, options, [...new Set(calls.map(({ caller }) => caller))])

@@ -1,42 +1,16 @@
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { describeArgument } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { seconds } from '../../base/time.ts'
-import {
-  capabilitiesOf,
-  type EtcdVersion,
-  hasV3Api,
-  requireEtcdVersion,
-} from '../../base/version.ts'
+import { capabilitiesOf } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import { scenario } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { PACKAGE_FOLDER } from '../../package.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
-import type { MachineConfig } from '../../world/runtime/config.ts'
+import { latestBootOf, type MachineConfig } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/runtime/host-roles.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 
-/**
- * For the etcd 0.4 and 3.x servers: the discovery token, the bundled user-data file and the delay
- * between boots.
- */
-const BOOTSTRAPS = {
-  '0.4': {
-    token: '506f6c1bc729377252232a0121247119',
-    file: 'new-cluster.cloud-config.yaml',
-    // Boots are staggered: a member that registers while another is still bootstrapping the cluster
-    // waits a long time.
-    bootIntervalUs: seconds(4),
-  },
-  '3.x': {
-    token: '6a28e078895c5ec737174db2419bb2f3',
-    file: 'new-cluster.butane.yaml',
-    bootIntervalUs: 0,
-  },
-} as const
-
-const MAX_CLUSTER_SIZE = 9
+/** A machine that has not started a member this long after its boot is taken to have none. */
+const START_TIME_US = seconds(10)
 const MAX_APP_HOSTS = 254
 const RESERVED_NAMES = [
   'operator',
@@ -48,64 +22,6 @@ const RESERVED_NAMES = [
   'caller',
   'callee',
 ]
-
-/**
- * Memoizes `createClusterScenario`, since a property test requests the same cluster in every run.
- */
-const cache = new Map<string, Scenario>()
-
-/**
- * Returns a scenario in which machines m1, m2, ... bootstrap a cluster.
- * @throws {SimError} TESTING_BAD_SIZE.
- */
-export function createClusterScenario(size: number, etcdVersion: EtcdVersion): Scenario {
-  const key = `${size} ${etcdVersion}`
-  const cluster = cache.get(key) ?? buildCluster(size, requireEtcdVersion(etcdVersion))
-  cache.set(key, cluster)
-  return cluster
-}
-
-function buildCluster(size: number, etcdVersion: EtcdVersion): Scenario {
-  if (!Number.isInteger(size) || size < 1 || size > MAX_CLUSTER_SIZE) {
-    throwIssue({
-      code: 'TESTING_BAD_SIZE',
-      message: `A cluster cannot have ${size} members.`,
-      hint: `Use an integer from 1 to ${MAX_CLUSTER_SIZE}, such as 3, or pass a scenario.`,
-    })
-  }
-  // The bundled user-data needs the v2 API, so versions without that API bootstrap statically.
-  if (!capabilitiesOf(etcdVersion).hasV2Api) {
-    return scenario({
-      title: `A cluster of ${size}`,
-      'etcd-version': etcdVersion,
-      seed: '0',
-      // Listen on all interfaces, as the bundled user-data does, so that an application can reach
-      // its own machine's member at localhost.
-      cluster: { size, flags: ['--listen-client-urls=http://0.0.0.0:2379'] },
-      duration: '1h',
-    })
-  }
-  const { token, file, bootIntervalUs } = hasV3Api(etcdVersion)
-    ? BOOTSTRAPS['3.x']
-    : BOOTSTRAPS['0.4']
-  const userData = readFileSync(join(PACKAGE_FOLDER, 'scenarios/user-data', file), 'utf8')
-  return scenario({
-    title: `A cluster of ${size}`,
-    'etcd-version': etcdVersion,
-    seed: '0',
-    discovery: {
-      url: `https://discovery.etcd.io/${token}`,
-      ...(hasV3Api(etcdVersion) ? { size } : {}),
-    },
-    machines: Array.from({ length: size }, (_, index) => ({
-      name: `m${index + 1}`,
-      'private-ipv4': `10.10.10.${index + 1}`,
-      'boot-at': `${index * bootIntervalUs}us`,
-      'user-data': userData,
-    })),
-    duration: '1h',
-  })
-}
 
 /**
  * Adds a bare machine for each application host, at 10.10.20.1 and up.
@@ -144,27 +60,23 @@ export function clientUrl({ machines, etcdVersion }: Scenario, name: string): st
   const names = machines.map((candidate) => candidate.name).join(', ')
   return throwIssue({
     code: 'TESTING_UNKNOWN_MACHINE',
-    message: `Unknown machine "${name}".`,
+    message: `Unknown machine ${describeArgument(name)}.`,
     hint: `Use one of ${names}, or add it to the hosts option.`,
   })
 }
 
 /**
- * Returns true if all machines are powered on and form one cluster whose members all run and follow
- * the same leader. With `minMembers` 0, also true if no etcd is running.
+ * Returns true if the machines that boot are powered on and form one cluster, whose members all run
+ * and follow the same leader.
  */
-export function isClusterUp(run: Simulation, minMembers: number): boolean {
-  if (!run.machines().every(({ name, power }) => power === 'on' || isNeverOn(run, name)))
-    return false
+export function isClusterUp(run: Simulation): boolean {
   const members = run.members()
-  if (members.length < minMembers) return false
-  return members.length === 0 || clusterStatus(members).hasConverged
+  const hasStarted = (config: MachineConfig): boolean =>
+    config.bootAt === null ||
+    members.some(({ machine }) => machine === config.name) ||
+    (run.machine(config.name)?.power === 'on' && run.now >= latestBootOf(config) + START_TIME_US)
+  return run.scenario.machines.every(hasStarted) && clusterStatus(members).hasConverged
 }
-
-const isNeverOn = ({ scenario, now }: Simulation, name: string): boolean =>
-  scenario.machines.some(
-    (machine) => machine.name === name && machine.bootAt === null && !machine.bare && now >= 0,
-  )
 
 /**
  * Formats the state of every machine: `m1 follows m2 in term 3, m2 is candidate in term 4, m3 is

@@ -2,17 +2,17 @@ import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
-import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../base/version.ts'
+import { listExpectedViolations } from '../../harness/run/failure.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { SimulationOptions } from '../../harness/run/simulation-options.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { loadScenarioArgument } from '../../load-scenario.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { createClusterScenario, withAppHosts } from './cluster.ts'
-import { type Duration, toMicros } from './duration.ts'
+import { withAppHosts } from './cluster.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { extendStepsToApps } from './faults/effects.ts'
 import { violatedInvariants } from './faults/format.ts'
@@ -33,12 +33,8 @@ import { World, type WorldParts, waitForCluster } from './world.ts'
 
 /** Options of `simulate`. */
 export interface WorldOptions {
-  /** The etcd version of a cluster that is given by its size. Default: as for a scenario. */
-  readonly etcdVersion?: EtcdVersion
   /** PRNG seed. The same seed and options give the same run. Default: the scenario's seed. */
   readonly seed?: number | string
-  /** Power-on time of each machine, in machine order. */
-  readonly bootTimes?: readonly Duration[]
   /** Names of additional hosts, without etcd, to run applications on. Default: none. */
   readonly hosts?: readonly string[]
   /**
@@ -57,7 +53,7 @@ export interface WorldOptions {
   readonly from?: 'up' | 'power-on'
   /** Bugs to inject: built-in ones by name, or custom ones. */
   readonly bugs?: readonly (string | InjectedBug)[]
-  /** Custom programs, which `start` actions and systemd units can refer to by name. */
+  /** Custom programs, which `start` steps and systemd units can refer to by name. */
   readonly programs?: NonNullable<SimulationOptions['programs']>
   /** Custom invariants, checked in addition to the built-in ones. */
   readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
@@ -71,9 +67,7 @@ export interface WorldOptions {
 }
 
 export const WORLD_OPTIONS: OptionNames<WorldOptions> = {
-  etcdVersion: true,
   seed: true,
-  bootTimes: true,
   hosts: true,
   echo: true,
   faults: true,
@@ -115,25 +109,27 @@ installShims()
  * Boots a simulated cluster, schedules the faults and calls `body` with the world. Returns the
  * result of `body`. It needs no particular test framework.
  *
- * @param cluster The size of a cluster (m1, m2, ...) that bootstraps through a discovery service,
- *   or a scenario.
- * @throws The error that `body` throws, or an error for a violated invariant. Its message ends with
- *   a timeline and a command that reruns the test in the same world.
+ * When `body` has returned, the run continues to the scenario's `duration` or, without one, past its
+ * last step and expectation. These are then checked as `etcdsim run` checks them.
+ *
+ * @param cluster A scenario, or a number N for `{ cluster: N }`. Its times count from power-on.
+ * @throws {SimError} If an argument is invalid.
+ * @throws The error that `body` throws, or one for a failed step, expectation or invariant. Its
+ *   message ends with a timeline and a command that reruns the test in the same world.
  * @example
  * ```ts
  * import { simulate } from 'etcdsim/testing'
  *
  * const faults = [{ at: '1s', crash: 'leader', duration: '10s' }]
  *
- * await simulate(3, { seed: 7, faults }, (world) => {
- *   world.advance('5s')
- *   const { code, output } = world.request({ etcdctl: { run: 'put a 1', from: 'leader' } })
- *   if (code !== 0) throw new Error(`Two of three members should accept a write: ${output}`)
+ * await simulate(3, { seed: 7, faults }, async (world) => {
+ *   await world.advance('5s')
+ *   await world.apply({ etcdctl: { run: 'put a 1', from: 'leader' } })
  * })
  * ```
  */
 export async function simulate<T>(
-  cluster: number | Scenario,
+  cluster: ScenarioArgument,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
 ): Promise<T> {
@@ -146,7 +142,7 @@ export async function simulate<T>(
 
 /** Runs a test with the seed and the faults from a replay file. */
 export async function replayWorld<T>(
-  cluster: number | Scenario,
+  cluster: ScenarioArgument,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
   { test, replay: { seed, faults } }: { readonly test: TestIdentity; readonly replay: Replay },
@@ -165,7 +161,7 @@ function unwrap<T>({ value, failure }: Outcome<T>): T {
  * @throws {SimError} If the options are invalid.
  */
 export async function runWorld<T>(
-  cluster: number | Scenario,
+  cluster: ScenarioArgument,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
   { test, isReplay = false }: RunSettings,
@@ -179,13 +175,14 @@ export async function runWorld<T>(
   const apps = new Apps(runtime)
   extendStepsToApps(runtime, apps)
   const machines = run.scenario.machines
+    .filter(({ name, bare, bootAt }) => !hosts.includes(name) && (bare || bootAt !== null))
     .map((machine) => machine.name)
-    .filter((host) => !hosts.includes(host))
   const parts: WorldParts = {
     runtime,
     apps,
     faults: new FaultSchedule(scheduler),
     machines,
+    mayHaveFaults: options.faults !== undefined,
   }
   const world = new World(parts)
   scheduler.observers.add(() => checkInvariants(run, options))
@@ -193,15 +190,13 @@ export async function runWorld<T>(
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
   try {
-    if (options.from !== 'power-on')
-      waitForCluster(scheduler, typeof cluster === 'number' ? cluster : 0)
+    if (options.from !== 'power-on') waitForCluster(scheduler)
     timeline.start()
     parts.faults.start(faults)
     value = await enterTest(runtime, () => body(world))
-    await world.finishClients()
-    // Check the test's triggers only if the run has no other faults. Generated faults
-    // may wait for calls that never come, and may prevent the calls that other faults wait for.
-    if (faults.length === 0) network.calls.requireTriggersMatched()
+    // Generated faults may wait for events that never come, and may prevent those that the test's
+    // own steps wait for.
+    await world.finish(faults.length === 0)
     checkInvariants(scheduler.simulation, options)
   } catch (thrown) {
     scheduler.fail(thrown)
@@ -245,17 +240,10 @@ function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime 
   return runtime
 }
 
-function startSimulation(cluster: number | Scenario, options: WorldOptions): Simulation {
-  const { etcdVersion = DEFAULT_ETCD_VERSION, seed, bootTimes = [], hosts = [] } = options
-  const { bugs, programs, invariants } = options
-  const scenario =
-    typeof cluster === 'number' ? createClusterScenario(cluster, etcdVersion) : cluster
-  const machines = scenario.machines.map((machine, index) => {
-    const bootAt = bootTimes[index]
-    return bootAt === undefined ? machine : { ...machine, bootAt: toMicros(bootAt, 'boot time') }
-  })
+function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {
+  const { seed, hosts = [], bugs, programs, invariants } = options
   enableDiagnosis()
-  return Simulation.start(withAppHosts({ ...scenario, machines }, hosts), {
+  return Simulation.start(withAppHosts(loadScenarioArgument(cluster), hosts), {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),
     ...(programs === undefined ? {} : { programs }),
@@ -267,7 +255,9 @@ function checkInvariants(
   run: Simulation,
   { allowViolations = [], faults = [] }: WorldOptions,
 ): void {
-  const violation = run.violations().find(({ invariant }) => !allowViolations.includes(invariant))
+  const isAllowed = (name: string): boolean =>
+    allowViolations.includes(name) || listExpectedViolations(run.scenario).includes(name)
+  const violation = run.violations().find(({ invariant }) => !isAllowed(invariant))
   if (violation === undefined) return
   violatedInvariants.set(faults, violation.invariant)
   throw new InvariantViolationError(violation)

@@ -11,6 +11,8 @@
  * @module etcdsim/testing
  */
 
+export type { RequestResult } from '../../analysis/requests/result.ts'
+export type { Duration } from '../../base/text/duration.ts'
 export type { MethodName, RequestOf, ResponseOf } from '../../etcd/api/methods.ts'
 export type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
 export { type Enumeration, formatEnumeration } from '../../harness/explore/enumerate.ts'
@@ -18,20 +20,13 @@ export {
   enumerateScenario,
   type ScenarioEnumerationOptions,
 } from '../../harness/explore/enumerate-scenario.ts'
+export type { ScenarioArgument } from '../../harness/scenario/build.ts'
+export type { Step } from '../../harness/scenario/schema.ts'
 export type { App, AppContext, AppOptions, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export { type CheckOptions, type CheckResult, check } from './check.ts'
 export { type Coverage, coverage } from './coverage.ts'
-export { type Duration, days, hours, minutes, ms, seconds } from './duration.ts'
 export { type FaultOptions, faults } from './faults/generate.ts'
 export type { FaultKind } from './faults/kinds.ts'
-export type {
-  EtcdctlResult,
-  EtcdctlStep,
-  HeaderList,
-  HttpResult,
-  MemberStep,
-  RequestStep,
-} from './request.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
 export {
   type Compare,

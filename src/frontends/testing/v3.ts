@@ -1,4 +1,5 @@
 import { assertDefined } from '../../base/assert.ts'
+import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { RpcStatus } from '../../etcd/api/errors.ts'
@@ -11,7 +12,6 @@ import {
 } from '../../etcd/api/methods.ts'
 import type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
 import { decodeMessage, encodeMessage } from '../wire/grpc/protobuf.ts'
-import { type Duration, toMicros } from './duration.ts'
 import { GrpcClient } from './grpc-client.ts'
 import { currentProcess, throwOutsideApp } from './runtime/process.ts'
 
@@ -216,7 +216,9 @@ export class V3Client {
   ): Promise<Message<ResponseOf<M>>> {
     let response: Message<ResponseOf<M>> | undefined
     const { timeout = '5s' } = this.options
-    const timeoutUs = BLOCKING_METHODS.has(method) ? NO_TIMEOUT : toMicros(timeout, 'timeout')
+    const timeoutUs = BLOCKING_METHODS.has(method)
+      ? NO_TIMEOUT
+      : requireDuration(timeout, 'timeout')
     for await (const item of this.invoke(method, message, timeoutUs)) response = item
     if (response === undefined) throw new RpcError({ code: 13, text: 'No message received' })
     return response

@@ -4,12 +4,15 @@ import {
   type LinearizabilityResult,
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
+import type { RequestResult } from '../../analysis/requests/result.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { formatDuration } from '../../base/text/duration.ts'
-import { type Micros, minutes, ms, seconds } from '../../base/time.ts'
+import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
+import { type Micros, minutes, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
+import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
+import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import {
@@ -23,21 +26,21 @@ import {
   toAppSpec,
 } from './app.ts'
 import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
-import { type Duration, toDuration, toMicros } from './duration.ts'
 import type { FaultSchedule } from './faults/schedule.ts'
 import { validateOptions } from './options.ts'
-import {
-  type EtcdctlResult,
-  type EtcdctlStep,
-  type HttpResult,
-  type MemberStep,
-  type RequestStep,
-  runRequestStep,
-} from './request.ts'
+import { PendingCalls } from './pending-calls.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
 import { currentProcess, outsideApps, type Runtime, throwOutsideApp } from './runtime/process.ts'
 import type { Scheduler } from './runtime/scheduler.ts'
+import { TestSteps } from './steps.ts'
 import { V3Client, type V3Options } from './v3.ts'
+
+type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'etcdctl' | 'etcdutl'
+
+/** A step that sends a request at once, so that `World.apply` resolves with its result. */
+type RequestStep = {
+  [K in RequestKey]: Required<Pick<Step, K>>
+}[RequestKey] & { at?: never; when?: never }
 
 /** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
@@ -45,19 +48,21 @@ export interface WorldParts {
   readonly apps: Apps
   readonly faults: FaultSchedule
   readonly machines: readonly string[]
+  /** True in every run of `check`, and if `simulate` was given `faults`. */
+  readonly mayHaveFaults: boolean
 }
 
-/** Default time for a cluster to start or recover, and for an application to finish. */
+/** Default time for a cluster to start, and for an application to finish. */
 const DEFAULT_TIMEOUT_US = minutes(1)
 /** Interval between the attempts of `eventually`. */
-const RETRY_INTERVAL_US = ms(250)
-/** A leader that lasts this long will not be deposed by members that have just rejoined. */
-const STABLE_PERIOD_US = seconds(5)
+const RETRY_INTERVAL = '250ms'
 /** Interval between checks of whether the cluster is up. */
 const POLL_INTERVAL_US = seconds(0.05)
 
 /**
- * A simulated cluster under test, running in virtual time.
+ * A simulated cluster under test. Virtual time passes only while the test awaits `apply`, `advance`,
+ * `runApp` or `eventually`. A call of one of these that is never awaited fails the test with
+ * TESTING_MISSING_AWAIT.
  *
  * @example
  * ```ts
@@ -69,21 +74,20 @@ const POLL_INTERVAL_US = seconds(0.05)
  *     const etcd = new Etcd3({ hosts: world.endpoints })
  *     await etcd.put(`machines/${machine}`).value('up')
  *   })
- *   const { output } = world.request({ etcdctl: 'get machines/ --prefix --keys-only' })
+ *   const { output } = await world.apply({ etcdctl: 'get machines/ --prefix --keys-only' })
  *   if (!output.includes('machines/m3')) throw new Error(`m3 is missing: ${output}`)
  * })
  * ```
  */
 export class World {
-  /** Names of the cluster's machines: m1, m2, ... */
+  /** The names of the scenario's machines, without spares and the `hosts` option: m1, m2, ... */
   readonly machines: readonly string[]
-  /** The client URLs of all members, such as `http://10.10.10.1:2379`. */
+  /** The client URLs of `machines`, such as `http://10.10.10.1:2379`. */
   readonly endpoints: string[]
   private readonly parts: WorldParts
   private readonly scheduler: Scheduler
-  private readonly requestIds = new Set<string>()
-  /** The pending calls of `runApp` and `eventually`. */
-  private readonly clients = new Set<Promise<void>>()
+  private readonly steps: TestSteps
+  private readonly calls = new PendingCalls()
   /** The services that have not run yet, because no virtual time has passed since `start`. */
   private waitingServices: RunningApp[] = []
 
@@ -91,13 +95,27 @@ export class World {
   constructor(parts: WorldParts) {
     this.parts = parts
     this.scheduler = parts.runtime.scheduler
+    this.steps = new TestSteps(this.scheduler)
     this.machines = parts.machines
     this.endpoints = parts.machines.map((machine) => this.url(machine))
   }
 
-  /** The underlying simulation, for inspecting state and applying actions. */
+  /** The underlying simulation, for inspecting its state and subscribing to its events. */
   get simulation(): Simulation {
     return this.scheduler.simulation
+  }
+
+  /** The machine that is the leader with the highest term, or null if there is none. */
+  get leader(): string | null {
+    return leaderOf(this.simulation)
+  }
+
+  /**
+   * The machines on the leader's member list, whether or not they are running, sorted by name.
+   * Empty if there is no leader.
+   */
+  get members(): readonly string[] {
+    return membersOf(this.simulation, null)?.toSorted() ?? []
   }
 
   /**
@@ -109,15 +127,17 @@ export class World {
 
   /**
    * Returns the client URL of a machine's etcd, such as `http://10.10.10.1:2379`.
-   * @throws {SimError} TESTING_UNKNOWN_MACHINE.
+   * @param machine A machine's name, `leader`, `follower`, or an alias from a step's `as`.
+   * @throws {SimError} TESTING_UNKNOWN_MACHINE; TESTING_NO_SUCH_ROLE if no machine has the role now.
    */
   url(machine: string): string {
-    return clientUrl(this.scheduler.lagging.scenario, machine)
+    return clientUrl(this.scheduler.lagging.scenario, this.resolveRole(machine))
   }
 
   /**
    * Returns a built-in v3 API client for the member on one machine. Call it in an application.
-   * @throws {SimError} TESTING_UNKNOWN_MACHINE; TESTING_NO_V3_API for etcd 0.4; TESTING_OUTSIDE_APP
+   * @param machine As for `url`. A role is resolved once, by this call.
+   * @throws {SimError} The codes of `url`; TESTING_NO_V3_API for etcd 0.4; TESTING_OUTSIDE_APP
    *   outside an application.
    */
   v3(machine: string, options: V3Options = {}): V3Client {
@@ -127,88 +147,56 @@ export class World {
   }
 
   /**
-   * Sends a request or runs an etcdctl command, written as a scenario step, and advances virtual
-   * time until it completes (at most five minutes).
-   * @throws {SimError} If the step is invalid; TESTING_APP_RUNNING while an application is running.
+   * Applies a step or a list of steps, written as in a scenario. Applications keep running, and may
+   * call this method too.
+   *
+   * Resolves once the step has taken effect. A request resolves with its result when it has ended,
+   * or when a command such as `lock` has printed, but after five minutes at the latest. The steps of
+   * a list start together, and the result is that of the last request. A step with `when`, or with
+   * an `at` (counted from power-on), is only scheduled, and is checked at the end of the test.
+   *
+   * `{ heal: true }` also cancels the generated faults that have not started.
+   * @throws {SimError} A `SCENARIO_*` code if a step is invalid. No step is then applied.
+   * @throws {Error} If a request fails or a step has no effect, unless it has `allow-failure`.
+   * @example
+   * ```ts
+   * await world.apply({ put: { key: '/job', value: 'worker-1' } })
+   * await world.apply({ crash: 'follower', duration: '10s' })
+   * const { value } = await world.apply({ get: { key: '/job', to: 'leader' } })
+   * ```
    */
-  request(step: EtcdctlStep): EtcdctlResult
-  request(step: RequestStep): HttpResult
-  /** Changes the membership, and waits for the result. */
-  request(step: MemberStep): HttpResult | EtcdctlResult
-  request(step: RequestStep | EtcdctlStep | MemberStep): HttpResult | EtcdctlResult {
-    this.requireNoRunningApp('request')
-    return runRequestStep({ scheduler: this.scheduler, usedIds: this.requestIds }, step)
-  }
-
-  /**
-   * Advances virtual time while no application is running.
-   * @throws {Error} As soon as an invariant is found violated.
-   * @throws {SimError} TESTING_APP_RUNNING, TESTING_BAD_DURATION.
-   */
-  advance(duration: Duration): void {
-    this.requireNoRunningApp('advance')
-    const { scheduler } = this
-    const by = scheduler.now + toMicros(duration, 'duration')
-    // Invariants are checked between steps. The step size grows quickly, because fast-forwarding
-    // has to start over in each step.
-    for (let step = seconds(1); scheduler.now < by; step *= 16) {
-      scheduler.runWithoutApps(Math.min(by, scheduler.now + step))
-    }
+  apply(step: Step & RequestStep): Promise<RequestResult>
+  /** Applies a step that sends no request, or a list of steps. */
+  apply(step: Step | readonly Step[]): Promise<RequestResult | undefined>
+  apply(step: Step | readonly Step[]): Promise<RequestResult | undefined> {
+    const error = new Error()
+    return this.track('apply', () => {
+      const steps = parseSteps(step, this.simulation.stepScope)
+      return this.steps.apply(
+        steps.map((parsed) => this.extendHealToGeneratedFaults(parsed)),
+        error,
+      )
+    })
   }
 
   /**
    * Lets virtual time pass for the cluster and all applications.
-   * @throws An error that fails the test, such as one that an application does not catch.
+   * @param duration Such as `'250ms'` or `'30s'`.
+   * @throws {SimError} BAD_DURATION.
+   * @throws {Error} If an invariant is violated, or an application does not catch an error.
    */
-  run(duration: Duration): Promise<void> {
-    const by = this.scheduler.now + toMicros(duration, 'duration')
-    return this.track(outsideApps(() => this.scheduler.runUntil(by)))
-  }
-
-  /**
-   * Applies a step, such as a fault. No time passes.
-   * @throws {SimError} If the step is invalid.
-   */
-  inject(step: Step): void {
-    const { simulation } = this
-    simulation.scheduleSteps(parseSteps(step, simulation.stepScope))
-  }
-
-  /** Heals all faults, cancels the pending ones and powers on every machine. No time passes. */
-  heal(): void {
-    const { scheduler, simulation } = this
-    this.parts.faults.cancel()
-    scheduler.apply({ kind: 'heal' })
-    for (const { name: machine, power } of simulation.machines()) {
-      scheduler.apply({ kind: power === 'off' ? 'boot' : 'resume', machine })
-    }
-  }
-
-  /**
-   * Heals all faults, then advances virtual time until the cluster is up and has stayed up for five
-   * seconds. While applications are running, use `heal` and `eventually` instead.
-   * @param within Time allowed for recovery. Default: 1 minute.
-   * @throws {Error} If the cluster does not recover in time. The message gives the state of each
-   *   machine.
-   */
-  healAndWait(within: Duration = '1m'): void {
-    this.requireNoRunningApp('healAndWait')
-    const { simulation, scheduler } = this
-    const withinUs = toMicros(within, 'within')
-    this.heal()
-    // The healing actions take effect 1 µs later.
-    scheduler.runWithoutApps(simulation.now + 1)
-    const by = simulation.now + withinUs
-    for (let stableSince = simulation.now; simulation.now < stableSince + STABLE_PERIOD_US; ) {
-      const isUp = isClusterUp(simulation, 0)
-      if (!isUp) stableSince = simulation.now + POLL_INTERVAL_US
-      if (stableSince > by) {
-        throw new Error(
-          `The cluster did not recover within ${formatDuration(withinUs)}: ${formatClusterStatus(simulation)}.`,
-        )
-      }
-      scheduler.runWithoutApps(simulation.now + POLL_INTERVAL_US)
-    }
+  advance(duration: Duration): Promise<void> {
+    const { scheduler } = this
+    return this.track('advance', async () => {
+      const by = scheduler.now + requireDuration(duration, 'duration')
+      // Invariants are checked between slices. The slices grow quickly, because fast-forwarding has
+      // to start over in each one.
+      let slice = seconds(1)
+      do {
+        await scheduler.runUntil(Math.min(by, scheduler.now + slice))
+        slice *= 16
+      } while (scheduler.now < by)
+    })
   }
 
   /**
@@ -220,12 +208,18 @@ export class World {
    *   lists its pending calls. An error that the application does not catch is rethrown.
    */
   runApp(app: App, options: RunAppOptions = {}): Promise<void> {
+    // Create the error now, so that its stack shows the call in the test.
+    const error = new Error()
+    return this.track('runApp', () => this.runToCompletion(app, options, error))
+  }
+
+  private runToCompletion(app: App, options: RunAppOptions, error: Error): Promise<void> {
     validateOptions('runApp', options, RUN_APP_OPTIONS)
     const { on = this.machines, duration } = options
     const limitUs =
       duration === undefined
         ? DEFAULT_TIMEOUT_US + this.parts.faults.extraTimeUs
-        : toMicros(duration, 'duration')
+        : requireDuration(duration, 'duration')
     if (!Array.isArray(on) || on.length === 0) {
       throwIssue({
         code: 'TESTING_NO_HOSTS',
@@ -235,8 +229,6 @@ export class World {
     }
     const finishes = typeof app === 'function' ? 'on-return' : 'on-exit'
     const specs = on.map((host) => this.createSpec(host, app, options, finishes))
-    // Create the error now, so that its stack shows the call in the test.
-    const error = new Error()
     return this.runClients(specs, limitUs, (unfinished) => {
       const hosts = unfinished.map(({ spec }) => spec.host).join(', ')
       return withMessage(error, [
@@ -249,7 +241,7 @@ export class World {
 
   /**
    * Starts an application that keeps running, such as a server. The application runs whenever the
-   * test awaits `run`, `runApp` or `eventually`, and restarts after a fault has killed it.
+   * test lets virtual time pass, and restarts after a fault has killed it.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE, TESTING_ENTRY_NOT_FOUND.
    */
   start<Exports = Record<string, unknown>>(
@@ -260,13 +252,13 @@ export class World {
     validateOptions('start', options, SERVICE_OPTIONS)
     const { apps } = this.parts
     const running = apps.start(this.createSpec(host, app, options, 'never'))
-    if (this.clients.size === 0) this.waitingServices.push(running)
+    if (!this.calls.isAnyRunning) this.waitingServices.push(running)
     return createService(apps, running)
   }
 
   /**
-   * Lets virtual time pass until `assertion` stops throwing. The assertion runs as an application
-   * on `operator`, so it may use the network.
+   * Lets virtual time pass until `assertion` neither throws nor returns false. The assertion runs
+   * every 250 ms as an application on `operator`, so it may use the network and `apply`.
    * @param options `within` is the time allowed. Default: 1 minute.
    * @throws The last error of `assertion`, if it has not passed in time.
    */
@@ -274,9 +266,17 @@ export class World {
     assertion: () => unknown,
     options: { readonly within?: Duration } = {},
   ): Promise<void> {
-    validateOptions('eventually', options, { within: true })
-    const withinUs = toMicros(options.within ?? '1m', 'within')
     const error = new Error()
+    return this.track('eventually', () => this.retry(assertion, options, error))
+  }
+
+  private retry(
+    assertion: () => unknown,
+    options: { readonly within?: Duration },
+    error: Error,
+  ): Promise<void> {
+    validateOptions('eventually', options, { within: true })
+    const withinUs = requireDuration(options.within ?? '1m', 'within')
     let last: { readonly value: unknown } | undefined
     const retry: App = async (_, { sleep }) => {
       for (;;) {
@@ -286,7 +286,7 @@ export class World {
         } catch (value) {
           last = { value }
         }
-        await sleep(toDuration(RETRY_INTERVAL_US))
+        await sleep(RETRY_INTERVAL)
       }
     }
     const spec = {
@@ -318,29 +318,35 @@ export class World {
   }
 
   /**
-   * Waits for the calls of `runApp`, `run` and `eventually` that the test has not awaited.
+   * Ends the test: checks that its calls were awaited, and that the scenario's steps and
+   * expectations succeed.
+   * @param checksTriggers Whether a step whose event never occurred fails the test.
    * @internal
    */
-  async finishClients(): Promise<void> {
-    while (this.clients.size > 0) await Promise.all(this.clients)
+  async finish(checksTriggers: boolean): Promise<void> {
+    await this.calls.finish()
     // Rethrow the test's failure, in case the error was caught where it was first thrown.
     if (this.scheduler.failure !== undefined) throw this.scheduler.failure.value
     const unused = this.waitingServices.find(({ isStopped }) => !isStopped)
-    if (unused === undefined) return
-    throwIssue({
-      code: 'TESTING_APP_NEVER_RAN',
-      message: `The test ended before the application on ${unused.spec.host} could run.`,
-      hint: "After world.start(), let time pass: await world.run('10s').",
-    })
+    if (unused !== undefined) {
+      throwIssue({
+        code: 'TESTING_APP_NEVER_RAN',
+        message: `The test ended before the application on ${unused.spec.host} could run.`,
+        hint: "After world.start(), let time pass: await world.advance('10s').",
+      })
+    }
+    await this.steps.runToEnd()
+    if (checksTriggers) this.parts.runtime.network.calls.requireTriggersMatched()
+    this.steps.requireSuccess(checksTriggers)
   }
 
   /**
    * Runs an assertion inside application code. If it throws, the test fails even if the application
    * catches the error, as retry loops do.
    */
-  check(assertion: () => void): void {
+  assert(assertion: () => void): void {
     try {
-      requireSynchronous('check', assertion())
+      requireSynchronous('assert', assertion())
     } catch (value) {
       this.scheduler.fail(value)
       throw value
@@ -348,7 +354,7 @@ export class World {
   }
 
   /**
-   * Checks whether the v2 and v3 client histories so far are linearizable. For etcd 3.4.
+   * Checks whether the v2 and v3 client histories so far are linearizable.
    *
    * An `etcdctl` command sent to the member on its own machine is not recorded in the history. Send
    * writes from another host: `{ etcdctl: { run, from: 'operator', to: 'm1' } }`.
@@ -386,33 +392,53 @@ export class World {
   }
 
   /** Runs applications until all have exited. Fails the test if one has not finished in time. */
-  private runClients(
+  private async runClients(
     specs: readonly AppSpec[],
     limitUs: Micros,
     describeFailure: (unfinished: readonly RunningApp[]) => unknown,
   ): Promise<void> {
     const { scheduler, parts } = this
-    const run = async (): Promise<void> => {
-      const clients = specs.map((spec) => parts.apps.start(spec))
-      await scheduler.runUntil(scheduler.now + limitUs, () =>
-        clients.every(({ isStopped }) => isStopped),
-      )
-      const unfinished = clients.filter(({ isFinished }) => !isFinished)
-      if (unfinished.length > 0) scheduler.fail(describeFailure(unfinished))
-      for (const client of clients) parts.apps.stop(client, 'its time limit')
-      if (scheduler.failure !== undefined) throw scheduler.failure.value
-    }
-    return this.track(outsideApps(run))
+    const clients = specs.map((spec) => parts.apps.start(spec))
+    await scheduler.runUntil(scheduler.now + limitUs, () =>
+      clients.every(({ isStopped }) => isStopped),
+    )
+    const unfinished = clients.filter(({ isFinished }) => !isFinished)
+    if (unfinished.length > 0) scheduler.fail(describeFailure(unfinished))
+    for (const client of clients) parts.apps.stop(client, 'its time limit')
+    if (scheduler.failure !== undefined) throw scheduler.failure.value
   }
 
-  private track(client: Promise<void>): Promise<void> {
-    const forget = () => this.clients.delete(client)
-    this.clients.add(client)
+  private track<T>(method: string, run: () => Promise<T>): Promise<T> {
     this.waitingServices = []
-    // Ignore a rejection here. If the test does not await the promise, `finishClients` reports the
-    // failure.
-    client.then(forget, forget)
-    return client
+    return this.calls.track(method, run)
+  }
+
+  /** A test cannot know whether its run has faults to heal, so `heal: true` may have no effect. */
+  private extendHealToGeneratedFaults(step: ScenarioStep): ScenarioStep {
+    const { at, actions } = step
+    const healsAll = actions.some((action) => action.kind === 'heal' && action.id === undefined)
+    if (!healsAll || !this.parts.mayHaveFaults) return step
+    if (at <= this.scheduler.now) this.parts.faults.cancel()
+    return { at, actions }
+  }
+
+  private resolveRole(name: string): string {
+    const selected = this.select(name)
+    if (selected === undefined) return name
+    if (selected[0] !== undefined) return selected[0]
+    return throwIssue({
+      code: 'TESTING_NO_SUCH_ROLE',
+      message: `No machine is "${name}" at ${formatDuration(this.scheduler.now)}.`,
+      hint: 'Name a machine, or first await world.eventually(() => world.leader !== null).',
+    })
+  }
+
+  /** Returns the machines that have a role or an alias, or undefined for any other name. */
+  private select(name: string): readonly string[] | undefined {
+    if (name === 'leader') return [this.leader ?? []].flat()
+    return name === 'follower'
+      ? followersOf(this.simulation)
+      : this.scheduler.lagging.machinesOf(name)
   }
 
   private requireV3Api(): void {
@@ -420,16 +446,7 @@ export class World {
     throwIssue({
       code: 'TESTING_NO_V3_API',
       message: 'etcd 0.4 has no v3 API.',
-      hint: "Use fetch with world.url(), or set etcdVersion to '3.4'.",
-    })
-  }
-
-  private requireNoRunningApp(method: string): void {
-    if (currentProcess() === undefined && !this.parts.apps.isAnyRunning) return
-    throwIssue({
-      code: 'TESTING_APP_RUNNING',
-      message: `world.${method}() advances virtual time and cannot be called while an application is running.`,
-      hint: 'Await world.run() to let time pass, and send requests from world.runApp().',
+      hint: "Use fetch with world.url(), or set 'etcd-version' to '3.6'.",
     })
   }
 }
@@ -451,21 +468,18 @@ const withMessage = (error: Error, lines: readonly string[]): Error =>
   Object.assign(error, { message: lines.join('\n') })
 
 /**
- * Advances virtual time until the cluster is up with at least `minMembers` members.
+ * Advances virtual time until the cluster is up.
  * @throws {Error} If it is not up one minute after the last boot, or an invariant is violated.
  */
-export function waitForCluster(scheduler: Scheduler, minMembers: number): void {
+export function waitForCluster(scheduler: Scheduler): void {
   const run = scheduler.simulation
   const { machines } = run.scenario
   if (machines.every(({ bare }) => bare)) return
   const by = Math.max(...machines.map(latestBootOf)) + DEFAULT_TIMEOUT_US
-  const required = Math.max(1, minMembers)
-  for (; !isClusterUp(run, required); scheduler.runWithoutApps(run.now + POLL_INTERVAL_US)) {
+  for (; !isClusterUp(run); scheduler.runWithoutApps(run.now + POLL_INTERVAL_US)) {
     if (run.now >= by) {
-      const hint =
-        run.members().length === 0 ? " If the test needs no cluster, set `from: 'power-on'`." : ''
       throw new Error(
-        `No cluster formed within ${formatDuration(run.now)}: ${formatClusterStatus(run)}.${hint}`,
+        `No cluster formed within ${formatDuration(run.now)}: ${formatClusterStatus(run)}. To start the test without one, set the option from: 'power-on'.`,
       )
     }
   }

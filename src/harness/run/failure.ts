@@ -99,13 +99,13 @@ export const listExpectedViolations = ({ expect }: Scenario): readonly string[] 
     .flatMap((assertion) => (assertion.kind === 'violated' ? [assertion.invariant] : []))
 
 /** Formats a failure on one line: `file:line:column: message hint`. */
-export function formatReason({ location, message, hint }: RunFailure): string {
+export function formatReason({ location, message, hint }: FailureFacts): string {
   const where = location === null ? '' : `${location.file}:${location.line}:${location.column}: `
   return `${where}${message}${hint === undefined ? '' : ` ${hint}`}`
 }
 
 /** Formats the lines that follow the reason: the expected and received values, and a code frame. */
-export function formatFailureDetails({ expected, received, location }: RunFailure): string[] {
+export function formatFailureDetails({ expected, received, location }: FailureFacts): string[] {
   const values = expected === undefined ? [] : [`Expected: ${expected}`, `Received: ${received}`]
   return [...values, ...(location?.excerpt.split('\n') ?? [])].map((line) => `  ${line}`)
 }

@@ -405,6 +405,33 @@ export class Simulation implements RunView {
   }
 
   /**
+   * The steps that have had no effect so far, except for those that are allowed to fail.
+   *
+   * @internal
+   */
+  get ineffectiveSteps(): readonly FailureFacts[] {
+    return this.stepMonitor.ineffective
+  }
+
+  /**
+   * Decides the pending expectations, as if the scenario ended now.
+   *
+   * @internal
+   */
+  decideExpectations(): void {
+    this.parts.monitor.evaluate(this.scenario.endsAt, this, true)
+  }
+
+  /**
+   * Returns the machines that an alias stands for, or undefined if no step has defined it yet.
+   *
+   * @internal
+   */
+  machinesOf(alias: string): readonly string[] | undefined {
+    return this.world.machinesOf(alias)
+  }
+
+  /**
    * Applies a step or a list of steps, written as in a scenario. This is the only way to change a
    * run.
    *
@@ -580,7 +607,7 @@ export class Simulation implements RunView {
       })
       events += stop.events
       const isFinished = this.world.finishedWorkloads >= workloads.length && this.now >= earliestEnd
-      if (isFinished) this.parts.monitor.evaluate(endsAt, this, true)
+      if (isFinished) this.decideExpectations()
       if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
         return { ...stop, events }
     }

@@ -1,4 +1,6 @@
+import { describeArgument } from '../../base/arguments.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
+import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario } from './scenario.ts'
@@ -47,6 +49,41 @@ export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scen
   if (result.kind === 'invalid') throw toSimError(result.errors)
   return result.scenario
 }
+
+/**
+ * The first argument of `simulate`, `check` and `serve`: a scenario in the notation of a file, in
+ * which `duration` is optional; a scenario from `scenario` or `loadScenario`; or a number N, which
+ * means `{ cluster: N }`.
+ */
+export type ScenarioArgument = number | Partial<ScenarioInput> | Scenario
+
+/**
+ * Returns the scenario that an argument stands for. Without a `duration`, it ends at
+ * `MAX_DURATION_US`.
+ *
+ * @throws {SimError} as `scenario` does.
+ */
+export function toScenario(argument: ScenarioArgument, options: BuildOptions = {}): Scenario {
+  if (isScenario(argument)) return argument
+  const input = typeof argument === 'number' ? { cluster: argument } : argument
+  if (typeof input !== 'object' || input === null || Array.isArray(input)) {
+    throwIssue({
+      code: 'SCENARIO_BAD_ARGUMENT',
+      message: `Expected a scenario or the size of a cluster, but found ${describeArgument(argument)}.`,
+      hint: "Pass 3, { cluster: 3, 'etcd-version': '3.5' } or loadScenario('FILE.yaml').",
+    })
+  }
+  return scenario(
+    { ...input, duration: input.duration ?? formatDuration(MAX_DURATION_US) },
+    options,
+  )
+}
+
+/** Returns true for a resolved scenario, or a copy of one. A `ScenarioInput` has no `endsAt`. */
+export const isScenario = (value: unknown): value is Scenario =>
+  typeof value === 'object' &&
+  value !== null &&
+  ['endsAt', 'etcdVersion', 'machines', 'network', 'steps', 'expect'].every((key) => key in value)
 
 /**
  * Copies a JavaScript value as JSON would, so that a key whose value is undefined counts as absent.

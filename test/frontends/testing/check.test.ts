@@ -48,7 +48,7 @@ const writesOnce = (isConditional: boolean) => async (world: World) => {
     }
   }
   await world.runApp(write, { on: ['app'] })
-  world.heal()
+  await world.apply({ heal: true })
   let version: number | undefined
   await world.eventually(async () => {
     version = (await world.v3('m1').get('a')).kvs[0]?.version
@@ -157,7 +157,7 @@ describe('a fault', () => {
       await world.eventually(async () => (await world.v3('m1').get('a')).count === 1, {
         within: '1s',
       })
-      await world.run('8s')
+      await world.advance('8s')
 
       expect([writer.isRunning, slow.output]).toEqual([true, ['7']])
     })
@@ -192,23 +192,29 @@ describe('a fault', () => {
   )
 
   test('a compaction at $revision discards old revisions', async () => {
-    const { output } = await withFault({ at: '5s', etcdctl: 'compaction $revision' }, (world) => {
-      for (const value of '12') world.request({ etcdctl: `put a ${value}` })
-      world.advance('6s')
-      return world.request({ etcdctl: 'get a --rev=2' })
-    })
+    const { output } = await withFault(
+      { at: '5s', etcdctl: 'compaction $revision' },
+      async (world) => {
+        for (const value of '12') await world.apply({ etcdctl: `put a ${value}` })
+        await world.advance('6s')
+        return world.apply({ etcdctl: 'get a --rev=2', 'allow-failure': true })
+      },
+    )
 
     expect(output).toContain('required revision has been compacted')
   })
 
   test('a member that is cut off from its peers still serves stale reads', async () => {
-    await withFault({ at: '1s', partition: [['m2'], ['m1', 'm3']] }, (world) => {
-      world.advance('6s')
+    await withFault({ at: '1s', partition: [['m2'], ['m1', 'm3']] }, async (world) => {
+      await world.advance('6s')
       const etcdctl = (run: string, to: string) =>
-        world.request({ etcdctl: { run, from: 'operator', to } })
+        world.apply({ etcdctl: { run, from: 'operator', to } })
 
-      expect(etcdctl('put a 1', 'm1').output).toBe('OK\n')
-      expect(etcdctl('get a --consistency=s', 'm2')).toMatchObject({ code: 0, output: '' })
+      expect((await etcdctl('put a 1', 'm1')).output).toBe('OK\n')
+      expect(await etcdctl('get a --consistency=s', 'm2')).toMatchObject({
+        exitCode: 0,
+        output: '',
+      })
     })
   })
 
@@ -245,7 +251,7 @@ describe('a fault', () => {
     const [[step = {}] = []] = fc.sample(faults(['follower'], { kinds, keepQuorum: true }), 1)
 
     const counts = await withFault({ ...step, at: '6s' }, async (world) => {
-      await world.run('20s')
+      await world.advance('20s')
       return memberCounts(world)
     })
 
@@ -261,7 +267,7 @@ test('always fails as soon as its assertion does, and eventually rethrows the la
         count = 0
         world.start('m1', () => setInterval(() => count++, 1000))
         await assert(world)
-        await world.run('10s')
+        await world.advance('10s')
       }),
     )
 

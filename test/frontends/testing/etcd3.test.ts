@@ -163,7 +163,7 @@ test('reports auth failures, unavailable members and deadlines as distinct etcd3
   ]
 
   await simulate(3, { seed: 8 }, async (world) => {
-    for (const command of commands) expect(world.request({ etcdctl: command }).code).toBe(0)
+    for (const command of commands) await world.apply({ etcdctl: command })
     await world.runApp(
       async () => {
         const as = (username: string, password: string) =>
@@ -172,18 +172,10 @@ test('reports auth failures, unavailable members and deadlines as distinct etcd3
         seen.push(await errorOf(() => root.put('a').value(1)))
         seen.push(await errorOf(() => as('ann', 'pw').put('a').value(1)))
         seen.push(await errorOf(() => as('ann', 'wrong').get('a')))
-        world.simulation.applyAction({
-          kind: 'kill',
-          machine: 'm2',
-          program: 'etcd',
-          signal: 'SIGKILL',
-        })
+        await world.apply({ kill: 'm2' })
         const m2Client = new Etcd3({ hosts: world.url('m2') })
         seen.push(await errorOf(() => m2Client.get('a')))
-        world.simulation.applyAction({
-          kind: 'partition',
-          groups: [['m1'], ['m2'], ['m3'], ['operator']],
-        })
+        await world.apply({ partition: [['m1'], ['m2'], ['m3'], ['operator']] })
         seen.push(await errorOf(() => root.get('a').options({ deadline: Date.now() + 2000 })))
       },
       { on: ['operator'] },
@@ -232,7 +224,7 @@ test('a client without options reaches the member on its own machine, in every w
         action.kind === 'raw-request' ? [action.from] : [],
       )
       expect(senders.sort()).toEqual(['m1', 'm2', 'm3'])
-      return world.request({ etcdctl: 'get m --prefix --print-value-only' }).output
+      return (await world.apply({ etcdctl: 'get m --prefix --print-value-only' })).output
     })
 
     expect(keys).toBe(`${seed}\n`.repeat(3))
@@ -255,7 +247,7 @@ longTest(
               if (key !== machine && type === 'delete') break
           })
         }
-        await world.run('12s')
+        await world.advance('12s')
         world.simulation.runUntil(world.simulation.now + 1)
         fingerprint = world.simulation.fingerprint
         throw new Error('Deliberate failure.')

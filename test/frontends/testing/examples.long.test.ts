@@ -16,7 +16,7 @@ import {
   campaign,
   campaignWithoutDeadline,
 } from '../../../docs/examples/leader-election/src/election.ts'
-import { atMostOneLeader } from '../../../docs/examples/leader-election/test/property.ts'
+import { atMostOneLeader, CLUSTER } from '../../../docs/examples/leader-election/test/property.ts'
 import { HOSTS, paysOnce } from '../../../docs/examples/two-services/test/property.ts'
 import { runWorld } from '../../../src/frontends/testing/simulate.ts'
 import type { World, WorldOptions } from '../../../src/frontends/testing/testing.ts'
@@ -28,7 +28,7 @@ const SETTINGS = { test: { name: 'example', command: '' } }
 const CASES: readonly (readonly [string, WorldOptions, TestBody, TestBody | undefined])[] = [
   [
     'two leaders',
-    { etcdVersion: '3.4', faults: [{ at: '100ms', isolate: 'm2', duration: '20s' }] },
+    { faults: [{ at: '100ms', isolate: 'm2', duration: '20s' }] },
     atMostOneLeader(campaignWithoutDeadline),
     atMostOneLeader(campaign),
   ],
@@ -87,7 +87,14 @@ test.each(CASES)(
   '"%s" occurs within 30 seeds, but not with the correct implementation',
   async (message, options, buggy, correct) => {
     const failureOf = async (body: TestBody, seed: number) =>
-      (await runWorld(3, { ...options, seed, echo: false }, body, SETTINGS)).failure
+      (
+        await runWorld(
+          message === 'two leaders' ? CLUSTER : 3,
+          { ...options, seed, echo: false },
+          body,
+          SETTINGS,
+        )
+      ).failure
     let seed = 0
     let failure = await failureOf(buggy, seed)
     while (failure === undefined && seed < 30) {

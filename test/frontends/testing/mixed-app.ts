@@ -65,7 +65,7 @@ export async function runMixedApp(world: World): Promise<readonly string[]> {
     // The faults may make any call fail.
     world.start(machine, () => app(machine).catch((error: Error) => seen.push(error.name)))
   }
-  await world.run('8s')
+  await world.advance('8s')
   return seen
 }
 

@@ -16,7 +16,6 @@ import { Etcd3 } from 'etcd3'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import {
   type Duration,
-  seconds,
   simulate,
   type World,
   type WorldOptions,
@@ -136,31 +135,31 @@ describe('no vacuous pass:', () => {
     )
   })
 
-  test('a client that the test does not await still runs', async () => {
+  test('a client that the test does not await fails it', async () => {
     const result = inWorld(
       (world) => void world.runApp(() => sleep(10).then(() => expect.fail('ran'))),
     )
 
-    await expect(result).rejects.toThrow(/^ran/)
+    await expect(result).rejects.toThrow(/^The test did not await a call of world.runApp/)
   })
 
   test('a process lives while it has a referenced timer', async () => {
     const ticks = { referenced: 0, unreferenced: 0 }
 
     await inWorld(async (world) => {
-      await runOnA(world, () => setInterval(() => ticks.referenced++, 1000), seconds(10))
+      await runOnA(world, () => setInterval(() => ticks.referenced++, 1000), '10s')
       await runOnA(world, () => setInterval(() => ticks.unreferenced++, 1000).unref())
     })
 
     expect(ticks).toEqual({ referenced: 10, unreferenced: 0 })
   })
 
-  test.each([60_000, 3_600_000, 30, '30', -1, seconds(-1)])(
+  test.each([60_000, 3_600_000, 30, '30', -1, '-1s'])(
     'the duration %j is rejected',
     async (duration) => {
-      const result = inWorld((world) => world.run(duration as Duration))
+      const result = inWorld((world) => world.advance(duration as Duration))
 
-      await expect(result).rejects.toThrow(/TESTING_BAD_DURATION/)
+      await expect(result).rejects.toThrow(/BAD_DURATION/)
     },
   )
 
@@ -184,14 +183,17 @@ describe('no vacuous pass:', () => {
     ],
     ['Did you mean "faults"?', () => simulate(1, untyped({ fault: [] }), () => 0)],
     ['List at least one', (world) => world.runApp(() => 0, untyped({ on: 'a' }))],
-    ['Unknown key "for"', (world) => world.inject(untyped({ pause: 'a', for: '1s' }))],
-    ['Unknown key "explode"', (world) => world.inject(untyped({ explode: 'a' }))],
+    ['Unknown key "for"', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
+    ['Unknown key "explode"', (world) => world.apply(untyped({ explode: 'a' }))],
     ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
-    ['check() must be synchronous', (world) => world.check(async () => expect.fail())],
+    ['assert() must be synchronous', (world) => world.assert(async () => expect.fail())],
     [
       'no call matched app.requested with path containing "verson". Match a part of a path, as in path: { contains: \'Put\' }. The test called: /version.',
-      (world) => {
-        world.inject({ when: { kind: 'app.requested', path: { contains: 'verson' } }, kill: 'm1' })
+      async (world) => {
+        await world.apply({
+          when: { kind: 'app.requested', path: { contains: 'verson' } },
+          kill: 'm1',
+        })
         return getVersion(world)
       },
     ],
@@ -222,7 +224,7 @@ describe('sockets', () => {
       return runOnA(world, async () => {
         const first = await fetch('http://b:8081')
         const seen = [await first.text(), first.headers.get('date')?.slice(12, 16)]
-        world.inject({ partition: [['a'], ['b']] })
+        await world.apply({ partition: [['a'], ['b']] })
         await sleep(5000)
         const attempts = ['b:8081', 'localhost:8081', 'a:8082', 'c:8081'].map((to) =>
           fetch(`http://${to}`),
@@ -261,8 +263,8 @@ describe('sockets', () => {
   test('bytes arrive in order despite packet loss, and a half-close leaves the other direction open', async () => {
     const numbers = Array.from({ length: 50 }, (_, index) => `${index} `)
 
-    const echoed = await inWorld((world) => {
-      world.inject({ 'packet-loss': { from: 'a', to: 'b', rate: '20%' } })
+    const echoed = await inWorld(async (world) => {
+      await world.apply({ 'packet-loss': { from: 'a', to: 'b', rate: '20%' } })
       world.start('b', () =>
         net.createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)).listen(7),
       )
@@ -446,9 +448,9 @@ describe('every process has its own', () => {
         args: ['--fast'],
         restartsOnExit: true,
       })
-      await world.run('500ms')
-      world.inject({ crash: 'a', duration: '5s' })
-      await world.run('5.5s')
+      await world.advance('500ms')
+      await world.apply({ crash: 'a', duration: '5s' })
+      await world.advance('5.5s')
       return service.output
     })
 
@@ -460,7 +462,7 @@ describe('every process has its own', () => {
       const seen: unknown[] = []
       const service = world.start('a', entry('cycle/main.mjs'))
       world.always(() => service.exports && seen.push({ ...service.exports }))
-      await world.run('1s')
+      await world.advance('1s')
       return seen[0]
     })
 

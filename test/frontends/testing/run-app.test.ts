@@ -13,10 +13,14 @@ import { runMixedApp } from './mixed-app.ts'
 
 longTest('concurrent application code is deterministic for the same seed and faults', async () => {
   const run = (seed: number, faults: readonly Step[]) =>
-    simulate(3, { seed, faults, etcdVersion: '3.4' }, async (world) => {
-      const seen = await runMixedApp(world)
-      return [...seen, world.fingerprint]
-    })
+    simulate(
+      { cluster: { size: 3, flags: ['--enable-v2'] }, 'etcd-version': '3.4' },
+      { seed, faults },
+      async (world) => {
+        const seen = await runMixedApp(world)
+        return [...seen, world.fingerprint]
+      },
+    )
   const property = fc.asyncProperty(
     fc.nat(),
     faults(3, { within: '100ms' }),

@@ -35,12 +35,12 @@ test('the built-in client supports keys, transactions, watches, leases, locks an
       { on: ['m1'] },
     )
     seen.push(
-      world.request({ etcdctl: 'get /ö/b' }),
-      world.request({ etcdctl: ['get', '/c', '--rev=99'] }),
+      await world.apply({ etcdctl: 'get /ö/b' }),
+      await world.apply({ etcdctl: ['get', '/c', '--rev=99'], 'allow-failure': true }),
     )
   })
 
-  expect(seen).toEqual([
+  expect(seen).toMatchObject([
     true,
     1,
     '2',
@@ -48,8 +48,8 @@ test('the built-in client supports keys, transactions, watches, leases, locks an
     10,
     0,
     ['put /ö/a grün', 'put /ö/b 2', 'delete /ö/a '],
-    { code: 0, output: '/ö/b\n2\n' },
-    { code: 1, output: expect.stringContaining('required revision is a future revision') },
+    { exitCode: 0, output: '/ö/b\n2\n' },
+    { exitCode: 1, output: expect.stringContaining('required revision is a future revision') },
   ])
 })
 
@@ -66,14 +66,9 @@ test("a failed call rejects with the gRPC status code and etcd's error message",
         await etcd.call('etcdserverpb.KV/Compact', { revision: header?.revision })
         const old = await etcd.watch('a', { startRevision: 1 })
         await readAll(old).catch(recordFailure)
-        world.simulation.applyAction({
-          kind: 'kill',
-          machine: 'm2',
-          program: 'etcd',
-          signal: 'SIGKILL',
-        })
+        await world.apply({ kill: 'm2' })
         await world.v3('m2').get('a').catch(recordFailure)
-        world.simulation.applyAction({ kind: 'partition', groups: [['m1'], ['*']] })
+        await world.apply({ partition: [['m1'], ['m2', 'm3']] })
         await world.v3('m3', { timeout: '1s' }).get('a').catch(recordFailure)
       },
       { on: ['m1'] },
@@ -111,7 +106,7 @@ test('rejects a v3 client outside runApp or on etcd 0.4', async () => {
     world.v3('m1')
   })
 
-  const old = simulate(1, { seed: 1, etcdVersion: '0.4' }, (world) => {
+  const old = simulate({ cluster: 1, 'etcd-version': '0.4' }, { seed: 1 }, (world) => {
     world.v3('m1')
   })
 
@@ -121,8 +116,7 @@ test('rejects a v3 client outside runApp or on etcd 0.4', async () => {
 })
 
 test('a patch release that JavaScript passes as the version runs as its minor version', async () => {
-  const etcdVersion = '3.5.16' as '3.5'
-  await simulate(1, { etcdVersion }, (world) => {
+  await simulate({ cluster: 1, 'etcd-version': '3.5.16' }, {}, (world) => {
     expect(world.simulation.scenario.etcdVersion).toBe('3.5')
   })
 })

@@ -24,40 +24,7 @@ afterAll(() => {
   for (const file of [...FILES, ...replays]) rmSync(file, { force: true })
 })
 
-const CRASH = { crash: 'leader' }
-
-test('a write survives a leader crash and is readable after healAndWait', async () => {
-  const results = await simulate(
-    3,
-    {
-      seed: 1,
-      etcdVersion: '3.4',
-      faults: [{ at: '1s', ...CRASH, duration: '600s' }],
-    },
-    (world) => {
-      const write = world.request({ put: { key: '/a', value: '1', from: 'leader' } })
-      world.advance('2s')
-      const off = world.simulation.machines().filter(({ power }) => power === 'off')
-      world.healAndWait()
-      const read = world.request({ get: { key: '/a', from: off[0]?.name ?? '' } })
-      return [write.status, off.length, JSON.parse(read.body).node?.value]
-    },
-  )
-
-  expect(results).toEqual([201, 1, '1'])
-})
-
-test('healAndWait reports the state of each machine if the cluster does not recover', async () => {
-  const result = simulate(3, { seed: 1, name: 'assertion' }, (world) => {
-    world.simulation.schedule(world.simulation.now + 1e6, {
-      kind: 'partition',
-      groups: [['m1'], ['m2'], ['m3']],
-    })
-    world.healAndWait('8s')
-  })
-
-  await expect(result).rejects.toThrow(/did not recover within 8s: m1 .*, m2 .*, m3 /)
-})
+const V2_CLUSTER = { cluster: { size: 3, flags: ['--enable-v2'] }, 'etcd-version': '3.4' }
 
 describe('a failed test saves', () => {
   const failure = async (run: Promise<unknown>): Promise<string> =>
@@ -69,7 +36,7 @@ describe('a failed test saves', () => {
   test('a scenario that replays with the same fingerprint', async () => {
     let fingerprint = ''
     const message = await failure(
-      simulate(3, { seed: 4, etcdVersion: '3.4', name: 'assertion' }, async (world) => {
+      simulate(V2_CLUSTER, { seed: 4, name: 'assertion' }, async (world) => {
         await world.runApp((machine) => fetch(`${world.url(machine)}/v2/keys/${machine}`), {
           on: ['m1', 'm3'],
         })
@@ -97,9 +64,9 @@ describe('a failed test saves', () => {
   })
 
   longTest('a scenario that violates the same invariant', async () => {
-    const options = { seed: 3, etcdVersion: '0.4', bugs: ['assume-dead-means-new'] } as const
-    const broken = simulate(splitBrain(), { ...options, name: 'broken' }, (world) => {
-      world.advance('60s')
+    const options = { seed: 3, bugs: ['assume-dead-means-new'] } as const
+    const broken = simulate(splitBrain(), { ...options, name: 'broken' }, async (world) => {
+      await world.advance('60s')
     })
 
     expect(await failure(broken)).toMatch(/^one-(cluster|bootstrap)-per-token: /)
@@ -116,17 +83,11 @@ describe('a failed test saves', () => {
       duration: '1h',
     })
     const message = await failure(
-      simulate(bare, { programs: [echo], name: 'custom program' }, (world) => {
-        world.simulation.applyAction({
-          kind: 'start',
-          machine: 'm1',
-          program: 'echo',
-          env: {},
-          args: [],
-        })
-        world.advance('1s')
-        const { body } = world.request({ curl: { url: 'http://10.0.0.1:8000/hello' } })
-        expect(body).toBe('/bye')
+      simulate(bare, { programs: [echo], name: 'custom program' }, async (world) => {
+        await world.apply({ start: { machine: 'm1', program: 'echo' } })
+        await world.advance('1s')
+        const { output } = await world.apply({ curl: { url: 'http://10.0.0.1:8000/hello' } })
+        expect(output).toBe('/bye')
       }),
     )
 
@@ -158,12 +119,6 @@ test('reports API misuse with a hint', async () => {
     simulate(0, {}, () => 0),
     simulate(3, { allowViolations: ['election-safty'] }, () => 0),
     simulate(1, {}, (world) => world.url('m2')),
-    simulate(1, {}, async (world) => {
-      await Promise.all([
-        world.runApp(() => new Promise((done) => setTimeout(done, 9))),
-        world.advance('1s'),
-      ])
-    }),
   ]
 
   const messages = await Promise.allSettled(all)
@@ -176,10 +131,9 @@ test('reports API misuse with a hint', async () => {
     ),
   ).toMatchInlineSnapshot(`
     [
-      "A cluster cannot have 0 members. Use an integer from 1 to 9, such as 3, or pass a scenario. [TESTING_BAD_SIZE]",
+      "cluster: Expected at least 1, but found the number 0. Write at least 1. [SCENARIO_WRONG_TYPE]",
       "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, ... [TESTING_UNKNOWN_INVARIANT]",
       "Unknown machine "m2". Use one of m1, or add it to the hosts option. [TESTING_UNKNOWN_MACHINE]",
-      "world.advance() advances virtual time and cannot be called while an application is running. Await world.run() to let time pass, and send requests from world.runApp(). [TESTING_APP_RUNNING]",
     ]
   `)
 })
@@ -251,15 +205,14 @@ describe('faults', () => {
 })
 
 test('a crash of the leader hits the new leader, not a paused one that was deposed', async () => {
-  const { leaders, off } = await simulate(3, { seed: 7 }, (world) => {
-    world.inject({ pause: 'leader' })
-    world.advance('10s')
+  const { leaders, off } = await simulate(3, { seed: 7 }, async (world) => {
+    await world.apply({ pause: 'leader' })
+    await world.advance('10s')
     const leaders = world.simulation
       .members()
       .filter(({ view }) => view.role === 'leader')
       .toSorted((a, b) => a.view.term - b.view.term)
-    world.inject(CRASH)
-    world.advance('1ms')
+    await world.apply({ crash: 'leader' })
     const off = world.simulation.machines().filter(({ power }) => power === 'off')
     return { leaders: leaders.map(({ machine }) => machine), off: off.map(({ name }) => name) }
   })

@@ -2,6 +2,9 @@ import type { World } from 'etcdsim/testing'
 import { expect } from 'vitest'
 import type { campaign } from '../src/election.ts'
 
+/** The election uses the v2 API. */
+export const CLUSTER = { cluster: { size: 3, flags: ['--enable-v2'] }, 'etcd-version': '3.4' }
+
 /** Every machine campaigns. At no time may two of them consider themselves the leader. */
 export const atMostOneLeader = (run: typeof campaign) => async (world: World) => {
   const leaders = new Set<string>()
@@ -16,5 +19,5 @@ export const atMostOneLeader = (run: typeof campaign) => async (world: World) =>
     })
   }
   world.always(() => expect(leaders.size, 'two leaders').toBeLessThan(2))
-  await world.run('1m')
+  await world.advance('1m')
 }

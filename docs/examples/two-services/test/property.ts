@@ -17,7 +17,7 @@ export const paysOnce = (idempotencyKeys: 'on' | 'off') => async (world: World) 
   }
 
   await world.eventually(() => call('http://shop:3000/orders/1', 'POST'), { within: '3m' })
-  world.heal()
+  await world.apply({ heal: true })
 
   await world.eventually(async () => {
     expect(await call('http://ledger:8080/payments', 'GET'), 'payments').toBe('1')

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { throwIssue } from '../../../base/errors.ts'
-import { formatDuration } from '../../../base/text/duration.ts'
+import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
 import { ms, seconds } from '../../../base/time.ts'
 import {
   DEFAULT_ETCD_VERSION,
@@ -12,7 +12,6 @@ import type { Step } from '../../../harness/scenario/schema.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
 import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
-import { type Duration, toMicros } from '../duration.ts'
 import type { Call } from '../network/calls.ts'
 import { type OptionNames, validateOptions } from '../options.ts'
 import { type EncodedFault, FaultListArbitrary, TRIGGERS } from './arbitrary.ts'
@@ -145,8 +144,8 @@ export function createFaultArbitrary(
     breakingChoices: weightedChoices.filter((index) => choices[index]?.spec.breaksConnections),
     followUpChoices: indexesOf(({ spec }) => spec.kind === 'reset-connections'),
     max,
-    within: toMicros(within, 'within') / 1000,
-    maxDuration: toMicros(maxDuration, 'maxDuration') / 1000,
+    within: requireDuration(within, 'within') / 1000,
+    maxDuration: requireDuration(maxDuration, 'maxDuration') / 1000,
     milder: (than) => indexesOf(({ host }, index) => index < than && host === choices[than]?.host),
     isInstant: (choice) => choices[choice]?.spec.isInstant === true,
   })
@@ -177,7 +176,7 @@ export function listFaultsAtCall(
 ): readonly (readonly Step[])[] {
   const call = calls.at(-1)
   if (call === undefined) return []
-  const duration = formatDuration(toMicros(options.maxDuration ?? '20s', 'maxDuration'))
+  const duration = formatDuration(requireDuration(options.maxDuration ?? '20s', 'maxDuration'))
   return selectSpecs(options).flatMap((spec): readonly (readonly Step[])[] => {
     if (spec.atCall === undefined) return []
     if (spec.kind === 'drop-response')

@@ -9,6 +9,7 @@
 import seedrandom from 'seedrandom'
 import { isLoopbackAddress, isWildcardHost } from '../../../base/address.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { capabilitiesOf } from '../../../base/version.ts'
 import { destinationAddress, resolveHost, sourceAddress } from '../../../sim/network/dns.ts'
 import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
@@ -142,7 +143,7 @@ export class AppNetwork {
   /** Accepts or refuses a connection. Returns false if the client gets no response. */
   private respondToSyn(client: TcpSocket): boolean {
     const { local, remote } = client
-    const target = { host: remote.address, port: remote.port }
+    const target = { host: this.serverAddressFor(remote), port: remote.port }
     const outcome = this.scheduler.simulation.reachability(local.host, target)
     if (outcome.kind === 'silent' || outcome.kind === 'unknown') return false
     const isFiltered =
@@ -154,11 +155,28 @@ export class AppNetwork {
       this.scheduler.after(transitUs, () => client.fail('ECONNREFUSED'))
       return true
     }
-    const server = this.createSocket({ local: remote, remote: local, isServer: true })
+    const server = this.createSocket({
+      local: { ...remote, address: target.host },
+      remote: local,
+      isServer: true,
+    })
     server.accept(client)
     // A hanging host accepts connections, but nothing reads from them.
     if (this.state.hosts[this.numberOf(remote.host)]?.mode !== 'hanging') accept(server)
     return true
+  }
+
+  /**
+   * Lets an application reach the member on its own machine at localhost, which is the default of
+   * most clients, even if etcd listens only on the machine's address, as that of `cluster` does.
+   */
+  private serverAddressFor(wanted: TcpAddress): string {
+    const { host, address, port } = wanted
+    const { clientPort } = capabilitiesOf(this.scheduler.lagging.scenario.etcdVersion)
+    if (port !== clientPort || !isLoopbackAddress(address)) return address
+    const isOpen = (to: string): boolean =>
+      this.scheduler.simulation.reachability(host, { host: to, port }).kind === 'open'
+    return [address, ...this.addressesOf(host)].find(isOpen) ?? address
   }
 
   private findListener({ host, address, port }: TcpAddress): Acceptor | undefined {

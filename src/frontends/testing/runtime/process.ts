@@ -248,6 +248,6 @@ export function throwOutsideApp(): never {
   return throwIssue({
     code: 'TESTING_OUTSIDE_APP',
     message: 'A network client was used in the body of the test, outside an application.',
-    hint: 'Use the client inside the function passed to world.runApp() or world.eventually(), or call world.request() instead.',
+    hint: 'Use the client inside the function passed to world.runApp() or world.eventually(), or call world.apply() instead.',
   })
 }

@@ -202,6 +202,12 @@ export class Scheduler {
     for (const waiter of this.waiters) {
       by = Math.min(by, waiter.by)
       if (waiter.by > this.now && !waiter.isDone()) continue
+      // A task can interrupt the simulation partway through the waiter's last microsecond.
+      const { now, nextEventAt } = this.lagging
+      if (waiter.by === now && nextEventAt === now) {
+        this.lagging.runUntil(now)
+        return false
+      }
       this.waiters.delete(waiter)
       waiter.resolve()
       return true

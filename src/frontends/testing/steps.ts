@@ -1,0 +1,142 @@
+// Applies the steps of a test, and reports those of the test or its scenario that fail.
+
+import { getLifetime, type RequestOutcome, requestIdOf } from '../../analysis/requests/outcome.ts'
+import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
+import { MAX_DURATION_US } from '../../base/text/duration.ts'
+import { minutes, type SimTime } from '../../base/time.ts'
+import { type FailureFacts, formatFailureDetails, formatReason } from '../../harness/run/failure.ts'
+import { evaluateRun } from '../../harness/run/run.ts'
+import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
+import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
+import { deadlineOf } from '../../harness/scenario/timing.ts'
+import type { Scheduler } from './runtime/scheduler.ts'
+
+/** The longest time to wait for a request. */
+const REQUEST_TIMEOUT_US = minutes(5)
+
+export class TestSteps {
+  private readonly scheduler: Scheduler
+  private readonly steps: ScenarioStep[] = []
+  /** The names of the requests that are being waited for. */
+  private readonly awaited = new Set<string>()
+  /** The names of the requests, and the messages of the other steps, that `apply` has rejected for. */
+  private readonly reported = new Set<string>()
+
+  constructor(scheduler: Scheduler) {
+    this.scheduler = scheduler
+    const kinds = ['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const
+    for (const kind of kinds) {
+      scheduler.on(kind, (record) => {
+        // The scheduler tests the condition of a `runUntil` only after a task.
+        if (this.awaited.has(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
+      })
+    }
+  }
+
+  /**
+   * Schedules steps, and waits until those without a delay have run and their requests have ended.
+   * Returns the result of the last such request.
+   * @param error Thrown, with another message, if one of those steps fails. Its stack shows the call.
+   */
+  async apply(steps: readonly ScenarioStep[], error: Error): Promise<RequestResult | undefined> {
+    const { scheduler } = this
+    const { simulation } = scheduler
+    const dueAt = simulation.now + 1
+    const before = simulation.ineffectiveSteps.length
+    simulation.scheduleSteps(steps)
+    this.steps.push(...steps)
+    await scheduler.runUntil(dueAt)
+    const ineffective = scheduler.simulation.ineffectiveSteps.slice(before)
+    const names = steps
+      .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
+      .flatMap((step) => responseNameOf(step) ?? [])
+    await this.waitForRequests(names)
+    const failed = simulation.stepFailures([]).filter(({ name }) => names.includes(name))
+    for (const { message } of ineffective) this.reported.add(message)
+    for (const { name } of failed) this.reported.add(name)
+    throwIfAny([...ineffective, ...failed], error)
+    const last = names.at(-1)
+    return last === undefined ? undefined : toRequestResult(simulation.outcomeOf(last) ?? null)
+  }
+
+  /**
+   * Runs on to the end of the scenario, and past the test's own steps. Without a `duration`, the
+   * scenario ends after its last deadline, step and request.
+   */
+  async runToEnd(): Promise<void> {
+    const { scheduler, reported } = this
+    const { steps, expect, endsAt } = scheduler.lagging.scenario
+    const allSteps = [...steps, ...this.steps]
+    const deadlines = [endsAt, ...expect.map(({ timing }) => deadlineOf(timing))]
+    const end = [...deadlines, ...allSteps.map(({ at }) => at)].reduce(laterIfFinite, 0)
+    if (end > scheduler.now) await scheduler.runUntil(end)
+    if (endsAt < MAX_DURATION_US) return
+    const checked = allSteps.filter(({ check }) => check !== undefined)
+    const names = checked.flatMap((step) => responseNameOf(step) ?? [])
+    await this.waitForRequests(
+      names.filter((name) => !reported.has(name) && !this.isListening(name)),
+    )
+  }
+
+  /**
+   * Checks the steps and expectations as `etcdsim run` does.
+   * @param checksTriggers Whether a step whose event never occurred is a failure.
+   * @throws {Error} With every failure that `apply` has not reported.
+   */
+  requireSuccess(checksTriggers: boolean): void {
+    const { reported } = this
+    const { simulation } = this.scheduler
+    const { steps, expect } = simulation.scenario
+    if (steps.length + expect.length + this.steps.length === 0) return
+    simulation.decideExpectations()
+    const stop = {
+      kind: 'time-reached',
+      at: simulation.now,
+      events: simulation.eventCount,
+    } as const
+    const isUnreported = ({ kind, name, message }: FailureFacts): boolean =>
+      kind === 'step' && !reported.has(name) && !reported.has(message)
+    const failures = evaluateRun(simulation, stop).failures.filter(
+      (failure) =>
+        failure.kind === 'expectation' ||
+        (isUnreported(failure) && (checksTriggers || failure.name !== 'when')),
+    )
+    throwIfAny(failures, new Error())
+  }
+
+  private isListening(name: string): boolean {
+    const outcome = this.scheduler.lagging.outcomeOf(name)
+    return outcome != null && getLifetime(outcome.action) === 'listening'
+  }
+
+  private async waitForRequests(names: readonly string[]): Promise<void> {
+    const { scheduler, awaited } = this
+    const isDone = () => names.every((name) => hasResult(scheduler.lagging.outcomeOf(name) ?? null))
+    if (isDone()) return
+    for (const name of names) awaited.add(name)
+    await scheduler.runUntil(scheduler.now + REQUEST_TIMEOUT_US, isDone)
+    for (const name of names) awaited.delete(name)
+  }
+}
+
+/** A scenario without a `duration` ends at `MAX_DURATION_US`, as its `always` and `never` do. */
+const laterIfFinite = (latest: SimTime, time: SimTime): SimTime =>
+  time < MAX_DURATION_US ? Math.max(latest, time) : latest
+
+/**
+ * Returns true if a request has ended, or is a command that keeps running and has printed.
+ * @param outcome Null if the request was not sent, because no machine had its role.
+ */
+const hasResult = (outcome: RequestOutcome | null): boolean =>
+  outcome === null ||
+  outcome.endedAt !== null ||
+  (outcome.text !== '' && getLifetime(outcome.action) !== 'finite')
+
+function throwIfAny(failures: readonly FailureFacts[], error: Error): void {
+  if (failures.length === 0) return
+  const lines = failures.flatMap((failure) => [
+    formatReason(failure),
+    ...formatFailureDetails(failure),
+  ])
+  throw Object.assign(error, { message: lines.join('\n') })
+}
