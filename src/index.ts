@@ -52,26 +52,6 @@ export type { EtcdVersion } from './base/version.ts'
 export type { TokenEntry, TokenView } from './etcd/discovery/service/token-view.ts'
 export type { InternalLimits } from './etcd/shared/limits.ts'
 export type { WorkloadConfig, WorkloadFeature, WorkloadJoiner } from './etcd/workload/config.ts'
-export {
-  createStepFaults,
-  type Enumeration,
-  type EnumerationFinding,
-  type EnumerationOptions,
-  type EnumerationSubject,
-  enumerateFaults,
-  formatEnumeration,
-  type InjectedFault,
-  type RunStep,
-  type StepFault,
-  type StepFaultKind,
-  type StepFaultOptions,
-  type Trial,
-  type TrialProblem,
-} from './harness/explore/enumerate.ts'
-export {
-  enumerateScenario,
-  type ScenarioEnumerationOptions,
-} from './harness/explore/enumerate-scenario.ts'
 export { checkDeterminism, type DeterminismResult } from './harness/run/determinism-check.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure } from './harness/run/failure.ts'

@@ -10,6 +10,7 @@ import {
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { SimError, throwIssue } from './base/errors.ts'
 import { decodeUtf8Lossless } from './base/text/utf8.ts'
+import type { EtcdVersion } from './base/version.ts'
 import { type ScenarioArgument, toScenario } from './harness/scenario/build.ts'
 import { type ParsedScenario, parseScenarioWithWarnings } from './harness/scenario/parse.ts'
 import type { Scenario } from './harness/scenario/scenario.ts'
@@ -53,10 +54,19 @@ export interface LoadedScenario extends ParsedScenario {
  *
  * @throws {SimError} as `loadScenario` does.
  */
-export function loadScenarioWithWarnings(path: string, displayName: string): LoadedScenario {
+export function loadScenarioWithWarnings(
+  path: string,
+  displayName: string,
+  etcdVersion?: EtcdVersion,
+): LoadedScenario {
   const text = readScenarioText(path, displayName)
   const { read, readBytes, paths } = new IncludedFiles(path)
-  const parsed = parseScenarioWithWarnings(text, { file: displayName, read, readBytes })
+  const parsed = parseScenarioWithWarnings(text, {
+    file: displayName,
+    read,
+    readBytes,
+    etcdVersion,
+  })
   return { ...parsed, includedFiles: paths }
 }
 

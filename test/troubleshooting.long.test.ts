@@ -29,7 +29,7 @@ async function formatCause(known: KnownMessage, id: string, name: string): Promi
   // The message is in a journal, or in the output of etcdctl that the scenario expects.
   const journals = await Promise.all(
     scenario.machines.map(
-      async (machine) => (await etcdsim('journal', file, '--machine', machine.name)).out,
+      async (machine) => (await etcdsim('inspect', 'journal', file, '--machine', machine.name)).out,
     ),
   )
   const lines = [...journals, ...scenario.expect.map(({ text }) => text)].join('\n').split('\n')

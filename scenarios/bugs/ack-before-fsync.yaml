@@ -1,5 +1,5 @@
 title: A follower acknowledges log entries before fsync
-source: injected bug ack-before-fsync, minimized with etcdsim shrink
+source: injected bug ack-before-fsync, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: event

@@ -1,5 +1,5 @@
 title: The applied index is persisted before the data it covers
-source: injected bug applied-index-ahead, minimized with etcdsim shrink
+source: injected bug applied-index-ahead, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: state-machine-safety

@@ -1,5 +1,5 @@
 title: A machine that reaches no registered peer bootstraps a second cluster
-source: injected bug assume-dead-means-new, minimized with etcdsim shrink
+source: injected bug assume-dead-means-new, minimized with etcdsim run --shrink
 etcd-version: "0.4"
 seed: "1"
 expected-failure: one-bootstrap-per-token

@@ -1,5 +1,5 @@
 title: A machine that registers beyond the cluster size bootstraps a separate cluster
-source: injected bug discovery-over-admission, minimized with etcdsim shrink
+source: injected bug discovery-over-admission, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: discovery-size-respected

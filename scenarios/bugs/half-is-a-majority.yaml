@@ -1,5 +1,5 @@
 title: Half of the members count as a quorum
-source: injected bug half-is-a-majority, minimized with etcdsim shrink
+source: injected bug half-is-a-majority, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: election-safety

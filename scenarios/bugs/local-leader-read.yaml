@@ -1,5 +1,5 @@
 title: A quorum read is served from the local store and may be stale
-source: injected bug local-leader-read, minimized with etcdsim shrink
+source: injected bug local-leader-read, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: linearizable

@@ -1,5 +1,5 @@
 title: A member with a wiped disk rejoins without its votes and acknowledged entries
-source: injected bug rejoin-empty-directory, minimized with etcdsim shrink
+source: injected bug rejoin-empty-directory, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: event

@@ -1,5 +1,5 @@
 title: A member votes for a candidate whose log is behind its own
-source: injected bug short-log-elected, minimized with etcdsim shrink
+source: injected bug short-log-elected, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "3"
 expected-failure: committed-entries-durable

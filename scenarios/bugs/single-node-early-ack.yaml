@@ -1,5 +1,5 @@
 title: A single-member cluster acknowledges a write before fsync
-source: injected bug single-node-early-ack, minimized with etcdsim shrink
+source: injected bug single-node-early-ack, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: committed-entries-durable

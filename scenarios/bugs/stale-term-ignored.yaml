@@ -1,5 +1,5 @@
 title: Messages with a stale term are dropped without a response
-source: injected bug stale-term-ignored, minimized with etcdsim shrink
+source: injected bug stale-term-ignored, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: response

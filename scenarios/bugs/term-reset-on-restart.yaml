@@ -1,5 +1,5 @@
 title: A restarted member resets its term to that of its last log entry
-source: injected bug term-reset-on-restart, minimized with etcdsim shrink
+source: injected bug term-reset-on-restart, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: election-safety

@@ -1,5 +1,5 @@
 title: The term and vote are not persisted until the next log entry
-source: injected bug torn-vote-record, minimized with etcdsim shrink
+source: injected bug torn-vote-record, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: election-safety

@@ -1,5 +1,5 @@
 title: Members expire keys by their local clocks, so their stores diverge
-source: injected bug ttl-uses-local-clock, minimized with etcdsim shrink
+source: injected bug ttl-uses-local-clock, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: ttl-never-early

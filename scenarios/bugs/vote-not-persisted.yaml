@@ -1,5 +1,5 @@
 title: A member loses its vote on restart
-source: injected bug vote-not-persisted, minimized with etcdsim shrink
+source: injected bug vote-not-persisted, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: election-safety

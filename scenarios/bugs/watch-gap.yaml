@@ -1,5 +1,5 @@
 title: A v2 watch with waitIndex skips past events
-source: injected bug watch-gap, minimized with etcdsim shrink
+source: injected bug watch-gap, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
 expected-failure: v2-watch-reliable

@@ -1,4 +1,5 @@
-import { detectBug } from '../../src/harness/explore/bug-detection.ts'
+import { assertDefined } from '../../src/base/assert.ts'
+import { detectBug, shrinkDetectedBug } from '../../src/harness/explore/bug-detection.ts'
 import { formatCheckId } from '../../src/harness/explore/failure.ts'
 import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
 import type { Benchmark } from './main.ts'
@@ -8,33 +9,52 @@ import { measureInSubprocess } from './subprocess.ts'
 /** CPU seconds after which a bug counts as missed. */
 const BUDGET_SECONDS = 120
 
+/** CPU seconds for shrinking a failure, like the default of `--shrink-time`. */
+const SHRINK_SECONDS = 30
+
 interface Detection {
   /** From the first run to the end of the run without the bug that confirms the find. */
   readonly seconds: number
   readonly runs: number
   /** The check that failed, or null if the bug was missed. */
   readonly check: string | null
+  /** The size of the shrunk scenario, and the command that repeats the run. */
+  readonly details: string
 }
+
+const readFlag = (flags: readonly string[], name: string): string | undefined =>
+  flags.includes(name) ? flags[flags.indexOf(name) + 1] : undefined
 
 /** `--from N` selects other seeds than 1, 2, 3 and so on. */
 function measure(name: string, flags: readonly string[]): Detection {
-  const firstSeed = flags.includes('--from') ? Number(flags[flags.indexOf('--from') + 1]) : 1
+  const firstSeed = Number(readFlag(flags, '--from') ?? 1)
   const start = cpuSeconds()
   const shouldStop = () => cpuSeconds() - start > BUDGET_SECONDS
   const options = { maxRuns: Number.POSITIVE_INFINITY, firstSeed, shouldStop }
-  const [result] = findBugs([name]).map((bug) => detectBug(bug, options))
-  const check = result?.found ? formatCheckId(result.found.violation.check) : null
-  return { seconds: cpuSeconds() - start, runs: result?.runs ?? 0, check }
+  const bug = assertDefined(findBugs([name])[0], 'the bug exists')
+  const { found, runs } = detectBug(bug, options)
+  const seconds = cpuSeconds() - start
+  if (found === null) return { seconds, runs, check: null, details: '' }
+  const { size, isMinimal } = shrinkDetectedBug(bug, found.seed, {
+    shouldStop: () => cpuSeconds() - start > seconds + SHRINK_SECONDS,
+  })
+  const shrunk = `size ${size}${isMinimal ? '' : ' or less'}`
+  const details = `, ${shrunk}: etcdsim run ${found.target} --seed ${found.seed} --bug ${name}`
+  return { seconds, runs, check: formatCheckId(found.violation.check), details }
 }
 
-/** Prints the CPU time until fuzzing detects each injected bug. Returns false if it misses one. */
+/**
+ * Prints the CPU time until fuzzing detects each injected bug, or the one that `--bug NAME` selects.
+ * Returns false if it misses one.
+ */
 function run(flags: readonly string[]): boolean {
   console.log(`detection (CPU seconds until fuzzing finds a bug; budget: ${BUDGET_SECONDS} s each)`)
-  const results = BUGS.map(({ name }) => {
+  const only = readFlag(flags, '--bug')
+  const results = (only === undefined ? BUGS : findBugs([only])).map(({ name }) => {
     const result = measureInSubprocess<Detection>('detection', name, flags)
-    const { seconds, runs, check } = result
+    const { seconds, runs, check, details } = result
     console.log(
-      `  ${name.padEnd(32)} ${seconds.toFixed(1).padStart(6)} s ${`${runs}`.padStart(5)} runs  ${check ?? '(missed)'}`,
+      `  ${name.padEnd(32)} ${seconds.toFixed(1).padStart(6)} s ${`${runs}`.padStart(5)} runs  ${check ?? '(missed)'}${details}`,
     )
     return result
   })

@@ -69,7 +69,7 @@ function scenarioPage(): string {
   return page(
     'Scenario files',
     'The keys of a [scenario](../guide/scenarios.md). [Steps](steps.md) and [assertions](assertions.md) have pages of their own.',
-    'A duration has a unit: `us`, `ms`, `s`, `m`, `h` or `d`, as in `1m30s`. A time is the duration since the start of the run. A duration range is written `1ms..5ms`. `etcdsim schema` prints the JSON Schema, for completion in an editor.',
+    'A duration has a unit: `us`, `ms`, `s`, `m`, `h` or `d`, as in `1m30s`. A time is the duration since the start of the run. A duration range is written `1ms..5ms`. `dist/scenario.schema.json` in the package is the JSON Schema, for completion in an editor.',
     fieldTable(fieldsOf(SCHEMA), [...sections, 'steps', 'expect']),
     ...sections.flatMap((name) => [
       `## ${code(name)}`,
@@ -179,7 +179,7 @@ function eventsPage(): string {
       .join(', ')
   return page(
     'Events',
-    'The events of a [trace](../internals/trace-format.md). The `event` assertion, the `when` of a step, `etcdsim trace --only` and `Simulation.on` select them by kind.',
+    'The events of a [trace](../internals/trace-format.md). The `event` assertion, the `when` of a step, `etcdsim inspect trace --only` and `Simulation.on` select them by kind.',
     'Every event also has `machine`, where it happened. `name` is the name of the member that reports it. A field is a string unless noted, and one that ends in `Us` is in microseconds.',
     table(
       ['Kind', 'Meaning', 'Fields'],
@@ -261,6 +261,10 @@ function optionRow({ flags, description, argChoices, defaultValue }: Option): re
 }
 
 function commandSection(command: Command): readonly string[] {
+  if (command.commands.length > 0) return command.commands.flatMap(commandSection)
+  const name = command.parent?.parent
+    ? `${command.parent.name()} ${command.name()}`
+    : command.name()
   const rows = [
     ...command.registeredArguments
       .filter(({ description }) => description !== '')
@@ -268,9 +272,9 @@ function commandSection(command: Command): readonly string[] {
     ...command.options.filter(({ hidden }) => !hidden).map(optionRow),
   ]
   return [
-    `## ${code(command.name())}`,
+    `## ${code(name)}`,
     `${escapeText(command.description()).replace(/^./, (first) => first.toUpperCase())}.`,
-    codeBlock('text', `etcdsim ${command.name()} ${command.usage()}`),
+    codeBlock('text', `etcdsim ${name} ${command.usage()}`),
     ...(rows.length === 0 ? [] : [table(['Argument or option', 'Description'], rows)]),
   ]
 }

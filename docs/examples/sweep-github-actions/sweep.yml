@@ -31,7 +31,9 @@ jobs:
           key: sweep-${{ github.run_id }}-${{ matrix.shard }}-${{ github.run_attempt }}
           restore-keys: sweep-${{ github.run_id }}-${{ matrix.shard }}-
       - id: fuzz
-        run: npx etcdsim fuzz --seeds "$SEEDS" --shard "$SHARD/$SHARDS" --max-time 110m --resume "out/$SHARD.ndjson"
+        run: >-
+          npx etcdsim fuzz --seeds "$SEEDS" --shard "$SHARD/$SHARDS" --max-time 110m
+          --resume "out/$SHARD.ndjson" --output out/shrunk
       - if: always()
         uses: actions/cache/save@v4
         with:

@@ -42,7 +42,7 @@ spec:
             - -c
             - >-
               exec etcdsim fuzz --seeds "$SEEDS" --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS"
-              --jobs 1 --resume "out/$JOB_COMPLETION_INDEX.ndjson"
+              --jobs 1 --resume "out/$JOB_COMPLETION_INDEX.ndjson" --output out/shrunk
           resources:
             requests: { cpu: "1", memory: 1Gi }
           volumeMounts: [{ name: results, mountPath: /results }]

@@ -13,7 +13,7 @@ export interface TimeView {
 }
 
 /**
- * A snapshot of all machines and members: the output of `etcdsim state --json`, and part of the
+ * A snapshot of all machines and members: the output of `etcdsim inspect state --json`, and part of the
  * response to `GET /_sim/state`. Members are identified by machine name in every field except
  * `name`.
  */

@@ -15,10 +15,10 @@ import {
   bugOption,
   collectValues,
   formatUsageHint,
-  parseHtmlReporter,
   parseJobs,
   parseJournalTime,
   parseListenPort,
+  parseMergeReporter,
   parsePort,
   parsePositiveInteger,
   parseReporter,
@@ -40,23 +40,17 @@ export interface CommandContext {
 
 /** Adds all commands to the program, in the order that `--help` lists them. */
 export function defineCommands(context: CommandContext): void {
+  defineNew(context)
+  defineList(context)
   defineRun(context)
   defineFuzz(context)
-  defineEnumerate(context)
-  defineNew(context)
   defineWalk(context)
-  defineJournal(context)
-  defineState(context)
-  defineReach(context)
-  defineTrace(context)
-  defineSchema(context)
+  definePlayground(context)
+  defineInspect(context)
   defineValidate(context)
   defineDiagnose(context)
   defineServe(context)
-  definePlayground(context)
-  defineShrink(context)
   defineMergeReports(context)
-  defineBugs(context)
 }
 
 function defineRun({ program, terminal, setExitCode }: CommandContext): void {
@@ -67,8 +61,18 @@ function defineRun({ program, terminal, setExitCode }: CommandContext): void {
     .argument('[FILE|DIR...]', 'scenario files, directories or built-in scenario names')
     .option('--builtin', 'run all built-in scenarios')
     .option('--failed <FILE>', 'rerun the failures in a report written by --reporter json=FILE')
+    .addOption(
+      etcdVersionOption(
+        terminal,
+        'simulate this version instead of the one in each file',
+      ).conflicts('update'),
+    )
     .addOption(seedOption())
-  addJobOptions(command)
+  addJobOptions(command).option(
+    '--shrink',
+    'reduce a failing scenario to a minimal one that fails the same way',
+  )
+  addShrinkOptions(command)
     .option('--watch', 'run again when a scenario or its user-data changes')
     .option('--update', 'update expected values in the scenario file to match the actual results')
     .action(async (files: string[], options) => {
@@ -95,47 +99,55 @@ const etcdVersionOption = (terminal: Terminal, description = 'etcd version to si
 function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
   const command = program
     .command('fuzz')
-    .description('run a random fault schedule and workload generated from each seed')
+    .description('search for failures under generated faults, and shrink them')
     .showHelpAfterError(formatUsageHint(terminal, 'fuzz', '--etcd-version 3.5 --seeds 1..100'))
     .allowExcessArguments(false)
-    .addOption(etcdVersionOption(terminal).default(DEFAULT_ETCD_VERSION))
-    .option('--allow-quorum-loss', 'let faults affect a majority of the members')
-    .addOption(seedOption('run a single seed (default: 1)'))
-  addJobOptions(command).action(async (options) => {
-    const { fuzzCommand } = await import('./run/command.ts')
-    setExitCode(await fuzzCommand(options, terminal))
+    .argument(
+      '[FILE]',
+      'add a fault to this scenario (default: generate a cluster, clients and faults from each seed)',
+    )
+    .addOption(
+      etcdVersionOption(
+        terminal,
+        `etcd version to simulate (default: the one in FILE, or ${DEFAULT_ETCD_VERSION})`,
+      ),
+    )
+    .option('--allow-quorum-loss', 'without FILE: let faults affect a majority of the members')
+    .option('--every-step', 'with FILE: try every fault at every step, instead of one per seed')
+    .addOption(
+      new Option(
+        '--faults <N>',
+        'with FILE: faults per run. 2 also tries every second fault after the first',
+      ).choices(['1', '2']),
+    )
+    .addOption(
+      new Option('--kind <KIND...>', 'with FILE: kinds of fault').choices(STEP_FAULT_KINDS),
+    )
+    .option('--duration <TIME>', 'with FILE: how long each fault lasts (default: 10s)', parseTime)
+    .option('--from <TIME>', 'with FILE: use only the steps from this virtual time on', parseTime)
+    .option('--to <TIME>', 'with FILE: use only the steps up to this virtual time', parseTime)
+    .addOption(seedOption('run a single seed (default: the one in FILE, or 1)'))
+  addShrinkOptions(addJobOptions(command)).action(async (file: string | undefined, options) => {
+    const { fuzzCommand } = await import('./run/fuzz-command.ts')
+    setExitCode(await fuzzCommand(file, options, terminal))
   })
 }
 
-function defineEnumerate({ program, terminal, setExitCode }: CommandContext): void {
-  program
-    .command('enumerate')
-    .description('inject a fault at every step of a scenario')
-    .showHelpAfterError(formatUsageHint(terminal, 'enumerate', 'new-cluster'))
-    .allowExcessArguments(false)
-    .argument('<FILE>')
-    .addOption(new Option('--faults <N>', 'faults per run').choices(['1', '2']).default('1'))
+function addShrinkOptions(command: Command): Command {
+  return command
     .addOption(
-      new Option('--kind <KIND...>', 'kinds of fault (default: all but inbound)').choices(
-        STEP_FAULT_KINDS,
-      ),
+      new Option(
+        '--shrink-time <TIME>',
+        'real time for shrinking, after the last run; 0s turns shrinking off (default: 30s)',
+      )
+        .argParser(parseTime)
+        .implies({ shrink: true }),
     )
-    .option('--duration <TIME>', 'how long each fault lasts (default: 10s)', parseTime)
-    .option('--from <TIME>', 'use only the steps from this virtual time on', parseTime)
-    .option('--to <TIME>', 'use only the steps up to this virtual time', parseTime)
-    .option(
-      '--shard <I/N>',
-      'split the first faults into N shards and run only shard I',
-      parseShard,
+    .addOption(
+      new Option('--output <DIR>', 'where to write shrunk scenarios (default: .etcdsim)').implies({
+        shrink: true,
+      }),
     )
-    .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
-    .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
-    .addOption(seedOption())
-    .addOption(bugOption())
-    .action(async (file: string, options) => {
-      const { enumerateCommand } = await import('./commands/enumerate.ts')
-      setExitCode(await enumerateCommand(file, options, terminal))
-    })
 }
 
 /** Adds the options that `run` and `fuzz` share. */
@@ -173,7 +185,7 @@ function addJobOptions(command: Command): Command {
 function defineNew({ program, terminal, setExitCode }: CommandContext): void {
   program
     .command('new')
-    .description('create a scenario file and its user-data')
+    .description('create a short scenario, or copy one with its user-data')
     .showHelpAfterError(formatUsageHint(terminal, 'new', 'my-scenario.yaml'))
     .allowExcessArguments(false)
     .argument('<FILE>')
@@ -184,17 +196,23 @@ function defineNew({ program, terminal, setExitCode }: CommandContext): void {
         `etcd version to simulate (default: ${DEFAULT_ETCD_VERSION})`,
       ).conflicts('from'),
     )
-    .addOption(
-      new Option('--minimal', 'one write and one expectation, without narration').conflicts('from'),
-    )
-    .addOption(
-      new Option('--static', 'like --minimal, with the flags of each member written out').conflicts(
-        ['from', 'minimal'],
-      ),
-    )
+    .addOption(new Option('--static', 'write out the flags of each member').conflicts('from'))
     .action(async (file: string, options) => {
       const { newCommand } = await import('./commands/new.ts')
       setExitCode(await newCommand(file, options, terminal))
+    })
+}
+
+function defineList({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('list')
+    .description('list the built-in scenarios and injected bugs')
+    .showHelpAfterError(formatUsageHint(terminal, 'list', 'discovery'))
+    .allowExcessArguments(false)
+    .argument('[TEXT]', 'list only those with this text in their name, version, title or lesson')
+    .action(async (text: string | undefined) => {
+      const { listCommand } = await import('./commands/list.ts')
+      setExitCode(listCommand(text, terminal))
     })
 }
 
@@ -204,7 +222,7 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
     .description('narrate a scenario step by step, with a lane for each machine')
     .showHelpAfterError(formatUsageHint(terminal, 'walk', 'new-cluster'))
     .allowExcessArguments(false)
-    .argument('[FILE]', 'omit to list the built-in scenarios')
+    .argument('<FILE>')
     .option('--no-pause', 'print everything at once, even in a terminal')
     .option('--cast <FILE>', 'write an asciicast recording in virtual time (- for stdout)')
     .option('--all', 'show the cluster bootstrap even if the scenario collapses it')
@@ -215,7 +233,7 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
   addStyleOptions(command)
     .addOption(seedOption())
     .addOption(bugOption())
-    .action(async (file: string | undefined, options) => {
+    .action(async (file: string, options) => {
       const { walkCommand } = await import('./walk/command.ts')
       setExitCode(await walkCommand(file, options, terminal))
     })
@@ -232,11 +250,25 @@ function addStyleOptions(command: Command): Command {
     )
 }
 
+function defineInspect(context: CommandContext): void {
+  const program = context.program
+    .command('inspect')
+    .description('show the state, reachability, journal or trace of a run')
+    .showHelpAfterError(
+      formatUsageHint(context.terminal, 'inspect', 'state leader-partition --at 21s'),
+    )
+  for (const define of [defineState, defineReach, defineJournal, defineTrace]) {
+    define({ ...context, program })
+  }
+}
+
 function defineJournal({ program, terminal, setExitCode }: CommandContext): void {
   program
     .command('journal')
     .description("print a machine's journal, like journalctl")
-    .showHelpAfterError(formatUsageHint(terminal, 'journal', 'new-cluster --machine m1 -u etcd'))
+    .showHelpAfterError(
+      formatUsageHint(terminal, 'inspect journal', 'new-cluster --machine m1 -u etcd'),
+    )
     .argument('<FILE>')
     .argument('[FIELD=VALUE...]', 'filter by field, e.g. _EXE=/usr/bin/coreos-cloudinit')
     .option('--machine <NAME>', 'machine to show; required if there are several')
@@ -255,7 +287,7 @@ function defineJournal({ program, terminal, setExitCode }: CommandContext): void
 function defineState({ program, terminal, setExitCode }: CommandContext): void {
   addPointInTimeCommand(program, 'state')
     .description("show each member's leader, log, member list and keys at a given time")
-    .showHelpAfterError(formatUsageHint(terminal, 'state', 'leader-partition --at 21s'))
+    .showHelpAfterError(formatUsageHint(terminal, 'inspect state', 'leader-partition --at 21s'))
     .action(async (file: string, options) => {
       const { stateCommand } = await import('./commands/state.ts')
       setExitCode(await stateCommand(file, options, terminal))
@@ -265,7 +297,7 @@ function defineState({ program, terminal, setExitCode }: CommandContext): void {
 function defineReach({ program, terminal, setExitCode }: CommandContext): void {
   addPointInTimeCommand(program, 'reach')
     .description('show which machines can reach each advertised address, and why others cannot')
-    .showHelpAfterError(formatUsageHint(terminal, 'reach', 'leader-partition --at 20s'))
+    .showHelpAfterError(formatUsageHint(terminal, 'inspect reach', 'leader-partition --at 20s'))
     .option('--port <PORT>', 'probe this port instead of the peer and client ports', parsePort)
     .action(async (file: string, options) => {
       const { reachCommand } = await import('./commands/reach.ts')
@@ -288,7 +320,7 @@ function defineTrace({ program, terminal, setExitCode }: CommandContext): void {
   program
     .command('trace')
     .description('print the events of a run as NDJSON or as a diagram')
-    .showHelpAfterError(formatUsageHint(terminal, 'trace', 'new-cluster'))
+    .showHelpAfterError(formatUsageHint(terminal, 'inspect trace', 'new-cluster'))
     .allowExcessArguments(false)
     .argument('<FILE>')
     .addOption(
@@ -304,17 +336,6 @@ function defineTrace({ program, terminal, setExitCode }: CommandContext): void {
     .action(async (file: string, options) => {
       const { traceCommand } = await import('./commands/trace.ts')
       setExitCode(await traceCommand(file, options, terminal))
-    })
-}
-
-function defineSchema({ program, terminal }: CommandContext): void {
-  program
-    .command('schema')
-    .description('print the JSON Schema of scenario files, for editors')
-    .allowExcessArguments(false)
-    .action(async () => {
-      const { scenarioJsonSchema } = await import('../../harness/scenario/schema.ts')
-      terminal.out(`${JSON.stringify(scenarioJsonSchema(), null, 2)}\n`)
     })
 }
 
@@ -437,23 +458,6 @@ function definePlayground({ program, terminal, setExitCode }: CommandContext): v
     })
 }
 
-function defineShrink({ program, terminal, setExitCode }: CommandContext): void {
-  program
-    .command('shrink')
-    .description('reduce a failing scenario to a minimal one that fails the same way')
-    .showHelpAfterError(formatUsageHint(terminal, 'shrink', 'fuzz:3.4 --seed 17'))
-    .allowExcessArguments(false)
-    .argument('<FILE>', 'a failing scenario, or a fuzz run such as fuzz:3.4 with --seed')
-    .option('--output <FILE>', 'where to write the shrunk scenario', 'shrunk.yaml')
-    .option('--max-time <TIME>', 'stop after this much real time (default: 30s)', parseTime)
-    .addOption(seedOption())
-    .addOption(bugOption())
-    .action(async (file: string, options) => {
-      const { shrinkCommand } = await import('./commands/shrink.ts')
-      setExitCode(await shrinkCommand(file, options, terminal))
-    })
-}
-
 function defineMergeReports({ program, terminal, setExitCode }: CommandContext): void {
   program
     .command('merge-reports')
@@ -462,28 +466,12 @@ function defineMergeReports({ program, terminal, setExitCode }: CommandContext):
     .argument('<DIR|FILE...>')
     .option('--allow-incomplete', 'do not fail because runs are missing, as after --max-time')
     .option(
-      '--reporter <html[=FILE]>',
-      'also write a self-contained HTML report',
-      parseHtmlReporter,
+      '--reporter <NAME[=FILE]>',
+      'also write a report: html, or junit=FILE (repeatable)',
+      parseMergeReporter,
     )
     .action(async (paths: string[], options) => {
       const { mergeReportsCommand } = await import('./commands/merge-reports.ts')
       setExitCode(mergeReportsCommand(paths, options, terminal))
-    })
-}
-
-function defineBugs({ program, terminal, setExitCode }: CommandContext): void {
-  program
-    .command('bugs')
-    .description('list the injected bugs, or measure how quickly fuzzing finds them')
-    .showHelpAfterError(formatUsageHint(terminal, 'bugs', '--score --max-time 10m'))
-    .argument('[NAME...]', 'injected bugs (default: all)')
-    .option('--score', 'fuzz each bug and report how many runs it takes to find')
-    .option('--max-runs <N>', 'maximum fuzz runs per bug (default: 1000)', parsePositiveInteger)
-    .option('--max-time <TIME>', 'stop after this much real time, e.g. 10m', parseTime)
-    .option('--jobs <N>', 'number of worker processes (default: one per CPU core)', parseJobs)
-    .action(async (names: string[], options) => {
-      const { bugsCommand } = await import('./commands/bugs.ts')
-      setExitCode(await bugsCommand(names, options, terminal))
     })
 }

@@ -1,22 +1,17 @@
 import { formatIssue, type Issue, SimError } from '../../base/errors.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
-import { TaskLostError } from './worker-pool.ts'
 
 /** Maximum number of issues to print. The rest are only counted. */
 const MAX_ISSUES = 50
 
 /**
- * Prints an error that a command threw and returns the exit code: 1 if a worker process was lost, 2
- * for invalid input, 3 (with a stack trace) for an internal error.
+ * Prints an error that a command threw and returns the exit code: 2 for invalid input, and 3 (with
+ * a stack trace) for an internal error.
  */
 export function handleCommandError(thrown: unknown, { err }: Pick<Terminal, 'err'>): ExitCode {
   if (thrown instanceof SimError) {
     err(renderIssues(thrown.issues))
     return 2
-  }
-  if (thrown instanceof TaskLostError) {
-    err(`The command has no result: ${thrown.message}.\n`)
-    return 1
   }
   const stack = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown)
   err(`${stack}\nThis is a bug in etcdsim. Please report it, including the command that you ran.\n`)

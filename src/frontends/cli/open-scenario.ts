@@ -1,4 +1,5 @@
 import { type Issue, SimError } from '../../base/errors.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { findAssumptions } from '../../harness/scenario/warnings.ts'
 import { formatWarnings } from './error-handler.ts'
@@ -44,10 +45,12 @@ export interface LoadedScenarios {
  * Loads the scenarios named by `args`, in order. A directory expands to its files, sorted by name.
  * An invalid file is recorded in the result and does not prevent the others from loading.
  * @param extraFiles Files to load after those named by `args`.
+ * @param etcdVersion The version to simulate instead of each scenario's own.
  */
 export async function openScenarios(
   args: readonly string[],
   extraFiles: readonly ResolvedFile[] = [],
+  etcdVersion?: EtcdVersion,
 ): Promise<LoadedScenarios> {
   const scenarios: Scenario[] = []
   const invalidFiles: InvalidFile[] = []
@@ -66,7 +69,7 @@ export async function openScenarios(
     }
   }
   const open = async (found: ResolvedFile): Promise<void> => {
-    const opened = await catchIssues(found.displayName, () => loadResolvedFile(found))
+    const opened = await catchIssues(found.displayName, () => loadResolvedFile(found, etcdVersion))
     if (opened === undefined) return
     scenarios.push(opened.scenario)
     paths.push(found.path, ...opened.includedFiles.values())

@@ -134,11 +134,13 @@ export function parseReporter(
   )
 }
 
-/** Parses the `--reporter` of `merge-reports`. */
-export function parseHtmlReporter(text: string): ReporterSpec {
-  const [spec] = /^html(=.|$)/s.test(text) ? parseReporter(text) : []
-  if (spec !== undefined) return spec
-  throw new InvalidArgumentError('Expected html, optionally with a file: html=out/report.html.')
+/** Parses one `--reporter` of `merge-reports`, whose standard output is the summary. */
+export function parseMergeReporter(
+  text: string,
+  previous: readonly ReporterSpec[] = [],
+): readonly ReporterSpec[] {
+  if (/^(html$|(html|junit)=.)/s.test(text)) return parseReporter(text, previous)
+  throw new InvalidArgumentError('Expected html, html=FILE or junit=FILE.')
 }
 
 /** Parses a shard such as `1/4`. */

@@ -43,7 +43,11 @@ function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void
     })
     .showHelpAfterError(`Run \`${terminal.name} --help\` to list the commands and options.`)
     .addHelpText('after', HELP_FOOTER)
-  program.option('--version', 'print the version and exit').allowExcessArguments()
+  // Without `passThroughOptions`, an unknown command would be reported by its first option.
+  program
+    .option('--version', 'print the version and exit')
+    .allowExcessArguments()
+    .passThroughOptions()
   program.action(async (options) => {
     const [arg] = program.args
     if (arg !== undefined) return failUnknownCommand(program, arg, terminal)
@@ -60,6 +64,7 @@ function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void
 
 /** Formats a command's name and first argument for the command list. */
 function formatCommandTerm(command: Command): string {
+  if (command.commands.length > 0) return `${command.name()} <VIEW> <FILE>`
   const usage = command.registeredArguments.slice(0, 1).map((argument) => {
     const arg = `${argument.name()}${argument.variadic ? '...' : ''}`
     return argument.required ? `<${arg}>` : `[${arg}]`
@@ -67,19 +72,34 @@ function formatCommandTerm(command: Command): string {
   return [command.name(), ...usage].join(' ')
 }
 
+/** Words that users try as commands, each with the command line that does what they want. */
+const SUGGESTIONS: ReadonlyMap<string, string> = new Map([
+  ['state', 'inspect state FILE'],
+  ['reach', 'inspect reach FILE'],
+  ['journal', 'inspect journal FILE'],
+  ['trace', 'inspect trace FILE'],
+  ['shrink', 'run FILE --shrink'],
+  ['enumerate', 'fuzz FILE --every-step'],
+  ['bugs', 'list bugs'],
+])
+
 /** Exits with a usage error, and suggests the closest command if there is one. */
 function failUnknownCommand(program: Command, arg: string, terminal: Terminal): never {
   const commands = program.commands.map((command) => command.name())
-  const closest = findClosestName(arg, commands)
+  const closest = findClosestName(arg, [...commands, ...SUGGESTIONS.keys()])
   const isScenario = /[./\\]/.test(arg) || builtinScenarios().includes(arg)
-  const suggestion = isScenario ? `walk ${arg}` : closest
+  const suggestion = isScenario
+    ? `walk ${arg}`
+    : (SUGGESTIONS.get(arg) ?? SUGGESTIONS.get(closest ?? '') ?? closest)
   const hint =
-    suggestion === undefined ? '' : `\n(Did you mean \`${terminal.name} ${suggestion}\`?)`
-  return program.error(`error: unknown command '${arg}'${hint}`)
+    arg === 'schema'
+      ? '\n(The JSON Schema of scenarios is the file dist/scenario.schema.json in the package.)'
+      : suggestion && `\n(Did you mean \`${terminal.name} ${suggestion}\`?)`
+  return program.error(`error: unknown command '${arg}'${hint ?? ''}`)
 }
 
 const HELP_FOOTER = `
 FILE is a path or the name of a built-in scenario, such as new-cluster.
-walk, journal and trace also accept a trace file written by run --trace.
+walk, inspect journal and inspect trace also accept a file from run --trace.
 Exit codes: 0 success, 1 failed or interrupted, 2 invalid input,
 3 internal error.`

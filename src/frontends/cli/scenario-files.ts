@@ -1,8 +1,9 @@
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import { parseFuzzName } from '../../harness/fuzz/names.ts'
 import type { FuzzOptions, Scenario } from '../../harness/scenario/scenario.ts'
 import type { LoadedScenario } from '../../load-scenario.ts'
@@ -20,19 +21,23 @@ export interface ResolvedFile {
 
 /**
  * Loads a scenario file, or generates the scenario for a name such as `fuzz:3.4`.
+ * @param etcdVersion The version to simulate instead of the scenario's own.
  * @throws {SimError} all codes of `loadScenario`.
  */
-export async function loadResolvedFile({
-  path,
-  displayName,
-}: ResolvedFile): Promise<LoadedScenario> {
+export async function loadResolvedFile(
+  { path, displayName }: ResolvedFile,
+  etcdVersion?: EtcdVersion,
+): Promise<LoadedScenario> {
   const fuzzOptions = parseFuzzName(path)
   if (fuzzOptions !== undefined) {
-    const generate = await loadFuzzer(fuzzOptions)
+    const generate = await loadFuzzer({
+      ...fuzzOptions,
+      etcdVersion: etcdVersion ?? fuzzOptions.etcdVersion,
+    })
     return { scenario: generate('1'), warnings: [], includedFiles: new Map() }
   }
   const { loadScenarioWithWarnings } = await import('../../load-scenario.ts')
-  const loaded = loadScenarioWithWarnings(path, displayName)
+  const loaded = loadScenarioWithWarnings(path, displayName, etcdVersion)
   await loadDiagnosisIfAsserted(loaded.scenario)
   return loaded
 }
@@ -60,33 +65,45 @@ export const builtinScenarioFiles = (): readonly ResolvedFile[] =>
 
 const toResolvedFile = (path: string): ResolvedFile => ({ path, displayName: toPortablePath(path) })
 
-const builtinPath = (name: string): string => join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
+export const builtinPath = (name: string): string =>
+  join(PACKAGE_FOLDER, 'scenarios', `${name}.yaml`)
 
 /**
- * Resolves a command-line argument to scenario files. A directory is searched recursively.
+ * Resolves a command-line argument to scenario files. A directory is searched recursively, and the
+ * user-data files in it are skipped.
  * @throws {SimError} CLI_NO_SCENARIO, CLI_NO_FOLDER, CLI_EMPTY_FOLDER, CLI_UNREADABLE_FOLDER.
  */
-export function resolveScenarioFiles(arg: string): readonly ResolvedFile[] {
+export async function resolveScenarioFiles(arg: string): Promise<readonly ResolvedFile[]> {
   if (pathKind(arg) !== 'directory') return [resolveScenarioFile(arg)]
-  const names = listOrThrow(arg, arg)
-  if (names.length > 0) {
-    return names.map((name) => toResolvedFile(join(arg, name)))
-  }
+  const { isUserData } = await import('../../harness/scenario/lint-document.ts')
+  const paths = listOrThrow(arg)
+    .map((name) => join(arg, name))
+    .filter((path) => !isUserData(tryReadFile(path)))
+  if (paths.length > 0) return paths.map(toResolvedFile)
   return throwIssue({
     code: 'CLI_EMPTY_FOLDER',
     file: arg,
     message: 'This directory contains no scenarios.',
-    hint: 'Pass a directory that contains .yaml files.',
+    hint: 'Pass a directory that contains scenarios in .yaml files.',
   })
 }
 
-function listOrThrow(folder: string, arg: string): readonly string[] {
+/** Returns '' for a file that cannot be read. Loading it as a scenario then reports the reason. */
+function tryReadFile(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+function listOrThrow(folder: string): readonly string[] {
   try {
     return listRecursively(folder)
   } catch (thrown) {
     return throwIssue({
       code: 'CLI_UNREADABLE_FOLDER',
-      file: arg,
+      file: folder,
       message: `Cannot read the directory: ${thrown instanceof Error ? thrown.message : thrown}.`,
       hint: 'Check its permissions.',
     })
@@ -138,7 +155,7 @@ export function resolveScenarioFile(arg: string): ResolvedFile {
   return throwIssue({
     code: 'CLI_NO_SCENARIO',
     message: `No file or built-in scenario is named "${truncate(arg, 200)}".`,
-    hint: `${suggestion}${likely.length === 0 ? '.' : '?'} \`walk\` lists the built-in scenarios.`,
+    hint: `${suggestion}${likely.length === 0 ? '.' : '?'} \`etcdsim list\` lists the built-in scenarios.`,
   })
 }
 

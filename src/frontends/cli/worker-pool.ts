@@ -1,4 +1,4 @@
-// The worker pool behind `--jobs`, for `run`, `fuzz`, `enumerate` and `bugs`.
+// The worker pool behind `--jobs`, for the runs of `run` and `fuzz` and for shrinking.
 //
 // A command defines a `TaskKind` and submits tasks to a `TaskPool`. With one job, the tasks run in
 // this process. Otherwise they run in child processes (worker.ts), which live until the pool is

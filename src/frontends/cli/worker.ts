@@ -4,18 +4,13 @@ import { on } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { assert, assertDefined } from '../../base/assert.ts'
 import { SimError } from '../../base/errors.ts'
-import { BUG_TASKS } from './commands/bugs.ts'
-import { ENUMERATE_TASKS } from './commands/enumerate-task.ts'
 import { handleCommandError } from './error-handler.ts'
 import { RUN_TASKS } from './run/run-task.ts'
+import { SHRINK_TASKS } from './run/shrink-failures.ts'
 import { tuneV8 } from './v8-flags.ts'
 import type { ParentMessage, TaskHandler, TaskKind, WorkerMessage } from './worker-pool.ts'
 
-const TASK_KINDS: readonly TaskKind<never, never, unknown, unknown>[] = [
-  RUN_TASKS,
-  ENUMERATE_TASKS,
-  BUG_TASKS,
-]
+const TASK_KINDS: readonly TaskKind<never, never, unknown, unknown>[] = [RUN_TASKS, SHRINK_TASKS]
 
 const PARENT_POLL_INTERVAL_MS = 200
 

@@ -1,4 +1,5 @@
-import { appendFileSync, lstatSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, lstatSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 
 export interface OutputFile {
@@ -13,6 +14,16 @@ export interface OutputFile {
  */
 export function writeOutputFile({ path, example }: OutputFile, text: string | Uint8Array): void {
   writeOrThrow({ path, example }, () => writeFileSync(path, text))
+}
+
+/** Like `writeOutputFile`, and creates the file's directory if necessary. */
+export function writeWithDirectory(file: OutputFile, text: string | Uint8Array): void {
+  try {
+    mkdirSync(dirname(file.path), { recursive: true })
+  } catch {
+    // The write below reports the error.
+  }
+  writeOutputFile(file, text)
 }
 
 /**

@@ -15,11 +15,6 @@ export type { RequestResult } from '../../analysis/requests/result.ts'
 export type { Duration } from '../../base/text/duration.ts'
 export type { MethodName, RequestOf, ResponseOf } from '../../etcd/api/methods.ts'
 export type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
-export { type Enumeration, formatEnumeration } from '../../harness/explore/enumerate.ts'
-export {
-  enumerateScenario,
-  type ScenarioEnumerationOptions,
-} from '../../harness/explore/enumerate-scenario.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
 export type { Step } from '../../harness/scenario/schema.ts'
 export type { App, AppContext, AppOptions, RunAppOptions, Service, ServiceOptions } from './app.ts'

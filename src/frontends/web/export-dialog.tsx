@@ -22,7 +22,7 @@ const EXPORTS: readonly Export[] = [
   { name: 'PNG image', description: 'of the current frame', save: savePng },
   {
     name: 'Trace',
-    description: 'one event per line, as printed by etcdsim trace',
+    description: 'one event per line, as printed by etcdsim inspect trace',
     save: () => saveRun('ndjson'),
   },
   {

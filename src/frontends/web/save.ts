@@ -8,7 +8,7 @@ import { withObservedAssertions } from './regression.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 
-/** A scenario file, a trace as printed by `etcdsim trace`, or an asciinema recording. */
+/** A scenario file, a trace as printed by `etcdsim inspect trace`, or an asciinema recording. */
 export type ExportFormat = 'yaml' | 'ndjson' | 'cast'
 
 export interface ExportedRun {

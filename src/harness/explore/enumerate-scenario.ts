@@ -1,3 +1,4 @@
+import { assertDefined } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
@@ -8,49 +9,47 @@ import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import {
   createStepFaults,
-  type Enumeration,
   type EnumerationOptions,
   type EnumerationSubject,
-  enumerateFaults,
+  type FaultRun,
   type InjectedFault,
+  listFaults,
   type RunStep,
+  runWithFaults,
   type StepFault,
   type StepFaultKind,
   type Trial,
 } from './enumerate.ts'
 import { explainStuckCluster } from './known-upstream-bugs.ts'
 
-/** Options for `enumerateScenario`. */
-export interface ScenarioEnumerationOptions extends EnumerationOptions, CompileOptions {
+/** Options for `ScenarioSearch`. */
+export interface ScenarioSearchOptions
+  extends Pick<EnumerationOptions, 'maxFaults'>,
+    CompileOptions {
   /** The kinds of fault to inject. Default: `isolate`, `outbound`, `pause` and `crash`. */
-  readonly kinds?: readonly StepFaultKind[]
+  readonly kinds?: readonly StepFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. Default: 10 s. */
-  readonly durationUs?: Micros
+  readonly durationUs?: Micros | undefined
   /**
    * The earliest virtual time of a step at which a first or second fault is injected, in
    * microseconds. Default: 0.
    */
-  readonly from?: SimTime
+  readonly from?: SimTime | undefined
   /**
    * The latest virtual time of a step at which a fault is injected, in microseconds. Default: the
    * end of the scenario.
    */
-  readonly to?: SimTime
+  readonly to?: SimTime | undefined
 }
 
-export const DEFAULT_FAULT_KINDS: readonly StepFaultKind[] = [
-  'isolate',
-  'outbound',
-  'pause',
-  'crash',
-]
-export const DEFAULT_FAULT_DURATION_US = seconds(10)
+const DEFAULT_FAULT_KINDS: readonly StepFaultKind[] = ['isolate', 'outbound', 'pause', 'crash']
+const DEFAULT_FAULT_DURATION_US = seconds(10)
 
 /** How long a cluster may take to recover, after the scenario and the last fault have ended. */
-export const RECOVERY_US = seconds(60)
+const RECOVERY_US = seconds(60)
 const POLL_US = ms(500)
 
 /**
@@ -74,7 +73,8 @@ const STEP_KINDS: ReadonlySet<string> = new Set([
 const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluster.bootstrapped'])
 
 /**
- * Injects a fault into each running machine at every step of a scenario.
+ * The faults that can be injected into a scenario: one of each kind into each running machine at
+ * every step.
  *
  * A step is a microsecond in which a member changes its role, vote, log or applied index, or a
  * machine sends an HTTP request or receives a response. A run fails if it violates an invariant,
@@ -82,37 +82,74 @@ const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluste
  * run is stuck if, 60 s after the scenario and its faults have ended, fewer members follow one
  * leader than in the run without faults. The scenario's own expectations do not apply, since they
  * describe a run without these faults.
- *
- * @throws {SimError} ENUMERATION_NO_STEPS, and the codes of `Simulation.start`.
- * @example
- * ```ts
- * import { enumerateScenario, formatEnumeration } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const scenario = loadScenario('scenarios/new-cluster.yaml')
- * const result = await enumerateScenario(scenario, { kinds: ['crash'], to: 2_000_000 })
- * const summary = formatEnumeration(result)
- * ```
  */
-export async function enumerateScenario(
-  scenario: Scenario,
-  options: ScenarioEnumerationOptions = {},
-): Promise<Enumeration> {
-  const { from = 0, to = NEVER } = options
-  if (from > to) {
+export class ScenarioSearch {
+  private readonly subject: ScenarioSubject
+  private readonly maxFaults: number
+  private readonly baseline: Trial
+  private readonly faults: readonly InjectedFault[]
+
+  /**
+   * Runs the scenario without faults.
+   * @throws {SimError} ENUMERATION_NO_STEPS, and the codes of `Simulation.start`.
+   */
+  constructor(scenario: Scenario, options: ScenarioSearchOptions = {}) {
+    const { from = 0, to = NEVER, maxFaults = 1 } = options
+    if (from > to) {
+      throwIssue({
+        code: 'ENUMERATION_NO_STEPS',
+        message: `The period ends at ${formatDuration(to)}, before it starts at ${formatDuration(from)}.`,
+        hint: 'Swap the two times.',
+      })
+    }
+    this.maxFaults = maxFaults
+    this.subject = new ScenarioSubject(scenario, options)
+    this.baseline = this.subject.run([])
+    this.faults = listFaults(this.subject, this.baseline.steps)
+    if (this.count > 0) return
     throwIssue({
       code: 'ENUMERATION_NO_STEPS',
-      message: `The period ends at ${formatDuration(to)}, before it starts at ${formatDuration(from)}.`,
-      hint: 'Swap the two times.',
+      message: 'No member takes a step in the given period, so there is nowhere to inject a fault.',
+      hint: 'Choose a period in which etcd starts or handles a request.',
     })
   }
-  const result = await enumerateFaults(new ScenarioSubject(scenario, options), options)
-  if (result.steps > 0 || result.findings.length > 0) return result
-  return throwIssue({
-    code: 'ENUMERATION_NO_STEPS',
-    message: 'No member takes a step in the given period, so there is nowhere to inject a fault.',
-    hint: 'Choose a period in which etcd starts or handles a request.',
-  })
+
+  /** The number of faults, or 1 if the scenario fails without any: `try` then reports that. */
+  get count(): number {
+    return this.baseline.outcome.kind === 'passed' ? this.faults.length : 1
+  }
+
+  /**
+   * Injects one fault and, with `maxFaults: 2`, every second fault after it. Returns the first run
+   * that fails, or else the first that is stuck, or else the first.
+   * @param index From 0. It must increase with each call, because a run cannot be rewound.
+   */
+  async try(index: number): Promise<FaultRun> {
+    const { outcome } = this.baseline
+    if (outcome.kind !== 'passed') return { faults: [], outcome }
+    const faults = [assertDefined(this.faults[index], 'the fault exists')]
+    let worst: FaultRun = { faults, outcome }
+    for await (const run of runWithFaults(this.subject, faults, this.maxFaults)) {
+      if (run.outcome.kind === 'failed') return run
+      if (run.outcome.kind === 'stuck' && worst.outcome.kind === 'passed') worst = run
+    }
+    return worst
+  }
+
+  /**
+   * Returns a scenario that contains the given faults and expects a linearizable history. It cannot
+   * follow a call of `try`.
+   */
+  toScenario(faults: readonly InjectedFault[]): Scenario {
+    const scenario = this.subject.runUntilRecovered(faults).run.toScenario()
+    const linearizable: Expectation = {
+      timing: { kind: 'at', at: scenario.endsAt },
+      assertions: [{ kind: 'linearizable', expected: true }],
+      text: `at: ${formatDuration(scenario.endsAt)}, linearizable: true`,
+      location: null,
+    }
+    return { ...scenario, expect: [linearizable] }
+  }
 }
 
 /** A paused run that has a fault, from which runs with one more fault are forked. */
@@ -123,7 +160,7 @@ interface Prefix {
 
 class ScenarioSubject implements EnumerationSubject {
   private readonly scenario: Scenario
-  private readonly options: ScenarioEnumerationOptions
+  private readonly options: ScenarioSearchOptions
   /**
    * The run without faults, from which other runs are forked. Faults are tried in order of time, so
    * it never has to be rewound.
@@ -141,7 +178,7 @@ class ScenarioSubject implements EnumerationSubject {
   /** For each step, the machines that are powered on and so can be the target of a fault. */
   private readonly targets = new WeakMap<RunStep, readonly string[]>()
 
-  constructor(scenario: Scenario, options: ScenarioEnumerationOptions) {
+  constructor(scenario: Scenario, options: ScenarioSearchOptions) {
     this.scenario = withoutChecks(scenario)
     this.options = options
     this.start = Simulation.start(this.scenario, options)
@@ -162,6 +199,16 @@ class ScenarioSubject implements EnumerationSubject {
   }
 
   run(faults: readonly InjectedFault[]): Trial {
+    const { run, clusters, members, healedAt } = this.runUntilRecovered(faults)
+    const needsSteps = faults.length < (this.options.maxFaults ?? 1)
+    return {
+      outcome: classifyOutcome(run, clusters, members),
+      steps: needsSteps ? this.listSteps(run, healedAt) : [],
+    }
+  }
+
+  /** Runs until the faults have ended and the cluster has recovered, or has had the time to. */
+  runUntilRecovered(faults: readonly InjectedFault[]) {
     const run = this.forkWith(faults)
     if (this.goal === undefined) {
       run.runToEnd()
@@ -175,11 +222,7 @@ class ScenarioSubject implements EnumerationSubject {
     run.runUntil(healedAt)
     while (countFollowing(run) < members && run.now < healedAt + RECOVERY_US)
       run.runUntil(run.now + POLL_US)
-    const needsSteps = faults.length < (this.options.maxFaults ?? 1)
-    return {
-      outcome: classifyOutcome(run, clusters, members),
-      steps: needsSteps ? this.listSteps(run, healedAt) : [],
-    }
+    return { run, clusters, members, healedAt }
   }
 
   private forkWith(faults: readonly InjectedFault[]): Simulation {
@@ -260,4 +303,4 @@ function classifyOutcome(run: Simulation, clusters: number, members: number): Tr
 }
 
 /** The problem name for a run that creates more clusters than the run without faults. */
-export const SECOND_CLUSTER = 'second-cluster'
+const SECOND_CLUSTER = 'second-cluster'

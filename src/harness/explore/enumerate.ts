@@ -6,7 +6,6 @@
 // and the test library replays application code. It covers only the ordering of events that the
 // seed produces, so a result without findings does not prove that no fault can cause a failure.
 
-import { formatCount } from '../../base/text/format-count.ts'
 import { type Micros, ms, type SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
@@ -88,100 +87,65 @@ export interface EnumerationSubject<F = StepFault> {
 }
 
 /** Bounds of an enumeration. */
-export interface EnumerationOptions<F = StepFault> {
+export interface EnumerationOptions {
   /**
    * The maximum number of faults per run. With 2, each single-fault run that did not fail is
    * repeated with a second fault at each later step of that run. Default: 1.
    */
   readonly maxFaults?: 1 | 2
-  /**
-   * Splits the search into `total` shards and runs the one numbered `index` (from 1). A shard tries
-   * every `total`th first fault. Default: the whole search.
-   */
-  readonly shard?: { readonly index: number; readonly total: number }
-  /** Called after each run, with the counts so far. */
-  readonly onProgress?: (progress: Enumeration<F>) => void
-  /** Called before each run. Returning true ends the search, and the result is incomplete. */
+  /** Called after each run. Returning true ends the search. */
   readonly shouldStop?: () => boolean
 }
 
-/** A run that did not pass. */
-export interface EnumerationFinding<F = StepFault> {
-  /**
-   * The faults of the run. Empty if the subject does not pass even without faults, in which case no
-   * faults are tried.
-   */
+/** The faults of one run and how it ended. */
+export interface FaultRun<F = StepFault> {
   readonly faults: readonly InjectedFault<F>[]
-  /** Why the run did not pass. */
-  readonly outcome: TrialProblem
+  readonly outcome: Trial['outcome']
 }
 
-/** The progress and findings of an enumeration. */
-export interface Enumeration<F = StepFault> {
-  /** The number of runs with faults. */
-  readonly runs: number
-  /** The number of steps in the run without faults. */
-  readonly steps: number
-  /** The number of single faults to try in this shard. */
-  readonly singleFaults: number
-  /** The number of single faults that have been tried. */
-  readonly singleFaultsTried: number
-  /** False if the search was stopped, or if the subject does not pass without faults. */
-  readonly isComplete: boolean
-  /** The runs that did not pass. */
-  readonly findings: readonly EnumerationFinding<F>[]
+/** Returns the faults that can be injected at the steps later than `after`, in order of time. */
+export function listFaults<F>(
+  subject: EnumerationSubject<F>,
+  steps: readonly RunStep[],
+  after: SimTime = -1,
+): readonly InjectedFault<F>[] {
+  return steps
+    .filter(({ at }) => at > after)
+    .flatMap((step) => subject.faultsAt(step).map((fault) => ({ ...fault, step })))
 }
 
-/** Injects every fault at every step of a subject. Exceptions from the subject are passed on. */
+/**
+ * Runs a subject with the given faults. If the run does not fail and may have more faults,
+ * continues with each fault that can follow.
+ */
+export async function* runWithFaults<F>(
+  subject: EnumerationSubject<F>,
+  faults: readonly InjectedFault<F>[],
+  maxFaults: number,
+): AsyncGenerator<FaultRun<F>> {
+  const { outcome, steps } = await subject.run(faults)
+  yield { faults, outcome }
+  const mayContinue = faults.length === 0 ? outcome.kind === 'passed' : outcome.kind !== 'failed'
+  if (!mayContinue || faults.length === maxFaults) return
+  for (const next of listFaults(subject, steps, faults.at(-1)?.step.at)) {
+    yield* runWithFaults(subject, [...faults, next], maxFaults)
+  }
+}
+
+/**
+ * Injects every fault at every step of a subject, unless it does not pass even without faults.
+ * Returns the number of runs with faults. Exceptions from the subject are passed on.
+ */
 export async function enumerateFaults<F = StepFault>(
   subject: EnumerationSubject<F>,
-  options: EnumerationOptions<F> = {},
-): Promise<Enumeration<F>> {
-  const { maxFaults = 1, shard = { index: 1, total: 1 }, onProgress, shouldStop } = options
-  const faultsAfter = (steps: readonly RunStep[], after: SimTime): readonly InjectedFault<F>[] =>
-    steps
-      .filter(({ at }) => at > after)
-      .flatMap((step) => subject.faultsAt(step).map((fault) => ({ ...fault, step })))
-  const baseline = await subject.run([])
-  const firsts = faultsAfter(baseline.steps, -1).filter(
-    (_, index) => index % shard.total === shard.index - 1,
-  )
-  const findings: EnumerationFinding<F>[] = []
-  const result = {
-    runs: 0,
-    steps: baseline.steps.length,
-    singleFaults: firsts.length,
-    singleFaultsTried: 0,
-    isComplete: false,
-    findings,
+  { maxFaults = 1, shouldStop }: EnumerationOptions = {},
+): Promise<{ readonly runs: number }> {
+  let runs = 0
+  for await (const { faults } of runWithFaults(subject, [], maxFaults)) {
+    if (faults.length > 0) runs += 1
+    if (shouldStop?.() === true) break
   }
-  if (baseline.outcome.kind !== 'passed')
-    return { ...result, findings: [{ faults: [], outcome: baseline.outcome }] }
-
-  /**
-   * Runs the scenario or test with the faults in `earlier` plus `fault`. If a run may have more
-   * faults, recurses with each fault that can follow. Returns false if the search was stopped.
-   */
-  const tryFault = async (
-    earlier: readonly InjectedFault<F>[],
-    fault: InjectedFault<F>,
-  ): Promise<boolean> => {
-    if (shouldStop?.() === true) return false
-    const faults = [...earlier, fault]
-    const { outcome, steps } = await subject.run(faults)
-    result.runs += 1
-    if (outcome.kind !== 'passed') findings.push({ faults, outcome })
-    onProgress?.(result)
-    if (faults.length === maxFaults || outcome.kind === 'failed') return true
-    for (const next of faultsAfter(steps, fault.step.at))
-      if (!(await tryFault(faults, next))) return false
-    return true
-  }
-  for (const fault of firsts) {
-    if (!(await tryFault([], fault))) return result
-    result.singleFaultsTried += 1
-  }
-  return { ...result, isComplete: true }
+  return { runs }
 }
 
 /** Options for `createStepFaults`. */
@@ -223,20 +187,4 @@ export function createStepFaults(step: RunStep, options: StepFaultOptions): read
       }
     })
   })
-}
-
-/** Formats what was tried, such as `80 runs: 80 faults at 20 steps`. */
-export function formatEnumeration({
-  runs,
-  steps,
-  singleFaults,
-  singleFaultsTried,
-  isComplete,
-}: Enumeration): string {
-  const tried = isComplete
-    ? formatCount(singleFaults, 'fault')
-    : `${singleFaultsTried} of ${singleFaults} faults`
-  const pairs =
-    runs > singleFaultsTried ? ', each followed by a second fault at every later step' : ''
-  return `${formatCount(runs, 'run')}: ${tried} at ${formatCount(steps, 'step')}${pairs}`
 }

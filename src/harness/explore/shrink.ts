@@ -66,7 +66,7 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
     return throwIssue({
       code: 'SHRINK_NO_FAILURE',
       message: `No invariant, expectation or request fails with seed ${seed}, so there is nothing to shrink.`,
-      hint: 'Pass a failing seed, as reported by `run` or `fuzz`: `--seed 17`.',
+      hint: 'To shrink another kind of failure, add an expectation that fails.',
     })
   }
   const shrinker = new Shrinker(initial, first, options)

@@ -283,12 +283,13 @@ export function formatReproCommand(
   scenario: Scenario,
   seed: string,
   bugs: readonly string[],
+  command: 'run' | 'fuzz' = 'run',
 ): string {
   if (scenario.file === null) {
     const options = { seed, ...(bugs.length === 0 ? {} : { bugs }) }
     return `runScenario(scenario, ${JSON.stringify(options)})`
   }
-  const args = ['etcdsim', 'run', scenario.file, '--seed', seed]
+  const args = ['etcdsim', command, scenario.file, '--seed', seed]
   for (const bug of bugs) args.push('--bug', bug)
   return args.map(shellQuote).join(' ')
 }

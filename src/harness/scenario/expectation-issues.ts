@@ -90,7 +90,7 @@ export const EXPECTATION_ISSUES = {
   }),
   SCENARIO_FIELD_NEVER_MATCHES: defineIssue<{ kind: string; key: string; type: string }>({
     message: (d) => `This value can never match: "${d.key}" of ${d.kind} events is ${d.type}.`,
-    hint: (d) => `Run \`etcdsim trace FILE --only ${d.kind}\` to see the values.`,
+    hint: (d) => `Run \`etcdsim inspect trace FILE --only ${d.kind}\` to see the values.`,
   }),
   SCENARIO_EMPTY_INTERVAL: defineIssue<{ from: string; until: string }>({
     message: (d) => `The interval from ${d.from} until ${d.until} is empty.`,

@@ -22,6 +22,9 @@ export interface LintDocumentOptions {
 const SCENARIO_KEYS =
   /^(title|etcd-version|seed|cluster|machines|steps|expect|narration|duration):/m
 
+/** Whether a document declares that it is a cloud-config or a Butane config. */
+export const isUserData = (raw: string): boolean => raw.startsWith('#cloud-config') || isButane(raw)
+
 /** Detects the kind of a document from its keys. Falls back to user-data. */
 export function detectDocumentKind(raw: string): DocumentKind {
   if (raw.startsWith('#cloud-config')) return 'user-data'

@@ -6,6 +6,7 @@ import {
   type SourceText,
 } from '../../base/text/source.ts'
 import { parseYaml, spanAt, toPlainValue, type YamlNode } from '../../base/text/yaml.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario, SourceLocation } from './scenario.ts'
@@ -27,6 +28,8 @@ export interface ParseOptions {
    * encoded as UTF-8.
    */
   readonly readBytes?: (path: string) => string | undefined
+  /** The etcd version to simulate. Default: the `etcd-version` in the text. */
+  readonly etcdVersion?: EtcdVersion | undefined
 }
 
 /**
@@ -59,7 +62,11 @@ export function parseScenarioWithWarnings(text: string, options: ParseOptions): 
     return { file: options.file, line, column, excerpt: formatCodeFrame(source, { line, column }) }
   }
   const origin = new ScenarioSource(text, options)
-  const result = validateScenario(toPlainValue(document), {
+  const { etcdVersion } = options
+  const value = toPlainValue(document)
+  const isOverridden = etcdVersion !== undefined && document.kind === 'map'
+  const input = isOverridden ? { ...(value as object), 'etcd-version': etcdVersion } : value
+  const result = validateScenario(input, {
     ...options,
     read: origin.read,
     locate,

@@ -513,7 +513,7 @@ export const scenarioSchema = z.strictObject({
 
 /**
  * The contents of a scenario file, and the argument of `scenario({...})`. Durations and times are
- * strings with a unit, such as `'1.5s'`. `etcdsim schema` prints the full JSON Schema.
+ * strings with a unit, such as `'1.5s'`. The JSON Schema is dist/scenario.schema.json.
  */
 export type ScenarioInput = z.input<typeof scenarioSchema>
 

@@ -59,7 +59,7 @@ function parseRow(state: ReaderState, row: string, line: number): Fields | undef
   report(state, line, {
     code: 'TRACE_NOT_JSON',
     message: `This line is not a JSON object: ${quote(row)}.`,
-    hint: 'Use the unmodified output of "etcdsim trace FILE --format ndjson": one object per line.',
+    hint: 'Use the unmodified output of "etcdsim inspect trace FILE --format ndjson": one object per line.',
   })
   return undefined
 }

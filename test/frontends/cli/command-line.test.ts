@@ -6,7 +6,6 @@ import { describe, expect, test } from 'vitest'
 import { runCommandLine } from '../../../src/frontends/cli/command-line.ts'
 import { detectProgramName } from '../../../src/frontends/cli/program-name.ts'
 import { toPortablePath } from '../../../src/platform.ts'
-import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
 interface Outcome {
@@ -77,40 +76,30 @@ describe('without a command', () => {
         -h, --help                   display help for command
 
       Commands:
+        new <FILE>                   create a short scenario, or copy one with its
+                                     user-data
+        list [TEXT]                  list the built-in scenarios and injected bugs
         run [FILE|DIR...]            run scenarios and check their expectations
-        fuzz                         run a random fault schedule and workload
-                                     generated from each seed
-        enumerate <FILE>             inject a fault at every step of a scenario
-        new <FILE>                   create a scenario file and its user-data
-        walk [FILE]                  narrate a scenario step by step, with a lane for
+        fuzz [FILE]                  search for failures under generated faults, and
+                                     shrink them
+        walk <FILE>                  narrate a scenario step by step, with a lane for
                                      each machine
-        journal <FILE>               print a machine's journal, like journalctl
-        state <FILE>                 show each member's leader, log, member list and
-                                     keys at a given time
-        reach <FILE>                 show which machines can reach each advertised
-                                     address, and why others cannot
-        trace <FILE>                 print the events of a run as NDJSON or as a
-                                     diagram
-        schema                       print the JSON Schema of scenario files, for
-                                     editors
+        playground [FILE]            open a scenario, a trace or a sandbox in the
+                                     browser
+        inspect <VIEW> <FILE>        show the state, reachability, journal or trace of
+                                     a run
         validate <FILE...>           check user-data, deployment and scenario files
                                      for errors
         diagnose [FILE|DIR...]       explain what is wrong with a cluster, from its
                                      deployment files or its log
         serve [FILE]                 serve a simulated cluster to real clients on
                                      loopback addresses
-        playground [FILE]            open a scenario, a trace or a sandbox in the
-                                     browser
-        shrink <FILE>                reduce a failing scenario to a minimal one that
-                                     fails the same way
         merge-reports <DIR|FILE...>  merge the files written by --resume into one
                                      report
-        bugs [NAME...]               list the injected bugs, or measure how quickly
-                                     fuzzing finds them
         help [command]               display help for command
 
       FILE is a path or the name of a built-in scenario, such as new-cluster.
-      walk, journal and trace also accept a trace file written by run --trace.
+      walk, inspect journal and inspect trace also accept a file from run --trace.
       Exit codes: 0 success, 1 failed or interrupted, 2 invalid input,
       3 internal error.
       "
@@ -169,12 +158,15 @@ describe('run', () => {
     })
   })
 
-  test('runs the files of a directory in name order', async () => {
+  test('runs the scenarios of a directory in name order, and skips user-data', async () => {
     const inner = mkdtempSync(join(folder, 'inner-'))
     writeFileSync(join(inner, 'b.yaml'), VALID_SCENARIO)
     writeFileSync(join(inner, 'a.yaml'), VALID_SCENARIO)
-    const { out } = await etcdsim('run', inner)
+    writeFileSync(join(inner, 'cloud.yaml'), '#cloud-config\nhostname: m1\n')
+    writeFileSync(join(inner, 'butane.yaml'), 'variant: flatcar\nversion: 1.0.0\n')
+    const { code, out } = await etcdsim('run', inner)
 
+    expect(code).toBe(0)
     expect(out.match(/^\w+ +\w+/gm)?.slice(1)).toEqual([
       'ok      a',
       'ok      b',
@@ -234,24 +226,13 @@ describe('walk', () => {
   })
 })
 
-describe('walk without a scenario', () => {
-  longTest('lists the built-in scenarios with their takeaways', async () => {
-    const { code, out } = await etcdsim('walk', '--width', '80')
-    const lines = out.split('\n')
-
-    expect(code).toBe(0)
-    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80)
-    expect(lines.slice(2, 5)).toEqual([
-      '1. Start here',
-      '   new-cluster                    The discovery URL only introduces the peers.',
-      '                                  In etcd 0.4, the machine that creates the',
-    ])
-  })
-})
-
 describe('trace', () => {
   test('prints a header, every event and a footer', async () => {
-    const { code, out } = await etcdsim('trace', writeTempFile('good.yaml', VALID_SCENARIO))
+    const { code, out } = await etcdsim(
+      'inspect',
+      'trace',
+      writeTempFile('good.yaml', VALID_SCENARIO),
+    )
     const kinds = out
       .trim()
       .split('\n')
@@ -263,7 +244,7 @@ describe('trace', () => {
   })
 
   test('--only filters event kinds by prefix', async () => {
-    const { out } = await etcdsim('trace', 'new-cluster', '--only', 'cluster.*')
+    const { out } = await etcdsim('inspect', 'trace', 'new-cluster', '--only', 'cluster.*')
     const kinds = new Set(out.match(/"kind":"[^"]+"/g))
 
     expect([...kinds].sort()).toEqual([
@@ -276,7 +257,15 @@ describe('trace', () => {
 
 describe('trace with a time range', () => {
   test('prints only the events between --from and --to, inclusive', async () => {
-    const { code, out } = await etcdsim('trace', 'new-cluster', '--from', '4s', '--to', '5s')
+    const { code, out } = await etcdsim(
+      'inspect',
+      'trace',
+      'new-cluster',
+      '--from',
+      '4s',
+      '--to',
+      '5s',
+    )
     const times = [...out.matchAll(/^\{"seq":\d+,"t":(\d+),/gm)].map((match) => Number(match[1]))
 
     expect(code).toBe(0)
@@ -288,7 +277,11 @@ describe('trace with a time range', () => {
   test('prints nothing for a range without events', async () => {
     const good = writeTempFile('good.yaml', VALID_SCENARIO)
 
-    expect(await etcdsim('trace', good, '--from', '4s')).toEqual({ code: 0, out: '', err: '' })
+    expect(await etcdsim('inspect', 'trace', good, '--from', '4s')).toEqual({
+      code: 0,
+      out: '',
+      err: '',
+    })
   })
 })
 
@@ -431,27 +424,35 @@ test('reports the errors of all files together, up to 50', async () => {
 describe('invalid input exits with 2 and prints a hint but no stack trace', () => {
   const cases: readonly (readonly [string, () => readonly string[]])[] = [
     ['an unknown command', () => ['wlak', 'new-cluster']],
+    ['a view without inspect', () => ['journal', 'new-cluster', '--machine', 'm1']],
+    ['a command of 0.3', () => ['enumerate', 'new-cluster']],
+    ['the schema command', () => ['schema']],
+    ['inspect without a view', () => ['inspect', 'new-cluster']],
+    ['walk without a scenario', () => ['walk']],
     ['a scenario without a command', () => ['new-cluster']],
     ['an unknown option', () => ['run', 'new-cluster', '--sed', '1']],
     ['no file', () => ['run']],
     ['bad seeds', () => ['run', 'new-cluster', '--seeds', '9..1']],
     ['seed and seeds', () => ['run', 'new-cluster', '--seed', '1', '--seeds', '1..2']],
     ['bad width', () => ['walk', 'new-cluster', '--width', '5']],
-    ['bad format', () => ['trace', 'new-cluster', '--format', 'xml']],
-    ['an unknown kind', () => ['trace', 'new-cluster', '--only', 'raft.became-laeder']],
+    ['bad format', () => ['inspect', 'trace', 'new-cluster', '--format', 'xml']],
+    ['an unknown kind', () => ['inspect', 'trace', 'new-cluster', '--only', 'raft.became-laeder']],
     ['an unknown bug', () => ['run', 'new-cluster', '--bug', 'assume-dead']],
     ['an empty seed', () => ['run', 'new-cluster', '--seed', '']],
     ['a missing file', () => ['run', 'new-clutser']],
     ['a path that is too long', () => ['run', 'x'.repeat(5000)]],
     [
       'a path through a file',
-      () => ['trace', join(writeTempFile('good.yaml', VALID_SCENARIO), 'x')],
+      () => ['inspect', 'trace', join(writeTempFile('good.yaml', VALID_SCENARIO), 'x')],
     ],
     ['an empty argument', () => ['run', '']],
     ['a directory without scenarios', () => ['run', mkdtempSync(join(folder, 'empty-'))]],
     ['two files to walk', () => ['walk', 'new-cluster', 'ttl-expiry']],
-    ['a time without unit', () => ['trace', 'new-cluster', '--from', '3']],
-    ['a reversed time range', () => ['trace', 'new-cluster', '--from', '5s', '--to', '1s']],
+    ['a time without unit', () => ['inspect', 'trace', 'new-cluster', '--from', '3']],
+    [
+      'a reversed time range',
+      () => ['inspect', 'trace', 'new-cluster', '--from', '5s', '--to', '1s'],
+    ],
     ['too many seeds', () => ['run', 'new-cluster', '--seeds', '1..2000000']],
     ['an unknown color mode', () => ['walk', 'new-cluster', '--color', 'red']],
     ['a missing path', () => ['walk', 'nowhere/at/all.yaml']],
@@ -503,7 +504,7 @@ test.skipIf(IS_WINDOWS)('stops reading an endless device file', async () => {
 test('--etcd-version takes a patch release and says what is simulated', async () => {
   const file = join(folder, 'patch.yaml')
 
-  const { code, err } = await etcdsim('new', file, '--minimal', '--etcd-version', 'v3.5.21')
+  const { code, err } = await etcdsim('new', file, '--etcd-version', 'v3.5.21')
 
   expect(code).toBe(0)
   expect(err).toContain('etcd 3.5.21 is simulated as 3.5.30.')

@@ -6,16 +6,17 @@ import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from './run-cli.ts'
 const folder = mkdtempSync(join(dirname(writeTempFile('lonely.yaml', IDLE_MACHINE)), 'writing-'))
 
 describe('new', () => {
-  test('writes a runnable scenario with its user-data', async () => {
-    const file = join(folder, 'mine', 'first.yaml')
-    const { code, out } = await etcdsim('new', file)
+  test.each([[[]], [['--etcd-version', '0.4']]])(
+    'writes one short scenario that passes, with %j',
+    async (options) => {
+      const file = join(folder, 'mine', `first${options.length}.yaml`)
+      const { code, out } = await etcdsim('new', file, ...options)
 
-    expect({ code, out }).toEqual({
-      code: 0,
-      out: `${file}\n${join(dirname(file), 'user-data/v3-discovery.butane.yaml')}\n`,
-    })
-    expect((await etcdsim('run', file)).out).toContain('1 passed, 0 failed')
-  })
+      expect({ code, out }).toEqual({ code: 0, out: `${file}\n` })
+      expect(readFileSync(file, 'utf8').split('\n').length).toBeLessThan(20)
+      expect((await etcdsim('run', file)).out).toContain('1 passed, 0 failed')
+    },
+  )
 
   test('--static writes a runnable scenario without user-data', async () => {
     const file = join(folder, 'plain.yaml')
@@ -28,7 +29,7 @@ describe('new', () => {
   test('--from copies a file with its user-data and does not duplicate the schema comment', async () => {
     const mine = join(folder, 'own', 'mine.yaml')
     const copy = join(folder, 'other', 'again.yaml')
-    await etcdsim('new', mine)
+    await etcdsim('new', mine, '--from', 'new-cluster-v3-discovery')
     const { code, out } = await etcdsim('new', copy, '--from', mine)
 
     const userData = join(dirname(copy), 'user-data/v3-discovery.butane.yaml')
@@ -58,7 +59,7 @@ steps:
       flags: [--name=m1, "--initial-cluster=m1=http://10.10.10.1:2380", --enable-v2,
         "--initial-advertise-peer-urls=http://10.10.10.1:2380",
         "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://10.10.10.1:2379"]
-  - { at: 5s, put: { key: /a, value: new, from: m1 }, as: write }
+  - { at: 5s, put: { key: /a, value: new, from: m1, api: v2 }, as: write }
 expect:
   - { at: 9s, response: write, status: 200 } # The first time.
   - at: 9s
@@ -77,8 +78,8 @@ duration: 10s
 
     expect({ code, err: err.replace(/^\S*\//gm, '') }).toEqual({
       code: 0,
-      err: `update.yaml:15: status: 200 -> 201
-update.yaml:16: store /a: old -> new
+      err: `update.yaml:14: status: 200 -> 201
+update.yaml:15: store /a: old -> new
 update.yaml: 2 values updated
 `,
     })
@@ -99,7 +100,7 @@ cluster: { size: 1, flags: [--enable-v2] }
 steps:
   - { at: 5s, etcdctl: put /a 1 --lease=1234, as: bad }
   - { at: 5s, etcdctl: get /b, as: read }
-  - { at: 5s, get: { key: /b, from: m1 }, as: missing }
+  - { at: 5s, get: { key: /b, from: m1, api: v2 }, as: missing }
 expect: [{ at: 6s, ${assertion} }]
 duration: 6s
 `
@@ -107,7 +108,7 @@ duration: 6s
     const { code, err } = await etcdsim('run', file, '--update')
 
     expect({ code, text: readFileSync(file, 'utf8') }).toEqual({ code: 1, text })
-    expect(err).toContain(`weaken.yaml:6: not updated, because ${reason}.`)
+    expect(err).toContain(`weaken.yaml:7: not updated, because ${reason}.`)
   })
 
   test('is rejected in CI', async () => {

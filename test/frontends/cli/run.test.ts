@@ -442,13 +442,22 @@ test('--check-determinism passes for a deterministic scenario', async () => {
   expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('1 passed, 0 failed') })
 })
 
-test('schema prints the JSON Schema of scenario files', async () => {
-  const { code, out } = await etcdsim('schema')
-  const schema = JSON.parse(out)
+test('--etcd-version replaces the version, also in the reproduce command and for --failed', async () => {
+  const file = writeTempFile(
+    'version.yaml',
+    `etcd-version: "3.5"
+cluster: 1
+steps: [{ at: 3s, curl: { url: "http://10.10.10.1:2379/version" }, as: version }]
+expect: [{ at: 4s, response: version, body: { contains: 3.5.0 } }]
+duration: 4s
+`,
+  )
+  const json = writeTempFile('version.json', '')
+  const other = await etcdsim('run', file, '--etcd-version', '3.6', '--reporter', `json=${json}`)
 
-  expect(code).toBe(0)
-  expect(Object.keys(schema.properties)).toContain('machines')
-  expect(schema.required).toEqual(['duration'])
+  expect(await etcdsim('run', file)).toMatchObject({ code: 0 })
+  expect(other.out).toContain(`Reproduce: etcdsim run ${file} --seed 1 --etcd-version 3.6\n`)
+  expect(await etcdsim('run', '--failed', json)).toMatchObject({ code: 1, out: other.out })
 })
 
 test('rejects a baseline directory without traces before any run, with or without workers', async () => {

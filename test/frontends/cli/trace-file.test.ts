@@ -22,11 +22,13 @@ test('journal and trace read trace files, including gzipped ones', async () => {
   writeFileSync(gzipped, gzipSync(readFileSync(saved)))
   const only = ['--only', 'raft.became-leader']
 
-  expect(await etcdsim('journal', gzipped)).toEqual(await etcdsim('journal', 'one-member'))
-  expect(await etcdsim('trace', gzipped, ...only)).toEqual(
-    await etcdsim('trace', 'one-member', ...only),
+  expect(await etcdsim('inspect', 'journal', gzipped)).toEqual(
+    await etcdsim('inspect', 'journal', 'one-member'),
   )
-  expect((await etcdsim('trace', saved)).out).toBe(readFileSync(saved, 'utf8'))
+  expect(await etcdsim('inspect', 'trace', gzipped, ...only)).toEqual(
+    await etcdsim('inspect', 'trace', 'one-member', ...only),
+  )
+  expect((await etcdsim('inspect', 'trace', saved)).out).toBe(readFileSync(saved, 'utf8'))
   expect(readdirSync(folder)).toHaveLength(2)
 })
 

@@ -118,9 +118,9 @@ duration: 6s
     'run --reporter json',
     'walk',
     'walk --explain',
-    'journal',
-    'state',
-    'trace',
+    'inspect journal',
+    'inspect state',
+    'inspect trace',
     'validate',
   ])('cannot control the output of %s', async (command) => {
     for (const file of [scenario, invalid]) {

@@ -15,8 +15,16 @@ const { dist } = await createBundledPackage()
 const good = writeTempFile('pool-good.yaml', IDLE_MACHINE)
 const bad = writeTempFile('pool-bad.yaml', `${IDLE_MACHINE}expect: [{ at: 1s, leader: m1 }]\n`)
 
-const ENUMERATE = ['enumerate', 'new-cluster', '--kind', 'crash', 'pause', '--to', '1200ms']
-const BUGS = ['bugs', 'half-is-a-majority', 'watch-gap', 'learner-counts', '--score']
+const EVERY_STEP = [
+  'fuzz',
+  'new-cluster',
+  '--every-step',
+  '--kind',
+  'crash',
+  'pause',
+  '--to',
+  '1200ms',
+]
 
 interface WorkerSetup {
   readonly onFork?: (worker: ChildProcess, index: number) => void
@@ -51,11 +59,20 @@ describe('--jobs 1 and --jobs 3 give the same report', () => {
     ['--max-time', ['run', good, bad, '--seeds', '1..30', '--max-time', '1h'], 'seeds 26..30'],
     [
       'fuzz',
-      ['fuzz', '--seeds', '1..4', '--bug', 'half-is-a-majority', '--reporter', 'tap'],
+      [
+        'fuzz',
+        '--seeds',
+        '1..4',
+        '--bug',
+        'half-is-a-majority',
+        '--reporter',
+        'tap',
+        '--shrink-time',
+        '0s',
+      ],
       '1..4',
     ],
-    ['enumerate', [...ENUMERATE, '--shard', '2/3'], 'token-state-without-cluster'],
-    ['bugs', [...BUGS, '--max-runs', '2'], 'of 3 injected bugs found'],
+    ['--every-step', [...EVERY_STEP, '--shard', '2/3'], 'token-state-without-cluster'],
   ])('%s', async (_, args, text) => {
     const single = await runWithWorkers([...args, '--jobs', '1'])
     const parallel = await runWithWorkers([...args, '--jobs', '3'])
@@ -81,7 +98,7 @@ test('workers write traces, and a resumed job starts none', async () => {
 })
 
 test('invalid input that a worker finds is reported as it is without workers', async () => {
-  const args = ['enumerate', 'new-cluster', '--to', '1ms']
+  const args = ['fuzz', 'new-cluster', '--to', '1ms']
   const { code, err } = await runWithWorkers([...args, '--jobs', '2'])
 
   expect([code, err]).toEqual([2, (await runCli(args)).err])
@@ -135,12 +152,21 @@ describe.skipIf(IS_WINDOWS)('a killed worker', () => {
     expect(out).toContain('5 passed, 1 failed')
   })
 
-  test.each([[ENUMERATE], [BUGS]])('fails %j', async (args) => {
-    expect(await runWithWorkers([...args, '--jobs', '2'], killFirst)).toMatchObject({
-      code: 1,
-      out: '',
-      err: 'The command has no result: the worker process was killed by SIGKILL.\n',
+  test('fails its own fault and no other', async () => {
+    const { code, out } = await runWithWorkers([...EVERY_STEP, '--jobs', '2'], killFirst)
+
+    expect(code).toBe(1)
+    expect(out).toMatch(/^failed with 1 of \d+ faults: 1$/m)
+  })
+
+  test('leaves a failure unshrunk', async () => {
+    const { code, err } = await runWithWorkers(['run', bad, '--shrink'], {
+      ...killFirst,
+      io: { cores: 2 },
     })
+
+    expect(code).toBe(1)
+    expect(err).toContain('was not shrunk: the worker process was killed by SIGKILL')
   })
 })
 
@@ -148,16 +174,16 @@ test.skipIf(IS_WINDOWS)(
   'a busy worker does not outlive a parent that is killed',
   async () => {
     // This parent shares its stdout with the worker, so the pipe closes only when both have exited.
-    // The worker's search never yields to the event loop, and would outlast the test's timeout.
+    // The worker's second run never yields to the event loop, and would outlast the test's timeout.
     const script = `
     import { fork } from 'node:child_process'
     import { loadScenario } from ${JSON.stringify(pathToFileURL(join(dist, 'node.js')))}
     const worker = fork(${JSON.stringify(join(dist, 'worker.js'))}, { execArgv: [] })
     const scenario = loadScenario('scenarios/new-cluster.yaml')
-    const settings = { scenario, options: { maxFaults: 2 }, deadline: Date.now() + 120_000 }
-    worker.send({ kind: 'start', taskKind: 'enumerate', settings, parentPid: process.pid })
-    worker.send({ kind: 'task', task: { index: 1, total: 1 } })
-    worker.on('message', ({ kind }) => kind === 'progress' && process.kill(process.pid, 'SIGKILL'))`
+    const settings = { scenarios: [scenario, { ...scenario, endsAt: 1e15 }], bugs: [] }
+    worker.send({ kind: 'start', taskKind: 'run', settings, parentPid: process.pid })
+    for (const scenario of [0, 1]) worker.send({ kind: 'task', task: { scenario, seed: '1' } })
+    worker.on('message', () => process.kill(process.pid, 'SIGKILL'))`
     const parent = spawn(process.execPath, ['--input-type=module', '-e', script], {
       cwd: PACKAGE_FOLDER,
       stdio: ['ignore', 'pipe', 'inherit'],

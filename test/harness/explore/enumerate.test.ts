@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest'
-import { enumerateScenario } from '../../../src/frontends/testing/testing.ts'
 import {
   createStepFaults,
   type EnumerationSubject,
   enumerateFaults,
-  formatEnumeration,
-  scenario,
-} from '../../../src/index.ts'
+} from '../../../src/harness/explore/enumerate.ts'
+import { ScenarioSearch } from '../../../src/harness/explore/enumerate-scenario.ts'
+import { scenario } from '../../../src/index.ts'
 
 const STEPS = [10, 20, 30].map((at) => ({ at, machine: 'a', description: 'step' }))
 
@@ -32,31 +31,20 @@ function createSubject(tried: string[] = []): EnumerationSubject {
   }
 }
 
-test('finds with two faults what one fault cannot', async () => {
-  const one = await enumerateFaults(createSubject())
-  const two = await enumerateFaults(createSubject(), { maxFaults: 2 })
-  expect([formatEnumeration(one), one.findings]).toEqual(['6 runs: 6 faults at 3 steps', []])
-  expect([two.runs, two.findings.map(({ outcome }) => outcome.name)]).toEqual([
-    18,
-    ['pause@10 crash@30'],
-  ])
+test('tries each fault once, and with two faults each later one after it', async () => {
+  const [one, two]: [string[], string[]] = [[], []]
+
+  expect(await enumerateFaults(createSubject(one))).toEqual({ runs: 6 })
+  expect(await enumerateFaults(createSubject(two), { maxFaults: 2 })).toEqual({ runs: 18 })
+  expect(one).not.toContain('pause@10 crash@30')
+  expect(two).toContain('pause@10 crash@30')
+  expect(new Set(two).size).toBe(two.length)
 })
 
-test('shards together try every combination exactly once', async () => {
-  const [whole, parts]: [string[], string[]] = [[], []]
-  await enumerateFaults(createSubject(whole), { maxFaults: 2 })
-  for (const index of [1, 2, 3, 4])
-    await enumerateFaults(createSubject(parts), { maxFaults: 2, shard: { index, total: 4 } })
-  expect(parts.filter(Boolean).sort()).toEqual(whole.filter(Boolean).sort())
-})
-
-test('a search that is stopped says so', async () => {
+test('a search can be stopped', async () => {
   const tried: string[] = []
   const result = await enumerateFaults(createSubject(tried), { shouldStop: () => tried.length > 2 })
-  expect([result.isComplete, formatEnumeration(result)]).toEqual([
-    false,
-    '2 runs: 2 of 6 faults at 3 steps',
-  ])
+  expect(result).toEqual({ runs: 2 })
 })
 
 test('injects nothing into a subject that fails by itself', async () => {
@@ -65,7 +53,7 @@ test('injects nothing into a subject that fails by itself', async () => {
     ...createSubject(),
     run: () => ({ steps: STEPS, outcome }),
   })
-  expect(result).toMatchObject({ runs: 0, isComplete: false, findings: [{ faults: [], outcome }] })
+  expect(result).toEqual({ runs: 0 })
 })
 
 test('checks the history of etcd 0.4 too', async () => {
@@ -83,6 +71,7 @@ test('checks the history of etcd 0.4 too', async () => {
     duration: '3s',
   })
 
-  const { findings } = await enumerateScenario(separateClusters)
-  expect(findings).toMatchObject([{ faults: [], outcome: { name: 'linearizable' } }])
+  const search = new ScenarioSearch(separateClusters)
+  expect(search.count).toBe(1)
+  expect(await search.try(0)).toMatchObject({ faults: [], outcome: { name: 'linearizable' } })
 })

@@ -5,7 +5,8 @@ import type { Symptom } from '../symptom.ts'
 import { isMemberSymptom } from '../symptom.ts'
 import { elide } from '../text.ts'
 
-const UNKNOWN_CAUSE_FIX = 'Look for the cause in the preceding log lines, with "etcdsim journal".'
+const UNKNOWN_CAUSE_FIX =
+  'Look for the cause in the preceding log lines, with "etcdsim inspect journal".'
 
 /** States a symptom that has no error message to quote. */
 function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] {

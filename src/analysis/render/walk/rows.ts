@@ -167,7 +167,7 @@ function violationRow({ at, invariant, message }: Violation): WalkRow {
 
 function overflowRow(rows: readonly WalkRow[], omitted: number): WalkRow {
   const last = rows.findLast((row) => row.kind !== 'step')
-  const text = `… and ${omitted} more; run "etcdsim trace" to see all events`
+  const text = `… and ${omitted} more; run "etcdsim inspect trace" to see all events`
   return { kind: 'note', t: last?.t ?? 0, text, style: 'plain' }
 }
 

@@ -25,7 +25,7 @@ export interface JournalCommandOptions {
 }
 
 /**
- * Implements `etcdsim journal`: prints a machine's journal at the end of a run, as `journalctl`
+ * Implements `etcdsim inspect journal`: prints a machine's journal at the end of a run, as `journalctl`
  * would.
  */
 export async function journalCommand(
@@ -77,7 +77,7 @@ function selectMachine(
     return throwIssue({
       code: 'CLI_MACHINE_REQUIRED',
       message: `The scenario has ${machines.length} machines, so --machine is required.`,
-      hint: `Select one, as in \`${name} journal ${scenario.name} --machine ${only}\`.`,
+      hint: `Select one, as in \`${name} inspect journal ${scenario.name} --machine ${only}\`.`,
     })
   }
   const hosts = scenario.discovery === null ? machines : [...machines, DISCOVERY_HOST]

@@ -5,12 +5,17 @@ import { COVERAGE_POINTS } from '../../../harness/explore/coverage.ts'
 import { packageVersion } from '../../../package.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
-import { HtmlReport } from '../reporters/html.ts'
-import { createOutput, type ReporterSpec } from '../reporters/open-reporter.ts'
-import { formatKnownBugs, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
-import type { Shard } from '../run/plan.ts'
+import { openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
 import {
-  countRuns,
+  failureKey,
+  formatKnownCauses,
+  hasExpectedOutcome,
+  type RunReport,
+  runLabel,
+  runUnit,
+} from '../reporters/run-report.ts'
+import { countRuns, type Shard } from '../run/plan.ts'
+import {
   type PlannedBatch,
   type PlanRecord,
   parseResumeFile,
@@ -26,8 +31,8 @@ const MAX_SEEDS = 30
 export interface MergeReportsOptions {
   /** Report missing runs without failing. */
   readonly allowIncomplete?: boolean
-  /** The HTML reporter. */
-  readonly reporter?: ReporterSpec
+  /** HTML and JUnit reports to write as well. */
+  readonly reporter?: readonly ReporterSpec[]
 }
 
 /**
@@ -36,7 +41,7 @@ export interface MergeReportsOptions {
  */
 export function mergeReportsCommand(
   paths: readonly string[],
-  { allowIncomplete = false, reporter }: MergeReportsOptions,
+  { allowIncomplete = false, reporter: reporters = [] }: MergeReportsOptions,
   terminal: Terminal,
 ): ExitCode {
   const parts = paths.flatMap(readResumeFiles)
@@ -45,37 +50,30 @@ export function mergeReportsCommand(
   const all = [...new Set(jobs.flatMap(({ runs }) => runs))].sort(byFileAndSeed)
   const invalidFiles = [...new Set(jobs.flatMap(({ plan }) => plan.invalidFiles))]
   const gaps = jobs.flatMap(formatMissingRuns)
+  const isComplete = gaps.length === 0 || (allowIncomplete && all.length > 0)
   const failed = all.filter((run) => !hasExpectedOutcome(run))
   const expectedFailures = all.filter(({ verdict }) => verdict === 'expected-failure').length
   const lines = [
     ...formatSummaries(all),
-    ...formatKnownBugs(all),
+    ...formatKnownCauses(all),
     ...formatFailures(failed, terminal.name),
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),
     ...gaps,
     `${all.length - failed.length - expectedFailures} passed, ${failed.length} failed, ${expectedFailures} failed as expected${gaps.length === 0 ? '' : ', incomplete'}`,
   ]
-  if (reporter !== undefined) {
-    const problems = [...invalidFiles.map((file) => `${file} is not a valid scenario.`), ...gaps]
-    const html = renderHtml(jobs, all, problems)
-    createOutput(reporter.file, reporter.name, terminal).outRaw(html)
+  const invalid = invalidFiles.map((file) => `${file} is not a valid scenario.`)
+  const versions = { etcdsim: packageVersion(), node: process.versions.node }
+  for (const spec of reporters) {
+    // A problem fails a JUnit report, whereas the HTML report only lists it.
+    const problems = isComplete && spec.name === 'junit' ? invalid : [...invalid, ...gaps]
+    const job = { count: all.length, invalidFiles: [], versions, bugs: [], problems }
+    const reporter = openReporter(spec, terminal, job)
+    for (const run of all) reporter.add(run)
+    reporter.end({ completed: all.length, stoppedEarly: false })
   }
   terminal.out(`${lines.join('\n')}\n`)
-  const isComplete = gaps.length === 0 || (allowIncomplete && all.length > 0)
   return failed.length === 0 && invalidFiles.length === 0 && isComplete ? 0 : 1
-}
-
-function renderHtml(
-  jobs: readonly MergedJob[],
-  runs: readonly RunRecord[],
-  problems: readonly string[],
-): string {
-  const batches = jobs.flatMap(({ plan }) => plan.batches)
-  const bugsByInput = new Map(batches.map(({ input, bugs }) => [input, bugs]))
-  const html = new HtmlReport()
-  for (const run of runs) html.add(run, bugsByInput.get(run.input) ?? [])
-  return html.render(`Merged by etcdsim ${packageVersion()}`, problems)
 }
 
 /**
@@ -107,8 +105,9 @@ function mergeJobs(parts: readonly ResumeContent[]): readonly MergedJob[] {
   }))
 }
 
-const isInBatch = ({ input, seeds }: PlannedBatch, run: RunRecord): boolean =>
+const isInBatch = ({ input, seeds, faults }: PlannedBatch, run: RunRecord): boolean =>
   input === run.input &&
+  (faults === undefined) === (run.fault === undefined) &&
   (typeof seeds === 'string' ? seeds === run.seed : includesSeed(seeds, run.seed))
 
 /** Describes the runs of a job that have no result. Returns no lines if the job is complete. */
@@ -149,7 +148,8 @@ function throwNoResults(paths: readonly string[]): never {
 
 function byFileAndSeed(a: RunReport, b: RunReport): number {
   if (a.file !== b.file) return a.file < b.file ? -1 : 1
-  const difference = Number(a.seed) - Number(b.seed)
+  const difference =
+    a.seed === b.seed ? (a.fault ?? 0) - (b.fault ?? 0) : Number(a.seed) - Number(b.seed)
   if (difference !== 0 && !Number.isNaN(difference)) return difference
   return a.reproCommand < b.reproCommand ? -1 : a.reproCommand > b.reproCommand ? 1 : 0
 }
@@ -167,26 +167,19 @@ function formatSummaries(all: readonly RunReport[]): readonly string[] {
   })
 }
 
-/**
- * Groups failures by scenario and by their first reason, ignoring numbers, and lists the seeds of
- * each group.
- */
+/** Groups the runs that fail in the same way, and lists the seeds or faults of each group. */
 function formatFailures(failed: readonly RunReport[], program: string): readonly string[] {
   const groups = new Map<string, RunReport[]>()
   for (const run of failed) {
-    const reason = (run.reasons[0] ?? '').replace(/\d+(\.\d+)?/g, '#').slice(0, 80)
-    const key = `${run.file} ${reason}`
+    const key = failureKey(run)
     groups.set(key, [...(groups.get(key) ?? []), run])
   }
   return [...groups.values()].flatMap((group) => {
     const [first] = group
     if (first === undefined) return []
-    const seeds = formatSeedList(
-      group.map(({ seed }) => seed),
-      MAX_SEEDS,
-    )
+    const seeds = formatSeedList(group.map(runLabel), MAX_SEEDS)
     return [
-      `${first.file}, seeds ${seeds}: ${first.reasons[0] ?? ''}`,
+      `${first.file}, ${runUnit(first)}s ${seeds}: ${first.reasons[0] ?? ''}`,
       `  Reproduce: ${withProgramName(first.reproCommand, program)}`,
     ]
   })

@@ -1,27 +1,15 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path'
 import { hostOf } from '../../../base/address.ts'
 import { throwIssue } from '../../../base/errors.ts'
-import {
-  capabilitiesOf,
-  DEFAULT_ETCD_VERSION,
-  type EtcdVersion,
-  hasV3Api,
-} from '../../../base/version.ts'
+import { DEFAULT_ETCD_VERSION, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { type StaticMember, staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
 import { PACKAGE_FOLDER } from '../../../package.ts'
 import { quotePath, toPortablePath } from '../../../platform.ts'
 import { pathKind } from '../path-kind.ts'
 import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { writeOutputFile } from '../write-file.ts'
-
-/** Returns the scenario to copy when `--from` is not given: a bootstrap through discovery. */
-function defaultScenarioFor(etcdVersion: EtcdVersion): string {
-  const { hasV2Discovery, hasV3Discovery } = capabilitiesOf(etcdVersion)
-  if (hasV3Discovery) return 'new-cluster-v3-discovery'
-  return hasV2Discovery ? 'new-cluster-v2-discovery' : 'new-cluster'
-}
+import { writeWithDirectory } from '../write-file.ts'
 
 const V3_WRITE = { step: 'etcdctl: put /colour green', outcome: 'output: OK' }
 const V2_WRITE = {
@@ -44,7 +32,7 @@ expect:
   # Other expectations: leader, members, journal, store, never, always, ...
   - { by: 25s, response: write, ${outcome} }
 duration: 30s
-# Add \`narration\` to get a walkthrough. \`etcdsim schema\` lists all keys.
+# Add \`narration\` to get a walkthrough. docs/reference/scenario.md lists all keys.
 `
 }
 
@@ -77,38 +65,25 @@ export interface NewCommandOptions {
   readonly from?: string
   /** The version to simulate, unless `from` is given. */
   readonly etcdVersion?: EtcdVersion
-  /** Write a minimal scenario instead of a copy. */
-  readonly minimal?: boolean
-  /** Write a minimal scenario with the flags of each member written out. */
+  /** Write out the flags of each member. */
   readonly static?: boolean
 }
 
 /**
- * Implements `etcdsim new`: writes a copy of a scenario, or a template, along with the files that it
+ * Implements `etcdsim new`: writes a short scenario, or a copy of one with the files that it
  * includes. Never overwrites a file.
  * @throws {SimError} CLI_FILE_EXISTS, CLI_INVALID_SOURCE, CLI_CANNOT_WRITE, and all codes of
  *   `loadScenario`.
  */
 export async function newCommand(
   file: string,
-  {
-    from,
-    etcdVersion = DEFAULT_ETCD_VERSION,
-    minimal = false,
-    static: isStatic = false,
-  }: NewCommandOptions,
+  { from, etcdVersion = DEFAULT_ETCD_VERSION, static: isStatic = false }: NewCommandOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
   if (isStatic && !hasV3Api(etcdVersion)) throwNoStaticBootstrap(etcdVersion)
   const template = formatTemplate(isStatic ? STATIC_MACHINES : MINIMAL_MACHINES, etcdVersion)
-  const { yaml: copied, included } =
-    isStatic || minimal
-      ? { yaml: template, included: [] }
-      : await readSource(from ?? defaultScenarioFor(etcdVersion))
-  const yaml =
-    from === undefined
-      ? copied.replace(/^etcd-version: .*/m, `etcd-version: "${etcdVersion}"`)
-      : copied
+  const { yaml, included } =
+    from === undefined ? { yaml: template, included: [] } : await readSource(from)
   const files = [
     { path: file, text: `${schemaLine(file)}${yaml}` },
     ...included.map(({ name, text }) => ({ path: join(dirname(file), name), text })),
@@ -116,8 +91,7 @@ export async function newCommand(
   if (existsSync(file)) throwFileExists(file)
   // Scenarios may share user-data files, so existing ones are kept.
   for (const { path, text } of files.filter((entry) => !existsSync(entry.path))) {
-    mkdirSync(dirname(path), { recursive: true })
-    writeOutputFile({ path, example: 'new my-scenario.yaml' }, text)
+    writeWithDirectory({ path, example: 'new my-scenario.yaml' }, text)
     terminal.out(`${toPortablePath(path)}\n`)
   }
   terminal.err(`Run it with \`${terminal.name} run ${quotePath(file)}\`.\n`)
@@ -140,7 +114,7 @@ function throwNoStaticBootstrap(etcdVersion: EtcdVersion): never {
   return throwIssue({
     code: 'CLI_INVALID_SOURCE',
     message: `etcd ${etcdVersion} has no static bootstrap.`,
-    hint: 'Use --minimal instead of --static.',
+    hint: 'Leave out --static.',
   })
 }
 

@@ -11,7 +11,7 @@ export interface ReachCommandOptions extends RunUntilOptions, StyleOptions {
   readonly json?: boolean
 }
 
-/** Implements `etcdsim reach`: prints the reachability matrix at a point in a run. */
+/** Implements `etcdsim inspect reach`: prints the reachability matrix at a point in a run. */
 export async function reachCommand(
   file: string,
   options: ReachCommandOptions,

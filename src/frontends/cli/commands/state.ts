@@ -7,7 +7,7 @@ export interface StateCommandOptions extends RunUntilOptions, StyleOptions {
   readonly json?: boolean
 }
 
-/** Implements `etcdsim state`: prints the state of every member at a point in a run. */
+/** Implements `etcdsim inspect state`: prints the state of every member at a point in a run. */
 export async function stateCommand(
   file: string,
   options: StateCommandOptions,

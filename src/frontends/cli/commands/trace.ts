@@ -14,7 +14,7 @@ import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 /**
- * Options of `etcdsim trace`. If `from`, `to` or `only` is set, the header and footer lines are
+ * Options of `etcdsim inspect trace`. If `from`, `to` or `only` is set, the header and footer lines are
  * omitted.
  */
 export interface TraceCommandOptions {
@@ -29,7 +29,7 @@ export interface TraceCommandOptions {
   readonly bug?: readonly string[]
 }
 
-/** Implements `etcdsim trace`: prints the trace of a run. */
+/** Implements `etcdsim inspect trace`: prints the trace of a run. */
 export async function traceCommand(
   file: string,
   options: TraceCommandOptions,

@@ -6,7 +6,7 @@ import {
 import { withProgramName } from '../program-name.ts'
 import { formatSeedList } from '../seed-range.ts'
 import type { JobInfo } from './reporter.ts'
-import { hasExpectedOutcome, type RunReport } from './run-report.ts'
+import { hasExpectedOutcome, type RunReport, runLabel, runUnit } from './run-report.ts'
 
 /** A failure at one source location, with all seeds that trigger it. */
 export interface FailedLine {
@@ -17,8 +17,9 @@ export interface FailedLine {
   readonly line: string | undefined
   readonly column: string | undefined
   readonly text: string
-  /** The failing seeds. Empty if the file itself is invalid. */
+  /** The failing seeds or faults. Empty if the file itself is invalid. */
   readonly seeds: string[]
+  readonly unit: 'seed' | 'fault'
   /** Total number of runs of the scenario. */
   runCount: number
   /** Command that reproduces the first failing seed. */
@@ -46,6 +47,7 @@ export class FailedLines {
           column: column?.toString(),
           text: `${message} ${hint} [${code}]`,
           seeds: [],
+          unit: 'seed',
           runCount: 0,
           command: undefined,
           diagnoses: [],
@@ -55,7 +57,8 @@ export class FailedLines {
   }
 
   add(report: RunReport): void {
-    const { name, seed, file, reproCommand: command, diagnoses } = report
+    const { name, file, reproCommand: command, diagnoses } = report
+    const seed = runLabel(report)
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1)
     if (hasExpectedOutcome(report)) return
     const lines = this.getOrCreateLines(file)
@@ -81,7 +84,7 @@ export class FailedLines {
         diagnoses,
         command: reproCommand,
       }
-      lines.set(key, { ...failure, seeds: [seed], runCount: 0 })
+      lines.set(key, { ...failure, seeds: [seed], unit: runUnit(report), runCount: 0 })
     }
   }
 
@@ -113,8 +116,8 @@ function formatWithoutLocation(failure: RunFailure): string {
 }
 
 /** Formats the seeds of a failure. Returns '' if the file itself is invalid. */
-export function formatFailingSeeds({ seeds, runCount }: FailedLine): string {
+export function formatFailingSeeds({ seeds, unit, runCount }: FailedLine): string {
   if (seeds.length === 0) return ''
-  if (runCount === 1) return `seed ${seeds[0]}`
-  return `with ${seeds.length} of ${runCount} seeds: ${formatSeedList(seeds, 20)}`
+  if (runCount === 1) return `${unit} ${seeds[0]}`
+  return `with ${seeds.length} of ${runCount} ${unit}s: ${formatSeedList(seeds, 20)}`
 }

@@ -35,13 +35,12 @@ interface ScenarioResults {
  * Collects results into one HTML file: the playground, opening on a list of results. The file
  * contains the scenarios of the failed runs instead of their traces, and the page reruns them.
  */
-export class HtmlReport {
+class HtmlReport {
   private readonly page = readPage()
   private readonly results = new Map<string, ScenarioResults>()
   private readonly sources = new Map<string, Source | null>()
 
-  /** @param bugs The bugs that were injected in addition to the scenario's. */
-  add(report: RunReport, bugs: readonly string[]): void {
+  add(report: RunReport): void {
     const { file, seed, verdict, reasons, failures, reproCommand, stats } = report
     const results = this.results.get(file) ?? {
       passed: 0,
@@ -57,11 +56,16 @@ export class HtmlReport {
     results.failures.push({
       seed,
       failure: failures.toSorted((a, b) => a.at - b.at)[0] ?? null,
-      remarks: reasons.slice(failures.length),
+      remarks: [
+        ...reasons.slice(failures.length),
+        ...(report.injected === undefined ? [] : [`Faults: ${report.injected}.`]),
+      ],
       failureCount: failures.length,
       reproCommand,
       fingerprint: stats?.fingerprint ?? '',
-      link: failures.length === 0 ? null : this.createLink(report, bugs),
+      // The page reruns the file as it is, so it cannot show a run with another version.
+      link:
+        failures.length === 0 || report.etcdVersion !== undefined ? null : this.createLink(report),
     })
   }
 
@@ -74,7 +78,7 @@ export class HtmlReport {
     return embedInPage(this.page, { scenarios, start: '', report: { subtitle, problems, results } })
   }
 
-  private createLink({ file, seed }: RunReport, bugs: readonly string[]): string | null {
+  private createLink({ file, seed, bugs }: RunReport): string | null {
     if (!this.sources.has(file)) this.sources.set(file, readSource(file))
     const source = this.sources.get(file)
     if (!source) return null
@@ -104,12 +108,13 @@ export function htmlReporter({ outRaw }: ReportOutput, job: JobInfo): Reporter {
   const html = new HtmlReport()
   return {
     begin: () => undefined,
-    add: (report) => html.add(report, job.bugs),
+    add: (report) => html.add(report),
     close: () => undefined,
     end(result) {
       const stop = formatEarlyStop(job, result)
       const problems = [
         ...job.invalidFiles.flatMap(({ issues }) => issues.map(formatIssue)),
+        ...(job.problems ?? []),
         ...(stop === '' ? [] : [`The job ${stop}.`]),
       ]
       outRaw(html.render(formatVersions(job), problems))

@@ -1,41 +1,51 @@
 import { formatIssue } from '../../../base/errors.ts'
 import { withProgramName } from '../program-name.ts'
-import type { InvalidFile, JobInfo, Reporter, ReportOutput, RunGroup } from './reporter.ts'
+import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop } from './reporter.ts'
-import { formatReasons, formatRunStats, type RunReport } from './run-report.ts'
+import { formatReasons, formatRunName, formatRunStats, type RunReport } from './run-report.ts'
 
-interface Suite {
-  readonly group: RunGroup
-  readonly reports: RunReport[]
+/** A problem that belongs to no run. */
+interface JobError {
+  readonly file: string
+  readonly name: 'load' | 'merge'
+  readonly messages: readonly string[]
 }
 
 /**
  * Writes JUnit XML: a test suite per scenario, a test case per run, and an error for each invalid
- * file.
+ * file and each of the job's other problems.
  */
 export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
-  const suites: Suite[] = []
+  const suites = new Map<string, RunReport[]>()
+  const errors = [
+    ...job.invalidFiles.map(
+      ({ file, issues }): JobError => ({ file, name: 'load', messages: issues.map(formatIssue) }),
+    ),
+    ...(job.problems ?? []).map(
+      (text): JobError => ({ file: 'merge-reports', name: 'merge', messages: [text] }),
+    ),
+  ]
   return {
-    begin: (group) => void suites.push({ group, reports: [] }),
-    add: (report) => void suites.at(-1)?.reports.push(report),
+    begin: () => undefined,
+    add(report) {
+      const reports = suites.get(report.file) ?? []
+      suites.set(report.file, reports)
+      reports.push(report)
+    },
     close: () => undefined,
     end(end) {
       const stop = formatEarlyStop(job, end)
-      const last = stop === '' ? [] : [`<!-- ${stop} -->`]
-      out(`${[...documentLines(suites, job, name), ...last].join('\n')}\n`)
+      const lines = [
+        '<?xml version="1.0" encoding="UTF-8"?>',
+        `<testsuites name="etcdsim" ${formatCounts([...suites.values()].flat(), errors.length)}>`,
+        ...errors.flatMap(errorLines),
+        ...[...suites.values()].flatMap((reports) => suiteLines(reports, job, name)),
+        '</testsuites>',
+        ...(stop === '' ? [] : [`<!-- ${stop} -->`]),
+      ]
+      out(`${lines.join('\n')}\n`)
     },
   }
-}
-
-function documentLines(suites: readonly Suite[], job: JobInfo, program: string): readonly string[] {
-  const all = suites.flatMap(({ reports }) => reports)
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="etcdsim" ${formatCounts(all, job.invalidFiles.length)}>`,
-    ...job.invalidFiles.flatMap(invalidFileLines),
-    ...suites.flatMap((suite) => suiteLines(suite, job, program)),
-    '</testsuites>',
-  ]
 }
 
 function formatCounts(reports: readonly RunReport[], invalidCount = 0): string {
@@ -49,25 +59,25 @@ function formatCounts(reports: readonly RunReport[], invalidCount = 0): string {
   )
 }
 
-function invalidFileLines({ file, issues }: InvalidFile): readonly string[] {
-  const messages = issues.map(formatIssue)
+function errorLines({ file, name, messages }: JobError): readonly string[] {
+  const type = name === 'load' ? 'invalid-file' : 'incomplete'
   const message = quoteAttribute(messages[0] ?? '')
   return [
     `  <testsuite name=${quoteAttribute(file)} ${formatCounts([], 1)}>`,
-    `    <testcase classname=${quoteAttribute(file)} name="load" file=${quoteAttribute(file)}>`,
-    `      <error message=${message} type="invalid-file">${escapeXml(messages.join('\n'))}</error>`,
+    `    <testcase classname=${quoteAttribute(file)} name="${name}" file=${quoteAttribute(file)}>`,
+    `      <error message=${message} type="${type}">${escapeXml(messages.join('\n'))}</error>`,
     '    </testcase>',
     '  </testsuite>',
   ]
 }
 
 function suiteLines(
-  { group, reports }: Suite,
+  reports: readonly RunReport[],
   { versions }: JobInfo,
   program: string,
 ): readonly string[] {
   return [
-    `  <testsuite name=${quoteAttribute(group.name)} ${formatCounts(reports)}>`,
+    `  <testsuite name=${quoteAttribute(reports[0]?.name ?? '')} ${formatCounts(reports)}>`,
     ...propertyLines('    ', Object.entries(versions)),
     ...reports.flatMap((report) => caseLines(report, program)),
     '  </testsuite>',
@@ -85,9 +95,9 @@ function propertyLines(
 }
 
 function caseLines(report: RunReport, program: string): readonly string[] {
-  const { name, seed, file, stats, totals, warnings } = report
+  const { name, file, stats, totals, warnings } = report
   const time = stats === null ? '' : ` time="${stats.seconds.toFixed(3)}"`
-  const head = `    <testcase classname=${quoteAttribute(name)} name=${quoteAttribute(`seed ${seed}`)}`
+  const head = `    <testcase classname=${quoteAttribute(name)} name=${quoteAttribute(formatRunName(report))}`
   const properties =
     stats === null || totals === null
       ? []

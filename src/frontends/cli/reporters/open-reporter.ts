@@ -1,9 +1,8 @@
-import { appendFileSync, mkdirSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { appendFileSync } from 'node:fs'
 import { throwIssue } from '../../../base/errors.ts'
 import { escapeOutput } from '../../../base/text/escape.ts'
 import type { Terminal } from '../terminal.ts'
-import { writeOutputFile } from '../write-file.ts'
+import { writeWithDirectory } from '../write-file.ts'
 import { githubReporter } from './github.ts'
 import { htmlReporter } from './html.ts'
 import { jsonReporter, ndjsonReporter } from './json.ts'
@@ -33,9 +32,7 @@ export function openReporters(
   if (onStdout.length > 1) throwStdoutConflict(onStdout.map(({ name }) => name))
   const all =
     onStdout.length === 0 ? [{ name: 'pretty', file: undefined } as const, ...specs] : specs
-  const reporters = all.map(({ name, file }) =>
-    createReporter(name, createOutput(file, name, terminal), job),
-  )
+  const reporters = all.map((spec) => openReporter(spec, terminal, job))
   const broadcast = (call: (reporter: Reporter) => void): void => {
     for (const reporter of reporters) call(reporter)
   }
@@ -56,11 +53,7 @@ function throwStdoutConflict(names: readonly string[]): never {
 }
 
 /** @throws {SimError} CLI_CANNOT_WRITE. */
-export function createOutput(
-  file: string | undefined,
-  name: string,
-  terminal: Terminal,
-): ReportOutput {
+function createOutput(file: string | undefined, name: string, terminal: Terminal): ReportOutput {
   const { name: program, env, out, outRaw, status } = terminal
   const common = { name: program, env }
   if (file === undefined) {
@@ -68,13 +61,7 @@ export function createOutput(
     return { ...common, out, outRaw, progress: canRedraw ? status : undefined }
   }
   // Create the file now, so that an unwritable path fails before the runs start.
-  const example = `--reporter ${name}=out/report`
-  try {
-    mkdirSync(dirname(file), { recursive: true })
-  } catch {
-    // The write below reports the error.
-  }
-  writeOutputFile({ path: file, example }, '')
+  writeWithDirectory({ path: file, example: `--reporter ${name}=out/report` }, '')
   const append = (text: string): void => appendFileSync(file, text)
   return {
     ...common,
@@ -84,7 +71,13 @@ export function createOutput(
   }
 }
 
-function createReporter(name: ReporterName, output: ReportOutput, job: JobInfo): Reporter {
+/** @throws {SimError} CLI_CANNOT_WRITE. */
+export function openReporter(
+  { name, file }: ReporterSpec,
+  terminal: Terminal,
+  job: JobInfo,
+): Reporter {
+  const output = createOutput(file, name, terminal)
   switch (name) {
     case 'pretty':
       return prettyReporter(output, job)

@@ -1,16 +1,18 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import { withProgramName } from '../program-name.ts'
-import { countSeeds, formatSeedList, formatSeedRange } from '../seed-range.ts'
+import { formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
   CheckTally,
+  describeKnownCause,
   formatChecked,
-  formatKnownBugs,
+  formatKnownCauses,
   formatReasons,
   formatRunStats,
   hasExpectedOutcome,
   type RunReport,
+  runLabel,
 } from './run-report.ts'
 
 /** Maximum number of failing seeds per group that are reported in full. */
@@ -27,7 +29,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   const baseline = new BaselineTally()
   const checks = new CheckTally()
   let failed: string[] = []
-  let known: { knownBug: string; seed: string }[] = []
+  let known: RunReport[] = []
   let group: RunGroup | undefined
   let done = 0
   let progress: Progress | undefined
@@ -40,35 +42,43 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       failed = []
       known = []
       done = 0
-      progress = next.seeds === null ? undefined : startProgress(output, next)
+      progress = next.range === null ? undefined : startProgress(output, next)
     },
     add(report) {
       done += 1
       checks.add(report)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
-      if (!hasExpectedOutcome(report)) failed.push(report.seed)
-      if (report.knownBug !== undefined)
-        known.push({ knownBug: report.knownBug, seed: report.seed })
+      if (!hasExpectedOutcome(report)) failed.push(runLabel(report))
+      const cause = describeKnownCause(report)
+      // The first run that is stuck for each cause shows the steps that lead there.
+      const isFirstStuck =
+        cause !== undefined &&
+        report.problem !== undefined &&
+        !known.some(({ problem }) => problem === report.problem)
+      if (cause !== undefined) known.push(report)
       const isShown =
         progress === undefined ||
+        isFirstStuck ||
         (!hasExpectedOutcome(report) && failed.length <= MAX_DETAILED_FAILURES)
       const changed = baseline.add(report)
       if (isShown || changed !== undefined) progress?.clear()
-      if (isShown) out(`${formatReport(report, output.name, group?.note ?? null).join('\n')}\n`)
+      const note = group?.range === null ? group.note : null
+      if (isShown) out(`${formatReport(report, output.name, note).join('\n')}\n`)
       if (changed !== undefined) out(`${changed}\n`)
       progress?.show(done)
     },
-    close({ name, seeds }) {
+    close({ name, range, unit, note }) {
       progress?.clear()
-      if (seeds === null) return
-      const total = `${done} seeds`
-      for (const line of formatKnownBugs(known)) out(`${line}\n`)
+      if (range === null) return
+      const total = `${done} ${unit}s`
+      for (const line of formatKnownCauses(known)) out(`${line}\n`)
       if (failed.length > 0) {
         out(`failed with ${failed.length} of ${total}: ${formatSeedList(failed, MAX_SEEDS)}\n`)
       }
       const label = failed.length === 0 ? 'ok    ' : 'FAILED'
-      const range = `seeds ${formatSeedRange(seeds)}`
-      out(`${label}  ${name.padEnd(22)} ${range}  ${done - failed.length} of ${done} as expected\n`)
+      const runs = `${unit}s ${formatSeedRange(range)}`
+      out(`${label}  ${name.padEnd(22)} ${runs}  ${done - failed.length} of ${done} as expected\n`)
+      if (note !== null) out(`  With ${note}.\n`)
     },
     end(end) {
       for (const warning of checks.warnings) out(`warning: ${warning}\n`)
@@ -162,9 +172,8 @@ const NO_PROGRESS: Progress = { show: () => undefined, clear: () => undefined }
 
 const MAX_PROGRESS_UPDATES = 200
 
-function startProgress({ progress }: ReportOutput, { name, seeds }: RunGroup): Progress {
-  if (progress === undefined || seeds === null) return NO_PROGRESS
-  const all = countSeeds(seeds)
+function startProgress({ progress }: ReportOutput, { name, count: all, unit }: RunGroup): Progress {
+  if (progress === undefined) return NO_PROGRESS
   const interval = Math.ceil(all / MAX_PROGRESS_UPDATES)
   const startedAt = Date.now()
   return {
@@ -172,7 +181,7 @@ function startProgress({ progress }: ReportOutput, { name, seeds }: RunGroup): P
       if (done % interval !== 0) return
       const rate = (done * 1000) / Math.max(1, Date.now() - startedAt)
       const left = formatDuration(Math.ceil((all - done) / rate) * 1_000_000)
-      progress(`${name}: ${done} of ${all} seeds, ${rate.toFixed(1)} per second, ${left} left`)
+      progress(`${name}: ${done} of ${all} ${unit}s, ${rate.toFixed(1)} per second, ${left} left`)
     },
     clear: () => progress(''),
   }

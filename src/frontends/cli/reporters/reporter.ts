@@ -9,15 +9,17 @@ import type { Issue } from '../../../base/errors.ts'
 import type { SeedRange } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
 
-/** The runs of one scenario, with a single seed or a seed range. */
+/** The runs of one scenario, with a single seed, a range of seeds or a range of faults. */
 export interface RunGroup {
   readonly name: string
   readonly file: string
   /** Null for a single run. */
-  readonly seeds: SeedRange | null
+  readonly range: SeedRange | null
+  /** What the numbers in `range` are. */
+  readonly unit: 'seed' | 'fault'
   /** Number of runs. */
   readonly count: number
-  /** Why the requested seeds were not used, or null if they were. */
+  /** A remark on all the runs, such as why the requested seeds were not used. */
   readonly note: string | null
 }
 
@@ -36,6 +38,8 @@ export interface JobInfo {
   readonly versions: { readonly etcdsim: string; readonly node: string }
   /** Injected bugs that are enabled in every run. */
   readonly bugs: readonly string[]
+  /** Full sentences from `merge-reports` about invalid files and missing runs. */
+  readonly problems?: readonly string[]
 }
 
 export interface JobResult {

@@ -2,6 +2,7 @@ import { renderDivergence } from '../../../analysis/render/divergence.ts'
 import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { classifyRun } from '../../../harness/explore/classify-run.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
 import { formatFailureDetails, type RunFailure } from '../../../harness/run/failure.ts'
@@ -18,14 +19,24 @@ export interface RunReport {
   /** The scenario as the user named it. Can be passed to another command. */
   readonly file: string
   readonly seed: string
+  /** The values of `--bug`. */
+  readonly bugs: readonly string[]
+  /** The value of `--etcd-version`, if it replaced the scenario's version. */
+  readonly etcdVersion?: EtcdVersion | undefined
+  /** With `--every-step`, the number of the fault, from 1. */
+  readonly fault?: number | undefined
+  /** For `fuzz FILE`, the faults that were added, such as `crash m1 after raft.voted on m2 at 1s`. */
+  readonly injected?: string
+  /** For `fuzz FILE`, the name of the check that failed, or of the cause of a stuck cluster. */
+  readonly problem?: string
   /**
    * `expected-failure`: the run failed, and the scenario or a known upstream bug says that it
-   * should. `crashed`: the worker process exited before reporting the run.
+   * should, or the faults of `fuzz FILE` left the cluster stuck. `crashed`: the worker process exited before reporting the run.
    */
   readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
   /** The name of the known upstream bug that explains an expected failure, if one does. */
   readonly knownBug?: string
-  /** Null if the worker crashed. */
+  /** Null if the worker crashed, and for `fuzz FILE`. */
   readonly stats: RunStats | null
   /**
    * Failure reasons, as full sentences: one for each of `failures`, in order, then any remarks on
@@ -33,7 +44,7 @@ export interface RunReport {
    */
   readonly reasons: readonly string[]
   readonly failures: readonly RunFailure[]
-  /** Null if the worker crashed. */
+  /** Null if `stats` is. */
   readonly totals: RunTotals | null
   /** See `Run.warnings`. */
   readonly warnings: readonly string[]
@@ -86,9 +97,15 @@ async function describeCauses(run: Run): Promise<readonly (readonly string[])[]>
   return run.verifyFixes().map(formatDiagnosis)
 }
 
-export async function createRunReport(run: Run, inputs: RunReportInputs): Promise<RunReport> {
-  const { scenario, seed, end, fingerprint, verdict, reproCommand, trace } = run
+/** Completes the report that `createBareReport` began. */
+export async function createRunReport(
+  run: Run,
+  bare: RunReport,
+  inputs: RunReportInputs,
+): Promise<RunReport> {
+  const { end, fingerprint, verdict, trace } = run
   const { determinism, comparison, seconds, needsTraceHash } = inputs
+  const { reproCommand } = bare
   const details = determinism === null ? [] : formatNondeterminism(determinism)
   const failures = verdict.kind === 'passed' ? [] : verdict.reasons
   const { outcome, remarks, knownBug } = classifyRun(run)
@@ -102,9 +119,7 @@ export async function createRunReport(run: Run, inputs: RunReportInputs): Promis
       ? []
       : ['Events leading to the failure:', ...timeline.map((line) => `  ${line}`)]
   return {
-    name: scenario.name,
-    file: scenario.file ?? scenario.name,
-    seed,
+    ...bare,
     verdict: details.length === 0 ? outcome : 'failed',
     ...(knownBug === undefined ? {} : { knownBug }),
     stats: {
@@ -195,8 +210,30 @@ function formatNondeterminism(determinism: DeterminismResult): readonly string[]
   }
 }
 
-export function formatRunStats({ seed, stats }: RunReport): string {
-  if (stats === null) return `seed ${seed}`
+/** Names a run among those of its scenario, such as `seed 1` or `seed 1, fault 7`. */
+export const formatRunName = ({ seed, fault }: RunReport): string =>
+  fault === undefined ? `seed ${seed}` : `seed ${seed}, fault ${fault}`
+
+/** Returns what a list of runs shows for a run: the number of its fault, or else its seed. */
+export const runLabel = ({ seed, fault }: RunReport): string => `${fault ?? seed}`
+
+/** Returns the noun for `runLabel`. */
+export const runUnit = ({ fault }: RunReport): 'seed' | 'fault' =>
+  fault === undefined ? 'seed' : 'fault'
+
+/**
+ * Returns a key that runs share if they fail in the same way: in the same scenario, by the same
+ * check, or else for a first reason that differs only in numbers.
+ */
+export function failureKey({ file, problem, failures: [first], reasons }: RunReport): string {
+  const check = first && `${first.kind} ${first.name} ${first.location?.line}`
+  return `${file} ${problem ?? check ?? reasons[0]?.replace(/\d+/g, '#')}`
+}
+
+export function formatRunStats(report: RunReport): string {
+  const { seed, stats, injected } = report
+  if (injected !== undefined) return `${formatRunName(report)}  ${injected}`
+  if (stats === null) return formatRunName(report)
   const { endedAt, events, fingerprint } = stats
   return `seed ${seed}  ${formatDuration(endedAt)}  ${events} events  ${fingerprint}`
 }
@@ -207,15 +244,18 @@ export const hasExpectedOutcome = ({ verdict }: RunReport): boolean =>
 
 const MAX_KNOWN_BUG_SEEDS = 10
 
-/**
- * Returns one line for each known upstream bug that occurred, with the seeds of the affected runs.
- */
-export function formatKnownBugs(
-  reports: readonly Pick<RunReport, 'knownBug' | 'seed'>[],
-): readonly string[] {
-  const names = [...new Set(reports.flatMap(({ knownBug }) => knownBug ?? []))].sort()
-  return names.map((name) => {
-    const seeds = reports.filter(({ knownBug }) => knownBug === name).map(({ seed }) => seed)
-    return `known upstream bug ${name} with ${formatCount(seeds.length, 'seed')}: ${formatSeedList(seeds, MAX_KNOWN_BUG_SEEDS)}`
+/** Names the known upstream bug of a run, or why it was stuck. Undefined if it has neither. */
+export function describeKnownCause({ verdict, knownBug, problem }: RunReport): string | undefined {
+  if (knownBug !== undefined) return `known upstream bug ${knownBug}`
+  return verdict === 'expected-failure' && problem !== undefined ? `stuck (${problem})` : undefined
+}
+
+/** Returns one line for each cause of `describeKnownCause`, with the runs that it affected. */
+export function formatKnownCauses(reports: readonly RunReport[]): readonly string[] {
+  const causes = [...new Set(reports.flatMap((report) => describeKnownCause(report) ?? []))].sort()
+  return causes.map((cause) => {
+    const affected = reports.filter((report) => describeKnownCause(report) === cause)
+    const count = formatCount(affected.length, affected.map(runUnit)[0] ?? 'seed')
+    return `${cause} with ${count}: ${formatSeedList(affected.map(runLabel), MAX_KNOWN_BUG_SEEDS)}`
   })
 }

@@ -3,7 +3,13 @@ import type { RunFailure } from '../../../harness/run/failure.ts'
 import { withProgramName } from '../program-name.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
-import { CheckTally, formatChecked, hasExpectedOutcome, type RunReport } from './run-report.ts'
+import {
+  CheckTally,
+  formatChecked,
+  formatRunName,
+  hasExpectedOutcome,
+  type RunReport,
+} from './run-report.ts'
 
 /**
  * Writes TAP (Test Anything Protocol) version 14: one test point per run and per invalid file.
@@ -37,8 +43,8 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
 }
 
 function formatTestPoint(report: RunReport, number: number, program: string): readonly string[] {
-  const { verdict, name, seed, reasons, failures, details, reproCommand, stats } = report
-  const point = `${number} - ${escapeDescription(`${name} seed ${seed}`)}`
+  const { verdict, name, reasons, failures, details, reproCommand, stats } = report
+  const point = `${number} - ${escapeDescription(`${name} ${formatRunName(report)}`)}`
   if (hasExpectedOutcome(report))
     return [
       verdict === 'expected-failure' ? `not ok ${point} # TODO expected failure` : `ok ${point}`,

@@ -8,7 +8,7 @@ import { quotePath } from '../../../platform.ts'
 import { serializeRecord, type TraceHeader } from '../../../world/trace/ndjson.ts'
 import { validateTraceSchema } from '../../../world/trace/ndjson-reader.ts'
 import type { BaselineComparison } from '../reporters/run-report.ts'
-import { traceName } from './trace-folder.ts'
+import { toFileName } from './trace-folder.ts'
 
 /** A directory of traces, optionally gzipped, that an earlier version wrote with `--trace`. */
 export class BaselineTraces {
@@ -36,7 +36,7 @@ export class BaselineTraces {
 
   /** Compares a run's trace with its baseline and describes the first difference. */
   compare(run: Run): BaselineComparison {
-    const name = `${traceName(run)}.ndjson`
+    const name = `${toFileName(run.scenario, run.seed)}.ndjson`
     const found = [name, `${name}.gz`].find((candidate) => this.names.has(candidate))
     if (found === undefined) return { kind: 'missing', version: '' }
     const lines = readLines(join(this.folder, found))

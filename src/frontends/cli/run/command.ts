@@ -1,14 +1,13 @@
-// `etcdsim run` and `etcdsim fuzz`.
+// `etcdsim run`, on which `etcdsim fuzz` (fuzz-command.ts) is built.
 //
 // A job is all the runs of one command. plan.ts expands scenarios and seeds into runs, and
 // execute-plan.ts submits each run as a task (run-task.ts) to the worker pool. report-results.ts
 // passes the results to the reporters in plan order, so the output does not depend on `--jobs`. The
-// remaining files implement individual options, such as `--watch` and `--resume`.
+// remaining files implement individual options, such as `--watch`, `--resume` and `--shrink`.
 
 import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
-import { formatFuzzName } from '../../../harness/fuzz/names.ts'
-import type { FuzzOptions } from '../../../harness/scenario/scenario.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { formatWarnings, renderIssues } from '../error-handler.ts'
@@ -20,14 +19,18 @@ import type { ExitCode, Terminal } from '../terminal.ts'
 import { openTaskPool } from '../worker-pool.ts'
 import { executePlan } from './execute-plan.ts'
 import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
+import { type FaultSettings, requestEveryStep } from './fault-runs.ts'
 import { JobLimits } from './limits.ts'
 import { planRuns, type RunPlan, type ScenarioRequest, type Shard } from './plan.ts'
 import { ProgressLogger } from './progress-logger.ts'
 import { reportRuns } from './report-results.ts'
 import { ResumeFile } from './resume-file.ts'
 import { RUN_TASKS, type RunSettings } from './run-task.ts'
+import { FailureShrinker, type ShrinkOptions } from './shrink-failures.ts'
 
-export interface RunCommandOptions {
+export interface RunCommandOptions extends ShrinkOptions {
+  /** Simulate this version instead of each scenario's own. */
+  readonly etcdVersion?: EtcdVersion | undefined
   readonly seed?: string
   readonly seeds?: SeedRange
   /** Number of worker processes; 1 runs everything in this process. Default: one per CPU core. */
@@ -56,6 +59,12 @@ export interface RunCommandOptions {
   readonly watch?: boolean
   /** Rewrite failed expectations with the actual values. */
   readonly update?: boolean
+  /** Shrink the failures after the last run. */
+  readonly shrink?: boolean
+  /** The faults that `fuzz FILE` adds. */
+  readonly addedFaults?: FaultSettings
+  /** Try each of `addedFaults`, instead of one for each seed. */
+  readonly everyStep?: boolean
 }
 
 /** Implements `etcdsim run`: runs scenarios and reports whether each met its expectations. */
@@ -69,20 +78,6 @@ export async function runCommand(
   return watchFiles(args, () => runOnce(args, options, terminal), terminal)
 }
 
-export interface FuzzCommandOptions
-  extends Omit<RunCommandOptions, 'builtin' | 'failed' | 'watch' | 'update'> {
-  readonly etcdVersion: FuzzOptions['etcdVersion']
-  readonly allowQuorumLoss?: boolean
-}
-
-/** Implements `etcdsim fuzz`, which is `etcdsim run` on a generated scenario such as `fuzz:3.4`. */
-export function fuzzCommand(
-  { etcdVersion, allowQuorumLoss = false, ...options }: FuzzCommandOptions,
-  terminal: Terminal,
-): Promise<ExitCode> {
-  return runOnce([formatFuzzName({ etcdVersion, allowQuorumLoss })], options, terminal)
-}
-
 async function runOnce(
   args: readonly string[],
   options: RunCommandOptions,
@@ -93,18 +88,21 @@ async function runOnce(
     const { loaded, bugs } = await loadInputs(args, options)
     updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
   }
-  const { requests, loaded, bugs } = await loadInputs(args, options)
+  const inputs = await loadInputs(args, options)
+  const { loaded, bugs } = inputs
   if (loaded.invalidFiles.length > 0) {
     terminal.err(renderIssues(loaded.invalidFiles.flatMap(({ issues }) => issues)))
   }
   terminal.err(formatWarnings(loaded.warnings))
   const { seed, seeds, shard, bail } = options
+  const settings = createRunSettings(inputs, options)
+  const requests =
+    options.everyStep === true ? await requestEveryStep(settings, options) : inputs.requests
   const plan = planRuns(requests, { seed, seeds, shard, inRounds: options.maxTime !== undefined })
   const limits = new JobLimits({
     ...(options.maxTime === undefined ? {} : { maxTimeMs: options.maxTime / 1000 }),
     ...(bail === undefined ? {} : { bail }),
   })
-  const settings = createRunSettings(loaded, bugs, options)
   const resumeFile = options.resume === undefined ? null : new ResumeFile(options.resume, settings)
   const jobs = chooseJobCount(plan, settings, options.jobs, terminal)
   const pool = openTaskPool(RUN_TASKS, settings, jobs, terminal)
@@ -124,16 +122,23 @@ async function runOnce(
     versions: { etcdsim: packageVersion(), node: process.versions.node },
     bugs,
   })
+  const shrinker =
+    options.shrink === true ? new FailureShrinker(plan, settings, options, terminal) : null
   // A signal handler cannot run while this process is simulating. A job of one run has no partial
   // results to report, so it installs no handler and a signal ends it at once.
   if (plan.count > 1) {
     void terminal.interrupted?.().then(() => {
       limits.interrupt()
-      return pool.close()
+      return Promise.all([pool.close(), shrinker?.stop()])
     })
   }
   const reports = executePlan(plan, { pool, jobs, settings, limits, progress, resumeFile })
-  const succeeded = await reportRuns(plan, reports, { reporter, limits }).finally(pool.close)
+  const succeeded = await reportRuns(plan, reports, {
+    reporter,
+    limits,
+    onRun: (finished) => shrinker?.add(finished),
+  }).finally(pool.close)
+  await shrinker?.run()
   if (loaded.invalidFiles.length > 0) return 2
   return succeeded && !limits.isInterrupted ? 0 : 1
 }
@@ -145,6 +150,7 @@ interface JobInputs {
   readonly requests: readonly ScenarioRequest[]
   readonly loaded: LoadedScenarios
   readonly bugs: readonly string[]
+  readonly etcdVersion: EtcdVersion | undefined
 }
 
 const NO_FAILED_RUNS: FailedRuns = { runs: [], invalidFiles: [], bugs: [] }
@@ -159,13 +165,14 @@ async function loadInputs(args: readonly string[], options: RunCommandOptions): 
     seedsByFile.set(file, [...(seedsByFile.get(file) ?? []), seed])
   }
   const files = [...args, ...previous.invalidFiles, ...seedsByFile.keys()]
-  const loaded = await openScenarios(files, builtin ? builtinScenarioFiles() : [])
+  const { etcdVersion = previous.etcdVersion } = options
+  const loaded = await openScenarios(files, builtin ? builtinScenarioFiles() : [], etcdVersion)
   rejectReportsOverInputs(options.reporter ?? [], loaded)
   const requests = loaded.scenarios.flatMap((scenario): readonly ScenarioRequest[] => {
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
-  return { requests, loaded, bugs: [...new Set([...requestedBugs, ...previous.bugs])] }
+  return { requests, loaded, bugs: [...new Set([...requestedBugs, ...previous.bugs])], etcdVersion }
 }
 
 function rejectReportsOverInputs(
@@ -208,14 +215,15 @@ function chooseJobCount(
 }
 
 function createRunSettings(
-  { scenarios }: LoadedScenarios,
-  bugs: readonly string[],
+  { loaded: { scenarios }, bugs, etcdVersion }: JobInputs,
   options: RunCommandOptions,
 ): RunSettings {
   const { checkDeterminism = false, reporter = [], trace, traceOn = 'all', baseline } = options
   return {
     scenarios,
     bugs,
+    etcdVersion,
+    faults: options.addedFaults,
     checkDeterminism,
     needsTraceHash: reporter.some(({ name }) => /json|junit/.test(name)),
     needsCoverage: options.resume !== undefined,

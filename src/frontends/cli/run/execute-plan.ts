@@ -1,4 +1,3 @@
-import { formatReproCommand } from '../../../harness/run/run.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { TaskLostError, type TaskPool } from '../worker-pool.ts'
 import type { JobLimits } from './limits.ts'
@@ -6,7 +5,13 @@ import type { PlannedRun, RunPlan } from './plan.ts'
 import type { ProgressLogger } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'
 import type { ResumeFile } from './resume-file.ts'
-import type { RunSettings, RunTask, RunTaskResult } from './run-task.ts'
+import {
+  createBareReport,
+  type RunSettings,
+  type RunTask,
+  type RunTaskResult,
+  toTask,
+} from './run-task.ts'
 
 export interface JobContext {
   readonly pool: TaskPool<RunTask, RunTaskResult>
@@ -27,8 +32,6 @@ export async function* executePlan(
   plan: RunPlan,
   { pool, jobs, settings, limits, progress, resumeFile }: JobContext,
 ): AsyncGenerator<FinishedRun> {
-  const indexes = new Map(settings.scenarios.map((scenario, index) => [scenario, index]))
-
   function* runsWithinLimits(): Generator<PlannedRun> {
     for (const run of plan.runs()) {
       if (limits.shouldStop && resumeFile?.find(run) === undefined) return
@@ -39,45 +42,27 @@ export async function* executePlan(
   /** Returns undefined for a run that was abandoned because the job was aborted. */
   async function execute(run: PlannedRun): Promise<RunReport | undefined> {
     try {
-      const task = { scenario: indexes.get(run.scenario) ?? -1, seed: run.seed }
-      const { report, coverage } = await pool.run(task)
+      const { report, coverage } = await pool.run(toTask(run, settings))
       resumeFile?.add(run, { ...report, coverage })
       return report
     } catch (thrown) {
       if (!(thrown instanceof TaskLostError)) throw thrown
-      return limits.isAborted ? undefined : createCrashReport(run, thrown, settings.bugs)
+      if (limits.isAborted) return undefined
+      return {
+        ...createBareReport(run, settings),
+        verdict: 'crashed',
+        reasons: [`No result for this run: ${thrown.message}.`],
+      }
     }
   }
 
   const results = mapConcurrently(runsWithinLimits(), jobs, async (run) => {
     const report = resumeFile?.find(run) ?? (await execute(run))
     if (report !== undefined) progress.recordRun()
-    return { group: run.group, report }
+    return { run, report }
   })
-  for await (const { group, report } of results) {
-    if (report !== undefined) yield { group, report }
-  }
-}
-
-function createCrashReport(
-  { scenario, seed }: PlannedRun,
-  { message }: TaskLostError,
-  bugs: readonly string[],
-): RunReport {
-  return {
-    name: scenario.name,
-    file: scenario.file ?? scenario.name,
-    seed,
-    verdict: 'crashed',
-    stats: null,
-    reasons: [`No result for this run: ${message}.`],
-    failures: [],
-    totals: null,
-    warnings: [],
-    details: [],
-    diagnoses: [],
-    comparison: null,
-    reproCommand: formatReproCommand(scenario, seed, bugs),
+  for await (const { run, report } of results) {
+    if (report !== undefined) yield { run, report }
   }
 }
 

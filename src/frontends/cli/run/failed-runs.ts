@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { throwIssue } from '../../../base/errors.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
+import type { RunReport } from '../reporters/run-report.ts'
 
 /** The failures in an earlier JSON report. */
 export interface FailedRuns {
@@ -8,6 +10,8 @@ export interface FailedRuns {
   readonly invalidFiles: readonly string[]
   /** Injected bugs that were enabled. */
   readonly bugs: readonly string[]
+  /** The value of `--etcd-version`. */
+  readonly etcdVersion?: EtcdVersion | undefined
 }
 
 /**
@@ -21,12 +25,13 @@ export function readFailedRuns(path: string): FailedRuns {
       bugs = [],
       invalidFiles = [],
     } = JSON.parse(readFileSync(path, 'utf8')) as Partial<Report>
-    if (runs !== undefined) {
+    if (runs?.every(({ injected }) => injected === undefined)) {
       const failed = runs.filter(({ verdict }) => verdict === 'failed' || verdict === 'crashed')
       return {
         runs: failed.map(({ file, seed }) => ({ file, seed })),
         invalidFiles: invalidFiles.map(({ file }) => file),
         bugs,
+        etcdVersion: runs.find(({ etcdVersion }) => etcdVersion)?.etcdVersion,
       }
     }
   } catch {
@@ -35,16 +40,12 @@ export function readFailedRuns(path: string): FailedRuns {
   return throwIssue({
     code: 'CLI_NO_REPORT',
     message: `"${path}" is not a JSON report of an earlier run.`,
-    hint: 'Pass a file written by `--reporter json=run.json`.',
+    hint: 'Pass a file written by `--reporter json=run.json`. To repeat a run of `fuzz FILE`, use its `reproCommand`.',
   })
 }
 
 interface Report {
-  readonly runs: readonly {
-    readonly file: string
-    readonly seed: string
-    readonly verdict: string
-  }[]
+  readonly runs: readonly RunReport[]
   readonly invalidFiles: readonly { readonly file: string }[]
   readonly bugs: readonly string[]
 }

@@ -5,6 +5,8 @@ import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
 export interface PlannedRun {
   readonly scenario: Scenario
   readonly seed: string
+  /** With `--every-step`, the number of the fault to inject, from 1. */
+  readonly fault?: number
   /** Index into `RunPlan.groups`. */
   readonly group: number
 }
@@ -25,6 +27,8 @@ export interface RunPlan {
 export interface ScenarioRequest {
   readonly scenario: Scenario
   readonly seed?: string
+  /** With `--every-step`, the number of faults to try with `seed`. */
+  readonly faultCount?: number
 }
 
 /** One of several equal, disjoint subsets of a job's runs. */
@@ -45,11 +49,30 @@ export interface PlanOptions {
 /** The number of seeds of each scenario in the first round; see `PlanOptions.inRounds`. */
 const FIRST_ROUND_SIZE = 25
 
+const EVERY_STEP_LIMIT =
+  'This is a bound, not a proof: it covers these faults in the one order of events that the seed gives'
+
 /** The runs of one scenario. */
 export interface Batch {
   readonly scenario: Scenario
   readonly seeds: SeedRange | string
+  /** With `--every-step`, the numbers of the faults to try. `seeds` is then a single seed. */
+  readonly faults?: SeedRange | undefined
   readonly note: string | null
+}
+
+type BatchRuns = Pick<Batch, 'seeds' | 'faults'>
+
+/** Returns the seeds or faults that a batch goes through, or null if it is a single run. */
+const rangeOf = ({ seeds, faults }: BatchRuns): SeedRange | null =>
+  faults ?? (typeof seeds === 'string' ? null : seeds)
+
+const withRange = (batch: Batch, range: SeedRange): Batch =>
+  batch.faults === undefined ? { ...batch, seeds: range } : { ...batch, faults: range }
+
+export function countRuns(batch: BatchRuns): number {
+  const range = rangeOf(batch)
+  return range === null ? 1 : countSeeds(range)
 }
 
 /** Expands scenarios and seeds into report groups and runs. */
@@ -57,11 +80,11 @@ export function planRuns(requests: readonly ScenarioRequest[], options: PlanOpti
   const unsharded = requests.map((request) => toBatch(request, options))
   const all = selectShard(unsharded, options.shard)
   const batches = options.inRounds === true ? splitIntoRounds(all, FIRST_ROUND_SIZE) : all
-  const groups = batches.map(({ scenario, seeds, note }): RunGroup => {
+  const groups = batches.map((batch): RunGroup => {
+    const { scenario, faults, note } = batch
     const { name, file } = scenario
-    const isRange = typeof seeds !== 'string'
-    const count = isRange ? countSeeds(seeds) : 1
-    return { name, file: file ?? name, seeds: isRange ? seeds : null, count, note }
+    const unit = faults === undefined ? 'seed' : 'fault'
+    return { name, file: file ?? name, range: rangeOf(batch), unit, count: countRuns(batch), note }
   })
   return {
     groups,
@@ -72,8 +95,12 @@ export function planRuns(requests: readonly ScenarioRequest[], options: PlanOpti
   }
 }
 
-function toBatch({ scenario, seed }: ScenarioRequest, options: PlanOptions): Batch {
+function toBatch({ scenario, seed, faultCount }: ScenarioRequest, options: PlanOptions): Batch {
   const { seeds } = options
+  if (seed !== undefined && faultCount !== undefined) {
+    const note = `seed ${seed}. ${EVERY_STEP_LIMIT}`
+    return { scenario, seeds: seed, faults: { from: 1, to: faultCount, step: 1 }, note }
+  }
   if (seeds === undefined || seed !== undefined) {
     return { scenario, seeds: seed ?? options.seed ?? scenario.seed, note: null }
   }
@@ -86,7 +113,7 @@ function toBatch({ scenario, seed }: ScenarioRequest, options: PlanOptions): Bat
 }
 
 /**
- * Selects every nth (scenario, seed) pair, so that slow scenarios are spread evenly over the
+ * Selects every nth run, so that slow scenarios are spread evenly over the
  * shards.
  */
 function selectShard(batches: readonly Batch[], shard: Shard | undefined): readonly Batch[] {
@@ -95,12 +122,13 @@ function selectShard(batches: readonly Batch[], shard: Shard | undefined): reado
   let offset = 0
   return batches.flatMap((batch): readonly Batch[] => {
     const first = (((index - 1 - offset) % total) + total) % total
-    const count = typeof batch.seeds === 'string' ? 1 : countSeeds(batch.seeds)
+    const count = countRuns(batch)
     offset += count
     if (first >= count) return []
-    if (typeof batch.seeds === 'string') return [batch]
-    const { from, to, step } = batch.seeds
-    return [{ ...batch, seeds: { from: from + first * step, to, step: step * total } }]
+    const range = rangeOf(batch)
+    if (range === null) return [batch]
+    const { from, to, step } = range
+    return [withRange(batch, { from: from + first * step, to, step: step * total })]
   })
 }
 
@@ -111,11 +139,12 @@ function selectShard(batches: readonly Batch[], shard: Shard | undefined): reado
 function splitIntoRounds(batches: readonly Batch[], first: number): readonly Batch[] {
   const rounds: Batch[][] = []
   for (const batch of batches) {
-    const { seeds } = batch
-    const ranges = typeof seeds === 'string' ? [seeds] : splitDoubling(seeds, first)
-    for (const [round, range] of ranges.entries()) {
+    const range = rangeOf(batch)
+    const parts =
+      range === null ? [batch] : splitDoubling(range, first).map((part) => withRange(batch, part))
+    for (const [round, part] of parts.entries()) {
       const list = rounds[round] ?? []
-      list.push({ ...batch, seeds: range })
+      list.push(part)
       rounds[round] = list
     }
   }
@@ -133,9 +162,12 @@ function splitDoubling({ from, to, step }: SeedRange, first: number): readonly S
 }
 
 function* iterateRuns(batches: readonly Batch[]): Generator<PlannedRun> {
-  for (const [group, { scenario, seeds }] of batches.entries()) {
+  for (const [group, { scenario, seeds, faults }] of batches.entries()) {
     for (const seed of typeof seeds === 'string' ? [seeds] : iterateSeeds(seeds)) {
-      yield { scenario, seed, group }
+      if (faults === undefined) yield { scenario, seed, group }
+      else
+        for (const fault of iterateSeeds(faults))
+          yield { scenario, seed, fault: Number(fault), group }
     }
   }
 }

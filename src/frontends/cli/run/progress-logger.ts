@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 
 /** Often enough to show in a CI log that the job is still running. */
-const LOG_INTERVAL_MS = 10_000
+export const LOG_INTERVAL_MS = 10_000
 
 export interface ProgressOptions {
   /** Number of planned runs. */

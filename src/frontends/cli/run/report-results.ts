@@ -1,12 +1,18 @@
 import type { Reporter, RunGroup } from '../reporters/reporter.ts'
 import { hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import type { JobLimits } from './limits.ts'
-import type { RunPlan } from './plan.ts'
+import type { PlannedRun, RunPlan } from './plan.ts'
 
-/** A run's report, with the index of its group in the plan. */
 export interface FinishedRun {
-  readonly group: number
+  readonly run: PlannedRun
   readonly report: RunReport
+}
+
+interface ReportContext {
+  readonly reporter: Reporter
+  readonly limits: JobLimits
+  /** Called for each run that is reported. */
+  readonly onRun: (finished: FinishedRun) => void
 }
 
 /**
@@ -16,14 +22,15 @@ export interface FinishedRun {
 export async function reportRuns(
   { groups, count }: RunPlan,
   finished: AsyncIterable<FinishedRun>,
-  { reporter, limits }: { readonly reporter: Reporter; readonly limits: JobLimits },
+  { reporter, limits, onRun }: ReportContext,
 ): Promise<boolean> {
   const tracker = new GroupTracker(groups, reporter)
   let completed = 0
   let succeeded = true
-  for await (const { group, report } of finished) {
-    tracker.switchTo(group)
+  for await (const { run, report } of finished) {
+    tracker.switchTo(run.group)
     reporter.add(report)
+    onRun({ run, report })
     completed += 1
     if (hasExpectedOutcome(report)) continue
     succeeded = false

@@ -5,12 +5,13 @@ import { SimError, throwIssue } from '../../../base/errors.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { packageVersion } from '../../../package.ts'
 import type { RunReport } from '../reporters/run-report.ts'
-import { countSeeds, type SeedRange } from '../seed-range.ts'
+import type { SeedRange } from '../seed-range.ts'
+import type { FaultSettings } from './fault-runs.ts'
 import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
 
 /** The line in a resume file that records a finished run. */
 export interface RunRecord extends RunReport {
-  /** A hash of all the inputs that determine the result, except the seed. */
+  /** A hash of all the inputs that determine the result, except the seed and the fault's number. */
   readonly input: string
 }
 
@@ -38,11 +39,14 @@ export interface PlannedBatch {
   /** See `RunRecord.input`. */
   readonly input: string
   readonly seeds: SeedRange | string
+  /** See `Batch.faults`. */
+  readonly faults?: SeedRange | undefined
 }
 
 export interface ResumeOptions {
   readonly bugs: readonly string[]
   readonly checkDeterminism: boolean
+  readonly faults: FaultSettings | undefined
 }
 
 /**
@@ -83,8 +87,8 @@ export class ResumeFile {
   }
 
   /** Returns the recorded report of a run, or undefined if it has not run with this input. */
-  find({ scenario, seed }: PlannedRun): RunReport | undefined {
-    return this.content.runs.get(runKey(this.inputOf(scenario), seed))
+  find(run: PlannedRun): RunReport | undefined {
+    return this.content.runs.get(runKey(this.inputOf(run.scenario), run))
   }
 
   /** Appends a report synchronously. */
@@ -96,9 +100,15 @@ export class ResumeFile {
     appendFileSync(this.path, `${JSON.stringify(record)}\n`)
   }
 
-  private toPlannedBatch({ scenario, seeds }: Batch): PlannedBatch {
+  private toPlannedBatch({ scenario, seeds, faults }: Batch): PlannedBatch {
     const { bugs } = this.options
-    return { file: scenario.file ?? scenario.name, bugs, input: this.inputOf(scenario), seeds }
+    return {
+      file: scenario.file ?? scenario.name,
+      bugs,
+      input: this.inputOf(scenario),
+      seeds,
+      faults,
+    }
   }
 
   /**
@@ -106,9 +116,10 @@ export class ResumeFile {
    * contains their content.
    */
   private inputOf(scenario: Scenario): string {
-    const { bugs, checkDeterminism } = this.options
+    const { bugs, checkDeterminism, faults } = this.options
     const input =
-      this.inputs.get(scenario) ?? hash([packageVersion(), scenario, bugs, checkDeterminism])
+      this.inputs.get(scenario) ??
+      hash([packageVersion(), scenario, bugs, checkDeterminism, faults])
     this.inputs.set(scenario, input)
     return input
   }
@@ -120,10 +131,8 @@ const hash = (value: unknown): string =>
 const hasChanged = (old: PlannedBatch, batch: PlannedBatch): boolean =>
   old.file === batch.file && old.bugs.join() === batch.bugs.join() && old.input !== batch.input
 
-const runKey = (input: string, seed: string): string => `${input} ${seed}`
-
-export const countRuns = ({ seeds }: PlannedBatch): number =>
-  typeof seeds === 'string' ? 1 : countSeeds(seeds)
+const runKey = (input: string, { seed, fault = 0 }: Pick<RunReport, 'seed' | 'fault'>): string =>
+  `${input} ${fault} ${seed}`
 
 /** Creates the file if necessary, drops a partial last line, and returns the complete lines. */
 function openForAppend(path: string): string {
@@ -174,7 +183,7 @@ export function parseResumeFile(text: string): ResumeContent {
     if (record === undefined) continue
     if ('job' in record)
       plans = [...plans.filter(({ job }) => !record.replaces.includes(job)), record]
-    else runs.set(runKey(record.input, record.seed), record)
+    else runs.set(runKey(record.input, record), record)
   }
   return { plans, runs }
 }

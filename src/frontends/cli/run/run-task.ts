@@ -1,18 +1,25 @@
 import { assertDefined } from '../../../base/assert.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { collectCoverage } from '../../../harness/explore/coverage.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
-import { runScenario } from '../../../harness/run/run.ts'
+import { formatReproCommand, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { BaselineTraces } from './baseline-traces.ts'
+import { FaultRunner, type FaultSettings } from './fault-runs.ts'
+import type { PlannedRun } from './plan.ts'
 import { TraceFolder } from './trace-folder.ts'
 
 /** Settings shared by all runs of a job. */
 export interface RunSettings {
   readonly scenarios: readonly Scenario[]
   readonly bugs: readonly string[]
+  /** The value of `--etcd-version`, which the scenarios already have. */
+  readonly etcdVersion: EtcdVersion | undefined
+  /** The faults that `fuzz FILE` adds. Undefined if the scenarios run as they are. */
+  readonly faults: FaultSettings | undefined
   /** Run everything twice and compare the two runs. */
   readonly checkDeterminism: boolean
   readonly needsTraceHash: boolean
@@ -28,6 +35,60 @@ export interface RunTask {
   /** Index into `RunSettings.scenarios`. */
   readonly scenario: number
   readonly seed: string
+  /** See `PlannedRun.fault`. */
+  readonly fault?: number
+}
+
+export const toTask = (
+  { scenario, group: _, ...rest }: PlannedRun,
+  { scenarios }: RunSettings,
+): RunTask => ({
+  ...rest,
+  scenario: scenarios.indexOf(scenario),
+})
+
+/** Returns the report of a run as if it had passed, without anything that the run itself gives. */
+export function createBareReport(
+  { scenario, seed, fault }: Omit<PlannedRun, 'group'>,
+  { bugs, etcdVersion, faults }: RunSettings,
+): RunReport {
+  const args = [
+    ...(etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]),
+    ...(faults?.args ?? []),
+    // With more shards than faults, a shard consists of the one fault that has its number.
+    ...(fault === undefined ? [] : ['--every-step', '--shard', `${fault}/${MAX_SHARDS}`]),
+  ]
+  const command = formatReproCommand(scenario, seed, bugs, faults === undefined ? 'run' : 'fuzz')
+  return {
+    name: scenario.name,
+    file: scenario.file ?? scenario.name,
+    seed,
+    bugs,
+    etcdVersion,
+    fault,
+    verdict: 'passed',
+    stats: null,
+    reasons: [],
+    failures: [],
+    totals: null,
+    warnings: [],
+    details: [],
+    diagnoses: [],
+    comparison: null,
+    reproCommand: [command, ...args].join(' '),
+  }
+}
+
+/** The most shards that `--shard` accepts. A scenario has far fewer faults. */
+const MAX_SHARDS = 999_999
+
+/** Returns a function that gives the scenario of a task, as generated for its seed if necessary. */
+export function createScenarioLookup({
+  scenarios,
+}: RunSettings): (task: RunTask) => Promise<Scenario> {
+  const sources = scenarios.map(loadScenarioSource)
+  return async ({ scenario, seed }) =>
+    (await assertDefined(sources[scenario], 'the task names a scenario of the job'))(seed)
 }
 
 export interface RunTaskResult {
@@ -44,20 +105,22 @@ export const RUN_TASKS: TaskKind<RunSettings, RunTask, RunTaskResult> = {
 
 /** @throws {SimError} if the directory of `--trace` or `--baseline` is unusable. */
 function createHandler(settings: RunSettings): TaskHandler<RunTask, RunTaskResult> {
-  const { scenarios, bugs, needsTraceHash, needsCoverage, traceOn } = settings
+  const { bugs, needsTraceHash, needsCoverage, traceOn } = settings
   const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
   const baseline = settings.baseline === undefined ? null : new BaselineTraces(settings.baseline)
-  const sources = scenarios.map(loadScenarioSource)
+  const faults = settings.faults === undefined ? null : new FaultRunner(settings.faults, bugs)
+  const findScenario = createScenarioLookup(settings)
   return async (task) => {
-    const source = await assertDefined(
-      sources[task.scenario],
-      'the task names a scenario of the job',
-    )
+    const scenario = await findScenario(task)
+    const bare = createBareReport({ ...task, scenario }, settings)
+    if (faults !== null) {
+      return { report: { ...bare, ...(await faults.report(scenario, task)) }, coverage: [] }
+    }
     const options = { seed: task.seed, bugs }
     const startedAt = performance.now()
-    const run = runScenario(source(task.seed), options)
+    const run = runScenario(scenario, options)
     const seconds = (performance.now() - startedAt) / 1000
-    const report = await createRunReport(run, {
+    const report = await createRunReport(run, bare, {
       determinism: settings.checkDeterminism ? checkDeterminism(run, options) : null,
       comparison: baseline?.compare(run) ?? null,
       seconds,

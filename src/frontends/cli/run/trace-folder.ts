@@ -9,9 +9,9 @@ import { joinIntoBlocks } from '../buffered-output.ts'
 /** Seeds are truncated to this length in file names. */
 const MAX_SEED_LENGTH = 64
 
-/** Returns the name of a run's trace file, without the extension. */
-export const traceName = ({ scenario, seed }: Run): string =>
-  `${scenario.name}-${seed.slice(0, MAX_SEED_LENGTH)}`.replace(/[^\w.-]/g, '_')
+/** Returns the name of a file or directory for one run of a scenario, without an extension. */
+export const toFileName = ({ name }: Run['scenario'], seed: string): string =>
+  `${name}-${seed.slice(0, MAX_SEED_LENGTH)}`.replace(/[^\w.-]/g, '_')
 
 /** The output directory of `--trace`. */
 export class TraceFolder {
@@ -66,7 +66,7 @@ export class TraceFolder {
    * share a name.
    */
   private reserveName(run: Run): string {
-    const baseName = traceName(run)
+    const baseName = toFileName(run.scenario, run.seed)
     let name = baseName
     for (let count = 2; this.usedNames.has(name); count += 1) name = `${baseName}-${count}`
     this.usedNames.add(name)

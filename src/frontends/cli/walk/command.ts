@@ -1,9 +1,9 @@
 // `etcdsim walk`: a narrated walkthrough of a scenario.
 //
 // This file selects the output mode: an interactive pager in a terminal (pager.ts), plain text
-// otherwise (print.ts), or an asciicast recording (asciicast.ts). Without a scenario, lessons.ts
-// lists the built-in ones. The pager reads keys through keyboard.ts, navigates with pager-cursor.ts
-// and draws with pager-frame.ts. The walkthrough itself is rendered in src/harness/run/view.
+// otherwise (print.ts), or an asciicast recording (asciicast.ts). The pager reads keys through
+// keyboard.ts, navigates with pager-cursor.ts and draws with pager-frame.ts. The walkthrough itself
+// is rendered in src/harness/run/view.
 
 import { DEFAULT_WIDTH } from '../../../harness/run/view/walk-style.ts'
 import { renderWalkthroughTitle } from '../../../harness/run/view/walk-title.ts'
@@ -24,12 +24,12 @@ export interface WalkOptions extends StyleOptions {
 }
 
 /**
- * Implements `etcdsim walk`. Without a file, lists the built-in scenarios.
+ * Implements `etcdsim walk`.
  *
  * The title does not depend on the run, so it is printed before the simulator is loaded.
  */
 export async function walkCommand(
-  file: string | undefined,
+  file: string,
   options: WalkOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
@@ -39,10 +39,6 @@ export async function walkCommand(
     ...resolveOutputStyle(terminal, options),
     explain,
     ...(options.all === true ? { expandHint: null } : {}),
-  }
-  if (file === undefined) {
-    const { listLessons } = await import('./lessons.ts')
-    return listLessons(style, terminal)
   }
   const saved = /\.ndjson(\.gz)?$/.test(file)
     ? (await import('../saved-trace.ts')).loadTraceFile(file, options)

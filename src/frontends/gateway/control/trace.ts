@@ -52,7 +52,7 @@ export function parseTraceQuery(query: URLSearchParams): TraceQuery {
 }
 
 /**
- * Streams events in the format of `etcdsim trace`, in chunks of whole lines. A `{"kind":"dropped"}`
+ * Streams events in the format of `etcdsim inspect trace`, in chunks of whole lines. A `{"kind":"dropped"}`
  * line replaces events that are no longer retained, and `{"kind":"reset"}` ends a followed trace.
  * @param current Returns the current simulation, which changes on a reset.
  */

@@ -455,7 +455,7 @@ export const MACHINE_STEPS = {
   }),
   bug: defineInstantStep({
     schema: stringSchema.describe(
-      'Enables an injected bug in the etcd processes that start from now on. `etcdsim bugs` lists them.',
+      'Enables an injected bug in the etcd processes that start from now on. `etcdsim list bugs` lists them.',
     ),
     resolve(step, name) {
       const known = step.context.known.bugs

@@ -3,6 +3,7 @@ import { etcdsim, IDLE_MACHINE, writeTempFile } from '../run-cli.ts'
 
 test("-u shows a unit's own entries and systemd's messages about it", async () => {
   const { out } = await etcdsim(
+    'inspect',
     'journal',
     'token-state-without-cluster',
     '--machine',
@@ -27,7 +28,7 @@ test("-u shows a unit's own entries and systemd's messages about it", async () =
 
 test('_EXE filters by executable path', async () => {
   const args = ['invalid-cloud-config', '--machine', 'm2', '_EXE=/usr/bin/coreos-cloudinit']
-  const { code, out, err } = await etcdsim('journal', ...args)
+  const { code, out, err } = await etcdsim('inspect', 'journal', ...args)
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
   expect(out).toContain('coreos-cloudinit[411]: Failed to parse user-data: YAML error: line 9')
@@ -35,7 +36,7 @@ test('_EXE filters by executable path', async () => {
 })
 
 test('--since and --until accept virtual times and dates', async () => {
-  const baseArgs = ['journal', 'new-cluster', '--machine', 'm2', '-u', 'etcd.service']
+  const baseArgs = ['inspect', 'journal', 'new-cluster', '--machine', 'm2', '-u', 'etcd.service']
   const byTime = await etcdsim(...baseArgs, '--since', '4s', '--until', '4970ms')
   const byDate = await etcdsim(...baseArgs, '--until', '2014-08-10 14:00:04.970')
   const none = await etcdsim(...baseArgs, '--since', '1h')
@@ -46,7 +47,15 @@ test('--since and --until accept virtual times and dates', async () => {
 })
 
 test('lists the available units when the requested unit has no entries', async () => {
-  const { out, err } = await etcdsim('journal', 'new-cluster', '--machine', 'm1', '-u', 'etcdd')
+  const { out, err } = await etcdsim(
+    'inspect',
+    'journal',
+    'new-cluster',
+    '--machine',
+    'm1',
+    '-u',
+    'etcdd',
+  )
 
   expect({ out, err }).toMatchInlineSnapshot(`
     {
@@ -66,7 +75,7 @@ test('separates boots with a reboot marker', async () => {
       'boot-at: 0s, user-data: "#cloud-config\\ncoreos:\\n  units: [{ name: etcd.service, command: start }]\\n"',
     ),
   )
-  const { out } = await etcdsim('journal', path, '-u', 'etcd', '-t', 'systemd')
+  const { out } = await etcdsim('inspect', 'journal', path, '-u', 'etcd', '-t', 'systemd')
 
   expect(out).toMatchInlineSnapshot(`
     "Aug 10 00:00:01 m1 systemd[1]: Starting etcd...
@@ -80,19 +89,19 @@ test('separates boots with a reboot marker', async () => {
 
 test('rejects invalid arguments with a hint', async () => {
   const outcomes = [
-    await etcdsim('journal', 'new-cluster'),
-    await etcdsim('journal', 'new-cluster', '--machine', 'm11'),
-    await etcdsim('journal', 'new-cluster', '--machine', 'm1', '_EXEC=/usr/bin/etcd'),
-    await etcdsim('journal', 'new-cluster', '--machine', 'm1', '--since', 'yesterday'),
+    await etcdsim('inspect', 'journal', 'new-cluster'),
+    await etcdsim('inspect', 'journal', 'new-cluster', '--machine', 'm11'),
+    await etcdsim('inspect', 'journal', 'new-cluster', '--machine', 'm1', '_EXEC=/usr/bin/etcd'),
+    await etcdsim('inspect', 'journal', 'new-cluster', '--machine', 'm1', '--since', 'yesterday'),
   ]
 
   expect(outcomes.map(({ code }) => code)).toEqual([2, 2, 2, 2])
   expect(outcomes.map(({ err }) => err).join('')).toMatchInlineSnapshot(`
-    "The scenario has 3 machines, so --machine is required. Select one, as in \`etcdsim journal new-cluster --machine m1\`. [CLI_MACHINE_REQUIRED]
+    "The scenario has 3 machines, so --machine is required. Select one, as in \`etcdsim inspect journal new-cluster --machine m1\`. [CLI_MACHINE_REQUIRED]
     Unknown machine "m11". Did you mean "m1"? Use one of m1, m2, m3, discovery. [CLI_UNKNOWN_MACHINE]
     Invalid journal match "_EXEC=/usr/bin/etcd". Did you mean "_EXE"? Use FIELD=VALUE, such as _EXE=/usr/bin/coreos-cloudinit. Supported fields: _EXE, _COMM, _PID, _SYSTEMD_UNIT, SYSLOG_IDENTIFIER. [CLI_BAD_MATCH]
     error: option '--since <TIME>' argument 'yesterday' is invalid. Expected a virtual time such as 7s, or a date such as "2014-08-10 00:00:07". [CLI_BAD_COMMAND]
-    Example: \`etcdsim journal new-cluster --machine m1 -u etcd\`. See \`etcdsim journal --help\` for all options.
+    Example: \`etcdsim inspect journal new-cluster --machine m1 -u etcd\`. See \`etcdsim inspect journal --help\` for all options.
     "
   `)
 })

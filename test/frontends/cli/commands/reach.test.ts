@@ -11,7 +11,7 @@ test('private addresses are unreachable across regions, and firewall rules apply
 })
 
 test('prints the reachability matrix with the reason for each failure', async () => {
-  const { code, out, err } = await etcdsim('reach', regions, '--at', '18s')
+  const { code, out, err } = await etcdsim('inspect', 'reach', regions, '--at', '18s')
 
   expect({ code, err }).toEqual({ code: 0, err: '' })
   expect(out).toMatchInlineSnapshot(`
@@ -31,7 +31,7 @@ test('prints the reachability matrix with the reason for each failure', async ()
 })
 
 test('defaults to the end of the run, honors --port and skips powered-off sources', async () => {
-  const { out } = await etcdsim('reach', 'stale-token', '--port', '7001')
+  const { out } = await etcdsim('inspect', 'reach', 'stale-token', '--port', '7001')
 
   expect(out).toMatchInlineSnapshot(`
     "stale-token at 50s, seed 1
@@ -57,14 +57,17 @@ test('defaults to the end of the run, honors --port and skips powered-off source
 
 test('prints only the reasons when the table is too wide', async () => {
   const terminal = { isTerminal: true, columns: 40, env: { LANG: 'C' } }
-  const { out } = await runCli(['reach', regions, '--at', '18s', '--color', 'never'], terminal)
+  const { out } = await runCli(
+    ['inspect', 'reach', regions, '--at', '18s', '--color', 'never'],
+    terminal,
+  )
 
   expect(out.split('\n').every((line) => line.length <= 40)).toBe(true)
   expect(out).not.toContain('curl from')
 })
 
 test('--json lists every pair', async () => {
-  const { out } = await etcdsim('reach', regions, '--at', '18s', '--json')
+  const { out } = await etcdsim('inspect', 'reach', regions, '--at', '18s', '--json')
   const { pairs, ...rest } = JSON.parse(out)
 
   expect(rest).toMatchObject({ scenario: 'two-regions', seed: '1', atUs: 18_000_000 })
@@ -113,15 +116,15 @@ test('probing does not change the fingerprint', async () => {
 
 test('rejects invalid arguments with a hint', async () => {
   const outcomes = [
-    await etcdsim('reach', 'new-cluster', '--at', '1h'),
-    await etcdsim('reach', 'new-cluster', '--port', '70010'),
+    await etcdsim('inspect', 'reach', 'new-cluster', '--at', '1h'),
+    await etcdsim('inspect', 'reach', 'new-cluster', '--port', '70010'),
   ]
 
   expect(outcomes.map(({ code }) => code)).toEqual([2, 2])
   expect(outcomes.map(({ err }) => err).join('')).toMatchInlineSnapshot(`
     "The scenario new-cluster ends at 20s, before 1h. Use an earlier time, such as \`--at 20s\`. [CLI_TIME_OUT_OF_RANGE]
     error: option '--port <PORT>' argument '70010' is invalid. Expected an integer from 1 to 65535, such as 7001. [CLI_BAD_COMMAND]
-    Example: \`etcdsim reach leader-partition --at 20s\`. See \`etcdsim reach --help\` for all options.
+    Example: \`etcdsim inspect reach leader-partition --at 20s\`. See \`etcdsim inspect reach --help\` for all options.
     "
   `)
 })
@@ -129,7 +132,7 @@ test('rejects invalid arguments with a hint', async () => {
 longTest(
   'mentions the first blocked connection if everything is reachable at the end',
   async () => {
-    const { out } = await etcdsim('reach', 'firewall')
+    const { out } = await etcdsim('inspect', 'reach', 'firewall')
 
     expect(out.split('\n').slice(-3)).toMatchInlineSnapshot(`
     [
@@ -138,6 +141,8 @@ longTest(
       "",
     ]
   `)
-    expect((await etcdsim('reach', 'firewall', '--at', '70s')).out).not.toContain('Earlier')
+    expect((await etcdsim('inspect', 'reach', 'firewall', '--at', '70s')).out).not.toContain(
+      'Earlier',
+    )
   },
 )

@@ -5,9 +5,9 @@ import { loadScenario } from '../../../../src/node.ts'
 import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, runCli, writeTempFile } from '../run-cli.ts'
 
-/** Runs `etcdsim state`, asserts that it succeeds and returns its output. */
+/** Runs `etcdsim inspect state`, asserts that it succeeds and returns its output. */
 async function stateAt(...args: readonly string[]): Promise<string> {
-  const { code, out, err } = await etcdsim('state', ...args)
+  const { code, out, err } = await etcdsim('inspect', 'state', ...args)
   expect({ code, err }).toEqual({ code: 0, err: '' })
   return out
 }
@@ -143,7 +143,7 @@ duration: 5s
 
 test('replaces the table with wrapped text in a narrow terminal', async () => {
   const terminal = { isTerminal: true, columns: 44, env: { LANG: 'C' } }
-  const args = ['state', 'leader-partition', '--at', '16.4s', '--color', 'never']
+  const args = ['inspect', 'state', 'leader-partition', '--at', '16.4s', '--color', 'never']
   const { out } = await runCli(args, terminal)
 
   expect(out.split('\n').every((line) => line.length <= 44)).toBe(true)
@@ -254,10 +254,13 @@ test('reading the state does not change the fingerprint', () => {
 })
 
 test('rejects a time after the end and a trace file, with hints', async () => {
-  const trace = writeTempFile('new-cluster-1.ndjson', (await etcdsim('trace', 'new-cluster')).out)
+  const trace = writeTempFile(
+    'new-cluster-1.ndjson',
+    (await etcdsim('inspect', 'trace', 'new-cluster')).out,
+  )
   const outcomes = [
-    await etcdsim('state', 'new-cluster', '--at', '1h'),
-    await etcdsim('state', trace, '--at', '5s'),
+    await etcdsim('inspect', 'state', 'new-cluster', '--at', '1h'),
+    await etcdsim('inspect', 'state', trace, '--at', '5s'),
   ]
 
   expect(outcomes.map(({ code }) => code)).toEqual([2, 2])

@@ -30,7 +30,7 @@ const fetchTraceLines = async (
   return text.split('\n').slice(0, -1)
 }
 
-test('returns the same lines as `etcdsim trace`', async () => {
+test('returns the same lines as `etcdsim inspect trace`', async () => {
   const control = await start()
 
   const all = [...control.gateway.session.run.trace].map(serializeRecord)

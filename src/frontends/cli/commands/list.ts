@@ -1,0 +1,63 @@
+import { readFileSync } from 'node:fs'
+import { load } from 'js-yaml'
+import { truncateToWidth } from '../../../analysis/render/line.ts'
+import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
+import { LESSONS } from '../../../harness/scenario/lessons.ts'
+import { builtinScenarios } from '../../../package.ts'
+import { BUGS } from '../../../world/bugs/registry.ts'
+import { builtinPath } from '../scenario-files.ts'
+import { type ExitCode, resolveOutputStyle, type Terminal } from '../terminal.ts'
+
+interface Entry {
+  /** The name of a built-in scenario, which other commands accept. */
+  readonly name: string
+  readonly version: string
+  readonly title: string
+}
+
+/**
+ * Implements `etcdsim list`: prints one line for each built-in scenario, by lesson, and for each
+ * injected bug. Returns 1 if none contains the text.
+ */
+export function listCommand(text: string | undefined, terminal: Terminal): ExitCode {
+  const wanted = text?.toLowerCase() ?? ''
+  const taught = LESSONS.flatMap(({ scenarios }) => scenarios)
+  const others = builtinScenarios().filter((name) => !taught.includes(name))
+  const sections = [
+    ...LESSONS.map(({ title, scenarios }) => ({ title, entries: scenarios.map(readEntry) })),
+    { title: 'Other scenarios', entries: others.map(readEntry) },
+    {
+      title: 'Injected bugs: enable one with --bug, by its name without "bugs/"',
+      entries: BUGS.map(({ name, description }) => ({
+        ...readEntry(`bugs/${name}`),
+        title: description,
+      })),
+    },
+  ]
+  const nameWidth = Math.max(
+    ...sections.flatMap(({ entries }) => entries.map(({ name }) => name.length)),
+  )
+  const lines = sections.flatMap(({ title: lesson, entries }) => {
+    const rows = entries
+      .map(({ name, version, title }) => `  ${name.padEnd(nameWidth)} ${version}  ${title}`)
+      .filter((row) => `${lesson}\n${row}`.toLowerCase().includes(wanted))
+    return rows.length === 0 ? [] : [lesson, ...rows]
+  })
+  if (lines.length === 0) {
+    terminal.err(`Nothing matches "${text}". \`${terminal.name} list\` lists everything.\n`)
+    return 1
+  }
+  const { width, ascii } = resolveOutputStyle(terminal, {})
+  for (const line of lines) {
+    terminal.out(`${terminal.isTerminal ? truncateToWidth(line, width, ascii) : line}\n`)
+  }
+  terminal.err(`Walk through one with \`${terminal.name} walk NAME\`.\n`)
+  return 0
+}
+
+/** Reads a built-in scenario without validating it, which would take several times as long. */
+function readEntry(name: string): Entry {
+  const document = load(readFileSync(builtinPath(name), 'utf8')) as Record<string, string>
+  const { title = '', 'etcd-version': version = DEFAULT_ETCD_VERSION } = document
+  return { name, version, title }
+}

@@ -1,0 +1,106 @@
+// The runs of `fuzz FILE`, which add a fault to a scenario. The faults that are possible with a
+// seed are numbered in order of time. `--every-step` plans a run for each number, and without it
+// the seed selects one.
+
+import { createHash } from 'node:crypto'
+import { formatDuration } from '../../../base/text/duration.ts'
+import type { InjectedFault } from '../../../harness/explore/enumerate.ts'
+import {
+  ScenarioSearch,
+  type ScenarioSearchOptions,
+} from '../../../harness/explore/enumerate-scenario.ts'
+import { CompanionFiles } from '../../../harness/scenario/companion-files.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { serializeStep } from '../../../harness/scenario/serialize-step.ts'
+import type { RunReport } from '../reporters/run-report.ts'
+import { loadScenarioSource } from '../scenario-files.ts'
+import { iterateSeeds, type SeedRange } from '../seed-range.ts'
+import type { ScenarioRequest } from './plan.ts'
+import type { RunSettings, RunTask } from './run-task.ts'
+
+export interface FaultSettings {
+  readonly search: ScenarioSearchOptions
+  /** The command-line options that gave `search`, for the command that reproduces a run. */
+  readonly args: readonly string[]
+}
+
+/**
+ * Runs each scenario with each seed, to count its faults.
+ * @throws {SimError} ENUMERATION_NO_STEPS.
+ */
+export async function requestEveryStep(
+  { scenarios, faults, bugs }: RunSettings,
+  options: { readonly seed?: string; readonly seeds?: SeedRange },
+): Promise<readonly ScenarioRequest[]> {
+  const requests: ScenarioRequest[] = []
+  for (const scenario of scenarios) {
+    const source = await loadScenarioSource(scenario)
+    const { seeds, seed: only = scenario.seed } = options
+    for (const seed of seeds === undefined ? [only] : iterateSeeds(seeds)) {
+      const { count } = new ScenarioSearch(source(seed), { ...faults?.search, seed, bugs })
+      requests.push({ scenario, seed, faultCount: count })
+    }
+  }
+  return requests
+}
+
+/** Executes runs with added faults. Consecutive runs of one seed share the run without faults. */
+export class FaultRunner {
+  private readonly options: ScenarioSearchOptions
+  private latest: { readonly task: RunTask; readonly search: ScenarioSearch } | undefined
+
+  constructor({ search }: FaultSettings, bugs: readonly string[]) {
+    this.options = { ...search, bugs }
+  }
+
+  /**
+   * Returns the parts of a run's report that describe its faults and its outcome. A stuck cluster
+   * is an expected failure, because real etcd gets stuck in the same cases.
+   */
+  async report(scenario: Scenario, task: RunTask): Promise<Partial<RunReport>> {
+    const { faults, outcome } = await this.run(scenario, task)
+    const injected = faults.map(describeFault).join(', then ') || 'none'
+    if (outcome.kind === 'passed') return { injected }
+    const { etcdVersion, machines } = scenario
+    const context = { etcdVersion, machines, companionFiles: new CompanionFiles() }
+    const steps = faults
+      .flatMap((fault) => fault.steps)
+      .flatMap(({ at, action }) => serializeStep(context, { at, actions: [action] }))
+      .map((step) => `  - ${JSON.stringify(step)}`)
+    return {
+      injected,
+      problem: outcome.name,
+      verdict: outcome.kind === 'stuck' ? 'expected-failure' : 'failed',
+      reasons: [`${outcome.name}: ${outcome.message}`],
+      details:
+        faults.length === 0
+          ? ['The scenario fails without any fault, so none was injected.']
+          : ['To keep this run, add these steps to the scenario:', ...steps],
+    }
+  }
+
+  /** Returns a run as a scenario that contains its faults. */
+  async toScenario(scenario: Scenario, task: RunTask): Promise<Scenario> {
+    const { faults } = await this.run(scenario, task)
+    return this.createSearch(scenario, task).toScenario(faults)
+  }
+
+  private run(scenario: Scenario, task: RunTask): ReturnType<ScenarioSearch['try']> {
+    const { latest } = this
+    const canContinue =
+      latest?.task.scenario === task.scenario &&
+      latest.task.seed === task.seed &&
+      (latest.task.fault ?? 0) < (task.fault ?? 0)
+    const search = canContinue ? latest.search : this.createSearch(scenario, task)
+    this.latest = { task, search }
+    const drawn = createHash('sha256').update(task.seed).digest().readUInt32BE() % search.count
+    return search.try(task.fault === undefined ? drawn : task.fault - 1)
+  }
+
+  private createSearch(scenario: Scenario, { seed }: RunTask): ScenarioSearch {
+    return new ScenarioSearch(scenario, { ...this.options, seed })
+  }
+}
+
+const describeFault = ({ kind, machine, step }: InjectedFault): string =>
+  `${kind} ${machine} after ${step.description} on ${step.machine} at ${formatDuration(step.at)}`

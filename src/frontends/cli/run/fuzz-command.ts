@@ -1,0 +1,65 @@
+import { throwIssue } from '../../../base/errors.ts'
+import { formatDuration } from '../../../base/text/duration.ts'
+import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
+import type { StepFaultKind } from '../../../harness/explore/enumerate.ts'
+import { formatFuzzName } from '../../../harness/fuzz/names.ts'
+import type { ExitCode, Terminal } from '../terminal.ts'
+import { type RunCommandOptions, runCommand } from './command.ts'
+import type { FaultSettings } from './fault-runs.ts'
+
+export interface FuzzCommandOptions extends RunCommandOptions {
+  readonly allowQuorumLoss?: boolean
+  readonly faults?: '1' | '2'
+  readonly kind?: readonly StepFaultKind[]
+  /** Virtual times, in microseconds. */
+  readonly duration?: number
+  readonly from?: number
+  readonly to?: number
+}
+
+type OptionNames = readonly (keyof FuzzCommandOptions)[]
+
+const NEED_FILE: OptionNames = ['everyStep', 'faults', 'kind', 'duration', 'from', 'to']
+const NEED_NO_FILE: OptionNames = ['allowQuorumLoss', 'checkDeterminism', 'trace', 'baseline']
+
+/**
+ * Implements `etcdsim fuzz`, which is `etcdsim run --shrink` on a generated scenario such as
+ * `fuzz:3.4`, or on a file with added faults (fault-runs.ts).
+ * @throws {SimError} CLI_BAD_COMMAND for an option that does not apply.
+ */
+export function fuzzCommand(
+  file: string | undefined,
+  options: FuzzCommandOptions,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const unusable = (file === undefined ? NEED_FILE : NEED_NO_FILE).find((name) => name in options)
+  if (unusable !== undefined) {
+    const flag = `--${unusable.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+    throwIssue({
+      code: 'CLI_BAD_COMMAND',
+      message: `\`fuzz\` accepts ${flag} only ${file === undefined ? 'with' : 'without'} a scenario.`,
+      hint: file === undefined ? 'Name one, as in `fuzz new-cluster`.' : 'Leave the option out.',
+    })
+  }
+  if (file !== undefined) {
+    const addedFaults = toFaultSettings(options)
+    return runCommand([file], { ...options, addedFaults, shrink: true }, terminal)
+  }
+  const { etcdVersion = DEFAULT_ETCD_VERSION, allowQuorumLoss = false, ...rest } = options
+  const name = formatFuzzName({ etcdVersion, allowQuorumLoss })
+  return runCommand([name], { ...rest, shrink: true }, terminal)
+}
+
+function toFaultSettings({ faults, kind, duration, from, to }: FuzzCommandOptions): FaultSettings {
+  const times = Object.entries({ duration, from, to }).flatMap(([name, time]) =>
+    time === undefined ? [] : [`--${name}`, formatDuration(time)],
+  )
+  return {
+    search: { maxFaults: faults === '2' ? 2 : 1, kinds: kind, durationUs: duration, from, to },
+    args: [
+      ...(faults === undefined ? [] : ['--faults', faults]),
+      ...(kind === undefined ? [] : ['--kind', ...kind]),
+      ...times,
+    ],
+  }
+}

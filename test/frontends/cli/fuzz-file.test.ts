@@ -1,0 +1,101 @@
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path/posix'
+import { expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
+import { etcdsim, writeTempFile } from './run-cli.ts'
+
+const folder = dirname(writeTempFile('fuzz-file', ''))
+
+/** Runs a command line in which no argument has a space. */
+const run = (line: string) => etcdsim(...line.split(' '))
+const everyStep = (options: string) => run(`fuzz new-cluster --every-step ${options}`)
+const CRASHES = '--kind crash --to 1200ms'
+
+test('lists the faults that leave the bootstrap stuck, and prints a command for one', async () => {
+  const { code, out } = await everyStep(CRASHES)
+  const [, head = '', command = ''] =
+    /^(xfail .*)\n(?:.*\n)*? {2}Reproduce: etcdsim (.*)/m.exec(out) ?? []
+
+  expect(head).toMatch(/seed 1, fault \d+ {2}crash m1 after http\.\w+ on m1 at /)
+  expect(out).toMatch(/^stuck \(token-state-without-cluster\) with \d+ faults?: \d/m)
+  expect(out).toContain('not a proof')
+  expect(code).toBe(0)
+  const again = await run(command)
+  expect(again.out).toContain(`${head}\n`)
+  expect(again.out).toContain('0 passed, 0 failed, 1 failed as expected')
+})
+
+longTest('shards try every fault once, and merge-reports writes them as JUnit', async () => {
+  const [parts, whole, merged] = ['parts', 'whole.xml', 'merged.xml'].map((name) =>
+    join(folder, name),
+  )
+  const merge = () => run(`merge-reports ${parts} --reporter junit=${merged}`)
+  await everyStep(`${CRASHES} --reporter junit=${whole}`)
+
+  await everyStep(`${CRASHES} --shard 1/2 --resume ${parts}/1.ndjson`)
+  expect(await merge()).toMatchObject({ code: 1, out: expect.stringContaining('INCOMPLETE') })
+  expect(readFileSync(`${merged}`, 'utf8')).toMatch(
+    /<error message="INCOMPLETE.*Missing shards of 2: 2/,
+  )
+  await everyStep(`${CRASHES} --shard 2/2 --resume ${parts}/2.ndjson`)
+  expect(await merge()).toMatchObject({ code: 0 })
+  expect(readFileSync(`${merged}`, 'utf8')).toBe(readFileSync(`${whole}`, 'utf8'))
+  expect(readFileSync(`${merged}`, 'utf8')).toContain('name="seed 1, fault 2"')
+})
+
+longTest(
+  'exits with 1, prints the fault and shrinks the run if it creates a second cluster',
+  async () => {
+    const { code, out, err } = await everyStep(
+      `--kind crash --from 4s --to 7s --shard 1/8 --bug assume-dead-means-new --output ${folder} --shrink-time 2s`,
+    )
+    const shrunk = await run(`run ${folder}/new-cluster-1/shrunk.yaml`)
+
+    expect(out).toMatch(/^FAILED .* crash m\d .*\n {2}second-cluster: /m)
+    expect(out).toContain('"crash":')
+    expect(code).toBe(1)
+    expect(err).toContain('Shrinking the failure for up to 2s.')
+    expect(shrunk.out).toContain('Invariant one-bootstrap-per-token was violated')
+  },
+)
+
+longTest('--faults 2 reports the second fault of a stuck run', async () => {
+  const { out } = await everyStep('--faults 2 --kind crash pause --to 1200ms --shard 2/999')
+
+  expect(out).toMatch(/fault 2 {2}pause m1 after .*, then crash m1 after /)
+})
+
+test('without --every-step, each seed draws one fault', async () => {
+  const json = join(folder, 'drawn.json')
+  const { code } = await run(`fuzz new-cluster --seeds 1..2 --reporter json=${json}`)
+  const [first, second] = JSON.parse(readFileSync(json, 'utf8')).runs
+
+  expect(code).toBe(0)
+  expect(first.injected).toMatch(/^\S+ m\d after /)
+  expect(second.injected).not.toBe(first.injected)
+  expect(second.reproCommand).toBe('etcdsim fuzz new-cluster --seed 2')
+  // `run` would repeat the seeds without their faults, and pass.
+  expect(await run(`run --failed ${json}`)).toMatchObject({ code: 2 })
+})
+
+test.each([
+  ['fuzz new-cluster --every-step --to 1ms', 'No member takes a step'],
+  ['fuzz new-cluster --every-step --from 5s --to 1s', 'before it starts'],
+  ['fuzz --every-step', 'accepts --every-step only with a scenario'],
+  ['fuzz new-cluster --check-determinism', 'accepts --check-determinism only without a scenario'],
+])('%s is an error, not a pass', async (line, message) => {
+  expect(await run(line)).toEqual({ code: 2, out: '', err: expect.stringContaining(message) })
+})
+
+test('a shard without faults claims nothing', async () => {
+  const { out } = await everyStep('--to 2s --shard 999/999')
+
+  expect(out).toMatch(/^etcdsim .*\n0 passed, 0 failed\n$/)
+})
+
+longTest('no single fault gives the three-machine timeline a second cluster', async () => {
+  expect(await everyStep('--shard 1/5')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^[1-9]\d+ passed, 0 failed/m),
+  })
+})

@@ -1,0 +1,60 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { dirname, join } from 'node:path/posix'
+import { expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
+import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from './run-cli.ts'
+
+const FAILING = `${IDLE_MACHINE}expect: [{ at: 1s, leader: m1 }]\n`
+const bad = writeTempFile('shrink-bad.yaml', FAILING)
+const outputFolder = (name: string): string => join(dirname(bad), name)
+
+test('shrinks one of many equal failures, to a scenario that still fails', async () => {
+  const output = outputFolder('equal')
+  const args = ['run', bad, '--seeds', '1..5']
+  const { code, out, err } = await etcdsim(...args, '--shrink', '--output', output)
+
+  expect([code, out]).toEqual([1, (await etcdsim(...args)).out])
+  expect(readdirSync(output)).toEqual(['shrink-bad-1'])
+  expect(err).toMatch(/shrunk\.yaml: size \d+ .*; minimal /)
+  const [, path = ''] = /Reproduce: etcdsim run (.*)/.exec(err) ?? []
+  expect(await etcdsim('run', path)).toMatchObject({ code: 1 })
+})
+
+test('shrinks at most three different failures', async () => {
+  const output = outputFolder('different')
+  const files = ['a', 'b', 'c', 'd'].map((name) => writeTempFile(`shrink-${name}.yaml`, FAILING))
+  const { err } = await etcdsim('run', ...files, '--output', output)
+
+  expect(err).toContain('Shrinking 3 of 4 different failures for up to 30s.')
+  expect(readdirSync(output)).toHaveLength(3)
+})
+
+test('does nothing if no run fails, or without time', async () => {
+  const output = outputFolder('nothing')
+  const good = writeTempFile('shrink-good.yaml', IDLE_MACHINE)
+
+  expect(await etcdsim('run', good, '--output', output)).toMatchObject({ code: 0, err: '' })
+  expect(await etcdsim('run', bad, '--output', output, '--shrink-time', '0s')).toMatchObject({
+    code: 1,
+    err: '',
+  })
+  expect(existsSync(output)).toBe(false)
+})
+
+test('a directory that cannot be written does not hide the failure', async () => {
+  expect(await etcdsim('run', bad, '--output', bad)).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/seed 1 was not shrunk: .*Cannot write/),
+  })
+})
+
+longTest('fuzz shrinks by itself, shows progress and stops at the time limit', async () => {
+  const args = ['fuzz', '--etcd-version', '3.4', '--bug', 'half-is-a-majority', '--seeds', '1..4']
+  const output = ['--output', outputFolder('fuzz')]
+  const stopped = await etcdsim(...args, ...output, '--shrink-time', '1us')
+  const { code, err } = await runCli([...args, ...output, '--bail', '1'], { isErrTerminal: true })
+
+  expect(stopped.err).toContain('time limit reached, may not be minimal')
+  expect(code).toBe(1)
+  expect(err).toMatch(/fuzz:3\.4, seed \d: size \d+ after \d+ attempts/)
+})
