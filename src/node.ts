@@ -1,5 +1,5 @@
 /**
- * Everything in `etcdsim`, plus the functions that read files and serve real ports. Requires Node.
+ * The functions that read files and serve real ports. Requires Node.
  *
  * @module etcdsim/node
  */
@@ -9,10 +9,6 @@ export type {
   ServedCluster,
   ServedMachine,
   ServeOptions,
-  StepInput,
-  StepOptions,
   TlsOptions,
 } from './frontends/gateway/served-cluster.ts'
-export * from './index.ts'
 export { loadScenario } from './load-scenario.ts'
-export { builtinScenarios, packageVersion } from './package.ts'

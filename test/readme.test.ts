@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { builtinScenarios } from '../src/node.ts'
+import { builtinScenarios } from '../src/package.ts'
 
 const GUIDE = new URL('../docs/guide/', import.meta.url)
 const readGuidePage = (name: string): string => readFileSync(new URL(name, GUIDE), 'utf8')

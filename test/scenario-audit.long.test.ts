@@ -5,16 +5,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { formatDuration } from '../src/base/text/duration.ts'
+import { parseScenario } from '../src/harness/scenario/parse.ts'
 import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
-import {
-  type Action,
-  builtinScenarios,
-  loadScenario,
-  parseScenario,
-  runScenario,
-  type Scenario,
-  Simulation,
-} from '../src/node.ts'
+import { runScenario, type Scenario, Simulation } from '../src/index.ts'
+import { loadScenario } from '../src/node.ts'
+import { builtinScenarios } from '../src/package.ts'
+import type { Action } from '../src/world/runtime/action.ts'
 import { isDisruptive } from '../src/world/runtime/action-properties.ts'
 import { withoutTrigger } from '../src/world/runtime/triggers.ts'
 

@@ -1,12 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { evaluateRun, type Run } from '../src/harness/run/run.ts'
-import {
-  builtinScenarios,
-  loadScenario,
-  renderWalkthrough,
-  runScenario,
-  Simulation,
-} from '../src/node.ts'
+import { renderWalkthrough } from '../src/harness/run/view/walk.ts'
+import { runScenario, Simulation } from '../src/index.ts'
+import { loadScenario } from '../src/node.ts'
+import { builtinScenarios } from '../src/package.ts'
 import { sampleCases } from './support/long-suite.ts'
 
 /** Extracts the parts of a run that must be equal between equivalent runs. */

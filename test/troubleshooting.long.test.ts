@@ -7,7 +7,8 @@ import {
   KNOWN_MESSAGES,
   type KnownMessage,
 } from '../src/analysis/diagnosis/log-messages.ts'
-import { loadScenario, runScenario } from '../src/node.ts'
+import { runScenario } from '../src/index.ts'
+import { loadScenario } from '../src/node.ts'
 import { etcdsim } from './frontends/cli/run-cli.ts'
 
 const FOLDER = 'docs/troubleshooting'

@@ -6,7 +6,7 @@ import type { Lesson } from '../../src/frontends/web/lesson.ts'
 import { play } from '../../src/frontends/web/play.ts'
 import type { ScenarioLibrary } from '../../src/frontends/web/run-spec.ts'
 import { LESSONS } from '../../src/harness/scenario/lessons.ts'
-import { parseScenario } from '../../src/index.ts'
+import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { PACKAGE_FOLDER, packageVersion } from '../../src/package.ts'
 import { thirdPartyNotices } from './notices.ts'
 

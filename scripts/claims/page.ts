@@ -7,7 +7,8 @@ import {
 } from '../../src/analysis/render/claims.ts'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../src/base/version.ts'
 import { LESSONS } from '../../src/harness/scenario/lessons.ts'
-import { builtinScenarios, loadScenario } from '../../src/node.ts'
+import { loadScenario } from '../../src/node.ts'
+import { builtinScenarios } from '../../src/package.ts'
 import { EXPERIMENTS, type Experiment } from './experiments.ts'
 import { runExperiment } from './verdicts.ts'
 

@@ -51,13 +51,13 @@ export interface Issue {
  *
  * @example
  * ```ts
- * import { parseScenario, SimError } from 'etcdsim'
+ * import { scenario, SimError } from 'etcdsim'
  *
  * try {
- *   parseScenario('title: Nothing else', { file: 'my.yaml', read: () => undefined })
+ *   scenario({ cluster: 3, duration: 'soon' })
  * } catch (thrown) {
  *   if (!(thrown instanceof SimError)) throw thrown
- *   const codes = thrown.issues.map(({ code, line }) => `${code} in line ${line}`)
+ *   const codes = thrown.issues.map(({ code }) => code)
  * }
  * ```
  */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
-import { checkV2Linearizability } from '../../src/index.ts'
+import { checkV2Linearizability } from '../../src/analysis/linearizability/v2-checker.ts'
 import type { Child } from './child.ts'
 import { type Load, runLoad, watchChanges } from './load-clients.ts'
 import { type RealMember, realCluster } from './real-member.ts'

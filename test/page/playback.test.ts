@@ -1,6 +1,7 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { loadScenario, runScenario } from '../../src/node.ts'
+import { runScenario } from '../../src/index.ts'
+import { loadScenario } from '../../src/node.ts'
 import { openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser

@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { parseScenario, runScenario } from '../../src/index.ts'
+import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../src/index.ts'
 import { findAxeViolations } from './axe.ts'
 import { choose, openPage, PAGE, saveBy, settled, shownRun, startBrowser } from './browser.ts'
 

@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { parseScenario, runScenario } from '../../src/index.ts'
+import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../src/index.ts'
 import { openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser

@@ -4,7 +4,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { firstDivergence } from '../../src/analysis/render/divergence.ts'
 import { journalEntries } from '../../src/analysis/render/journal.ts'
 import { summarizeJsonLogLine } from '../../src/base/text/log-line.ts'
-import { loadScenario, runScenario, Simulation, seconds } from '../../src/node.ts'
+import { runScenario, Simulation, seconds } from '../../src/index.ts'
+import { loadScenario } from '../../src/node.ts'
 import { openPage, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser

@@ -2,7 +2,8 @@ import type { Browser, Locator, Page } from 'playwright-core'
 import sharp from 'sharp'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { firstDivergence } from '../../src/analysis/render/divergence.ts'
-import { loadScenario, runScenario } from '../../src/node.ts'
+import { runScenario } from '../../src/index.ts'
+import { loadScenario } from '../../src/node.ts'
 import { choose, FOCUSED, openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
 
 let browser: Browser

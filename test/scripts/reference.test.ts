@@ -3,7 +3,8 @@ import { parse, stringify } from 'yaml'
 import { errorCodesIn } from '../../scripts/docs/error-codes.ts'
 import { EXAMPLES, REFERENCE_PAGES, requireEntries } from '../../scripts/docs/reference.ts'
 import { fieldsOf, fieldTable } from '../../scripts/docs/schema-tables.ts'
-import { parseScenario, runScenario, SimError } from '../../src/index.ts'
+import { parseScenario } from '../../src/harness/scenario/parse.ts'
+import { runScenario, SimError } from '../../src/index.ts'
 import { sampleCases } from '../support/long-suite.ts'
 
 test.each(Object.entries(REFERENCE_PAGES))('docs/reference/%s is current', (file, generate) =>

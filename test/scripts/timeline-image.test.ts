@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { renderTimelineImage, THEMES } from '../../scripts/timeline-image.ts'
-import { loadScenario, runScenario } from '../../src/node.ts'
+import { runScenario } from '../../src/index.ts'
+import { loadScenario } from '../../src/node.ts'
 
 const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
 

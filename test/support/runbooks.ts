@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { RUNBOOKS } from '../../src/analysis/diagnosis/fixes/runbooks.ts'
-import { type Action, loadScenario, seconds } from '../../src/node.ts'
+import { seconds } from '../../src/index.ts'
+import { loadScenario } from '../../src/node.ts'
+import type { Action } from '../../src/world/runtime/action.ts'
 
 export const RUNBOOK_NAMES = Object.keys(RUNBOOKS)
 

@@ -67,15 +67,6 @@ const EXPIRY_DEADLINE_US = ms(1500)
  *
  * Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects"; etcd
  * v3.4.23, etcdserver/api/v2http/client.go, writeKeyEvent.
- * @example
- * ```ts
- * import { checkV2Linearizability, clientHistory, runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const { trace } = runScenario(loadScenario('scenarios/reboot-all.yaml'))
- * const result = checkV2Linearizability(clientHistory(trace))
- * if (result.kind === 'violated') throw new Error(result.message)
- * ```
  */
 export function checkV2Linearizability(
   history: ClientHistory,

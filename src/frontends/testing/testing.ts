@@ -11,26 +11,13 @@
  * @module etcdsim/testing
  */
 
-export type { RequestResult } from '../../analysis/requests/result.ts'
-export type { Duration } from '../../base/text/duration.ts'
-export type { MethodName, RequestOf, ResponseOf } from '../../etcd/api/methods.ts'
-export type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
+export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
-export type { Step } from '../../harness/scenario/schema.ts'
-export type { App, AppContext, AppOptions, RunAppOptions, Service, ServiceOptions } from './app.ts'
+export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export { type CheckOptions, type CheckResult, check } from './check.ts'
 export { type Coverage, coverage } from './coverage.ts'
 export { type FaultOptions, faults } from './faults/generate.ts'
 export type { FaultKind } from './faults/kinds.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
-export {
-  type Compare,
-  type KeyRangeOptions,
-  type Operation,
-  RpcError,
-  type Transaction,
-  type V3Client,
-  type V3Options,
-  type WatchEvent,
-} from './v3.ts'
+export { RpcError, type Transaction, type V3Client, type V3Options, type WatchEvent } from './v3.ts'
 export type { World } from './world.ts'

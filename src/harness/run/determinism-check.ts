@@ -18,14 +18,6 @@ export type DeterminismResult =
  * program or invariant depends on anything other than its state and input.
  * @param options The options of the first run.
  * @param runOnce Performs the second run. Default: `runScenario`.
- * @example
- * ```ts
- * import { checkDeterminism, runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const first = runScenario(loadScenario('scenarios/new-cluster.yaml'))
- * if (checkDeterminism(first, {}).kind !== 'same') throw new Error('The run is not deterministic.')
- * ```
  */
 export function checkDeterminism(
   first: Run,

@@ -50,7 +50,6 @@ import { IntendedMembers } from './intended-members.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
-import type { RunView } from './run-view.ts'
 import {
   type SimulationLimits,
   type SimulationOptions,
@@ -94,10 +93,14 @@ interface Parts {
  * const scenario = run.toScenario() // Reproduces the run up to now.
  * ```
  */
-export class Simulation implements RunView {
+export class Simulation {
   /** The scenario that is being simulated. */
   readonly scenario: Scenario
-  /** The options with which the simulation was started. */
+  /**
+   * The options with which the simulation was started.
+   *
+   * @internal
+   */
   readonly options: SimulationOptions
   private readonly parts: Parts
   private readonly world: World
@@ -174,7 +177,11 @@ export class Simulation implements RunView {
     return this.world.fingerprint
   }
 
-  /** Time of the next event, or infinity if none is pending. */
+  /**
+   * Time of the next event, or infinity if none is pending.
+   *
+   * @internal
+   */
   get nextEventAt(): SimTime {
     return this.world.nextEventAt
   }
@@ -206,7 +213,11 @@ export class Simulation implements RunView {
     return this.raftObserver?.history
   }
 
-  /** Returns the ports that currently have a listener. */
+  /**
+   * Returns the ports that currently have a listener.
+   *
+   * @internal
+   */
   openPorts(): readonly OpenPort[] {
     return this.world.openPorts()
   }
@@ -216,7 +227,11 @@ export class Simulation implements RunView {
     return this.parts.trace
   }
 
-  /** Yields the retained events of the given kinds, in order. */
+  /**
+   * Yields the retained events of the given kinds, in order.
+   *
+   * @internal
+   */
   *eventsOfKind(kinds: ReadonlySet<string>): Generator<TraceRecord> {
     const { trace } = this
     if (this.isTraceComplete) yield* trace.of(kinds)
@@ -224,7 +239,11 @@ export class Simulation implements RunView {
       for (const record of trace.from(trace.first)) if (kinds.has(record.event.kind)) yield record
   }
 
-  /** Steps that were skipped because they selected a leader or follower when there was none. */
+  /**
+   * Steps that were skipped because they selected a leader or follower when there was none.
+   *
+   * @internal
+   */
   get unresolvedRoles(): readonly UnresolvedRole[] {
     return this.world.unresolvedRoles
   }
@@ -247,12 +266,20 @@ export class Simulation implements RunView {
     return this.world.pendingJoins
   }
 
-  /** The triggers that are still waiting for their events, or for the delay after them. */
+  /**
+   * The triggers that are still waiting for their events, or for the delay after them.
+   *
+   * @internal
+   */
   get armedTriggers(): readonly ArmedTrigger[] {
     return this.world.armedTriggers
   }
 
-  /** True if the trace still holds every event since the start. */
+  /**
+   * True if the trace still holds every event since the start.
+   *
+   * @internal
+   */
   get isTraceComplete(): boolean {
     return this.trace.first === 1
   }
@@ -260,6 +287,8 @@ export class Simulation implements RunView {
   /**
    * The most recent packets (at least 2^20, or all with `packets: 'all'`), each with its time,
    * source, destination and outcome.
+   *
+   * @internal
    */
   get packets(): PacketLog {
     return this.parts.packets
@@ -335,7 +364,11 @@ export class Simulation implements RunView {
     return readDiscoveryToken(storage, { token, root, now: this.now, registrationTimes })
   }
 
-  /** Returns the latest client and peer URL of each member, by member name. */
+  /**
+   * Returns the latest client and peer URL of each member, by member name.
+   *
+   * @internal
+   */
   servers(): ReadonlyMap<string, MemberUrls> {
     return this.parts.names.servers
   }
@@ -343,6 +376,8 @@ export class Simulation implements RunView {
   /**
    * Returns the machine that last ran the named member. Falls back to the machine with that machine
    * ID, then to the name itself.
+   *
+   * @internal
    */
   machineOf(member: string): string {
     const seen = this.parts.names.machineOf(member)
@@ -351,7 +386,11 @@ export class Simulation implements RunView {
     return machine?.name ?? member
   }
 
-  /** Returns the outcome that a dial from host `from` would have now, without sending anything. */
+  /**
+   * Returns the outcome that a dial from host `from` would have now, without sending anything.
+   *
+   * @internal
+   */
   reachability(from: string, target: Endpoint): Reachability {
     return this.world.reachability(from, target)
   }
@@ -359,6 +398,8 @@ export class Simulation implements RunView {
   /**
    * Returns why the cluster is not healthy now, in the sense of the `healthy` expectation: an empty
    * list if it is healthy, and null if no machine is meant to be a member.
+   *
+   * @internal
    */
   healthProblems(): readonly HealthProblem[] | null {
     return this.parts.intended.findProblems(this)
@@ -376,6 +417,8 @@ export class Simulation implements RunView {
    *
    * The result comes from the invariants `kv-matches-model` and `revisions-increase`, which check
    * each cluster separately, and from a check of clients that were served by several clusters.
+   *
+   * @internal
    */
   v3Linearizability(): LinearizabilityResult {
     return checkV3Linearizability(this.parts.checker)
@@ -542,27 +585,35 @@ export class Simulation implements RunView {
     return this.parts.recording.steps
   }
 
-  /** True if the scenario, seed and options are not enough to reproduce the run. */
+  /**
+   * True if the scenario, seed and options are not enough to reproduce the run.
+   *
+   * @internal
+   */
   get hasExternalActions(): boolean {
     return this.parts.recording.hasExternalActions
   }
 
   /**
-   * Returns a scenario that reproduces this run and ends now. Running it, directly or from a file
-   * written by `serializeScenario`, yields the same events. The fingerprint is also equal if all
+   * Returns a scenario that reproduces this run and ends now. Running it yields the same events.
+   * The fingerprint is also equal if all
    * events of the current microsecond were handled (`runUntil(now)`).
    *
    * Expectations and narration are omitted, and all steps are allowed to fail, because the original
    * checks describe the run without external actions.
    * Pass custom bugs, programs and invariants to the new run again.
-   * @throws {SimError} RUN_NOT_SERIALIZABLE after `stubRandom`, after `fork` with a different seed,
-   *   or if `keepSteps` is false.
+   * @throws {SimError} RUN_NOT_SERIALIZABLE after `fork` with a different seed, or if `keepSteps`
+   *   is false.
    */
   toScenario(): Scenario {
     return this.parts.recording.toScenario(this)
   }
 
-  /** Makes the next draws from a PRNG stream return `values`. */
+  /**
+   * Makes the next draws from a PRNG stream return `values`.
+   *
+   * @internal
+   */
   stubRandom(stream: string, values: readonly number[]): void {
     this.world.stubRandom(stream, values)
     this.parts.recording.markUnserializable(`its PRNG stream "${stream}" was stubbed`)

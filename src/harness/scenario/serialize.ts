@@ -32,17 +32,6 @@ export interface SerializedScenario {
 /**
  * Serializes a scenario to YAML. Parsing the result yields the same scenario, except for its name,
  * the names of user-data files and the source locations of expectations.
- *
- * @example
- * ```ts
- * import { seconds, serializeScenario, Simulation } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const simulation = Simulation.start(loadScenario('scenarios/new-cluster.yaml'))
- * simulation.runUntil(seconds(15))
- * simulation.apply({ kind: 'crash', machine: 'm1', disk: 'kept' })
- * const { yaml, files } = serializeScenario(simulation.toScenario())
- * ```
  */
 export function serializeScenario(scenario: Scenario): SerializedScenario {
   const companionFiles = new CompanionFiles()

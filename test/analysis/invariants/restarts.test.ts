@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { parseScenario, Simulation, seconds } from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { Simulation, seconds } from '../../../src/index.ts'
 import type { EventKind } from '../../../src/world/trace/emitter.ts'
 
 const start = (text: string, seed = '1') =>

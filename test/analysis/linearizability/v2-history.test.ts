@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
-import { checkV2Linearizability, clientHistory, Simulation, seconds } from '../../../src/index.ts'
+import { checkV2Linearizability } from '../../../src/analysis/linearizability/v2-checker.ts'
+import { clientHistory } from '../../../src/analysis/linearizability/v2-history.ts'
+import { Simulation, seconds } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 test.each(['new-cluster', 'new-cluster-v2-discovery'])(

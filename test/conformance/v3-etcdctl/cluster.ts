@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createDefaultScenario } from '../../../src/frontends/gateway/default-scenario.ts'
-import { type Scenario, serializeScenario } from '../../../src/index.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import type { Scenario } from '../../../src/index.ts'
 import { type ServedWorld, serve } from '../../interop/served-world.ts'
 
 /** The first three octets of the members' IP addresses. */

@@ -1,13 +1,8 @@
 import { request } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, describe, expect } from 'vitest'
-import {
-  loadScenario,
-  type ServedCluster,
-  type ServeOptions,
-  seconds,
-  serve,
-} from '../../../src/node.ts'
+import { seconds } from '../../../src/index.ts'
+import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../src/node.ts'
 import { loopbackRangeTest as test } from '../../support/platform.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'
 

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import { relocateToLoopback } from '../../../src/frontends/gateway/loopback-addresses.ts'
 import {
-  loadScenario,
   runScenario,
   type Scenario,
   type ScenarioInput,
   Simulation,
   scenario,
-} from '../../../src/node.ts'
+} from '../../../src/index.ts'
+import { loadScenario } from '../../../src/node.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'

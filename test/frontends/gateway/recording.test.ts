@@ -5,7 +5,9 @@ import { afterEach, expect, test } from 'vitest'
 import { relocateToLoopback } from '../../../src/frontends/gateway/loopback-addresses.ts'
 import { serializeSession } from '../../../src/frontends/gateway/recording.ts'
 import { Session } from '../../../src/frontends/gateway/session.ts'
-import { type Action, loadScenario, runScenario, seconds } from '../../../src/node.ts'
+import { runScenario, seconds } from '../../../src/index.ts'
+import { loadScenario } from '../../../src/node.ts'
+import type { Action } from '../../../src/world/runtime/action.ts'
 
 /** An exception in the simulation fails the test. */
 const onError = (error: Error): never => {

@@ -6,14 +6,8 @@ import { text } from 'node:stream/consumers'
 import { Etcd3 } from 'etcd3'
 import { afterEach, describe, expect, test } from 'vitest'
 import { createSelfSignedCertificate } from '../../../src/frontends/gateway/certificate.ts'
-import {
-  loadScenario,
-  type ServedCluster,
-  type ServeOptions,
-  scenario,
-  seconds,
-  serve,
-} from '../../../src/node.ts'
+import { scenario, seconds } from '../../../src/index.ts'
+import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../src/node.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { loopbackRangeTest } from '../../support/platform.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'

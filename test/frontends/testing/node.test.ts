@@ -14,12 +14,8 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { getHeapStatistics } from 'node:v8'
 import { Etcd3 } from 'etcd3'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import {
-  type Duration,
-  simulate,
-  type World,
-  type WorldOptions,
-} from '../../../src/frontends/testing/testing.ts'
+import { simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
+import type { Duration } from '../../../src/index.ts'
 
 const inWorld = <T>(body: (world: World) => T | Promise<T>, options: WorldOptions = {}) =>
   simulate(1, { seed: 1, hosts: ['a', 'b'], echo: false, ...options }, body)

@@ -2,11 +2,10 @@ import { describe, expect, test } from 'vitest'
 import {
   check,
   type ScenarioArgument,
-  type Step,
   simulate,
   type World,
 } from '../../../src/frontends/testing/testing.ts'
-import { scenario } from '../../../src/index.ts'
+import { type Step, scenario } from '../../../src/index.ts'
 
 const run = <T>(body: (world: World) => T | Promise<T>, cluster: ScenarioArgument = 3) =>
   simulate(cluster, { seed: 1, echo: false }, body)

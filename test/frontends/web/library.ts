@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { type PlaygroundRun, play } from '../../../src/frontends/web/play.ts'
 import type { RunSpec, ScenarioLibrary } from '../../../src/frontends/web/run-spec.ts'
 import { exportRun } from '../../../src/frontends/web/save.ts'
-import { parseScenario, type Scenario } from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import type { Scenario } from '../../../src/index.ts'
 import { builtinScenarios } from '../../../src/package.ts'
 
 const read = (path: string): string => readFileSync(`scenarios/${path}`, 'utf8')

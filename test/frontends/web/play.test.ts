@@ -6,7 +6,9 @@ import { type Fault, parseFaults, serializeFaults } from '../../../src/frontends
 import { lintFile, type PlaygroundRun, play } from '../../../src/frontends/web/play.ts'
 import type { RunSpec } from '../../../src/frontends/web/run-spec.ts'
 import { exportRun } from '../../../src/frontends/web/save.ts'
-import { parseScenario, runScenario, serializeTrace } from '../../../src/index.ts'
+import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 const NAME = 'new-cluster'

@@ -5,7 +5,8 @@ import {
   findKnownUpstreamBug,
 } from '../../../src/harness/explore/known-upstream-bugs.ts'
 import { createUserData, DISCOVERY_URL } from '../../../src/harness/fuzz/user-data.ts'
-import { parseScenario, runScenario, Simulation } from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario, Simulation } from '../../../src/index.ts'
 import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
 
 /** Classifies a run as if the fuzzer had generated it. */

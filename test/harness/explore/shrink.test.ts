@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { labelShrunkScenario, shrink } from '../../../src/harness/explore/shrink.ts'
-import { parseScenario, runScenario, type Scenario } from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario, type Scenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 

@@ -5,13 +5,9 @@ import { findKnownUpstreamBug } from '../../../src/harness/explore/known-upstrea
 import { withFixedSteps } from '../../../src/harness/explore/shrink-steps.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.ts'
-import {
-  parseScenario,
-  runScenario,
-  type Scenario,
-  Simulation,
-  serializeScenario,
-} from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { runScenario, type Scenario, Simulation } from '../../../src/index.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 
 const fuzz = (seed: number, etcdVersion: EtcdVersion = '3.4'): Scenario =>

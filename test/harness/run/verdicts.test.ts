@@ -2,15 +2,10 @@
 
 import { describe, expect, test } from 'vitest'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
-import {
-  parseScenario,
-  type Run,
-  renderWalkthrough,
-  runScenario,
-  SimError,
-  Simulation,
-  serializeTrace,
-} from '../../../src/index.ts'
+import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
+import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { type Run, runScenario, SimError, Simulation } from '../../../src/index.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 const DOWN = '{ at: 6s, crash: [m1, m2, m3], as: down }'

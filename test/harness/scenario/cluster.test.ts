@@ -1,12 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import {
-  parseScenario,
-  runScenario,
-  SimError,
-  Simulation,
-  seconds,
-  serializeScenario,
-} from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { runScenario, SimError, Simulation, seconds } from '../../../src/index.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'a.yaml', read: () => undefined })

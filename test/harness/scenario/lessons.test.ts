@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
 import { findNextScenario, LESSONS, QUICK_TOUR } from '../../../src/harness/scenario/lessons.ts'
-import { builtinScenarios, loadScenario } from '../../../src/node.ts'
+import { loadScenario } from '../../../src/node.ts'
+import { builtinScenarios } from '../../../src/package.ts'
 
 const lessonScenarios = LESSONS.flatMap(({ scenarios }) => scenarios)
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { V3_VERSIONS } from '../../../src/base/version.ts'
-import { parseScenario, runScenario } from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../src/index.ts'
 
 const parse = (text: string) => parseScenario(text, { file: 'member.yaml', read: () => undefined })
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { parseScenario, type Scenario } from '../../../src/index.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import type { Scenario } from '../../../src/index.ts'
 
 const FILES = new Map([
   ['body.bin', 'value=\x00\xff'],

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
-import { builtinScenarios, loadScenario } from '../../../src/node.ts'
+import { loadScenario } from '../../../src/node.ts'
+import { builtinScenarios } from '../../../src/package.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 

@@ -1,13 +1,8 @@
 import { expect, test } from 'vitest'
-import {
-  ms,
-  parseScenario,
-  runScenario,
-  type ScenarioInput,
-  Simulation,
-  seconds,
-  serializeScenario,
-} from '../../../src/index.ts'
+import { ms } from '../../../src/base/time.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { runScenario, type ScenarioInput, Simulation, seconds } from '../../../src/index.ts'
 import { threeMachines } from '../../harness/run/small-scenario.ts'
 
 type Steps = NonNullable<ScenarioInput['steps']>

@@ -17,15 +17,6 @@ export interface MermaidWindow {
 /**
  * Renders a run, or a time range of it, as a Mermaid sequence diagram. Lost messages end in a
  * cross. Returns lines without trailing newlines.
- *
- * @example
- * ```ts
- * import { renderMermaid, runScenario, seconds } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
- * const diagram = renderMermaid(run, { to: seconds(5) }).join('\n')
- * ```
  */
 export function renderMermaid(
   run: Run,

@@ -15,15 +15,6 @@ export interface TraceOptions {
 /**
  * Serializes a run's trace as JSON Lines, in the format of `etcdsim run --trace`: a header, one
  * line per event and a footer with the fingerprint. Yields lines without trailing newlines.
- *
- * @example
- * ```ts
- * import { runScenario, serializeTrace } from 'etcdsim'
- * import { loadScenario, packageVersion } from 'etcdsim/node'
- *
- * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'))
- * const file = [...serializeTrace(run, { version: packageVersion() })].join('\n')
- * ```
  */
 export function serializeTrace(run: Run, options: TraceOptions): Generator<string> {
   const { scenario, seed, bugs, fingerprint, end } = run

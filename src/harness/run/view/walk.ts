@@ -27,15 +27,6 @@ import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
 /**
  * Renders the narrated walkthrough of a run, as printed by `etcdsim walk`. Returns lines without
  * trailing newlines.
- *
- * @example
- * ```ts
- * import { renderWalkthrough, runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const run = runScenario(loadScenario('scenarios/stale-token.yaml'))
- * const text = renderWalkthrough(run, { width: 100, explain: true }).join('\n')
- * ```
  */
 export function renderWalkthrough(run: Run, options: WalkthroughOptions = {}): readonly string[] {
   return renderWalk(run.trace, run.scenario.narration, resolveOptions(run, options))

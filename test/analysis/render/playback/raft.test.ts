@@ -1,14 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { memberAt } from '../../../../src/analysis/render/playback/raft-state.ts'
 import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
-import {
-  loadScenario,
-  parseScenario,
-  runScenario,
-  type Scenario,
-  Simulation,
-  seconds,
-} from '../../../../src/node.ts'
+import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
+import { runScenario, type Scenario, Simulation, seconds } from '../../../../src/index.ts'
+import { loadScenario } from '../../../../src/node.ts'
 
 const parse = (text: string): Scenario =>
   parseScenario(`title: A test\nseed: "1"\n${text}`, { file: 'a.yaml', read: () => undefined })

@@ -1,12 +1,8 @@
 import { expect, test } from 'vitest'
 import { findKeyEvents } from '../../../../src/analysis/render/playback/key-events.ts'
 import { buildWalkRows } from '../../../../src/analysis/render/walk/rows.ts'
-import {
-  renderWalkthrough,
-  runScenario,
-  type ScenarioInput,
-  scenario,
-} from '../../../../src/index.ts'
+import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 
 const run = (input: Partial<ScenarioInput>) =>
   runScenario(scenario({ cluster: 3, duration: '13s', ...input }))

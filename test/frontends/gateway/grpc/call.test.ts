@@ -8,14 +8,8 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterEach, describe, expect, test } from 'vitest'
 import type { MethodName } from '../../../../src/etcd/api/methods.ts'
-import {
-  loadScenario,
-  runScenario,
-  type ServedCluster,
-  type ServeOptions,
-  scenario,
-  serve,
-} from '../../../../src/node.ts'
+import { runScenario, scenario } from '../../../../src/index.ts'
+import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../../src/node.ts'
 import { isFlowControl } from '../../../../src/sim/network/http.ts'
 import { GrpcCall } from '../../../support/grpc-client.ts'
 import { longTest } from '../../../support/long-suite.ts'

@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest'
-import {
-  renderWalkthrough,
-  runScenario,
-  type ScenarioInput,
-  scenario,
-} from '../../../../src/index.ts'
+import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 
 // Problems that CoreOS users reported publicly from 2014 to 2017. Each is one change to a working
 // cloud-config.

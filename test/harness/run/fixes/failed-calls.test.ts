@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { renderWalkthrough, runScenario } from '../../../../src/index.ts'
+import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
+import { runScenario } from '../../../../src/index.ts'
 import { bareWorld, bootstrapSteps, start, summarize, type TimedStep } from './clusters.ts'
 
 const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, from: via, ...more } })

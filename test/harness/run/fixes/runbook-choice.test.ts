@@ -1,7 +1,8 @@
 // Problems for which an earlier release printed a fix that lost data or went in a circle.
 
 import { expect, test } from 'vitest'
-import { loadScenario, runScenario, type ScenarioInput, scenario } from '../../../../src/node.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { loadScenario } from '../../../../src/node.ts'
 import { etcdsim } from '../../../frontends/cli/run-cli.ts'
 import { bareWorld, bootstrapSteps, start, type TimedStep } from './clusters.ts'
 

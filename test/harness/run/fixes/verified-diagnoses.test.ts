@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { renderWalkthrough, runScenario } from '../../../../src/index.ts'
+import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
+import { runScenario } from '../../../../src/index.ts'
 import {
   bareWorld,
   bootstrapSteps,

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { Replay } from '../../../../src/harness/run/replay.ts'
 import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
-import { loadScenario, Simulation } from '../../../../src/node.ts'
+import { Simulation } from '../../../../src/index.ts'
+import { loadScenario } from '../../../../src/node.ts'
 import { sampleCases } from '../../../support/long-suite.ts'
 
 const UNCHANGED = { changedAt: null, pauses: [], frameStarts: [] }
