@@ -3,9 +3,11 @@ description: Two machines can start at the same time. If both bootstrapped, ther
 source: CoreOS cluster discovery, "Running Your Own Discovery Service"
 etcd-version: "0.4"
 # The seed decides which machine wins the race. The narration assumes this seed.
-seed: "378"
+seed: "393"
 fixed-seed: true
 start: 2014-08-10T14:00:00Z
+# Both machines take equally long to boot, so that their requests overlap.
+network: { boot-time: 1s }
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }

@@ -4,7 +4,6 @@ source: etcd 0.4.9, goraft (term and vote are kept in memory only); reported as 
 etcd-version: "0.4"
 seed: "5"
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }
   - { name: m2, private-ipv4: 10.10.10.2, bare: true }
@@ -30,7 +29,7 @@ steps:
   - { at: 20s, kill: m1 }
   - { at: 20.13s, resume: m3 }
   - { at: 20.36s, kill: { machine: m3, signal: SIGKILL } }
-  - { at: 21s, partition: [[m2], [m1, m3, discovery]] }
+  - { at: 21s, partition: [[m2], [m1, m3]] }
   - { at: 21s, clock-skew: { machine: m2 } }
   - { at: 21s, clock-skew: { machine: m3 } }
   - { at: 22s, start: { machine: m1, flags: *m1 } }

@@ -1,13 +1,19 @@
 import { assert } from '../../base/assert.ts'
 import { encodeUtf8 } from '../../base/text/utf8.ts'
+import { hasV3Api } from '../../base/version.ts'
 import { PUBLIC_URL_VARIABLE } from '../../etcd/discovery/service/response.ts'
 import { v3SizeKey } from '../../etcd/discovery/v3/registry.ts'
 import { NO_ID } from '../../etcd/mvcc/event.ts'
 import { beginWriteTxn, endWriteTxn, putKey } from '../../etcd/mvcc/write.ts'
-import { createBackend, saveBackend } from '../../etcd/server/apply/v3/backend.ts'
+import { KEYS_NAMESPACE } from '../../etcd/server/apply/v2.ts'
+import { type Backend, createBackend, saveBackend } from '../../etcd/server/apply/v3/backend.ts'
 import { restoreDataDir } from '../../etcd/server/boot/restore.ts'
+import { createStore, type Store } from '../../etcd/v2store/store.ts'
+import { setKey } from '../../etcd/v2store/write.ts'
+import { dataFilePaths } from '../../etcd/v04/raft/data-files.ts'
+import { writeInitialStore } from '../../etcd/v04/raft/persistence.ts'
 import type { Action } from './action.ts'
-import { isV3Registry } from './config.ts'
+import { type DiscoveryConfig, isV3Registry } from './config.ts'
 import type { Core } from './core.ts'
 import {
   type DiscoveryBackend,
@@ -31,29 +37,33 @@ export function startDiscovery(core: Core): void {
   const storages = listDiscoveryBackends(core.worldConfig)
   for (const storage of storages) connectMachine(core, core.machine(storage.number))
   core.prng.stub('opening-time discovery', [STORAGE_OPENS_US])
-  for (const storage of storages) startStorage(core, storage)
+  for (const storage of storages) {
+    storeTokens(core, storage)
+    startStorage(core, storage)
+  }
   startFrontEnd(core)
-  const { discovery } = core.worldConfig
-  if (isV3Registry(discovery)) for (const storage of storages) storeV3Tokens(core, storage)
-  else
-    for (const [index, token] of (discovery?.tokens ?? []).entries())
-      createToken(core, token, index)
 }
 
 /**
- * Writes the cluster size of each v3 discovery token into a backend's data directory before the
- * backend starts. Setting the size with a request would race with the first member, which exits if
- * the size is missing.
+ * Writes the tokens into a backend's data directory before the backend starts. Creating them with
+ * requests would race with the first member and with the first fault.
  */
-function storeV3Tokens(core: Core, { number, env }: DiscoveryBackend): void {
-  const { tokens = [], size } = core.worldConfig.discovery ?? {}
-  const backend = createBackend(0)
-  for (const token of tokens) {
-    const txn = beginWriteTxn(backend.keys)
-    putKey(txn, { key: encodeUtf8(v3SizeKey(token)), value: String(size), lease: NO_ID })
-    endWriteTxn(txn)
-  }
+function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
+  const { discovery } = core.worldConfig
+  if (discovery === null || discovery.tokens.length === 0) return
+  const { etcdVersion } = core.machine(number)
+  const disk = new ProcessDisk(core, core.machine(number), { id: 0, program: 'etcd' })
   const get = (variable: string): string => env.get(`ETCD_${variable}`) ?? ''
+  const store = createStore(hasV3Api(etcdVersion) ? '3.4' : '0.4')
+  const backend = createBackend(0)
+  for (const token of discovery.tokens) {
+    if (isV3Registry(discovery)) createV3Token(backend, discovery, token)
+    else createV2Token(store, discovery, token)
+  }
+  if (!hasV3Api(etcdVersion)) {
+    writeInitialStore(dataFilePaths(get('DATA_DIR')), store, disk)
+    return
+  }
   const options = {
     name: get('NAME'),
     dataDir: get('DATA_DIR'),
@@ -61,39 +71,28 @@ function storeV3Tokens(core: Core, { number, env }: DiscoveryBackend): void {
     initialClusterToken: 'etcd-cluster',
     advertisePeerUrls: get('INITIAL_ADVERTISE_PEER_URLS'),
     revisionBump: 0,
-    etcdVersion: core.machine(number).etcdVersion,
+    etcdVersion,
+    store,
   }
-  const disk = new ProcessDisk(core, core.machine(number), { id: 0, program: 'etcd' })
   const snapshot = { v3: saveBackend(backend), clusterVersion: null }
   const { kind } = restoreDataDir(snapshot, options, disk, { lookUpAddress: (ip) => ip })
   assert(kind === 'restored', 'the settings of a discovery backend are valid')
 }
 
-/**
- * Creates a token as `/new` would: writes its `_config/size` key, or only its directory if there is
- * no size.
- */
-function createToken(core: Core, token: string, index: number): void {
-  const { discovery } = core.worldConfig
-  const { port, directory, readyAfterUs, timeoutUs } = getTokenLocation(
-    discoveryServiceOf(discovery),
-  )
-  const size = discovery?.size
-  const key = size === undefined ? token : `${token}/_config/size`
-  const options = {
-    id: `token ${token}`,
-    request: {
-      method: 'PUT',
-      url: `http://127.0.0.1:${port}/v2/keys${directory}/${key}`,
-      headers: [['Content-Type', 'application/x-www-form-urlencoded']],
-      body: size === undefined ? 'dir=true' : `value=${size}`,
-      redirects: 0,
-      timeoutUs,
-    },
-  }
-  const delayUs = readyAfterUs + index
-  const spawned = { program: 'curl', source: 'curl', options, parent: 0, delayUs }
-  spawnProcess(core, core.machine(DISCOVERY), spawned)
+function createV3Token({ keys }: Backend, { size }: DiscoveryConfig, token: string): void {
+  const txn = beginWriteTxn(keys)
+  putKey(txn, { key: encodeUtf8(v3SizeKey(token)), value: String(size), lease: NO_ID })
+  endWriteTxn(txn)
+}
+
+/** Writes the token's `_config/size` key as `/new` would, or only its directory without a size. */
+function createV2Token(store: Store, discovery: DiscoveryConfig, token: string): void {
+  const { size } = discovery
+  const namespace = store.etcdVersion === '0.4' ? '' : KEYS_NAMESPACE
+  const directory = `${namespace}${getTokenLocation(discoveryServiceOf(discovery)).directory}/${token}`
+  const isDirectory = size === undefined
+  const key = encodeUtf8(isDirectory ? directory : `${directory}/_config/size`)
+  setKey(store, key, { isDirectory, value: `${size ?? ''}`, expirationUs: null, nowUs: 0 })
 }
 
 function startStorage(core: Core, { number, env, delayUs }: DiscoveryBackend): void {

@@ -10,15 +10,12 @@ export interface DiscoveryBackend {
   readonly delayUs: number
 }
 
-/** Where and when discovery tokens are created in the backing etcd. */
+/** Where the backing etcd keeps the discovery tokens. */
 export interface TokenLocation {
   /** Client port on the first host. */
   readonly port: number
   /** Parent key of the tokens. */
   readonly directory: string
-  /** Time by which the backing etcd accepts requests. etcd 3.4 responds once it has a leader. */
-  readonly readyAfterUs: number
-  readonly timeoutUs: number
 }
 
 const PORTS_04 = { client: 4001, peer: 7001 } as const
@@ -39,20 +36,13 @@ export function discoveryServiceOf(discovery: DiscoveryConfig | null): Discovery
 }
 
 export function getTokenLocation(service: DiscoveryService): TokenLocation {
-  const slow = { readyAfterUs: 500_000, timeoutUs: 60_000_000 }
   switch (service.kind) {
     case 'public-2014':
-      // etcd 0.4 is its own leader from the start, so tokens can be created almost immediately.
-      return {
-        port: PORTS_04.client,
-        directory: REGISTRY,
-        readyAfterUs: 2_000,
-        timeoutUs: 1_000_000,
-      }
+      return { port: PORTS_04.client, directory: REGISTRY }
     case 'public-2019':
-      return { port: PORTS_34.client, directory: REGISTRY, ...slow }
+      return { port: PORTS_34.client, directory: REGISTRY }
     case 'registry':
-      return { port: service.port, directory: service.directory, ...slow }
+      return { port: service.port, directory: service.directory }
   }
 }
 
@@ -91,6 +81,7 @@ function createBackend04(
 ): DiscoveryBackend {
   const env = new Map([
     ['ETCD_NAME', name],
+    ['ETCD_DATA_DIR', '/var/lib/etcd'],
     ['ETCD_ADDR', `${ip}:${PORTS_04.client}`],
     ['ETCD_PEER_ADDR', `${ip}:${PORTS_04.peer}`],
     ['ETCD_SNAPSHOTCOUNT', `${ENTRIES_PER_SNAPSHOT}`],

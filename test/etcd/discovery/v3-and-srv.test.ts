@@ -144,7 +144,6 @@ describe('the scenario keys', () => {
   })
 
   it.each<[Partial<ScenarioInput>, string]>([
-    [{ discovery: {} }, 'needs either "token" or "url"'],
     [{ discovery: { token: 'a', service: 'registry' } }, 'another discovery protocol'],
     [{ discovery: { token: 'a', endpoint: 'http://a/b' } }, 'expected http://HOST:PORT'],
     [{ discovery: { token: 'a' }, steps: [{ at: '1s', discovery: 'new-token' }] }, '_config/size'],

@@ -284,7 +284,6 @@ describe('a response fault', () => {
   const failuresOf = (...steps: readonly string[]) =>
     runScenario(
       parseText(`cluster: 1
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 duration: 8s
 steps:
   - { at: 7s, curl: { url: "http://10.10.10.1:2379/health", from: m1 }, allow-failure: true }
@@ -299,11 +298,11 @@ ${steps.map((step) => `  - ${step}\n`).join('')}`),
         drop('/health'),
         drop('/other', 1, ', allow-failure: true'),
       ),
-    ).toEqual(['6: no request matched', '7: only 1 of 2 requests matched'])
+    ).toEqual(['5: no request matched', '6: only 1 of 2 requests matched'])
   })
 
   test('must trigger before it is healed', () => {
-    expect(failuresOf(drop('/health', 1, ', duration: 1s'))).toEqual(['6: no request matched'])
+    expect(failuresOf(drop('/health', 1, ', duration: 1s'))).toEqual(['5: no request matched'])
     expect(failuresOf(drop('/health', 1, ', duration: 2500ms'))).toEqual([])
   })
 })

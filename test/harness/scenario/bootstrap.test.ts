@@ -109,6 +109,36 @@ describe('cluster.bootstrap', () => {
   })
 })
 
+describe('the token exists before the run starts', () => {
+  const services = [
+    ['0.4', '{}'],
+    ['0.4', '{ members: 3 }'],
+    ['3.5', '{}'],
+    ['3.5', '{ service: public-2019 }'],
+    ['3.5', '{ service: registry }'],
+    ['3.5', '{ service: registry, members: 3 }'],
+    ['3.6', '{}'],
+  ]
+  const faults = ['discovery: refusing', 'discovery: storage-down']
+
+  test.each(services.flatMap((service) => faults.map((fault) => [...service, fault])))(
+    'etcd %s with the service %s survives %s at 0s',
+    (version, discovery, fault) => {
+      const hosts = `discovery: ${discovery}
+cluster: { size: 3, bootstrap: discovery, boot-at: [5s, 6s, 7s] }
+steps: [{ at: 0s, ${fault}, duration: 1s }]`
+      expectPass(declare(version, `${hosts}\n${FORMED}`))
+    },
+  )
+
+  test.each(services)('etcd %s with the service %s finds it at once', (version, discovery) => {
+    const hosts = `discovery: ${discovery}\ncluster: { size: 3, bootstrap: discovery }`
+    const run = simulate(declare(version, hosts))
+    expect(machinesWith(run, 'process.exited')).toEqual([])
+    expect(run.members()).toHaveLength(3)
+  })
+})
+
 describe('cluster.user-data', () => {
   test.each([
     ['0.4', 'new-cluster.cloud-config.yaml'],
@@ -173,6 +203,12 @@ expect:
 })
 
 test.each([
+  ['discovery: { size: 3 }\ncluster: 3', '2 SCENARIO_UNUSED_DISCOVERY'],
+  ['discovery: {}\ncluster: { size: 3, bootstrap: dns }', '2 SCENARIO_UNUSED_DISCOVERY'],
+  [
+    'discovery: {}\ncluster: 3\nsteps: [{ at: 0s, discovery: refusing }]',
+    '2 SCENARIO_UNUSED_DISCOVERY',
+  ],
   ['cluster: 3\nsteps: [{ at: 0s, discovery: refusing }]', '3 SCENARIO_NO_DISCOVERY'],
   [
     'discovery: { token: t }\ncluster: { size: 3, bootstrap: discovery }',

@@ -139,8 +139,8 @@ describe('each step type resolves to its action', () => {
     ['{ pause: m1 }', { kind: 'pause', machine: 'm1' }],
     ['{ resume: m1 }', { kind: 'resume', machine: 'm1' }],
     [
-      '{ start: { machine: m2, env: { ETCD_NAME: a }, flags: [-v] } }',
-      { kind: 'start', machine: 'm2', program: 'etcd', env: { ETCD_NAME: 'a' }, args: ['-v'] },
+      '{ start: { machine: m2, env: { ETCD_DISCOVERY: a }, flags: [-v] } }',
+      { kind: 'start', machine: 'm2', program: 'etcd', env: { ETCD_DISCOVERY: 'a' }, args: ['-v'] },
     ],
     [
       '{ partition: [[m1, discovery], [m2]] }',

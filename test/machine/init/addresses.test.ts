@@ -24,7 +24,8 @@ function verdictOf(
   expect: Expectations,
   steps: Steps = [],
 ): string {
-  const base = { title: 'Places', 'etcd-version': '0.4', seed: '1', discovery: { url: DISCOVERY } }
+  const discovery = JSON.stringify(machines).includes(DISCOVERY) ? { url: DISCOVERY } : undefined
+  const base = { title: 'Places', 'etcd-version': '0.4', seed: '1', discovery }
   return runScenario(scenario({ ...base, machines, expect, steps, duration: '50s' })).verdict.kind
 }
 

@@ -42,7 +42,8 @@ function verdictOf(
   rest = {},
 ) {
   const size = etcdVersion === '3.4' ? { size: booted.length } : {}
-  const discovery = { url: etcdVersion === '3.4' ? V2_DISCOVERY_URL : ETCD.discovery, ...size }
+  const url = etcdVersion === '3.4' ? V2_DISCOVERY_URL : ETCD.discovery
+  const discovery = JSON.stringify(booted).includes(url) ? { url, ...size } : undefined
   const base = { title: 'Units', seed: '1', duration: '40s', machines: booted, discovery, ...rest }
   return runScenario(scenario({ 'etcd-version': etcdVersion, expect: expectations, ...base }))
     .verdict.kind

@@ -3,7 +3,7 @@ import type { Disk } from '../../../sim/host/disk.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { compactTo } from '../../mvcc/compaction.ts'
 import { NO_MEMBERS } from '../../raft/tracker.ts'
-import { createStore } from '../../v2store/store.ts'
+import { createStore, type Store } from '../../v2store/store.ts'
 import { encodeSnapshotState } from '../apply/apply.ts'
 import { addMember, createMembership, storeClusterVersion } from '../apply/membership.ts'
 import { createBackend, recoverBackend } from '../apply/v3/backend.ts'
@@ -29,6 +29,8 @@ export interface RestoreOptions {
   readonly revisionBump: number
   /** The version of the etcdctl or etcdutl that performs the restore. */
   readonly etcdVersion: EtcdVersion
+  /** The v2 store to which the members are added. Default: an empty one, as in a real restore. */
+  readonly store?: Store
 }
 
 export type RestoreResult =
@@ -47,7 +49,7 @@ export function restoreDataDir(
   disk: Disk,
   dns: Pick<System, 'lookUpAddress'>,
 ): RestoreResult {
-  const { name, revisionBump } = options
+  const { name, revisionBump, store = createStore('3.4') } = options
   const advertised = parseEtcdUrls(options.advertisePeerUrls.split(','))
   if (advertised.kind === 'error') return advertised
   const cluster = parseUrlsMap(options.initialCluster)
@@ -58,7 +60,6 @@ export function restoreDataDir(
 
   const members = createInitialMembers(cluster.urls, options.initialClusterToken)
   const { id, clusterId } = createBootstrapPlan(name, members)
-  const store = createStore('3.4')
   const membership = createMembership(clusterId, id)
   for (const member of members) addMember(membership, store, member)
   if (profileOf(options).hasBootstrapPhase && saved.clusterVersion !== null) {

@@ -72,8 +72,21 @@ export function loadDataDir(settings: RaftSettings, files: DataFiles, disk: Disk
     store: snapshot === undefined ? createStore('0.4') : recoverStore(snapshot.store),
     clusterId: snapshot?.clusterId ?? '',
     logFileStart: startIndex,
-    isRestart: entries.length > 0 || snapshot !== undefined,
+    isRestart: entries.length > 0 || (snapshot?.index ?? 0) > 0,
   }
+}
+
+/**
+ * Gives a member keys that precede its log, as a snapshot at index 0. The member still bootstraps or
+ * joins, so all members of its cluster need the same keys.
+ *
+ * Departure: real etcd has no such snapshot. It gives the discovery service its initial tokens.
+ */
+export function writeInitialStore(files: DataFiles, store: Store, disk: Disk): void {
+  const position = { index: 0, term: 0, startIndex: 0, startTerm: 0 }
+  const snapshot: Snapshot = { ...position, members: [], clusterId: '', store: saveStore(store) }
+  disk.replace(files.snapshot, snapshot)
+  disk.flush()
 }
 
 /** Appends entries to the log file and fsyncs before any response is sent. */

@@ -46,7 +46,7 @@ import {
   validateHostName,
   warnIfOtherRelease,
 } from './context.ts'
-import { resolveDiscovery, resolveSrvRecords } from './discovery.ts'
+import { resolveDiscovery, resolveSrvRecords, validateDiscoveryUse } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
 import { resolveSteps } from './steps.ts'
@@ -121,6 +121,7 @@ export function resolveScenario(
   validateSchedule(context, endsAt, { steps: steps.map(({ step }) => step), shape })
   const actions = steps.flatMap(({ step }) => step.actions)
   warnIfNeverBooted(context, shape, actions)
+  if (shape.discovery !== undefined && errors.length === 0) validateDiscoveryUse(context, actions)
   const programs = findStartablePrograms([...machines.values()], actions)
   warnOfUnknownPrograms(context, stepShapes, programs)
   const name = options.file === null ? (shape.title ?? 'untitled') : baseName(options.file)

@@ -49,18 +49,20 @@ interface World extends Partial<Omit<ScenarioInput, 'machines'>> {
  */
 function worldOf(document: string, edit: Edit, { count, machine, ...more }: World = {}) {
   const isOld = document === CONFIG_2014
+  const discovery = isOld ? { url: OLD } : { url: NEW, size: 3 }
+  const machines = Array.from({ length: count ?? (isOld ? 2 : 3) }, (_, index) => ({
+    name: `m${index + 1}`,
+    'private-ipv4': `10.10.10.${index + 1}`,
+    'boot-at': `${index * 4}s`,
+    'user-data': edit(document, index + 1),
+    ...machine?.(index + 1),
+  }))
   return scenario({
     title: 'A CoreOS problem',
     'etcd-version': isOld ? '0.4' : '3.4',
     seed: '1',
-    discovery: isOld ? { url: OLD } : { url: NEW, size: 3 },
-    machines: Array.from({ length: count ?? (isOld ? 2 : 3) }, (_, index) => ({
-      name: `m${index + 1}`,
-      'private-ipv4': `10.10.10.${index + 1}`,
-      'boot-at': `${index * 4}s`,
-      'user-data': edit(document, index + 1),
-      ...machine?.(index + 1),
-    })),
+    ...(JSON.stringify(machines).includes('discovery.') ? { discovery } : {}),
+    machines,
     duration: '40s',
     ...more,
   })
