@@ -7,21 +7,9 @@ seed: "9"
 fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
-machines:
-  - name: m4
-    private-ipv4: 10.10.10.4
-    boot-at: 14s
-    etcd:
-      flags:
-        - --name=m4
-        - --initial-cluster=m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
-        - --initial-cluster-state=existing
-        - --listen-peer-urls=http://10.10.10.4:2380
-        - --initial-advertise-peer-urls=http://10.10.10.4:2380
-        - --listen-client-urls=http://10.10.10.4:2379
-        - --advertise-client-urls=http://10.10.10.4:2379
 steps:
   - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1, from: operator }, as: add }
+  - { at: 14s, join: m4 }
   - { at: 20s, crash: m3 }
   - { at: 21s, etcdctl: { run: put /colour green, to: m1, from: operator }, as: three-of-four }
   - { at: 22s, crash: m4 }
@@ -30,7 +18,7 @@ expect:
   - { at: 11s, leader: m1, members: [m1, m2, m3] }
   - { at: 13s, response: add, output: { contains: added to cluster } }
   - { at: 13s, event: { kind: member.added, peerUrl: "http://10.10.10.4:2380" }, count: 3 }
-  - { at: 19s, followers: [m2, m3, m4], members: [m1, m2, m3, m4], on: m4 }
+  - { at: 19s, healthy: true, followers: [m2, m3, m4], members: [m1, m2, m3, m4], on: m4 }
   - { at: 22s, response: three-of-four, output: OK }
   - { at: 29s, response: two-of-four, exit-code: 1, output: { contains: deadline exceeded } }
   - { always: membership-agrees }

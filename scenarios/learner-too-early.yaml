@@ -28,13 +28,7 @@ steps:
       flags: [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 15s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380 --learner, from: m1 }, as: add }
   - { at: 20s, etcdctl: { run: member promote $m4, from: m1 }, as: too-early }
-  - at: 22s
-    start:
-      machine: m4
-      env:
-        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380,m4=http://10.10.10.4:2380
-        ETCD_INITIAL_CLUSTER_STATE: existing
-      flags: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
+  - { at: 22s, join: m4 }
   - { at: 28s, etcdctl: { run: member promote $m4, from: m1 }, as: promote }
   - { at: 30s, etcdctl: { run: member list, from: m1 }, as: list }
 expect:
@@ -42,6 +36,8 @@ expect:
   - { at: 16s, response: add, exit-code: 0, output: { contains: added to cluster } }
   - { at: 21s, response: too-early, exit-code: 1, output: { contains: can only promote a learner member which is in sync with leader } }
   - { at: 29s, response: promote, exit-code: 0, output: { contains: promoted in cluster } }
+  - { at: 27s, healthy: false }
+  - { at: 31s, healthy: true }
   - { at: 31s, response: list, output: { contains: "started, m4, http://10.10.10.4:2380, http://10.10.10.4:2379, false" } }
 narration:
   - step: 1

@@ -18,7 +18,7 @@ steps:
       env: { ETCD_DISCOVERY: *token, ETCD_ENABLE_V2: "true" }
       flags: &m4 [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
   - { at: 13s, put: { key: /message, value: hello, from: m4, api: v2 }, as: through-proxy }
-  - { at: 15s, member: { add: m4, from: m1 }, as: add }
+  - { at: 15s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
   - { at: 16s, kill: { machine: m4, signal: SIGTERM } }
   - { at: 17s, wipe: m4 }
   - at: 18s
@@ -34,9 +34,9 @@ steps:
 expect:
   - { at: 14s, journal: falling back to proxy, on: m4 }
   - { at: 14s, response: through-proxy, status: 201 }
-  - { at: 16s, response: add, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.4:2380"]' } }
+  - { at: 16s, response: add, output: { contains: added to cluster } }
   - { by: 22s, members: [m1, m2, m3, m4], on: m4 }
-  - { at: 23s, store: { /message: hello }, on: m4 }
+  - { at: 23s, healthy: true, store: { /message: hello }, on: m4 }
   - { never: { event: { kind: raft.applied, machine: m3 } }, since: 24s }
   - { at: 30s, response: as-member, status: 200, body: { contains: hello } }
   - { at: 30s, registry: [m1, m2, m3] }

@@ -16,12 +16,12 @@ steps:
       env: &cluster
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
         ETCD_ENABLE_V2: "true"
-      flags: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+      flags: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 4s
     start:
       machine: m2
       env: *cluster
-      flags: &m2 [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
+      flags: [--name, m2, --listen-peer-urls, &p2 "http://10.10.10.2:2380", --initial-advertise-peer-urls, *p2, --listen-client-urls, &c2 "http://10.10.10.2:2379", --advertise-client-urls, *c2]
   - at: 8s
     start:
       machine: m3
@@ -42,28 +42,11 @@ steps:
   # Restart without the flag: every start with it would remove the other members again.
   - { at: 56s, kill: { machine: m3, signal: SIGTERM } }
   - { at: 57s, start: { machine: m3, env: *cluster, flags: *m3 } }
-  - { at: 65s, member: { add: m1, from: m3 }, as: add-m1 }
+  - { at: 65s, etcdctl: { run: member add m1 --peer-urls=http://10.10.10.1:2380, from: m3 }, as: add-m1 }
   - { at: 66s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: one-of-two }
-  - { at: 75s, boot: m1 }
-  - at: 76s
-    start:
-      machine: m1
-      env:
-        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m3=http://10.10.10.3:2380
-        ETCD_INITIAL_CLUSTER_STATE: existing
-        ETCD_ENABLE_V2: "true"
-      flags: *m1
+  - { at: 76s, join: m1 }
   - { at: 85s, put: { key: /colour, value: blue, from: m3, api: v2 }, as: two-of-two }
-  - { at: 86s, member: { add: m2, from: m3 }, as: add-m2 }
-  - { at: 87s, boot: m2 }
-  - at: 88s
-    start:
-      machine: m2
-      env:
-        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
-        ETCD_INITIAL_CLUSTER_STATE: existing
-        ETCD_ENABLE_V2: "true"
-      flags: *m2
+  - { at: 86s, join: m2 }
 expect:
   - { at: 14s, leader: m1, followers: [m2, m3] }
   - { at: 21s, response: stale, status: 200, body: { contains: green } }
@@ -79,15 +62,14 @@ expect:
   - { at: 55.5s, response: alone, status: 200, body: { contains: '{"members":[{"id":"44a8986e023c60e5","name":"m3"' } }
   - { by: 64s, since: 57s, event: { kind: server.listening, machine: m3 } }
   - { at: 64s, leader: m3, members: [m3] }
-  - { at: 65.1s, response: add-m1, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.1:2380"]' } }
+  - { at: 65.1s, response: add-m1, output: { contains: added to cluster } }
   - { by: 68s, on: m3, journal: stepped down to follower since quorum is not active }
   - { at: 74s, response: one-of-two, status: 500, body: { contains: '"errorCode":300' } }
   - { by: 80s, leader: m3, followers: [m1] }
   - { at: 84s, store: { /colour: red }, on: m1 }
   - { at: 86s, response: two-of-two, status: 200, body: { contains: '"prevNode":{"key":"/colour","value":"red"' } }
-  - { at: 86.5s, response: add-m2, status: 201 }
   - { by: 90s, leader: m3, followers: [m1, m2] }
-  - { at: 99s, members: [m1, m2, m3], on: m2 }
+  - { at: 99s, healthy: true, members: [m1, m2, m3], on: m2 }
   - { at: 99s, store: { /colour: blue }, on: m2 }
   - { always: election-safety }
 narration:
@@ -128,7 +110,7 @@ narration:
       - { text: writes succeed, when: { kind: client.responded, id: two-of-two, status: 200 } }
   - step: 9
     text: m2 is added and started in the same way. The cluster has three members again.
-    when: { kind: action.applied, action.id: add-m2 }
+    when: { kind: action.applied, action.kind: join, action.machine: m2 }
     clauses:
       - { text: has three members again, when: { kind: server.listening, machine: m2 } }
 takeaway: With --force-new-cluster, one survivor restarts the cluster from its own data, without any write that it missed. Add the other members one at a time.

@@ -28,22 +28,22 @@ steps:
       env: *cluster
       flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
-  - { at: 15s, member: { remove: m3, from: m1 }, as: remove }
+  - { at: 15s, etcdctl: { run: member remove $m3, from: m1 }, as: remove }
   - { at: 20s, start: { machine: m3, env: *cluster, flags: *m3 } }
-  - { at: 25s, member: { add: m3, from: m1 }, as: add }
+  - { at: 25s, etcdctl: { run: member add m3 --peer-urls=http://10.10.10.3:2380, from: m1 }, as: add }
   - { at: 26s, start: { machine: m3, env: &existing { ETCD_INITIAL_CLUSTER: "m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380", ETCD_INITIAL_CLUSTER_STATE: existing, ETCD_ENABLE_V2: "true" }, flags: *m3 } }
   - { at: 30s, wipe: m3 }
   - { at: 31s, start: { machine: m3, env: *existing, flags: *m3 } }
   - { at: 40s, get: { key: /colour, from: m3, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
-  - { by: 16s, response: remove, status: 204 }
+  - { by: 16s, response: remove, output: { contains: removed from cluster } }
   - { by: 17s, exit-code: 0, on: m3 }
   - { at: 24s, members: [m1, m2], on: m1 }
-  - { by: 26s, response: add, status: 201 }
+  - { by: 26s, response: add, output: { contains: added to cluster } }
   - { at: 29s, event: { kind: process.exited, machine: m3, program: etcd }, count: 3 }
   - { at: 41s, response: served, status: 200, body: { contains: green } }
-  - { at: 44s, members: [m1, m2, m3], on: m1 }
+  - { at: 44s, healthy: true, members: [m1, m2, m3], on: m1 }
 narration:
   - step: 1
     text: m1 is the leader, and m2 and m3 are followers. All three store the colour green.

@@ -29,12 +29,12 @@ steps:
       env: *cluster
       flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   # Too early: a member must have been connected to all its peers for five seconds.
-  - { at: 9s, member: { add: m4, from: m1 }, as: too-early }
+  - { at: 9s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: too-early }
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
   - { at: 15s, crash: { machine: m3, disk: wiped } }
-  - { at: 20s, member: { add: m4, from: m1 }, as: add-first }
-  - { at: 21s, member: { remove: m2, from: m1 }, as: remove-a-living-one }
-  - { at: 22s, member: { remove: m3, from: m1 }, as: remove-the-dead-one }
+  - { at: 20s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add-first }
+  - { at: 21s, etcdctl: { run: member remove $m2, from: m1 }, as: remove-a-living-one }
+  - { at: 22s, etcdctl: { run: member remove $m3, from: m1 }, as: remove-the-dead-one }
   - { at: 23s, curl: { url: "http://10.10.10.1:2379/v2/members/44a8986e023c60e5", from: m1, method: DELETE }, as: remove-it-again }
   - at: 24s
     start: &start-m4
@@ -44,32 +44,32 @@ steps:
         ETCD_INITIAL_CLUSTER_STATE: existing
         ETCD_ENABLE_V2: "true"
       flags: [--name, m4, --listen-peer-urls, &p4 "http://10.10.10.4:2380", --initial-advertise-peer-urls, *p4, --listen-client-urls, &c4 "http://10.10.10.4:2379", --advertise-client-urls, *c4]
-  - { at: 30s, member: { add: m4, from: m1 }, as: add }
-  - { at: 31s, member: { add: m3, from: m1 }, as: add-another }
+  - { at: 30s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
+  - { at: 31s, etcdctl: { run: member add m3 --peer-urls=http://10.10.10.3:2380, from: m1 }, as: add-another }
   - { at: 32s, start: *start-m4 }
   - { at: 40s, put: { key: /colour, value: blue, from: m4, api: v2 }, as: after }
   - { at: 42s, curl: { url: "http://10.10.10.4:2379/v2/members", from: m4 }, as: list }
 expect:
   - { at: 8.9s, leader: m1, followers: [m2, m3] }
-  - { at: 9.1s, response: too-early, status: 500, body: { contains: Internal Server Error } }
+  - { at: 9.1s, response: too-early, exit-code: 1, output: { contains: unhealthy cluster } }
   - { by: 9.1s, on: m1, journal: "not healthy for reconfigure, rejecting member add" }
   - { at: 11s, response: before, status: 201 }
-  - { at: 21s, response: add-first, status: 500 }
-  - { at: 22s, response: remove-a-living-one, status: 500 }
+  - { at: 21s, response: add-first, exit-code: 1, output: { contains: unhealthy cluster } }
+  - { at: 22s, response: remove-a-living-one, exit-code: 1, output: { contains: unhealthy cluster } }
   - { by: 22s, on: m1, journal: "reconfigure breaks active quorum, rejecting remove member d0415db92f05f75a" }
   - { at: 21.9s, members: [m1, m2, m3], on: m1 }
-  - { at: 23s, response: remove-the-dead-one, status: 204 }
+  - { at: 23s, response: remove-the-dead-one, output: { contains: removed from cluster } }
   - { at: 23s, members: [m1, m2], on: m2 }
   - { at: 24s, response: remove-it-again, status: 410, body: { contains: "Member permanently removed: 44a8986e023c60e5" } }
   - { by: 25s, on: m4, exit-code: 1 }
   - { by: 25s, on: m4, journal: member count is unequal }
-  - { at: 31s, response: add, status: 201, body: { contains: '"name":"","peerURLs":["http://10.10.10.4:2380"]' } }
-  - { at: 32s, response: add-another, status: 500 }
+  - { at: 31s, response: add, output: { contains: added to cluster } }
+  - { at: 32s, response: add-another, exit-code: 1, output: { contains: not enough started members } }
   - { by: 32s, on: m1, journal: "not enough started members, rejecting member add" }
   - { by: 33s, followers: [m2, m4] }
   - { at: 41s, response: after, status: 200, body: { contains: '"value":"green"' } }
   - { at: 43s, response: list, status: 200, body: { contains: '"name":"m4"' } }
-  - { at: 49s, members: [m1, m2, m4], on: m4 }
+  - { at: 49s, healthy: true, members: [m1, m2, m4], on: m4 }
   - { at: 49s, store: { /colour: blue }, on: m1 }
   - { always: { leaders: [m1] }, since: 8s }
   - { always: membership-agrees }
@@ -79,7 +79,7 @@ narration:
     when: { kind: process.started, machine: m1, program: etcd }
     collapse: true
     clauses:
-      - { text: is rejected, when: { kind: client.responded, id: too-early, status: 500 } }
+      - { text: is rejected, when: { kind: etcdctl.exited, id: too-early, code: 1 } }
   - step: 2
     text: m3 fails and loses its disk.
     when: { kind: action.applied, action.kind: crash }

@@ -29,7 +29,7 @@ steps:
       env: *cluster
       flags: &m3 [--name, m3, --listen-peer-urls, &p3 "http://10.10.10.3:2380", --initial-advertise-peer-urls, *p3, --listen-client-urls, &c3 "http://10.10.10.3:2379", --advertise-client-urls, *c3]
   - { at: 10s, put: { key: /colour, value: green, from: m1, api: v2 }, as: before }
-  - { at: 12s, member: { add: m4, from: m1 }, as: add }
+  - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, from: m1 }, as: add }
   - at: 14s
     start:
       machine: m4
@@ -50,7 +50,7 @@ steps:
   - { at: 50s, get: { key: /colour, from: m4, api: v2 }, as: served }
 expect:
   - { at: 9s, leader: m1, followers: [m2, m3] }
-  - { at: 13s, response: add, status: 201, body: { contains: '"id":"278a0e1b1776ea8d","name":""' } }
+  - { at: 13s, response: add, output: { contains: Member 278a0e1b1776ea8d added to cluster } }
   - { by: 15s, on: m4, journal: "starting member 4d52b097741910e5 in cluster e1ad2debecb1a405" }
   - { by: 15s, on: m1, journal: "request sent was ignored (cluster ID mismatch: peer[278a0e1b1776ea8d]=e1ad2debecb1a405, local=d723b1469a0b120)" }
   - { by: 15s, on: m1, journal: "request cluster ID mismatch (got e1ad2debecb1a405 want d723b1469a0b120)" }
@@ -66,7 +66,8 @@ expect:
   - { by: 45s, on: m4, journal: "starting member 278a0e1b1776ea8d in cluster d723b1469a0b120" }
   - { by: 46s, followers: [m2, m3, m4] }
   - { at: 51s, response: served, status: 200, body: { contains: blue } }
-  - { at: 54s, members: [m1, m2, m3, m4], on: m4 }
+  - { never: { healthy: true }, since: 13s, until: 44s }
+  - { at: 54s, healthy: true, members: [m1, m2, m3, m4], on: m4 }
 narration:
   - step: 1
     text: m1, m2 and m3 form a cluster. m4 is added to the member list.

@@ -60,7 +60,7 @@ steps:
   - { at: 58s, etcdctl: { run: "member promote $m3", from: m1 } }
   - { at: 64s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:
-  - { at: 65s, members: [m1, m2, m3] }
+  - { at: 65s, healthy: true, members: [m1, m2, m3] }
   - { at: 65s, store: { orders: "42", recent: "1" }, on: m1 }
   - { at: 65s, store: { orders: "42", recent: "1" }, on: m2 }
   - { at: 65s, store: { orders: "42", recent: "1" }, on: m3 }

@@ -53,7 +53,7 @@ steps:
   - { at: 39s, etcdctl: { run: "put invoices 7", from: m1 } }
   - { at: 40s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:
-  - { at: 41s, members: [m1, m2, m3] }
+  - { at: 41s, healthy: true, members: [m1, m2, m3] }
   - { at: 41s, store: { orders: "42", invoices: "7" }, on: m1 }
   - { at: 41s, store: { orders: "42", invoices: "7" }, on: m2 }
   - { at: 41s, store: { orders: "42", invoices: "7" }, on: m3 }

@@ -50,7 +50,7 @@ steps:
   - { at: 37s, etcdctl: { run: "member promote $m3", from: m1 } }
   - { at: 43s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:
-  - { at: 44s, members: [m1, m2, m3] }
+  - { at: 44s, healthy: true, members: [m1, m2, m3] }
   - { at: 44s, store: { orders: "42" }, on: m1 }
   - { at: 44s, store: { orders: "42" }, on: m2 }
   - { at: 44s, store: { orders: "42" }, on: m3 }

@@ -56,7 +56,7 @@ steps:
   - { at: 34s, start: { machine: m3, env: *m3 } }
   - { at: 39s, etcdctl: { run: "endpoint health --cluster", from: m1 } }
 expect:
-  - { at: 40s, members: [m1, m2, m3] }
+  - { at: 40s, healthy: true, members: [m1, m2, m3] }
   - { at: 40s, store: { orders: "42" }, on: m1 }
   - { at: 40s, store: { orders: "42" }, on: m2 }
   - { at: 40s, store: { orders: "42" }, on: m3 }

@@ -381,14 +381,6 @@ steps:
     expect:
       - { never: { event: { kind: client.responded, id: w } } }
     duration: 13s
-  member: |
-    etcd-version: "3.5"
-    cluster: { size: 3, flags: [--enable-v2] }
-    steps:
-      - { at: 15s, member: { remove: m3, to: m1 } }
-    expect:
-      - { at: 20s, members: [m1, m2] }
-    duration: 20s
   join: |
     cluster: 3
     steps:

@@ -66,11 +66,14 @@ const PROBLEMS: Readonly<Record<string, (victim: number) => readonly StepAction[
     start(victim, numbersTo(5)),
   ],
   'removed-member': (victim) => [
-    { member: { remove: `m${victim}`, from: 'm1' } },
+    { etcdctl: { run: `member remove $m${victim}`, from: 'm1' } },
     write,
     start(victim, numbersTo(5), EXISTING),
   ],
-  'bootstrapped-separately': () => [{ member: { add: 'm6', from: 'm1' } }, start(6, numbersTo(6))],
+  'bootstrapped-separately': () => [
+    { etcdctl: { run: 'member add m6 --peer-urls=http://10.10.10.6:2380', from: 'm1' } },
+    start(6, numbersTo(6)),
+  ],
   'member-not-added': () => [start(6, numbersTo(6), EXISTING)],
   'peer-address-changed': (victim) => [
     { kill: `m${victim}` },

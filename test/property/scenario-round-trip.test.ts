@@ -133,16 +133,6 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   bug: fc.constant('assume-dead-means-new'),
   join: fc.oneof(machine, fc.record({ machine, learner: fc.boolean(), timeout: duration })),
   'replace-member': machine,
-  member: fc.oneof(
-    fc.record({ ...requestOptions, add: machine, 'peer-urls': fc.array(text, { minLength: 1 }) }),
-    fc.record({
-      ...requestOptions,
-      update: machine,
-      'peer-urls': fc.array(text, { minLength: 1 }),
-    }),
-    fc.record({ ...requestOptions, remove: machine }),
-    fc.record({ ...requestOptions, promote: machine }),
-  ),
 }
 
 const faultDuration = duration.filter((value) => value !== '0us')

@@ -154,10 +154,6 @@ const OTHER_ACTIONS: {
     shows: 'lane',
     format: ({ method, url, from: via }) => `${method} ${url} from ${via}`,
   },
-  member: {
-    shows: 'lane',
-    format: ({ change, from: via }) => `${change.kind} member ${change.member} from ${via}`,
-  },
   etcdctl: {
     shows: 'lane',
     format: ({ tool = 'etcdctl', args, from: via }) => `${tool} ${args.join(' ')} on ${via}`,

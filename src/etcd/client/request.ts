@@ -2,9 +2,8 @@
 // events.
 //
 // `curl` (this file) sends one `ClientRequest`, built by `v2-requests.ts`; `http-call.ts` handles
-// its redirects and timeouts. `member.ts` and `member-change.ts` call the members API.
-// `raw-request.ts` forwards the requests of external clients, including the gRPC calls that
-// `v3-call.ts` encodes.
+// its redirects and timeouts. `raw-request.ts` forwards the requests of external clients, including
+// the gRPC calls that `v3-call.ts` encodes.
 //
 // Upstream: curl 7.88.1.
 

@@ -185,3 +185,7 @@ function limits(
   const { redirects = DEFAULT_REDIRECTS, timeoutUs = DEFAULT_TIMEOUT_US, connectTimeoutUs } = given
   return { redirects, timeoutUs, ...(connectTimeoutUs === undefined ? {} : { connectTimeoutUs }) }
 }
+
+/** Replaces `$name` in a URL such as `http://host:2379/v2/members/$name`. */
+export const replaceMemberVariable = (url: string, replace: (name: string) => string): string =>
+  url.replace(/(?<=\/v2\/members\/)\$([\w-]+)$/, (_, name: string) => replace(name))

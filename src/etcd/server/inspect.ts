@@ -46,8 +46,7 @@ function inspectServer(server: Server): MemberView {
       peerUrl: peerUrls[0] ?? '',
       clientUrl: clientUrls[0] ?? '',
     })),
-    peerUrlsOf: ({ peerUrl }) =>
-      members.find(({ peerUrls }) => peerUrls[0] === peerUrl)?.peerUrls ?? [],
+    detailsOf: ({ peerUrl }) => members.find(({ peerUrls }) => peerUrls[0] === peerUrl),
     commitIndex: raft.log.committed,
     lastIndex: driver.storage.lastIndex,
     appliedIndex: applied.index,

@@ -3,7 +3,7 @@
 
 import { hostOf } from '../../base/address.ts'
 import { seconds } from '../../base/time.ts'
-import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import { withJoinFlags } from '../shared/member-flags.ts'
 import { listAlarms } from './admin.ts'
@@ -28,18 +28,15 @@ export interface MemberStart {
   readonly args: readonly string[]
 }
 
-/** Returns the member that has applied the most entries, and so has the newest member list. */
-function findMostAdvancedMember(hosts: readonly Host[]): MemberView | undefined {
-  const members = hosts.flatMap(({ member }) => member ?? [])
-  return members.sort((a, b) => b.appliedIndex - a.appliedIndex)[0]
-}
+const listMembers = (hosts: readonly Host[]) =>
+  hosts.flatMap(({ member }) => (member ? { view: member } : []))
 
 /** Returns the commands for the joiners that are in the member list but not running. */
 export function listJoinerStarts(
   { joiners }: WorkloadConfig,
   hosts: readonly Host[],
 ): readonly MemberStart[] {
-  const listed = findMostAdvancedMember(hosts)?.members ?? []
+  const listed = findNewestMember(listMembers(hosts))?.view.members ?? []
   const nameOf = ({ name, peerUrl }: ListedMember) =>
     joiners.find((joiner) => joiner.peerUrl === peerUrl)?.machine ?? name
   const cluster = listed.map((member) => ({ ...member, name: nameOf(member) }))
@@ -67,7 +64,7 @@ export function listSettledMembers(
   config: WorkloadConfig,
   hosts: readonly Host[],
 ): readonly SettledMember[] | undefined {
-  const status = clusterStatus(hosts.flatMap(({ member }) => (member ? { view: member } : [])))
+  const status = clusterStatus(listMembers(hosts))
   const leader = status.leader?.view
   if (leader === undefined || leader.members.length < config.minMembers) return undefined
   const settled: SettledMember[] = []

@@ -90,7 +90,7 @@ function redirect(action: Action, rewriteUrl: (url: string) => string): Action {
     const endpoints = [...new Set(action.endpoints.map(rewriteUrl))]
     return { ...action, endpoints, minMembers: Math.min(action.minMembers, endpoints.length) }
   }
-  return action.kind === 'member' ? { ...action, endpoint: rewriteUrl(action.endpoint) } : action
+  return action
 }
 
 /** Removes a machine from an action. Returns an empty list if the action needs that machine. */

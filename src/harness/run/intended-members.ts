@@ -1,6 +1,6 @@
 import { findHealthProblems, type HealthProblem, isOutsideCluster } from '../../analysis/health.ts'
 import { hostOf } from '../../base/address.ts'
-import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/runtime/action.ts'
@@ -94,8 +94,7 @@ export class IntendedMembers implements WorldSink {
     const states = new Map(view.machines().map((machine) => [machine.name, machine]))
     const all = view.members()
     const running = all.filter(({ machine }) => states.get(machine)?.paused === false)
-    const [newest] = all.toSorted((a, b) => b.view.appliedIndex - a.view.appliedIndex)
-    const reference = (clusterStatus(all).leader ?? newest)?.view
+    const reference = (clusterStatus(all).leader ?? findNewestMember(all))?.view
     const machineOf = (listed: ListedMember) => this.findMachine(view, listed)
     const listed = new Set(reference?.members.map(machineOf))
     const machines = [...states.keys()].filter((machine) => {

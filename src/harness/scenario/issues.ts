@@ -197,14 +197,6 @@ const ISSUES = {
     message: (d) => `${d.feature} is not supported.`,
     hint: (d) => d.instead,
   }),
-  SCENARIO_NO_MEMBERS_API: defineIssue<Record<string, never>>({
-    message: () => 'etcd 0.4 has no members API: machines join the cluster automatically.',
-    hint: () => 'Boot another machine with the same discovery token instead: `boot: m4`.',
-  }),
-  SCENARIO_UNUSED_LEARNER: defineIssue<{ change: string }>({
-    message: (d) => `"learner" has no effect with "${d.change}".`,
-    hint: () => 'Remove it. Only "add" takes it.',
-  }),
   SCENARIO_NO_V2_API: defineIssue<{ step: string; version: string }>({
     message: (d) => `The "${d.step}" step uses the v2 API, which etcd ${d.version} does not have.`,
     hint: () => 'Remove `api: v2`, or use etcd 3.5 with --enable-v2.',
@@ -257,10 +249,6 @@ const ISSUES = {
         d,
         `Use one of ${formatList(d.known)}. A machine name expands to its member ID, and a step name to its lease ID.`,
       ),
-  }),
-  SCENARIO_UNUSED_PEER_URLS: defineIssue<{ change: string }>({
-    message: (d) => `"peer-urls" does not apply to "${d.change}".`,
-    hint: () => 'Remove "peer-urls". It only applies to "add" and "update".',
   }),
   SCENARIO_BAD_URL: defineIssue<{ text: string; reason: string }>({
     message: (d) => `Invalid URL "${d.text}": ${d.reason}.`,

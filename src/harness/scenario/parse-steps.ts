@@ -17,7 +17,6 @@ import { getRegistryNames } from './registry-names.ts'
 import {
   createRoleScope,
   declareAlias,
-  enablesV2Api,
   type ResolveContext,
   resolveDuration,
 } from './resolve/context.ts'
@@ -145,7 +144,6 @@ function createContext(
   for (const action of actions) {
     if (action.kind === 'select') declareAlias(roles, action.name, action.role)
   }
-  const settings = actions.filter((action) => !isRequestAction(action))
   const byName = new Map(machines.map((machine) => [machine.name, machine]))
   const known = getRegistryNames()
   return {
@@ -153,7 +151,6 @@ function createContext(
     warnings: [],
     roles,
     etcdVersion,
-    enablesV2: enablesV2Api(etcdVersion, [...machines, ...settings]),
     machines: applyAddressChanges(byName, findAddressChanges(earlier), now + 1),
     discovery,
     known: { ...known, bugs: [...new Set([...known.bugs, ...bugs])] },

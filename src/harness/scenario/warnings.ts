@@ -220,7 +220,6 @@ function findDisabledV2Requests(file: string, scenario: Scenario): readonly Issu
 
 /** Returns the URL of a v2 API request, or '' for any other action. */
 function getV2Url(action: Action): string {
-  if (action.kind === 'member') return action.endpoint
   return action.kind === 'request' && /:\d+\/v2\//.test(action.url) ? action.url : ''
 }
 

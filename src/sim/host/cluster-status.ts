@@ -23,6 +23,10 @@ interface Member {
   readonly view: MemberView
 }
 
+/** Returns the member that has applied the most entries, and so has the newest member list. */
+export const findNewestMember = <M extends Member>(members: readonly M[]): M | undefined =>
+  members.toSorted((a, b) => b.view.appliedIndex - a.view.appliedIndex)[0]
+
 /**
  * How far some running members are from forming one cluster. Proxies and standbys are in none of
  * the lists. Callers add their own thresholds, such as a minimum size or a maximum lag.

@@ -67,11 +67,13 @@ export interface MemberView {
   /** This member's copy of the member list, sorted by name in byte order. */
   readonly members: readonly ListedMember[]
   /**
-   * Returns all peer URLs of an entry of `members`. Absent if a member has only one.
+   * Returns the ID and all peer URLs of an entry of `members`. Absent for etcd 0.4.
    *
    * @internal
    */
-  readonly peerUrlsOf?: (entry: ListedMember) => readonly string[]
+  readonly detailsOf?: (
+    entry: ListedMember,
+  ) => { readonly id: string; readonly peerUrls: readonly string[] } | undefined
   /** Highest log index known to be committed; 0 if there is none. */
   readonly commitIndex: number
   /** Index of the last entry in the Raft log. */

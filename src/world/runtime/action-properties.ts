@@ -74,7 +74,6 @@ const PROPERTIES = {
   request: ['instant', 'request', 'traffic'],
   etcdctl: ['instant', 'request', 'traffic'],
   'raw-request': ['instant', 'request', 'traffic'],
-  member: ['instant', 'request'],
   send: ['instant', 'traffic'],
   disconnect: ['instant', 'traffic'],
   'app-call': ['instant', 'traffic'],

@@ -1,7 +1,6 @@
 import type { Micros, SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { KeyRequest } from '../../etcd/client/key-request.ts'
-import type { MemberChange } from '../../etcd/client/member-change.ts'
 import type { WorkloadConfig } from '../../etcd/workload/config.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
@@ -300,6 +299,7 @@ export type InstantAction =
       readonly id: string
       readonly from: string
       readonly method: Method
+      /** In `/v2/members/$name`, the variable expands to the ID of that machine's member. */
       readonly url: string
       readonly headers: Headers
       readonly body: string
@@ -308,17 +308,6 @@ export type InstantAction =
       readonly timeoutUs: Micros
       /** Timeout of each dial. Default: the operating system's (127 s). */
       readonly connectTimeoutUs?: Micros
-    }
-  /** Changes the membership of an etcd 3.4 cluster through the members API, from the host `from`. */
-  | {
-      readonly kind: 'member'
-      /** Identifies the response in expectations and tests. */
-      readonly id: string
-      readonly from: string
-      /** Client URL of the member to contact, without a trailing slash. */
-      readonly endpoint: string
-      readonly change: MemberChange
-      readonly timeoutUs: Micros
     }
   /** Runs one etcdctl command (v3 API) on the host `from`. */
   | {

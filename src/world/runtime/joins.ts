@@ -8,7 +8,7 @@
 //
 // Source: etcd v3.5, "Runtime reconfiguration".
 
-import { hostOf, hostPortOf } from '../../base/address.ts'
+import { hostPortOf } from '../../base/address.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
@@ -16,7 +16,11 @@ import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.t
 import { curlRequest } from '../../etcd/client/v2-requests.ts'
 import { parseEtcdConfig } from '../../etcd/server/options/config.ts'
 import { type InitialMember, staticMemberFlags } from '../../etcd/shared/member-flags.ts'
-import { type ClusterStatus, clusterStatus } from '../../sim/host/cluster-status.ts'
+import {
+  type ClusterStatus,
+  clusterStatus,
+  findNewestMember,
+} from '../../sim/host/cluster-status.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { ListedMember } from '../../sim/host/member-view.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
@@ -31,7 +35,7 @@ import type { Machine } from './machines.ts'
 import { crashMachine, powerOn, shutDown } from './power.ts'
 import { startProcess } from './process-lifecycle.ts'
 import type { Process } from './processes.ts'
-import { listRunningMembers, type RunningMember } from './view.ts'
+import { findEntry, listRunningMembers, type RunningMember } from './view.ts'
 
 const POLL_INTERVAL_US = ms(100)
 const RETRY_INTERVAL_US = seconds(2)
@@ -191,9 +195,10 @@ export class Joins {
     }
   }
 
-  private join(task: Task, { leader, following }: ClusterStatus<RunningMember>): void {
+  private join(task: Task, status: ClusterStatus<RunningMember>): void {
     const { action } = task
     const machine = this.core.machineByName(action.machine)
+    const { following, leader = this.findMemberAwaiting(machine) } = status
     const member = following.find((other) => other.machine === machine.name)
     if (action.kind === 'join') task.deadline ??= this.core.now + action.timeoutUs
     if (task.phase === 'start' && member !== undefined && ownEntry(member)?.clientUrl) {
@@ -212,6 +217,15 @@ export class Joins {
       task.phase = 'add'
       this.addAndStart(task, machine, leader)
     }
+  }
+
+  /**
+   * A member that has been added but not started may be needed for the quorum, so that there is no
+   * leader until it starts. Another member then has to supply the member list.
+   */
+  private findMemberAwaiting(machine: Machine): RunningMember | undefined {
+    const newest = findNewestMember(listRunningMembers(this.core))
+    return newest && findEntry(machine, newest)?.clientUrl === '' ? newest : undefined
   }
 
   /** Powers a machine off and erases its disk, because etcd cannot join with an old data directory. */
@@ -267,13 +281,13 @@ export class Joins {
       this.fail(task, `etcd on ${action.machine} rejects its settings: ${identity.error}`)
       return undefined
     }
-    const { members, peerUrlsOf = ({ peerUrl }) => [peerUrl] } = leader.view
+    const { members, detailsOf } = leader.view
     const own = members.find(({ peerUrl }) => identity.peerUrls.includes(peerUrl))
     if (own !== undefined) {
       if (task.phase === 'add') task.retryAt = 0
       return members.flatMap((entry) => {
         const name = entry === own ? identity.name : entry.name || hostPortOf(entry.peerUrl)
-        return peerUrlsOf(entry).map((peerUrl) => ({ name, peerUrl }))
+        return (detailsOf?.(entry)?.peerUrls ?? []).map((peerUrl) => ({ name, peerUrl }))
       })
     }
     if (task.phase === 'start') task.reason = `${action.machine} has been removed again`
@@ -341,13 +355,6 @@ const hasUnits = ({ etcd, userData, datasources }: MachineConfig): boolean =>
 
 const ownEntry = ({ view }: RunningMember): ListedMember | undefined =>
   view.members.find(({ name }) => name === view.name)
-
-/** Returns the entry of the leader's member list whose peer URL is on a machine. */
-function findEntry(machine: Machine, leader: RunningMember): ListedMember | undefined {
-  const { privateIpv4, publicIpv4, names = [] } = configOf(machine)
-  const hosts = [privateIpv4, publicIpv4, ...names]
-  return leader.view.members.find(({ peerUrl }) => hosts.includes(hostOf(peerUrl)))
-}
 
 /** Returns the settings of a machine's etcd, or undefined if no unit has tried to start it yet. */
 function findOptions(machine: Machine, process: Process | undefined): StartOptions | undefined {

@@ -1,6 +1,5 @@
 import { assert } from '../../base/assert.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import { memberCommand } from '../../etcd/client/member.ts'
 import { rawRequestProgram } from '../../etcd/client/raw-request.ts'
 import { curl } from '../../etcd/client/request.ts'
 import { discoveryService2014 } from '../../etcd/discovery/service/2014/program.ts'
@@ -46,7 +45,6 @@ export function createProgramTable(hooks: WorldHooks, extra: readonly AnyProgram
     eraseProgramTypes(discoveryService2019),
     eraseProgramTypes(curl),
     eraseProgramTypes(rawRequestProgram),
-    eraseProgramTypes(memberCommand),
     eraseProgramTypes(etcdctl),
     ...extra,
   ]

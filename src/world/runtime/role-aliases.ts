@@ -1,5 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
-import type { MemberChange } from '../../etcd/client/member-change.ts'
+import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
 import { renameIdVariables } from '../../etcd/etcdctl/id-variables.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
 import type { Action } from './action.ts'
@@ -150,8 +150,6 @@ export function listHosts(action: Action): readonly string[] {
 type HostLookup = (name: string) => HostRef | undefined
 
 const HOST_FIELDS: ReadonlySet<string> = new Set(['machine', 'of', 'host', 'from', 'to'])
-/** Fields that contain a URL, whose host may be an alias. */
-const URL_FIELDS: ReadonlySet<string> = new Set(['url', 'endpoint'])
 
 /** Returns a copy of the action in which every host that `lookup` resolves is replaced. */
 export function renameHosts(action: Action, lookup: HostLookup): Action {
@@ -159,15 +157,15 @@ export function renameHosts(action: Action, lookup: HostLookup): Action {
   const fields = Object.entries(action).map(([field, value]: [string, unknown]) => {
     if (typeof value !== 'string') return [field, value]
     if (HOST_FIELDS.has(field)) return [field, rename(value)]
-    return [field, URL_FIELDS.has(field) ? renameInUrl(value, lookup) : value]
+    return [field, field === 'url' ? renameInUrl(value, lookup) : value]
   })
   // The cast is safe: field names and value types are unchanged.
   const renamed = Object.fromEntries(fields) as Action
   switch (renamed.kind) {
     case 'partition':
       return { ...renamed, groups: renamed.groups.map((group) => group.map(rename)) }
-    case 'member':
-      return { ...renamed, change: renameInMemberChange(renamed.change, lookup) }
+    case 'request':
+      return { ...renamed, url: replaceMemberVariable(renamed.url, (name) => `$${rename(name)}`) }
     case 'etcdctl': {
       const endpoints = renamed.endpoints.map((url) => renameInUrl(url, lookup))
       if (renamed.keyRequest !== undefined) return { ...renamed, endpoints }
@@ -178,19 +176,6 @@ export function renameHosts(action: Action, lookup: HostLookup): Action {
     }
     default:
       return renamed
-  }
-}
-
-function renameInMemberChange(change: MemberChange, lookup: HostLookup): MemberChange {
-  const host = lookup(change.member)
-  if (host === undefined) return change
-  return {
-    ...change,
-    member: host.name,
-    ...('hosts' in change ? { hosts: [host.ip] } : {}),
-    ...('peerUrls' in change
-      ? { peerUrls: change.peerUrls.map((url) => renameInUrl(url, lookup)) }
-      : {}),
   }
 }
 

@@ -1,5 +1,6 @@
+import { hostOf } from '../../base/address.ts'
 import type { Micros } from '../../base/time.ts'
-import type { MemberView } from '../../sim/host/member-view.ts'
+import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import { wallClockAt } from '../../sim/kernel/clock.ts'
 import { describeHost } from '../../sim/network/dns.ts'
 import { findLink, type HostMode } from '../../sim/network/state.ts'
@@ -149,6 +150,12 @@ export function listRunningMembers(core: Core): readonly RunningMember[] {
     .flatMap(({ number, name }) =>
       inspectMembers(core, number).map((member) => ({ machine: name, ...member })),
     )
+}
+
+/** Returns the entry of a member's member list whose peer URL is on a machine. */
+export function findEntry({ config }: Machine, { view }: RunningMember): ListedMember | undefined {
+  const hosts = [config?.privateIpv4, config?.publicIpv4, ...(config?.names ?? [])]
+  return view.members.find(({ peerUrl }) => hosts.includes(hostOf(peerUrl)))
 }
 
 /** Returns the members running on one host, oldest first. */

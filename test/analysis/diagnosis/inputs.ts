@@ -98,7 +98,7 @@ const CLOUD_CONFIG = 'scenarios/user-data/new-cluster.cloud-config.yaml'
 const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   'bootstrapped-separately': scenario(
     `${cluster(1)}\n${machines(machine(2, [TWO_MEMBERS], NOT_BOOTED))}`,
-    'member: { add: m2, learner: true, to: m1 }',
+    'etcdctl: { run: "member add m2 --peer-urls=http://10.10.10.2:2380 --learner", to: m1 }',
     'boot: m2',
   ),
   'clock-skew': scenario(
@@ -147,8 +147,8 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   'invalid-cloud-config': 'scenarios/user-data/missing-colon.cloud-config.yaml',
   'learner-not-ready': scenario(
     `${cluster(1)}\n${machines(machine(2, [], NOT_BOOTED))}`,
-    'member: { add: m2, learner: true, to: m1 }',
-    'member: { promote: m2, to: m1 }',
+    'etcdctl: { run: "member add m2 --peer-urls=http://10.10.10.2:2380 --learner", to: m1 }',
+    'etcdctl: { run: member promote $m2, to: m1 }',
   ),
   'lease-expired': scenario(cluster(1), 'etcdctl: put a 1 --lease=1234'),
   'lease-extended': 'lease-lives-twice',
@@ -164,11 +164,15 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   'member-add-rejected': scenario(
     `${cluster(3)}\n${machines(machine(4, [], NOT_BOOTED))}`,
     'kill: m3',
-    'member: { add: m4, to: m1 }',
+    'etcdctl: { run: "member add m4 --peer-urls=http://10.10.10.4:2380", to: m1 }',
   ),
   'member-name-changed': 'new-name-same-address',
   'member-not-started': `${DEPLOYMENTS}/learner-blocks-join.yaml`,
-  'member-remove-rejected': scenario(cluster(3), 'kill: m3', 'member: { remove: m2, to: m1 }'),
+  'member-remove-rejected': scenario(
+    cluster(3),
+    'kill: m3',
+    'etcdctl: { run: member remove $m2, to: m1 }',
+  ),
   'member-unavailable': scenario(
     cluster(3),
     'crash: m3',

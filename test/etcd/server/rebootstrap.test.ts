@@ -77,7 +77,11 @@ test('removing the last member panics before the client gets a response', () => 
   const run = runOnBareMachines(['m1'], {
     steps: [
       { at: '0s', ...start('m1', ['m1'], { args: ['--strict-reconfig-check=false'] }) },
-      { at: '10s', member: { remove: 'm1', from: 'm1' }, as: 'remove' },
+      {
+        at: '10s',
+        curl: { method: 'DELETE', url: 'http://10.10.10.1:2379/v2/members/$m1', from: 'm1' },
+        as: 'remove',
+      },
     ],
     expect: [
       { by: '11s', 'exit-code': 2, on: 'm1' },
@@ -99,7 +103,10 @@ test('a member learns about new members from a snapshot', () => {
     steps: [
       ...ALL.map((machine) => ({ at: '1s', ...start(machine, ALL, frequentSnapshots) })),
       { at: '10s', kill: 'm3' },
-      { at: '12s', member: { add: 'm4', from: 'm1' } },
+      {
+        at: '12s',
+        etcdctl: { run: 'member add m4 --peer-urls=http://10.10.10.4:2380', from: 'm1' },
+      },
       { at: '13s', ...start('m4', four, joins) },
       { at: '16s', kill: ['m1', 'm2'] },
       { at: '17s', ...start('m1', ALL, frequentSnapshots) },

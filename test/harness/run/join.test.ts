@@ -97,6 +97,22 @@ systemd:
               --advertise-client-urls http://\${COREOS_EC2_IPV4_LOCAL}:2379
 `
 
+test.each(ETCD_VERSIONS.filter(hasV3Api))('the leader is replaced on etcd %s', (version) => {
+  const steps = [
+    { at: '10s', put: { key: '/job', value: 'worker-1' } },
+    { at: '15s', crash: 'leader', as: 'old' },
+    { at: '25s', etcdctl: 'member remove $old' },
+    { at: '35s', join: 'm4' },
+  ]
+  const input = {
+    'etcd-version': version,
+    expect: [{ at: '45s', healthy: true, store: { '/job': 'worker-1' }, on: 'm4' }],
+    duration: '45s',
+  }
+  expect(check({ ...input, steps })).toEqual([])
+  expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toHaveLength(2)
+})
+
 describe('join', () => {
   test.each([
     ['0.4', CLOUD_CONFIG],
@@ -196,6 +212,22 @@ describe('join', () => {
       expect: [
         { at: '30s', healthy: true, members: THREE },
         { at: '30s', since: '21s', event: { kind: 'etcdctl.started' }, count: 0 },
+      ],
+      duration: '30s',
+    })
+    expect(failures).toEqual([])
+  })
+
+  test('starts an added member without which there is no leader', () => {
+    const failures = check({
+      cluster: 1,
+      steps: [
+        { at: '5s', etcdctl: 'member add m2 --peer-urls=http://10.10.10.2:2380' },
+        { at: '15s', join: 'm2' },
+      ],
+      expect: [
+        { at: '14s', leader: 'none' },
+        { at: '30s', healthy: true, members: ['m1', 'm2'] },
       ],
       duration: '30s',
     })

@@ -202,9 +202,9 @@ describe('roles and aliases in steps', () => {
       expect(simulation.members().map(({ machine }) => machine)).not.toContain(followers[0])
       expect(simulation.members()).toHaveLength(2)
     }
-    expect(applied('member: { remove: follower, to: leader }, allow-failure: true')).toMatchObject([
-      { args: ['member', 'remove', `$${followers[0]}`] },
-    ])
+    expect(
+      applied('etcdctl: { run: member remove $follower, to: leader }, allow-failure: true'),
+    ).toMatchObject([{ args: ['member', 'remove', `$${followers[0]}`] }])
   })
 
   test('etcdctl can use the followers as endpoints', () => {

@@ -34,11 +34,6 @@ export const withLines = (...lines: readonly string[]): string =>
   ].join('\n')
 
 export const withStep = (step: string): string => withLines('steps:', `  - ${step}`)
-/** Returns an etcd 3.4 scenario with one `member` step that has these fields. */
-export const withMember = (fields: string): string =>
-  withStep(`{ at: 1s, member: { ${fields} } }`)
-    .replace('"0.4"', '"3.4"')
-    .replace('7119 }', '7119, size: 3 }')
 
 export const withExpectation = (line: string): string => withLines('expect:', `  - ${line}`)
 

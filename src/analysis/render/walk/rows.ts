@@ -192,7 +192,7 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
       return removalRow(state, recorded, event.member)
     case 'client.requested': {
       const outcome = state.outcomes.get(event.id)
-      if (outcome?.action.kind === 'member' || !isSlow(outcome, t)) return undefined
+      if (!isSlow(outcome, t)) return undefined
       const text = formatPendingCall(describeHttpRequest(state, event.id))
       return clientMarker(recorded, { text, isFault: false })
     }
@@ -330,10 +330,6 @@ function isSlow(outcome: RequestOutcome | undefined, startedAt: SimTime): boolea
 
 function describeHttpRequest(state: RowState, id: string): ClientCall {
   const outcome = state.outcomes.get(id)
-  if (outcome?.action.kind === 'member') {
-    const { kind, member } = outcome.action.change
-    return { description: `${kind} ${member}`, value: '' }
-  }
   const request = outcome?.http?.event
   // A diagram of a time range can include a response without its request.
   if (request === undefined) return { description: 'client', value: '' }

@@ -1,7 +1,6 @@
 import { MAX_DURATION_US, parseDuration, parseDurationRange } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import {
-  capabilitiesOf,
   describeSubstitution,
   type EtcdVersion,
   hasV3Api,
@@ -20,8 +19,6 @@ export interface ResolveContext {
   /** The roles and aliases in scope. Null in places where they are not allowed. */
   readonly roles: RoleScope | null
   readonly etcdVersion: EtcdVersion
-  /** Whether the scenario starts an etcd with `--enable-v2`. */
-  readonly enablesV2: boolean
   readonly machines: ReadonlyMap<string, MachineConfig>
   readonly discovery: DiscoveryConfig | null
   readonly known: RegistryNames
@@ -31,13 +28,6 @@ export interface ResolveContext {
   /** Like `read`, but returns one character per byte. */
   readonly readBytes: (path: string) => string | undefined
 }
-
-/**
- * Returns true if machines or steps turn on the v2 API, by a flag, a variable or an option in
- * user-data or a configuration file.
- */
-export const enablesV2Api = (version: EtcdVersion, settings: readonly object[]): boolean =>
-  capabilitiesOf(version).hasV2Api && /enable.v2(?!\W{1,4}false)/i.test(JSON.stringify(settings))
 
 /** Names for machines that are only determined when a step runs. */
 export const MACHINE_ROLES = ['leader', 'follower', 'followers'] as const

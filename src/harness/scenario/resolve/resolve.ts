@@ -38,7 +38,6 @@ import {
 } from './cluster.ts'
 import {
   createRoleScope,
-  enablesV2Api,
   type RegistryNames,
   type ResolveContext,
   resolveDuration,
@@ -84,7 +83,6 @@ export function resolveScenario(
     warnings,
     roles: null,
     etcdVersion,
-    enablesV2: false,
     machines: new Map(),
     discovery: null,
     known,
@@ -108,8 +106,7 @@ export function resolveScenario(
   if (parseDuration(shape.duration) === 0)
     errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
   const roles = createRoleScope()
-  const enablesV2 = enablesV2Api(etcdVersion, [...machines.values(), ...stepShapes])
-  const steps = resolveSteps({ ...context, roles, enablesV2 }, stepShapes)
+  const steps = resolveSteps({ ...context, roles }, stepShapes)
   const triggered = steps.map(({ step }, index) => ({
     ...step,
     actions: resolveTrigger(

@@ -2,10 +2,15 @@ import * as z from 'zod'
 import { parseUrl } from '../../../base/go/url.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
-import { curlRequest } from '../../../etcd/client/v2-requests.ts'
+import { curlRequest, replaceMemberVariable } from '../../../etcd/client/v2-requests.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { createIssue } from '../issues.ts'
-import { resolveDuration, validateHostName } from '../resolve/context.ts'
+import {
+  isRoleOrAlias,
+  resolveDuration,
+  validateHostName,
+  validateMachineName,
+} from '../resolve/context.ts'
 import {
   durationSchema,
   machineNameSchema,
@@ -18,7 +23,9 @@ import { resolveTimeout } from './request-target.ts'
 
 const curl = z
   .strictObject({
-    url: stringSchema.describe('The URL, such as http://10.10.10.1:2379/health.'),
+    url: stringSchema.describe(
+      'The URL, such as http://10.10.10.1:2379/health. In /v2/members/$m3, the variable is the ID of the member on m3.',
+    ),
     from: machineNameSchema
       .optional()
       .describe('The host that sends the request. Default: operator.'),
@@ -52,6 +59,12 @@ export function resolveCurl(step: StepContext, input: z.output<typeof curl>): Ac
       createIssue('SCENARIO_BAD_URL', [...path, 'url'], { text: input.url, reason }),
     )
   }
+  replaceMemberVariable(input.url, (machine) => {
+    validateMachineName(context, [...path, 'url'], machine)
+    return machine
+  })
+  // A role can be the host of the URL. This call records its use, so that it is selected first.
+  if (parsed.kind === 'url') isRoleOrAlias(context, parsed.url.host)
   const connectTimeout = input['connect-timeout']
   const request = curlRequest({
     url: input.url,

@@ -16,7 +16,6 @@ import { ETCDCTL_STEPS } from './etcdctl.ts'
 import { JOIN_STEPS } from './join.ts'
 import { KEY_STEPS, serializeKeyStep } from './keys.ts'
 import { MACHINE_STEPS } from './machines.ts'
-import { MEMBER_STEPS } from './members.ts'
 import { NETWORK_STEPS } from './network.ts'
 import { RAW_REQUEST_STEPS } from './raw-request.ts'
 import { WORKLOAD_STEPS } from './workload.ts'
@@ -54,7 +53,6 @@ export const STEP_TYPES = {
   ...CLIENT_STEPS,
   ...ETCDCTL_STEPS,
   ...RAW_REQUEST_STEPS,
-  ...MEMBER_STEPS,
   ...JOIN_STEPS,
   ...WORKLOAD_STEPS,
 }

@@ -4,17 +4,18 @@ import {
   type RawRequestState,
   rawRequestProgram,
 } from '../../../etcd/client/raw-request.ts'
+import { replaceMemberVariable } from '../../../etcd/client/v2-requests.ts'
 import { expandIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import type { EtcdctlOptions } from '../../../etcd/etcdctl/process-io.ts'
 import { etcdctl } from '../../../etcd/etcdctl/program.ts'
-import { findLeader } from '../../../sim/host/cluster-status.ts'
+import { findLeader, findNewestMember } from '../../../sim/host/cluster-status.ts'
 import { writeRequestChunk } from '../../../sim/network/request-stream.ts'
 import type { Action } from '../action.ts'
 import { addressOf } from '../config.ts'
 import type { Core } from '../core.ts'
 import { signalProcess, spawnProcess } from '../process-lifecycle.ts'
 import type { Process } from '../processes.ts'
-import { listRunningMembers } from '../view.ts'
+import { findEntry, listRunningMembers } from '../view.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
@@ -25,15 +26,19 @@ function runClient(core: Core, via: string, program: string, options: object): v
 }
 
 export function sendHttpRequest(core: Core, action: Of<'request'>): void {
-  const { id, from, method, url, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
+  const { id, from, method, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
+  const url = replaceMemberVariable(action.url, (name) => expandMemberId(core, name))
   const base = { method, url, headers, body, redirects, timeoutUs }
   const request = connectTimeoutUs === undefined ? base : { ...base, connectTimeoutUs }
   runClient(core, from, 'curl', { id, request })
 }
 
-export function changeMembership(core: Core, action: Of<'member'>): void {
-  const { id, from, endpoint, change, timeoutUs } = action
-  runClient(core, from, 'member', { id, endpoint, change, timeoutUs })
+/** An unlisted machine keeps its name in place of an ID, so that etcd reports the error. */
+function expandMemberId(core: Core, name: string): string {
+  const machine = core.machines.find((one) => one.name === name && one.config !== null)
+  const newest = findNewestMember(listRunningMembers(core))
+  const entry = machine && newest && findEntry(machine, newest)
+  return (entry && newest?.view.detailsOf?.(entry)?.id) ?? name
 }
 
 export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {

@@ -25,7 +25,6 @@ import type { Core } from '../core.ts'
 import { backUpDisk, restoreDisk, resumeMachine, wipeDisk } from '../power.ts'
 import { activateFault, deactivateFaults, isPauseOn } from './active-faults.ts'
 import {
-  changeMembership,
   disconnectClient,
   runEtcdctl,
   sendHttpRequest,
@@ -184,7 +183,6 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   upgrade: { hosts: onMachine, apply: machines.upgradeEtcd },
   kill: { hosts: onMachine, apply: machines.killProgram },
   request: { hosts: onVia, apply: sendHttpRequest },
-  member: { hosts: onVia, apply: changeMembership },
   etcdctl: { hosts: onVia, apply: runEtcdctl },
   'raw-request': { hosts: onVia, apply: sendRawRequest },
   send: { hosts: noHosts, apply: sendRequestChunk },

@@ -63,7 +63,6 @@ function validateEtcdVersion(
 }
 
 function urlIn(action: Action): string | undefined {
-  if (action.kind === 'member') return action.endpoint
   return action.kind === 'request' ? action.url : undefined
 }
 

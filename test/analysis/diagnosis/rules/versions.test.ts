@@ -107,7 +107,10 @@ test.each([
     machines: [{ name: 'm4', 'private-ipv4': '10.10.10.4', bare: true }],
     steps: [
       { at: '8s', crash: 'm3' },
-      { at: '20s', member: { add: 'm4', from: 'm1' } },
+      {
+        at: '20s',
+        etcdctl: { run: 'member add m4 --peer-urls=http://10.10.10.4:2380', from: 'm1' },
+      },
     ],
     duration: '22s',
   })

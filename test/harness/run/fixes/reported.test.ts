@@ -26,7 +26,12 @@ type ReportedProblem = readonly [
 const THREE = bootstrapSteps(1, 2, 3)
 const put = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via, api: 'v2' as const } })
 const etcdctl = (run: string, via = 'm1', more = {}) => ({ etcdctl: { run, from: via, ...more } })
-const add = (member: string) => ({ member: { add: member, from: 'm1' } })
+const add = (member: string) => ({
+  etcdctl: {
+    run: `member add ${member} --peer-urls=http://10.10.10.${member.slice(1)}:2380`,
+    from: 'm1',
+  },
+})
 const wiped = (machine: string) => ({ crash: { machine, disk: 'wiped' as const } })
 const listed = (list: string) => ({ ETCD_INITIAL_CLUSTER: list })
 const again = (second: number, ...numbers: readonly number[]): readonly TimedStep[] =>

@@ -49,7 +49,7 @@ test('members that have all moved to other addresses need a recovery, not a repl
 test('a member that was added but never started needs a start, not a recovery', () => {
   const steps: readonly TimedStep[] = [
     ...bootstrapSteps(1),
-    [7, { member: { add: 'm2', from: 'm1' } }],
+    [7, { etcdctl: { run: 'member add m2 --peer-urls=http://10.10.10.2:2380', from: 'm1' } }],
   ]
 
   expect(runScenario(bareWorld(2, steps)).verifyFixes()).toMatchObject([

@@ -12,8 +12,8 @@ import {
 } from './clusters.ts'
 
 const write = (via = 'm1') => ({ put: { key: '/a', value: '1', from: via, api: 'v2' as const } })
-const add = (member: string, url?: string) => ({
-  member: { add: member, from: 'm1', ...(url === undefined ? {} : { 'peer-urls': [url] }) },
+const add = (member: string, url = `http://10.10.10.${member.slice(1)}:2380`) => ({
+  etcdctl: { run: `member add ${member} --peer-urls=${url}`, from: 'm1' },
 })
 const wiped = (machine: string) => ({ crash: { machine, disk: 'wiped' as const } })
 const THREE = bootstrapSteps(1, 2, 3)
@@ -58,7 +58,7 @@ describe('etcd 3.4 clusters', () => {
       3,
       [
         ...THREE,
-        [9, { member: { remove: 'm3', from: 'm1' } }],
+        [9, { etcdctl: { run: 'member remove $m3', from: 'm1' } }],
         [14, start(3, [1, 2, 3], EXISTING)],
       ],
     ],
@@ -196,7 +196,7 @@ describe('etcd 3.4 clusters', () => {
   })
 
   test('reports nothing for a deliberate removal, shutdown or addition', () => {
-    const removal = { member: { remove: 'm3', from: 'm1' } }
+    const removal = { etcdctl: { run: 'member remove $m3', from: 'm1' } }
 
     expect(summarize(bareWorld(3, [...THREE, [9, removal]]))).toEqual([])
     expect(summarize(bareWorld(3, [...THREE, [9, { kill: ['m1', 'm2', 'm3'] }]]))).toEqual([])
