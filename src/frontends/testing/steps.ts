@@ -31,10 +31,13 @@ export class TestSteps {
         if (this.awaited.has(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
       })
     }
+    for (const kind of ['join.finished', 'join.failed'] as const)
+      scheduler.on(kind, () => scheduler.after(0, () => undefined))
   }
 
   /**
-   * Schedules steps, and waits until those without a delay have run and their requests have ended.
+   * Schedules steps, and waits until those without a delay have run and their requests and joins
+   * have ended.
    * Returns the result of the last such request.
    * @param error Thrown, with another message, if one of those steps fails. Its stack shows the call.
    */
@@ -46,6 +49,7 @@ export class TestSteps {
     simulation.scheduleSteps(steps)
     this.steps.push(...steps)
     await scheduler.runUntil(dueAt)
+    if (steps.some((step) => step.at <= dueAt && isJoin(step))) await this.waitForJoins()
     const ineffective = scheduler.simulation.ineffectiveSteps.slice(before)
     const names = steps
       .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
@@ -71,6 +75,7 @@ export class TestSteps {
     const end = [...deadlines, ...allSteps.map(({ at }) => at)].reduce(laterIfFinite, 0)
     if (end > scheduler.now) await scheduler.runUntil(end)
     if (endsAt < MAX_DURATION_US) return
+    if (allSteps.some(isJoin)) await this.waitForJoins()
     const checked = allSteps.filter(({ check }) => check !== undefined)
     const names = checked.flatMap((step) => responseNameOf(step) ?? [])
     await this.waitForRequests(
@@ -109,6 +114,12 @@ export class TestSteps {
     return outcome != null && getLifetime(outcome.action) === 'listening'
   }
 
+  private async waitForJoins(): Promise<void> {
+    const { scheduler } = this
+    const isDone = () => scheduler.lagging.pendingJoins.every(({ kind }) => kind !== 'join')
+    if (!isDone()) await scheduler.runUntil(scheduler.now + REQUEST_TIMEOUT_US, isDone)
+  }
+
   private async waitForRequests(names: readonly string[]): Promise<void> {
     const { scheduler, awaited } = this
     const isDone = () => names.every((name) => hasResult(scheduler.lagging.outcomeOf(name) ?? null))
@@ -118,6 +129,8 @@ export class TestSteps {
     for (const name of names) awaited.delete(name)
   }
 }
+
+const isJoin = ({ actions }: ScenarioStep): boolean => actions.some(({ kind }) => kind === 'join')
 
 /** A scenario without a `duration` ends at `MAX_DURATION_US`, as its `always` and `never` do. */
 const laterIfFinite = (latest: SimTime, time: SimTime): SimTime =>

@@ -150,7 +150,8 @@ export class World {
    * Applies a step or a list of steps, written as in a scenario. Applications keep running, and may
    * call this method too.
    *
-   * Resolves once the step has taken effect. A request resolves with its result when it has ended,
+   * Resolves once the step has taken effect, for a `join` when the new member serves clients.
+   * A request resolves with its result when it has ended,
    * or when a command such as `lock` has printed, but after five minutes at the latest. The steps of
    * a list start together, and the result is that of the last request. A step with `when`, or with
    * an `at` (counted from power-on), is only scheduled, and is checked at the end of the test.

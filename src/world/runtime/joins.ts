@@ -56,6 +56,7 @@ export function isPartOfJoin(action: Action, joining: ReadonlySet<string | null>
 
 /** A `join` or `replace-member` action that has not finished. */
 export interface PendingJoin {
+  readonly kind: JoinAction['kind']
   readonly machine: string
   /** Why it has not finished, as a clause. */
   readonly reason: string
@@ -110,7 +111,7 @@ export class Joins {
   get pending(): readonly PendingJoin[] {
     return this.tasks
       .filter((task) => !this.staysOut(task))
-      .map(({ action, reason }) => ({ machine: action.machine, reason }))
+      .map(({ action, reason }) => ({ kind: action.kind, machine: action.machine, reason }))
   }
 
   /** Begins an action that has just been applied. */

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest'
+import { simulate } from '../../../src/frontends/testing/testing.ts'
+
+test('apply waits for a join, and rejects with the reason if it fails', () =>
+  simulate({ cluster: { size: 3, spares: 1 } }, { seed: 1 }, async (world) => {
+    await world.apply({ put: { key: '/a', value: '1' } })
+    await world.apply({ join: 'm4' })
+    expect(world.simulation.members()).toHaveLength(4)
+    expect(world.simulation.now).toBeLessThan(30_000_000)
+    expect(await world.apply({ get: { key: '/a', to: 'm4' } })).toMatchObject({ value: '1' })
+    await world.apply({ crash: ['m1', 'm2'] })
+    await world.apply({ 'replace-member': 'm3', 'allow-failure': true })
+    await expect(world.apply({ join: 'm3' })).rejects.toThrow(/already joining or being replaced/)
+  }))
