@@ -4,9 +4,8 @@ source: Flatcar cluster discovery, "Overview"
 etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/custom-variables.butane.yaml }
+discovery: { size: 3 }
+cluster: { size: 1, user-data: user-data/custom-variables.butane.yaml }
 expect:
   - { at: 5s, exit-code: 1, on: m1 }
   - { at: 40s, registry: [] }

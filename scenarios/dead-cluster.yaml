@@ -4,11 +4,7 @@ source: CoreOS cluster discovery, "Existing Clusters"
 etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 7d3m, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 7d3m30s, user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 3, boot-at: [0s, 7d3m, 7d3m30s], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 60s, crash: m1 }
 expect:

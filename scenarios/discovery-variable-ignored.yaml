@@ -5,10 +5,7 @@ etcd-version: "3.7"
 seed: "1"
 start: 2026-09-01T09:00:00Z
 discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/discovery-variable.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/discovery-variable.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/discovery-variable.butane.yaml }
+cluster: { size: 3, boot-at: [0s, 1s, 2s], user-data: user-data/discovery-variable.butane.yaml }
 steps:
   - { at: 15s, etcdctl: { run: put orders 42, from: m1 }, as: write }
   - { at: 17s, etcdctl: { run: get orders, from: m2 }, as: read }

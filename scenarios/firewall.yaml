@@ -4,14 +4,10 @@ source: CoreOS cluster discovery, "Stale Tokens"
 etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 network:
   firewall:
     - { to: m1, port: 7001, action: drop }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 24s, user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 3, boot-at: [0s, 4s, 24s], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 18s, curl: { url: "http://10.10.10.1:4001/version", from: m2, timeout: 3s }, as: client-port }
   - { at: 18.5s, curl: { url: "http://10.10.10.1:7001/version", from: m2, timeout: 3s }, as: peer-port }

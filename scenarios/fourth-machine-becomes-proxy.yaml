@@ -6,12 +6,8 @@ etcd-version: "3.5"
 seed: "1"
 fixed-seed: true
 start: 2022-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m4, private-ipv4: 10.10.10.4, boot-at: 20s, user-data: user-data/new-cluster.butane.yaml }
+discovery: { size: 3 }
+cluster: { size: 4, boot-at: [0s, 1s, 2s, 20s], user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 15s, crash: m3 }
   - { at: 30s, put: { key: /message, value: hello, from: m4, api: v2 }, as: through-proxy }

@@ -4,10 +4,8 @@ source: Flatcar cluster discovery, "New clusters"
 etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 3s, user-data: user-data/new-cluster.butane.yaml }
+discovery: { size: 3 }
+cluster: { size: 2, boot-at: [0s, 3s], user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 30s, kill: m2 }
   - { at: 50s, curl: { url: "http://10.10.10.1:2379/health", from: m1, timeout: 5s }, as: health }

@@ -4,10 +4,7 @@ source: Flatcar cluster discovery, "Overview" and "Setting advertised client add
 etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 2 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/flatcar-document.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/flatcar-document.butane.yaml }
+cluster: { size: 2, boot-at: [0s, 1s], user-data: user-data/flatcar-document.butane.yaml }
 steps:
   - { at: 10s, curl: { url: "http://10.10.10.1:4001/version", from: m2 }, as: legacy-client }
   - { at: 11s, curl: { url: "http://10.10.10.1:7001/version", from: m2 }, as: legacy-peer }

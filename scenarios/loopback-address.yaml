@@ -4,10 +4,7 @@ source: etcd issues 2710, 3468, 5759 and 6734; etcd 0.4.9 as measured
 etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/loopback-address.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/loopback-address.cloud-config.yaml }
+cluster: { size: 2, boot-at: [0s, 4s], user-data: user-data/loopback-address.cloud-config.yaml }
 steps:
   - { at: 20s, curl: { url: "http://127.0.0.1:7001/version", from: m1, timeout: 3s }, as: on-m1 }
   - { at: 21s, curl: { url: "http://127.0.0.1:7001/version", from: m2, timeout: 3s }, as: on-m2 }

@@ -4,11 +4,7 @@ source: etcd documentation, "Discovery service protocol"
 etcd-version: "3.6"
 seed: "1"
 start: 2025-08-10T14:00:00Z
-discovery: { token: my-cluster, endpoint: "http://discovery.example.com:2379", size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/v3-discovery.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 4s, user-data: user-data/v3-discovery.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 8s, user-data: user-data/v3-discovery.butane.yaml }
+cluster: { size: 3, boot-at: [0s, 4s, 8s], user-data: user-data/v3-discovery.butane.yaml }
 steps:
   - { at: 3s, etcdctl: { run: put message early, from: m1, timeout: 1s }, as: too-early }
   - { at: 15s, etcdctl: { run: put message hello, from: m1 }, as: write }

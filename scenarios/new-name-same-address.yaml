@@ -4,10 +4,8 @@ source: CoreOS cluster discovery, "Existing Clusters"; etcd 0.4.9 as measured
 etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
+cluster: { size: 2, boot-at: [0s, 2s], user-data: user-data/new-cluster.cloud-config.yaml }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/new-cluster.cloud-config.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, machine-id: f7a93d1f0cd4d318c9ad0b624afb9cf9, bare: true }
 steps:
   - at: 6s

@@ -5,10 +5,7 @@ etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: "http://10.10.10.202:4001/v2/keys/_etcd/registry/506f6c1bc729377252232a0121247119", ip: 10.10.10.200, members: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 5s, user-data: user-data/own-discovery.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 8s, user-data: user-data/own-discovery.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 18s, user-data: user-data/own-discovery.cloud-config.yaml }
+cluster: { size: 3, boot-at: [5s, 8s, 18s], user-data: user-data/own-discovery.cloud-config.yaml }
 steps:
   - { at: 15s, host: { host: discovery, state: silent } }
 expect:

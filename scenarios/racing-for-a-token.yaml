@@ -8,10 +8,7 @@ fixed-seed: true
 start: 2014-08-10T14:00:00Z
 # Both machines take equally long to boot, so that their requests overlap.
 network: { boot-time: 1s }
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 2, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
 expect:
   - { by: 3s, leader: m2 }
   - { by: 3s, event: { kind: discovery.state-created, machine: m2 } }

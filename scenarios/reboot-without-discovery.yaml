@@ -4,12 +4,8 @@ source: Flatcar cluster discovery, "Communicating with discovery.etcd.io"; etcd 
 etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m4, private-ipv4: 10.10.10.4, boot-at: 32s, user-data: user-data/new-cluster.butane.yaml }
+discovery: { size: 3 }
+cluster: { size: 4, boot-at: [0s, 1s, 2s, 32s], user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 10s, put: { key: /message, value: hello, from: m1, api: v2 }, as: before }
   - { at: 15s, discovery: unknown-host }

@@ -4,11 +4,7 @@ source: Flatcar cluster discovery, "Communicating with discovery.etcd.io"
 etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 10s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 21s, user-data: user-data/new-cluster.butane.yaml }
+cluster: { size: 3, boot-at: [0s, 10s, 21s], user-data: user-data/new-cluster.butane.yaml }
 steps:
   - { at: 500ms, discovery: hanging }
   - { at: 20s, discovery: up }

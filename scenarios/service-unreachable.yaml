@@ -6,10 +6,7 @@ etcd-version: "0.4"
 seed: "1"
 fixed-seed: true
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 25s, user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 2, boot-at: [0s, 25s], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 0s, discovery: silent }
   - { at: 10s, discovery: refusing }

@@ -4,12 +4,7 @@ source: etcd documentation, "Discovery service protocol"
 etcd-version: "3.6"
 seed: "1"
 start: 2025-08-10T14:00:00Z
-discovery: { token: my-cluster, endpoint: "http://discovery.example.com:2379", size: 3 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/v3-discovery.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 1s, user-data: user-data/v3-discovery.butane.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 2s, user-data: user-data/v3-discovery.butane.yaml }
-  - { name: m4, private-ipv4: 10.10.10.4, boot-at: never, user-data: user-data/v3-discovery.butane.yaml }
+cluster: { size: 3, spares: 1, boot-at: [0s, 1s, 2s], user-data: user-data/v3-discovery.butane.yaml }
 steps:
   - { at: 8s, etcdctl: { run: put orders 42, from: m1 } }
   - { at: 10s, crash: { machine: m1, disk: wiped } }

@@ -5,11 +5,7 @@ etcd-version: "0.4"
 seed: "1"
 fixed-seed: true
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/enabled-unit.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/enabled-unit.cloud-config.yaml }
-  - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/enabled-unit.cloud-config.yaml }
+cluster: { size: 3, boot-at: [0s, 2s, 4s], user-data: user-data/enabled-unit.cloud-config.yaml }
 steps:
   - { at: 15s, put: { key: /colour, value: green, from: m1 }, as: before }
   - { at: 20s, reboot: m3 }

@@ -5,9 +5,7 @@ etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/token-placeholder.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/token-placeholder.cloud-config.yaml }
+cluster: { size: 2, boot-at: [0s, 2s], user-data: user-data/token-placeholder.cloud-config.yaml }
 expect:
   - { by: 2s, event: { kind: config.warning, machine: m1, code: CLOUD_CONFIG_TOKEN_PLACEHOLDER, line: 6 } }
   - { by: 2s, event: { kind: config.applied, machine: m1 } }

@@ -4,10 +4,7 @@ source: CoreOS cluster discovery, "Stale Tokens"; etcd issue 1006
 etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
-machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 1s, user-data: user-data/new-cluster.cloud-config.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 5s, user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 2, boot-at: [1s, 5s], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 0s, drop-response: { from: m1, method: PUT, path: "*/_state", nth: 1 } }
 expect:

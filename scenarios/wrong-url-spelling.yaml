@@ -4,10 +4,9 @@ source: Flatcar cluster discovery, "New clusters"
 etcd-version: "3.5"
 seed: "1"
 start: 2022-08-10T14:00:00Z
-discovery: { url: https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3, size: 3 }
+discovery: { size: 3 }
+cluster: { size: 2, boot-at: [0s, 2s], user-data: user-data/new-cluster.butane.yaml }
 machines:
-  - { name: m1, private-ipv4: 10.10.10.1, boot-at: 0s, user-data: user-data/new-cluster.butane.yaml }
-  - { name: m2, private-ipv4: 10.10.10.2, boot-at: 2s, user-data: user-data/new-cluster.butane.yaml }
   - { name: m3, private-ipv4: 10.10.10.3, boot-at: 4s, user-data: user-data/trailing-slash.butane.yaml }
 expect:
   - { at: 20s, registry: [m1, m2, m3] }
