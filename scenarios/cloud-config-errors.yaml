@@ -18,9 +18,9 @@ expect:
   - { by: 6s, journal: "YAML error: line 8: found a tab character", on: m2, source: coreos-cloudinit }
   - { by: 7s, event: { kind: config.rejected, machine: m3, line: 9 } }
   - { by: 7s, journal: "YAML error: line 8: could not find expected ':'", on: m3, source: coreos-cloudinit }
-  - { by: 8s, event: { kind: config.warning, machine: m4, code: CLOUD_CONFIG_UNKNOWN_KEY, line: 4 } }
-  - { by: 9s, event: { kind: config.warning, machine: m5, code: CLOUD_CONFIG_WRONG_TYPE, line: 10 } }
-  - { by: 10s, event: { kind: config.warning, machine: m6, code: CLOUD_CONFIG_UNKNOWN_KEY, line: 6 } }
+  - { by: 8s, event: { kind: config.warning, machine: m4, issueCode: CLOUD_CONFIG_UNKNOWN_KEY, line: 4 } }
+  - { by: 9s, event: { kind: config.warning, machine: m5, issueCode: CLOUD_CONFIG_WRONG_TYPE, line: 10 } }
+  - { by: 10s, event: { kind: config.warning, machine: m6, issueCode: CLOUD_CONFIG_UNKNOWN_KEY, line: 6 } }
   - { always: { event: { kind: process.started, machine: { matches: "m[2-5]" }, program: etcd }, count: 0 } }
   - { by: 10s, event: { kind: cluster.created, machine: m6, token: null } }
   - { at: 14s, registry: [m1], members: [m6], on: m6 }

@@ -23,7 +23,7 @@ steps:
 expect:
   - { by: 3s, leader: m1 }
   - { by: 7s, leader: m1, followers: [m2] }
-  - { by: 10s, event: { kind: config.warning, machine: m3, code: CLOUD_CONFIG_EMPTY_ADDRESS } }
+  - { by: 10s, event: { kind: config.warning, machine: m3, issueCode: CLOUD_CONFIG_EMPTY_ADDRESS } }
   - { by: 10s, journal: "Advertised URL: parse :4001: missing protocol scheme", on: m3, source: etcd }
   - { at: 14s, registry: [m1, m2] }
   - { by: 19s, registry: [m1, m2, m3], members: [m1, m2, m3] }

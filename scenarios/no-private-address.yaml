@@ -11,7 +11,7 @@ machines:
   - { name: m3, private-ipv4: 10.10.10.3, provider: config-drive, boot-at: 8s, user-data: user-data/fixed-address.cloud-config.yaml }
 expect:
   - { by: 3s, leader: m1 }
-  - { by: 6s, event: { kind: config.warning, machine: m2, code: CLOUD_CONFIG_EMPTY_ADDRESS, line: 8 } }
+  - { by: 6s, event: { kind: config.warning, machine: m2, issueCode: CLOUD_CONFIG_EMPTY_ADDRESS, line: 8 } }
   - { by: 6s, event: { kind: config.applied, machine: m2 } }
   - { by: 6s, journal: "Advertised URL: parse :4001: missing protocol scheme", on: m2, source: etcd }
   - { by: 6s, exit-code: 1, on: m2 }

@@ -16,7 +16,7 @@ steps:
 expect:
   - { by: 14s, journal: '"local-server-version":"3.6.14"', on: m1 }
   - { by: 24s, response: mixed, output: OK }
-  - { by: 34s, event: { kind: cluster.version-changed, to: 3.6.0 } }
+  - { by: 34s, event: { kind: cluster.version-changed, clusterVersion: 3.6.0 } }
   - { by: 37s, response: after, output: mixed }
   - { by: 42s, journal: invalid downgrade, on: m3 }
 narration:

@@ -7,7 +7,7 @@ start: 2014-08-10T14:00:00Z
 discovery: { url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }
 cluster: { size: 2, boot-at: [0s, 2s], user-data: user-data/token-placeholder.cloud-config.yaml }
 expect:
-  - { by: 2s, event: { kind: config.warning, machine: m1, code: CLOUD_CONFIG_TOKEN_PLACEHOLDER, line: 6 } }
+  - { by: 2s, event: { kind: config.warning, machine: m1, issueCode: CLOUD_CONFIG_TOKEN_PLACEHOLDER, line: 6 } }
   - { by: 2s, event: { kind: config.applied, machine: m1 } }
   - { by: 2s, event: { kind: http.responded, machine: m1, status: 404 } }
   - { by: 2s, exit-code: 1, on: m1 }

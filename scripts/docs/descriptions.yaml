@@ -2,7 +2,7 @@
 # reference fails if an entry is missing, or if its name no longer exists.
 
 events:
-  machine.powered-on: A machine was powered on. `boot` counts its boots.
+  machine.powered-on: A machine was powered on.
   machine.powered-off: A machine finished a clean shutdown.
   machine.crashed: A machine lost power. `disk` says which data survived.
   machine.paused: All processes of a machine were frozen.
@@ -32,7 +32,7 @@ events:
   discovery.peers-listed: A member read the registered peers.
   discovery.waiting: A member waits for more machines to register under its token.
   discovery.failed: A member gave up discovery.
-  discovery.srv-resolved: A member looked up the SRV records of its domain. `own` is the peer URL that it advertises.
+  discovery.srv-resolved: A member looked up the SRV records of its domain.
   discovery.heartbeat-sent: A member refreshed the TTL of its registration (etcd 0.4).
   etcd.configured: etcd parsed its configuration and inspected its data directory.
   server.listening: etcd opened its ports.
@@ -42,30 +42,30 @@ events:
   cluster.version-changed: A member applied a new cluster version.
   cluster.created: A member bootstrapped a cluster with a new ID.
   cluster.bootstrapped: A member of etcd 3.x bootstrapped a cluster together with the other initial members.
-  membership.applied: A member applied a membership change. `members` is a hash of the resulting list.
+  membership.applied: A member applied a membership change.
   cluster.join-accepted: The cluster accepted a member's request to join.
   cluster.join-failed: A request to join through the peer `via` failed.
   cluster.id-learned: A member learned its cluster ID from the Raft log.
-  member.added: A member applied the addition of `member`.
-  member.updated: A member applied a new peer URL of `member`.
-  member.removed: A member applied the removal of `member`.
+  member.added: A member applied the addition of the peer.
+  member.updated: A member applied a new URL of the peer.
+  member.removed: A member applied the removal of the peer.
   standby.started: etcd 0.4 entered standby mode.
   standby.promoted: A standby became a member.
   proxy.started: etcd started as a v2 proxy instead of a member.
-  raft.became-follower: A member became a follower. `from` is its previous role.
+  raft.became-follower: A member became a follower.
   raft.became-candidate: A member started an election.
   raft.became-leader: A member became the leader of a term.
-  raft.leader-changed: A member learned of another leader, or lost track of it.
+  raft.leader-changed: A member learned that the peer is the leader. If it lost track of the leader, the peer's fields are empty.
   raft.term-started: A member entered a new term.
-  raft.voted: A member granted its vote to a candidate.
-  raft.heartbeat-late: A leader sent a heartbeat more than two intervals after the previous one.
-  raft.peer-unreachable: A leader's heartbeats to a peer are failing.
+  raft.voted: A member granted its vote to the peer.
+  raft.heartbeat-late: A leader sent the peer a heartbeat more than two intervals after the previous one.
+  raft.peer-unreachable: A leader's heartbeats to the peer are failing.
   raft.appended: A member appended an entry to its log. It may not be committed yet.
-  raft.truncated: A member discarded its log from index `from` on, because it conflicts with the leader's.
+  raft.truncated: A member discarded its log from `index` on, because it conflicts with the leader's.
   raft.applied: A member applied a committed entry to its state machine.
   raft.snapshot-taken: A member took a snapshot of its state machine.
   raft.snapshot-awaited: An etcd 0.4 member accepted the offer of a snapshot, and waits for it.
-  raft.snapshot-sent: A leader sent a snapshot to a follower that is too far behind.
+  raft.snapshot-sent: A leader sent a snapshot to the peer, which is too far behind.
   raft.snapshot-restored: A member replaced its state with a snapshot.
   store.expired: A member deleted a v2 key whose TTL had elapsed.
   store.changed: A member changed a key in its store.
@@ -79,13 +79,108 @@ events:
   etcdctl.exited: An etcdctl command ended.
   snapshot.saved: "`etcdctl snapshot save` wrote a file."
   snapshot.restored: A data directory was created from a snapshot file.
-  app.requested: The request of a test's application reached its server. `type` is `unary` or `stream`. Recorded only while a step waits for it.
+  app.requested: The request of a test's application reached its server. Recorded only while a step waits for it.
   app.responded: The response to a test's application left the server. Recorded only while a step waits for it.
   join.finished: The machine of a `join` or `replace-member` step has become a member and serves clients.
   join.failed: A `join` or `replace-member` step gave up.
   workload.finished: The final audit of a workload succeeded.
   action.applied: A step was carried out.
   fault.healed: A fault ended.
+
+event-fields:
+  action: The step in its internal form, which may change between releases.
+  address: The `host:port` that was dialled.
+  args: The arguments of the command.
+  body: The body of the request or response, or a part of it. A long one is truncated.
+  boot: How often the machine has booted, including this time.
+  bootstrapMode: "How etcd starts: `new`, `existing`, `restart` or `proxy`."
+  byUs: How far the wall clock was shifted.
+  clientListen: The addresses on which etcd listens for clients, as `host:port`.
+  clientUrl: The first client URL that the member advertises.
+  clientUrls: The client URLs that the member advertises.
+  cluster: "`--initial-cluster`, or `-peers` on etcd 0.4."
+  clusterId: The ID of the cluster. etcd 0.4 has none, so the simulator makes one up. Empty until the member knows it.
+  clusterVersion: The version of the cluster. Empty if it is not known.
+  code: The exit code. Null if a signal ended the process.
+  command: The kind of the log entry. Empty for the entry with which a leader begins its term.
+  data: The details of the issue, which depend on `issueCode`.
+  dataDir: The path of the data directory.
+  digest: A hash of the term and the contents of the log entry.
+  discovery: The discovery URL, or `ENDPOINT/TOKEN` with v3 discovery. Empty without discovery.
+  disk: Which data on the disk survived.
+  domain: The domain of the SRV records.
+  driftPpm: The drift of the clock, in parts per million.
+  dropped: The number of packets that were dropped.
+  electionUs: The election timeout.
+  error: The error message.
+  etcdVersion: The minor version of the etcd process, such as `3.5`.
+  exchange: A number that a request shares with its response or failure.
+  failure: Why the connection failed, such as `refused`.
+  file: The path of the snapshot file.
+  flag: The name of the flag.
+  format: The format of the user-data.
+  from: The host that sent the response or the packets.
+  grpc: The gRPC messages.
+  grpcPreview: The beginning of the gRPC messages.
+  headers: The HTTP headers.
+  heartbeatUs: The heartbeat interval.
+  id: The name of the step.
+  index: An index of the Raft log. For a snapshot, that of the last entry that it covers.
+  input: The standard input of the command.
+  issueCode: The code of the issue, as `etcdsim validate` prints it.
+  key: The v2 key.
+  leaderUrl: The client URL of the leader. Empty if it is not known.
+  line: The line of the user-data, from 1. 0 if it is not known.
+  machineId: The contents of /etc/machine-id.
+  memberId: The ID of the member that reports the event. It is hexadecimal on etcd 3.x, and equals `name` on etcd 0.4, which has no other ID. Empty for a proxy and in `discovery.srv-resolved`, which precedes the ID.
+  memberIds: The IDs of the initial members, in ascending order.
+  membersDigest: A hash of the IDs of all members.
+  message: The parser's error message.
+  method: The HTTP method.
+  missed: The number of heartbeats without a response.
+  missing: The number of registrations that are still needed.
+  name: The name (`--name`) of the member that reports the event. It may differ from `machine`.
+  operation: The action of the v2 store, such as `set` or `compareAndSwap`.
+  output: Everything that the command printed, including errors.
+  own: The URL among `peers` that the member advertises. Null if there is none.
+  path: The path of the request, with its query.
+  peerId: The `memberId` of the peer.
+  peerListen: The addresses on which etcd listens for peers, as `host:port`.
+  peerMachine: The machine that has the address in the peer's URL. Empty if none has it, or if the reporting member does not know the URL, as when a member that joins etcd 0.4 first hears from the leader.
+  peerName: The `name` of the peer. On etcd 3.x it is empty for a member that was added at run time, until that member has started and published its name.
+  peerUrl: The first peer URL of the peer or, in an event without a peer, of the reporting member.
+  peerUrls: The peer URLs that the member advertises.
+  peers: The peer URLs that discovery found.
+  pid: The process ID in the journal.
+  port: The port that was dialled.
+  previousLeaderId: The `memberId` of the previous leader. Empty if there was none.
+  previousRole: The member's previous role on etcd 0.4. Empty on etcd 3.x.
+  previousVersion: The previous version of the cluster.
+  process: A number that identifies the process within the run.
+  program: The name of the program, such as `etcd`.
+  reason: Why it happened.
+  requests: The number of requests that the workload sent.
+  restartInUs: The time until systemd restarts the unit. Null if it will not.
+  result: "The result of a `put`, `get`, `delete` or `watch` step: `key`, `value` and `index`."
+  revision: A revision of the v3 store.
+  scheme: "`http` or `https`."
+  signal: The signal that ended the process, or null.
+  source: The unit or syslog identifier that logged the line.
+  sources: The datasources that are polled.
+  status: The HTTP status code.
+  store: A hash of the member's store after the entry.
+  storedMemberId: The `memberId` of the member whose log is in the data directory. Empty if there is no log.
+  storeIndex: An index of the v2 store.
+  term: The Raft term.
+  text: The text that was logged or printed.
+  to: The host that the request, connection or packets are for, or the dialled address if no host has it.
+  token: The discovery token. Null without discovery.
+  traits: "Settings that affect clients and peers: `v2-off`, `force-new-cluster`, `tls`, `http-proxy` and `v3-discovery`."
+  type: "`stream` for a watch or another streaming call, and otherwise `unary`."
+  unit: The name of the systemd unit.
+  units: The units that the user-data starts.
+  url: The URL of the request.
+  via: The address of the member through which the reporting member joins.
 
 diagnoses:
   address-in-use: Another process already listens on a port that etcd needs.

@@ -59,7 +59,7 @@ steps:
       - { at: 20s, upgrade: { machine: m2, to: "3.6" } }
       - { at: 30s, upgrade: { machine: m3, to: "3.6" } }
     expect:
-      - { by: 45s, since: 30s, event: { kind: cluster.version-changed, to: { contains: "3.6" } } }
+      - { by: 45s, since: 30s, event: { kind: cluster.version-changed, clusterVersion: { contains: "3.6" } } }
     duration: 45s
   crash: |
     cluster: 1

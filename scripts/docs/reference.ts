@@ -36,7 +36,7 @@ const readYaml = (file: string) => parse(readFileSync(new URL(file, import.meta.
 export const EXAMPLES: Record<'steps' | 'assertions' | 'operators', Entries> =
   readYaml('examples.yaml')
 
-const DESCRIPTIONS: Record<'events' | 'diagnoses' | 'errors', Entries> =
+const DESCRIPTIONS: Record<'events' | 'event-fields' | 'diagnoses' | 'errors', Entries> =
   readYaml('descriptions.yaml')
 
 /**
@@ -177,13 +177,28 @@ function eventsPage(): string {
     [...(eventFieldsOf(kind) ?? [])]
       .map(([name, type]) => code(name) + FIELD_TYPES[type])
       .join(', ')
+  const names = [
+    ...new Set(EVENT_KINDS.flatMap((kind) => [...(eventFieldsOf(kind)?.keys() ?? [])])),
+  ]
+  const describeField = requireEntries(
+    DESCRIPTIONS['event-fields'],
+    names,
+    'descriptions.yaml under event-fields',
+  )
   return page(
     'Events',
     'The events of a [trace](../internals/trace-format.md). The `event` assertion, the `when` of a step, `etcdsim inspect trace --only` and `Simulation.on` select them by kind.',
-    'Every event also has `machine`, where it happened. `name` is the name of the member that reports it. A field is a string unless noted, and one that ends in `Us` is in microseconds.',
+    'Every event also has `machine`, where it happened. A field is a string unless noted, and one that ends in `Us` is in microseconds. It has [the same meaning](#fields) in every kind of event and in every version of etcd.',
+    '`machine`, `name` and `memberId` identify the member that reports an event. If the event is about a second member, the **peer**, then `peerMachine`, `peerName` and `peerId` identify that one. For example, the member that was removed is the `peerId` of `member.removed`, and the one that was elected is the `memberId` of `raft.became-leader`.',
+    '## Kinds',
     table(
       ['Kind', 'Meaning', 'Fields'],
       EVENT_KINDS.toSorted().map((kind) => [code(kind), escapeText(describe(kind)), fields(kind)]),
+    ),
+    '## Fields',
+    table(
+      ['Field', 'Meaning'],
+      names.toSorted().map((name) => [code(name), escapeText(describeField(name))]),
     ),
   )
 }

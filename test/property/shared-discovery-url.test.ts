@@ -127,7 +127,8 @@ function findLeakedLines(events: readonly TraceRecord[]): readonly string[] {
   const published = new Set(['10.10.10.200'])
   const leaked: string[] = []
   for (const { machine, event } of events) {
-    if (event.kind === 'discovery.registered') published.add(event.url.replace(/^.*\/|:\d+$/g, ''))
+    if (event.kind === 'discovery.registered')
+      published.add(event.peerUrl.replace(/^.*\/|:\d+$/g, ''))
     if (event.kind !== 'journal.line' || event.source !== 'etcd' || machine === 'discovery')
       continue
     const own = machine?.replace('m', '10.10.10.') ?? ''

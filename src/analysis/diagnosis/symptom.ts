@@ -258,9 +258,9 @@ function detectNotStarted(facts: RunFacts): readonly SymptomOf<'not-started'>[] 
   }
   for (const warning of warnings) {
     const isIgnored =
-      /_(?:UNKNOWN_KEY|WRONG_TYPE)$/.test(warning.code) && wantsEtcd(facts, warning.machine)
+      /_(?:UNKNOWN_KEY|WRONG_TYPE)$/.test(warning.issueCode) && wantsEtcd(facts, warning.machine)
     const isOfEtcd =
-      NEVER_STARTED.test(warning.code) &&
+      NEVER_STARTED.test(warning.issueCode) &&
       /etcd/.test(String(warning.data.unit ?? warning.data.value))
     if (isOfEtcd || (isIgnored && now - warning.at >= GRACE_PERIOD_US))
       record(warning.machine, warning, '')

@@ -60,7 +60,7 @@ export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: Checker
   switch (event.kind) {
     case 'cluster.bootstrapped': {
       const { clusterId } = event
-      const isAlone = event.members.length === 1
+      const isAlone = event.memberIds.length === 1
       const before = isAlone ? (counts.get(`${clusterId} alone`) ?? 0) : 0
       const count = Math.max(before, counts.get(`${clusterId} ${member}`) ?? 0) + 1
       counts.set(`${clusterId} ${member}`, count)
@@ -79,7 +79,7 @@ export function trackEpochs(epochs: BootstrapEpochs, { machine, event }: Checker
       return
     case 'raft.leader-changed': {
       const epoch = clusterEpochs.get(clusterIds.get(member) ?? '')
-      if (event.to !== '' && epoch !== undefined) leaderEpochs.set(member, epoch)
+      if (event.peerId !== '' && epoch !== undefined) leaderEpochs.set(member, epoch)
       return
     }
     default:

@@ -138,7 +138,7 @@ function onEvent(state: State, recorded: TraceRecord, isTransient: boolean): Vio
       recordLeader(state.leaderships, event, recorded.seq)
       return undefined
     case 'raft.truncated':
-      return checkTruncation(state, keyOf(state, recorded, event.name), event.from, recorded)
+      return checkTruncation(state, keyOf(state, recorded, event.name), event.index, recorded)
     case 'cluster.created':
     case 'cluster.id-learned':
       return checkPending(state, keyOf(state, recorded, event.name), event.clusterId, recorded)

@@ -48,7 +48,7 @@ export const discoverySizeRespected: Invariant<State> = {
 function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const { event, machine, seq, t } = recorded
   if (event.kind !== 'cluster.bootstrapped' || machine === null) return undefined
-  const { token, id, members } = event
+  const { token, memberId: id, memberIds: members } = event
   if (token === null) return undefined
   state.checked += 1
   const first = state.bootstraps.get(token) ?? {

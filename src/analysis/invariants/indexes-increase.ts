@@ -58,12 +58,12 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const member = observeMember(state.running, machine, event.name)
   state.checked += 1
   const before = state.last.get(member)
-  state.last.set(member, { index: event.index, seq })
-  if (before === undefined || before.index < event.index) return undefined
+  state.last.set(member, { index: event.storeIndex, seq })
+  if (before === undefined || before.index < event.storeIndex) return undefined
   return {
     invariant: 'indexes-increase',
-    message: `On ${machine}, the store index did not increase: ${event.key} changed at index ${event.index}, after index ${before.index}.`,
-    data: { machines: [machine], index: event.index, keys: [event.key] },
+    message: `On ${machine}, the store index did not increase: ${event.key} changed at index ${event.storeIndex}, after index ${before.index}.`,
+    data: { machines: [machine], index: event.storeIndex, keys: [event.key] },
     at: t,
     seq,
     causes: normalizeCauses(before.seq, seq),

@@ -120,7 +120,7 @@ function onTraceEvent(
     case 'raft.truncated':
       truncateWindow(
         logOf(state, memberKey(recorded.machine ?? event.name, event.name)).window,
-        event.from,
+        event.index,
       )
       return undefined
     case 'raft.became-leader':

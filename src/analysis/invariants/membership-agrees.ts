@@ -12,7 +12,7 @@ export const membershipAgrees = createAgreementInvariant({
   kind: 'membership.applied',
   read: (event) => {
     if (event.kind !== 'membership.applied') return undefined
-    return { clusterId: event.clusterId, index: event.index, value: event.members }
+    return { clusterId: event.clusterId, index: event.index, value: event.membersDigest }
   },
   formatMessage: (machines, index) =>
     `${machines} applied the configuration change at index ${index}, but their member lists differ.`,

@@ -10,8 +10,7 @@ import {
 
 interface InitialMember {
   readonly machine: string
-  /** The member name. Null if the machine has only created `_state` so far. */
-  readonly name: string | null
+  readonly name: string
   /**
    * The ID of the cluster that several members bootstrap together. Null if one machine bootstraps
    * alone, as in etcd 0.4.
@@ -66,10 +65,9 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
     event.kind === 'cluster.bootstrapped' ||
     event.kind === 'discovery.state-created'
   if (machine === null || !isBootstrap || event.token === null) return undefined
-  const { token } = event
-  const name = 'name' in event ? event.name : null
+  const { token, name } = event
   const clusterId = event.kind === 'cluster.bootstrapped' ? event.clusterId : null
-  if (name !== null) state.checked += 1
+  if (event.kind !== 'discovery.state-created') state.checked += 1
   const first = state.initialMembers.get(token)
   if (first === undefined) {
     state.initialMembers.set(token, { machine, name, clusterId, seq: recorded.seq })
@@ -77,9 +75,8 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   }
   const isFirst =
     clusterId === null
-      ? first.machine === machine && isSameName(first.name, name)
+      ? first.machine === machine && first.name === name
       : first.clusterId === clusterId
-  if (isFirst && first.name === null) state.initialMembers.set(token, { ...first, name })
   if (isFirst || state.reported.has(`${token} ${machine}`)) return undefined
   state.reported.add(`${token} ${machine}`)
   return {
@@ -95,7 +92,3 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
     ),
   }
 }
-
-/** The creation of `_state` carries no member name, so null matches any member on the machine. */
-const isSameName = (a: string | null, b: string | null): boolean =>
-  a === null || b === null || a === b

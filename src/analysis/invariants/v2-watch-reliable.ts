@@ -133,8 +133,8 @@ function checkEvent(
       return undefined
     case 'store.changed':
     case 'store.expired': {
-      const { key, index } = event
-      const action = event.kind === 'store.expired' ? 'expire' : event.action
+      const { key, storeIndex: index } = event
+      const action = event.kind === 'store.expired' ? 'expire' : event.operation
       const isRemoval = ['delete', 'expire', 'compareAndDelete'].includes(action)
       return handleChange(memberState, { key, index, isRemoval, seq })
     }

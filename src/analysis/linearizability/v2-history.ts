@@ -123,8 +123,9 @@ export function clientHistory(trace: Iterable<TraceRecord>): ClientHistory {
       case 'store.changed':
       case 'store.expired': {
         if (INTERNAL_KEYS.test(event.key)) break
-        const action = event.kind === 'store.changed' ? event.action : 'expire'
-        if (!changes.has(event.index)) changes.set(event.index, { action, key: event.key, at: t })
+        const action = event.kind === 'store.changed' ? event.operation : 'expire'
+        if (!changes.has(event.storeIndex))
+          changes.set(event.storeIndex, { action, key: event.key, at: t })
       }
     }
   }

@@ -157,9 +157,9 @@ function formatEvent(event: TraceEvent): string {
     case 'fault.healed':
       return formatHealedFault(event.action)
     case 'store.expired':
-      return `key ${event.key} expires at index ${event.index}`
+      return `key ${event.key} expires at index ${event.storeIndex}`
     case 'store.changed':
-      return `key ${event.key}: ${event.action} at index ${event.index}`
+      return `key ${event.key}: ${event.operation} at index ${event.storeIndex}`
     default:
       return formatHostEvent(event)
   }
@@ -216,13 +216,13 @@ type ProtocolEvent = Of<'discovery'> | ClusterEvent
 function formatProtocolEvent(event: ProtocolEvent): string {
   switch (event.kind) {
     case 'discovery.registered':
-      return `registers peer address ${event.url} at the discovery URL`
+      return `registers peer address ${event.peerUrl} at the discovery URL`
     case 'discovery.state-created':
       return 'creates _state, so it is the initial leader'
     case 'discovery.state-found':
       return 'finds that _state exists, so it must join an existing cluster'
     case 'discovery.peers-listed':
-      return `reads back ${formatCount(event.peers.length, 'peer')}${event.peers.map((peer) => ` ${peer.replace(/^[^=]*=/, '')}`).join('')}`
+      return `reads back ${formatCount(event.peers.length, 'peer')}${event.peers.map((peer) => ` ${peer}`).join('')}`
     case 'discovery.waiting':
       return `waits for ${formatCount(event.missing, 'more registration')}`
     case 'discovery.failed':
@@ -255,9 +255,9 @@ function formatClusterEvent(event: ClusterEvent): string {
       return 'bootstraps a new cluster'
 
     case 'cluster.bootstrapped':
-      return `bootstraps cluster ${event.clusterId} with ${formatCount(event.members.length, 'member')}`
+      return `bootstraps cluster ${event.clusterId} with ${formatCount(event.memberIds.length, 'member')}`
     case 'cluster.version-changed':
-      return `changes the cluster version from ${event.from} to ${event.to}`
+      return `changes the cluster version from ${event.previousVersion} to ${event.clusterVersion}`
     case 'membership.applied':
       return `applies the membership change at index ${event.index}`
     case 'cluster.join-accepted':
@@ -267,15 +267,15 @@ function formatClusterEvent(event: ClusterEvent): string {
     case 'cluster.id-learned':
       return `learns cluster ID ${event.clusterId}`
     case 'member.added':
-      return `adds member ${event.member} at ${event.peerUrl}`
+      return `adds member ${event.peerId} at ${event.peerUrl}`
     case 'member.updated':
-      return `updates the peer address of ${event.member} to ${event.peerUrl}`
+      return `updates the peer address of ${event.peerId} to ${event.peerUrl}`
     case 'member.removed':
-      return `removes member ${event.member}`
+      return `removes member ${event.peerId}`
     case 'standby.started':
-      return event.leader === ''
+      return event.leaderUrl === ''
         ? 'becomes a standby'
-        : `becomes a standby and redirects to ${event.leader}`
+        : `becomes a standby and redirects to ${event.leaderUrl}`
     case 'standby.promoted':
       return `is promoted from standby and joins through ${event.via}`
     case 'proxy.started':
@@ -294,25 +294,25 @@ function formatRaftEvent(event: Of<'raft'>): string {
     case 'raft.became-leader':
       return `becomes leader in term ${event.term}`
     case 'raft.leader-changed':
-      return event.to === '' ? 'has no leader' : `recognizes ${event.to} as leader`
+      return event.peerId === '' ? 'has no leader' : `recognizes ${event.peerId} as leader`
     case 'raft.term-started':
       return `enters term ${event.term}`
     case 'raft.voted':
-      return `votes for ${event.candidate} in term ${event.term}`
+      return `votes for ${event.peerMachine || event.peerId} in term ${event.term}`
     case 'raft.heartbeat-late':
-      return `sends a late heartbeat to ${event.to}`
+      return `sends a late heartbeat to ${event.peerId}`
     case 'raft.peer-unreachable':
-      return `gets no response from ${event.peer} (${event.missed} missed)`
+      return `gets no response from ${event.peerId} (${event.missed} missed)`
     case 'raft.appended':
       return `appends entry ${event.index} of term ${event.term} (${event.command || 'empty'})`
     case 'raft.truncated':
-      return `truncates its log from index ${event.from}`
+      return `truncates its log from index ${event.index}`
     case 'raft.applied':
       return `applies entry ${event.index}`
     case 'raft.snapshot-awaited':
       return 'waits for a snapshot'
     case 'raft.snapshot-sent':
-      return `sends the snapshot at index ${event.index} to ${event.to}`
+      return `sends the snapshot at index ${event.index} to ${event.peerId}`
     case 'raft.snapshot-restored':
       return `accepts the leader's snapshot at index ${event.index}`
     case 'raft.snapshot-taken':

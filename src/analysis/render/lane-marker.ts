@@ -57,7 +57,7 @@ export function toLaneMarker(event: TraceEvent): LaneMarker | undefined {
     case 'cluster.created':
       return plain('●', 'bootstraps cluster')
     case 'cluster.bootstrapped':
-      return plain('●', ...bootstrapLabel(event.members.length))
+      return plain('●', ...bootstrapLabel(event.memberIds.length))
     case 'standby.started':
       return { ...plain('○', 'STANDBY'), role: 'standby' }
     case 'proxy.started':
@@ -131,13 +131,8 @@ const roleLabel = (role: string, term: number): Label =>
 /**
  * Returns a label for an event that is normally hidden but that a narration step refers to, or
  * undefined if the event has none.
- *
- * @param machines - Machine names, by member name or member ID.
  */
-export function formatNarratedEvent(
-  event: TraceEvent,
-  machines: ReadonlyMap<string, string>,
-): string | undefined {
+export function formatNarratedEvent(event: TraceEvent): string | undefined {
   switch (event.kind) {
     case 'journal.line':
       // Strip the log prefix: the row already shows the time.
@@ -147,7 +142,7 @@ export function formatNarratedEvent(
     case 'raft.appended':
       return 'appends the entry'
     case 'raft.voted':
-      return `votes for ${machines.get(event.candidate) ?? event.candidate}`
+      return `votes for ${event.peerMachine || event.peerId}`
     case 'store.changed':
       return 'applies the entry'
     default:

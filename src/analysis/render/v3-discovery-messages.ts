@@ -50,7 +50,7 @@ export class V3DiscoveryMessages {
       case 'discovery.registered':
         return { ...response, label: ['registered', 'stored'] }
       case 'discovery.peers-listed': {
-        const hosts = event.peers.map((peer) => hostOf(peer.replace(/^[^=]*=/, '')))
+        const hosts = event.peers.map(hostOf)
         return { ...response, label: createPeersLabel(hosts) }
       }
       case 'cluster.bootstrapped':

@@ -65,12 +65,10 @@ export function buildTimeline(
   const shown = new Set(causes)
   const weighed: { readonly recorded: TraceRecord; readonly weight: number }[] = []
   const kinds = new Set<string>()
-  const hosts = new Map<string, string>()
   for (const recorded of events) {
     if (recorded.t > at) break
     // Skip the discovery service, which is a separate cluster.
     if (isDiscoveryHost(recorded.machine)) continue
-    recordHost(hosts, recorded)
     // If a machine retries, give only the first event of each kind top priority.
     const kind = `${recorded.event.kind} ${recorded.machine}`
     const isShown = shown.has(recorded.seq) && !kinds.has(kind)
@@ -86,25 +84,8 @@ export function buildTimeline(
     .map(({ recorded }) => ({
       seq: recorded.seq,
       t: recorded.t,
-      text: toSentence(withHostNames(recorded, hosts)),
+      text: toSentence(recorded),
     }))
-}
-
-/** Records the machine of a member name or member ID. */
-function recordHost(hosts: Map<string, string>, { machine, event }: TraceRecord): void {
-  if (machine === null) return
-  if (event.kind === 'cluster.bootstrapped') hosts.set(event.id, machine)
-  if (event.kind === 'raft.became-leader' || event.kind === 'raft.voted')
-    hosts.set(event.name, machine)
-}
-
-function withHostNames(recorded: TraceRecord, hosts: ReadonlyMap<string, string>): TraceRecord {
-  const { event } = recorded
-  if (event.kind !== 'raft.voted') return recorded
-  return {
-    ...recorded,
-    event: { ...event, candidate: hosts.get(event.candidate) ?? event.candidate },
-  }
 }
 
 /** Whether an action is routine or undoes a fault. An etcdctl command may change the cluster. */
@@ -139,7 +120,9 @@ function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): n
     return requests.includes(event.id) ? 900 : 0
   }
   const isOfTerm = 'term' in event && event.term === term
-  const isOfIndex = 'index' in event && event.index === index
+  const isOfIndex =
+    ('index' in event && event.index === index) ||
+    ('storeIndex' in event && event.storeIndex === index)
   if (base === 0 && !isOfIndex) return 0
   // A machine that votes in the term counts as involved.
   const isVoter = isOfTerm && event.kind === 'raft.voted'

@@ -1,7 +1,6 @@
 // The rules that v2 and v3 discovery share.
 
 import { type Micros, seconds } from '../../base/time.ts'
-import type { DiscoveryEvent } from '../shared/discovery-event.ts'
 
 /** A member's entry in the discovery registry. */
 export interface Registration {
@@ -47,8 +46,8 @@ export function backoffDelayUs(retry: number): Micros {
   return seconds(2 ** Math.min(retry, MAX_BACKOFF_EXPONENT))
 }
 
-/** Builds the trace event for a registration with this value. It reports the first peer URL. */
-export function createRegisteredEvent(token: string, value: string): DiscoveryEvent {
-  const [, name = '', url = ''] = /^([^=]*)=([^,]*)/.exec(value) ?? []
-  return { kind: 'discovery.registered', token, name, url }
+/** Returns the name and the first peer URL in the value of a registration. */
+export function parseRegistrationValue(value: string): { name: string; peerUrl: string } {
+  const [, name = '', peerUrl = ''] = /^([^=]*)=([^,]*)/.exec(value) ?? []
+  return { name, peerUrl }
 }

@@ -57,7 +57,12 @@ export function startMember(boot: Boot, plan: RaftPlan, system: System): Server 
   emitStateLoaded(server, isResumed ? 'restart' : 'start', system)
   if (plan.kind !== 'join') {
     const { clusterId } = membership
-    const details = { name: config.name, clusterId, token: configuredDiscoveryToken(config) }
+    const details = {
+      name: config.name,
+      memberId: ownId,
+      clusterId,
+      token: configuredDiscoveryToken(config),
+    }
     emitEvent(system, { kind: 'cluster.id-learned', ...details })
   }
   flushRaftEvents(server, system)
@@ -141,7 +146,12 @@ function startNewMember(
   }))
   bootstrap(server.raft, peers)
   const ids = members.map((member) => member.id)
-  const details = { id, clusterId, token: configuredDiscoveryToken(config), members: ids }
+  const details = {
+    memberId: id,
+    clusterId,
+    token: configuredDiscoveryToken(config),
+    memberIds: ids,
+  }
   emitEvent(system, { kind: 'cluster.bootstrapped', name: config.name, ...details })
   return server
 }
@@ -177,7 +187,7 @@ function restartMember(boot: Boot, system: System): Server {
   if (isRestored || config.isNewClusterForced) {
     const { id, clusterId } = loaded
     const members = config.isNewClusterForced ? [id] : [...server.membership.members.keys()]
-    const details = { id, clusterId, token: null, members: members.sort(compareIds) }
+    const details = { memberId: id, clusterId, token: null, memberIds: members.sort(compareIds) }
     emitEvent(system, { kind: 'cluster.bootstrapped', name: config.name, ...details })
   }
   return server

@@ -1,17 +1,20 @@
+import type { MemberIdentity } from './event.ts'
+
 /** Trace events emitted by the discovery clients. */
-export type DiscoveryEvent =
+export type DiscoveryEvent = MemberIdentity & DiscoveryEventDetails
+
+type DiscoveryEventDetails =
   /** The service acknowledged this machine's registration under the token. */
   | {
       readonly kind: 'discovery.registered'
       readonly token: string
-      readonly name: string
-      readonly url: string
+      readonly peerUrl: string
     }
   /** This machine created `_state`, so it bootstraps the cluster. */
   | { readonly kind: 'discovery.state-created'; readonly token: string }
   /** `_state` already existed, so this machine must join an existing cluster. */
   | { readonly kind: 'discovery.state-found'; readonly token: string }
-  /** The registered peers, in response order. 0.4 discovery omits this machine. */
+  /** The peer URL of each registration, in response order. 0.4 discovery omits this machine. */
   | {
       readonly kind: 'discovery.peers-listed'
       readonly token: string

@@ -6,10 +6,31 @@
 // requests. The remaining files are small helpers for the v2 API: form parsing, the `Date` header,
 // follower statistics and TTL expiry.
 
+/** The member that reports an event. The trace record has its machine. */
+export interface MemberIdentity {
+  /** The member name (`--name`), which may differ from the name of the machine. */
+  readonly name: string
+  /**
+   * The ID by which Raft knows the member: a hexadecimal number on etcd 3.x, and the name on etcd
+   * 0.4, which has no other ID. Empty on 3.x for a proxy, and until the ID has been computed.
+   */
+  readonly memberId: string
+}
+
 /**
- * Trace events emitted by an etcd server. `name` is the member name (`ETCD_NAME`), not the machine
- * name in the scenario.
+ * The second member that an event is about, such as the one that was removed or voted for. It may
+ * be the reporting member itself.
  */
+export interface PeerIdentity {
+  /** The machine that has the peer's address. Empty if there is none or the address is unknown. */
+  readonly peerMachine: string
+  /** Empty on etcd 3.x until the reporting member has learned the name. */
+  readonly peerName: string
+  /** As `MemberIdentity.memberId`. */
+  readonly peerId: string
+}
+
+/** Trace events emitted by an etcd server. */
 export type EtcdEvent =
   | EtcdConfigured
   | EtcdVersionRefused
@@ -22,172 +43,102 @@ export type EtcdEvent =
    * An environment variable or a configuration key sets a flag that only other etcd versions have.
    */
   | { readonly kind: 'etcd.setting-ignored'; readonly flag: string; readonly etcdVersion: string }
-  /**
-   * The leader sent a heartbeat to the member with the ID `to` more than two heartbeat intervals
-   * after the previous one.
-   */
-  | { readonly kind: 'raft.heartbeat-late'; readonly name: string; readonly to: string }
+  /** etcd 3.4: this process started as a proxy, which forwards requests and is not a member. */
+  | { readonly kind: 'proxy.started'; readonly name: string }
+  | RaftAppended
+  | RaftApplied
+  | (MemberIdentity & MemberEventDetails)
+  | (MemberIdentity & PeerIdentity & PeerEventDetails)
+
+/** Events about the reporting member. */
+type MemberEventDetails =
   /** An upgrade or downgrade changed the cluster version, such as from `3.5.0` to `3.6.0`. */
   | {
       readonly kind: 'cluster.version-changed'
-      readonly name: string
-      readonly from: string
-      readonly to: string
+      readonly previousVersion: string
+      readonly clusterVersion: string
     }
-  | {
-      readonly kind: 'server.listening'
-      readonly name: string
-      readonly clientUrl: string
-      readonly peerUrl: string
-    }
+  | { readonly kind: 'server.listening'; readonly clientUrl: string; readonly peerUrl: string }
   /**
    * This member bootstrapped a cluster with a new `clusterId`. `token` is null without discovery.
    */
-  | {
-      readonly kind: 'cluster.created'
-      readonly name: string
-      readonly clusterId: string
-      readonly token: string | null
-    }
+  | { readonly kind: 'cluster.created'; readonly clusterId: string; readonly token: string | null }
   /**
-   * etcd 3.4: this member bootstrapped a cluster together with the other initial members. `members`
-   * holds their IDs in ascending order. `token` is null without discovery.
+   * etcd 3.4: this member bootstrapped a cluster together with the other initial members.
+   * `memberIds` holds their IDs in ascending order. `token` is null without discovery.
    */
   | {
       readonly kind: 'cluster.bootstrapped'
-      readonly name: string
-      readonly id: string
       readonly clusterId: string
       readonly token: string | null
-      readonly members: readonly string[]
+      readonly memberIds: readonly string[]
     }
-  /** A membership change was applied. `members` is a 32-bit hash of the resulting member list. */
+  /** A membership change was applied. `membersDigest` is a 32-bit hash of the resulting list. */
   | {
       readonly kind: 'membership.applied'
-      readonly name: string
       readonly clusterId: string
       readonly index: number
-      readonly members: number
+      readonly membersDigest: number
     }
   /** The cluster accepted this member's join request. */
-  | {
-      readonly kind: 'cluster.join-accepted'
-      readonly name: string
-      readonly via: string
-      readonly token: string | null
-    }
+  | { readonly kind: 'cluster.join-accepted'; readonly via: string; readonly token: string | null }
   /** A join request to the address `via` failed. */
-  | {
-      readonly kind: 'cluster.join-failed'
-      readonly name: string
-      readonly via: string
-      readonly reason: string
-    }
+  | { readonly kind: 'cluster.join-failed'; readonly via: string; readonly reason: string }
   /** This member learned its cluster ID from the Raft log (replay, first append or snapshot). */
   | {
       readonly kind: 'cluster.id-learned'
-      readonly name: string
       readonly clusterId: string
       readonly token: string | null
     }
-  | {
-      readonly kind: 'member.added'
-      readonly name: string
-      readonly member: string
-      readonly peerUrl: string
-    }
-  /** etcd 3.4: a member's peer URLs were updated. */
-  | {
-      readonly kind: 'member.updated'
-      readonly name: string
-      readonly member: string
-      readonly peerUrl: string
-    }
-  | { readonly kind: 'member.removed'; readonly name: string; readonly member: string }
   /**
-   * This machine entered standby mode. `leader` is the client URL that it redirects clients to, or
-   * empty if unknown.
+   * This machine entered standby mode. `leaderUrl` is the client URL that it redirects clients to,
+   * or empty if unknown.
    */
-  | { readonly kind: 'standby.started'; readonly name: string; readonly leader: string }
+  | { readonly kind: 'standby.started'; readonly leaderUrl: string }
   /** This standby was promoted to a member by joining through the leader's peer URL. */
-  | { readonly kind: 'standby.promoted'; readonly name: string; readonly via: string }
-  /** etcd 3.4: this process started as a proxy, which forwards requests and is not a member. */
-  | { readonly kind: 'proxy.started'; readonly name: string }
+  | { readonly kind: 'standby.promoted'; readonly via: string }
   | {
       readonly kind: 'raft.became-follower'
-      readonly name: string
       readonly clusterId: string
       readonly term: number
-      readonly from: string
+      /** Empty on etcd 3.x. */
+      readonly previousRole: string
     }
-  | {
-      readonly kind: 'raft.became-candidate'
-      readonly name: string
-      readonly clusterId: string
-      readonly term: number
-    }
-  | {
-      readonly kind: 'raft.became-leader'
-      readonly name: string
-      readonly clusterId: string
-      readonly term: number
-    }
-  | {
-      readonly kind: 'raft.leader-changed'
-      readonly name: string
-      readonly from: string
-      readonly to: string
-    }
-  | { readonly kind: 'raft.term-started'; readonly name: string; readonly term: number }
-  | {
-      readonly kind: 'raft.voted'
-      readonly name: string
-      readonly clusterId: string
-      readonly term: number
-      readonly candidate: string
-    }
-  | {
-      readonly kind: 'raft.peer-unreachable'
-      readonly name: string
-      readonly peer: string
-      readonly missed: number
-    }
-  | RaftAppended
-  | {
-      readonly kind: 'raft.truncated'
-      readonly name: string
-      readonly clusterId: string
-      readonly from: number
-    }
-  | RaftApplied
+  | { readonly kind: 'raft.became-candidate'; readonly clusterId: string; readonly term: number }
+  | { readonly kind: 'raft.became-leader'; readonly clusterId: string; readonly term: number }
+  | { readonly kind: 'raft.term-started'; readonly term: number }
+  /** This member discarded the entry at `index` and all later ones. */
+  | { readonly kind: 'raft.truncated'; readonly clusterId: string; readonly index: number }
   /**
    * etcd 0.4: this member has accepted the leader's SnapshotRequest, and is waiting for the
    * snapshot itself.
    */
-  | { readonly kind: 'raft.snapshot-awaited'; readonly name: string }
-  /** The leader sends a snapshot to the member with the ID `to`. */
-  | {
-      readonly kind: 'raft.snapshot-sent'
-      readonly name: string
-      readonly to: string
-      readonly index: number
-    }
+  | { readonly kind: 'raft.snapshot-awaited' }
   /** etcd 3.x: this member has accepted a snapshot from the leader, and is about to persist it. */
-  | { readonly kind: 'raft.snapshot-restored'; readonly name: string; readonly index: number }
-  | { readonly kind: 'raft.snapshot-taken'; readonly name: string; readonly index: number }
-  | {
-      readonly kind: 'store.expired'
-      readonly name: string
-      readonly key: string
-      readonly index: number
-    }
+  | { readonly kind: 'raft.snapshot-restored'; readonly index: number }
+  | { readonly kind: 'raft.snapshot-taken'; readonly index: number }
+  | { readonly kind: 'store.expired'; readonly key: string; readonly storeIndex: number }
   | {
       readonly kind: 'store.changed'
-      readonly name: string
-      readonly action: string
+      readonly operation: string
       readonly key: string
-      readonly index: number
+      readonly storeIndex: number
     }
+
+/** Events about the reporting member and a peer. */
+type PeerEventDetails =
+  | { readonly kind: 'member.added'; readonly peerUrl: string }
+  /** etcd 3.4: the peer's URLs were updated. */
+  | { readonly kind: 'member.updated'; readonly peerUrl: string }
+  | { readonly kind: 'member.removed' }
+  /** The peer is the new leader. Its fields are empty if this member now has no leader. */
+  | { readonly kind: 'raft.leader-changed'; readonly previousLeaderId: string }
+  /** The peer is the candidate. */
+  | { readonly kind: 'raft.voted'; readonly clusterId: string; readonly term: number }
+  /** The leader sent the peer a heartbeat more than two intervals after the previous one. */
+  | { readonly kind: 'raft.heartbeat-late' }
+  | { readonly kind: 'raft.peer-unreachable'; readonly missed: number }
+  | { readonly kind: 'raft.snapshot-sent'; readonly index: number }
 
 /**
  * Emitted after a process has parsed its configuration and inspected its data directory.
@@ -296,9 +247,8 @@ export interface V2WatchStartedEvent {
 }
 
 /** An entry was appended to this member's log. Transient for SYNC entries (`etcd:sync`). */
-export interface RaftAppended {
+export interface RaftAppended extends MemberIdentity {
   readonly kind: 'raft.appended'
-  readonly name: string
   readonly clusterId: string
   readonly index: number
   readonly term: number
@@ -308,9 +258,8 @@ export interface RaftAppended {
 }
 
 /** This member committed and applied an entry. The simulator does both in one step. */
-export interface RaftApplied {
+export interface RaftApplied extends MemberIdentity {
   readonly kind: 'raft.applied'
-  readonly name: string
   readonly clusterId: string
   readonly index: number
   readonly term: number

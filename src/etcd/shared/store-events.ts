@@ -8,6 +8,8 @@ import { emitEvent, emitTransientEvent } from './emit.ts'
 /** The server state that v2 watches need. */
 export interface V2WatchServer {
   readonly config: { readonly name: string }
+  /** The member ID. Absent on etcd 0.4, where the name is the ID. */
+  readonly id?: string
   readonly store: Store
   /** Open watch requests, keyed by the store's watcher ID. */
   readonly watches: Map<number, ExchangeId>
@@ -36,8 +38,9 @@ export function emitStoreChange(
   const { modifiedIndex: index } = event.node
   const key = toClientKey(adapter, event.node.key)
   if (event.isRefresh) emitTransientEvent(system, { kind: 'store.ttl-refreshed', name, index })
-  if (event.action === 'expire') emitEvent(system, { kind: 'store.expired', name, key, index })
-  else emitEvent(system, { kind: 'store.changed', name, action: event.action, key, index })
+  const change = { name, memberId: server.id ?? name, key, storeIndex: index }
+  if (event.action === 'expire') emitEvent(system, { kind: 'store.expired', ...change })
+  else emitEvent(system, { kind: 'store.changed', ...change, operation: event.action })
   notifyWatchers(server, adapter, system)
 }
 

@@ -1,3 +1,6 @@
+import type { System } from '../../sim/host/system.ts'
+import { identifyPeer } from '../shared/emit.ts'
+import type { PeerIdentity } from '../shared/event.ts'
 import { baseName } from '../v2store/path.ts'
 import { listChildren, peekNode } from '../v2store/read.ts'
 import {
@@ -24,11 +27,25 @@ export const isMemberRegistered = (server: Server, name: string): boolean =>
 export function findMember(server: Server, name: string): Member | undefined {
   const cached = server.members.get(name)
   if (cached !== undefined) return cached
-  const node = peekNode(server.store, memberKey(name))
-  if (node === undefined || node.kind !== 'file') return undefined
-  const member = parseMember(name, node.value)
-  server.members.set(name, member)
+  const member = readMember(server, name)
+  if (member !== undefined) server.members.set(name, member)
   return member
+}
+
+function readMember(server: Server, name: string): Member | undefined {
+  const node = peekNode(server.store, memberKey(name))
+  return node?.kind === 'file' ? parseMember(name, node.value) : undefined
+}
+
+/**
+ * Returns the fields that identify a member in an event. Unlike `findMember`, it leaves the cache
+ * unchanged, because reporting must not affect behaviour. A removed member is only in the cache.
+ */
+export function describePeer(server: Server, name: string, system: System): PeerIdentity {
+  if (name === server.config.name)
+    return { peerMachine: system.machine, peerName: name, peerId: name }
+  const member = readMember(server, name) ?? server.members.get(name)
+  return identifyPeer(system, { id: name, name, url: member?.peerUrl })
 }
 
 /** Drops a member's cached URLs, so that the next lookup reads the store. */

@@ -164,7 +164,7 @@ function findRegistryDirectory({ registry, trace }: Run): PlaygroundRun['directo
   if (key === undefined) return null
   for (const { event } of trace.of(new Set(['store.changed']))) {
     if (event.kind === 'store.changed' && event.key.startsWith(key))
-      return { key, index: event.index }
+      return { key, index: event.storeIndex }
   }
   return null
 }

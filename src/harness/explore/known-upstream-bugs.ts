@@ -162,21 +162,21 @@ function hasMemberThatNeverJoined(trace: Trace): boolean {
     ...recordsOf(trace, 'cluster.created'),
     ...recordsOf(trace, 'cluster.join-accepted'),
   ]
-  return recordsOf(trace, 'member.added').some(({ event: { member } }) => {
-    const start = starts.findLast(({ event }) => event.name === member)
+  return recordsOf(trace, 'member.added').some(({ event: { peerName } }) => {
+    const start = starts.findLast(({ event }) => event.name === peerName)
     return (
       start?.event.storedMemberId === '' &&
-      !joins.some(({ seq, event }) => event.name === member && seq > start.seq)
+      !joins.some(({ seq, event }) => event.name === peerName && seq > start.seq)
     )
   })
 }
 
 function isRemovalUnknownToSurvivors(trace: Trace): boolean {
   const removals = recordsOf(trace, 'member.removed')
-  const removedIds = new Set(removals.map(({ event }) => event.member))
+  const removedIds = new Set(removals.map(({ event }) => event.peerId))
   const removedUrls = new Set(
     recordsOf(trace, 'member.added').flatMap(({ event }) =>
-      removedIds.has(event.member) ? event.peerUrl : [],
+      removedIds.has(event.peerId) ? event.peerUrl : [],
     ),
   )
   const removedMachines = new Set(
@@ -187,7 +187,7 @@ function isRemovalUnknownToSurvivors(trace: Trace): boolean {
   return [...removedIds].some((id) =>
     removals.every(
       (removal) =>
-        removal.event.member !== id ||
+        removal.event.peerId !== id ||
         removedMachines.has(removal.machine) ||
         mayHaveForgottenRemoval(trace, removal),
     ),
@@ -239,9 +239,9 @@ function isReadFromRemovedLeader(trace: Trace, { invariant, data, at }: Violatio
     records.findLast((record) => record.machine === machine && record.t <= at)
   const own = lastBefore(recordsOf(trace, 'etcd.configured'))?.event.peerUrls ?? []
   const id = recordsOf(trace, 'member.added').find(({ event }) => own.includes(event.peerUrl))
-    ?.event.member
+    ?.event.peerId
   const removal = lastBefore(
-    recordsOf(trace, 'member.removed').filter(({ event }) => event.member === id),
+    recordsOf(trace, 'member.removed').filter(({ event }) => event.peerId === id),
   )
   const elected = lastBefore(recordsOf(trace, 'raft.became-leader'))?.t ?? -1
   const deposed = lastBefore(recordsOf(trace, 'raft.became-follower'))?.t ?? -1
@@ -262,7 +262,7 @@ const SNAPSHOT_FROM_DEPOSED_LEADER: KnownUpstreamBug = {
  */
 function findOutdatedSnapshot(trace: Trace): SimTime | undefined {
   const snapshots = recordsOf(trace, 'raft.snapshot-sent')
-  return snapshots.find(({ seq, event: { name, to, index } }) => {
+  return snapshots.find(({ seq, event: { name, peerId, index } }) => {
     const isEarlier = (record: TraceRecord) => record.seq < seq
     const elections = recordsOf(trace, 'raft.became-leader').filter(isEarlier)
     const own = elections.findLast(({ event }) => event.name === name)?.event
@@ -270,8 +270,8 @@ function findOutdatedSnapshot(trace: Trace): SimTime | undefined {
       ({ event }) => event.clusterId === own?.clusterId && event.term > own.term,
     )
     const received = [
-      ...snapshots.filter(({ event }) => event.to === to),
-      ...recordsOf(trace, 'raft.applied').filter(({ event }) => event.name === to),
+      ...snapshots.filter(({ event }) => event.peerId === peerId),
+      ...recordsOf(trace, 'raft.applied').filter(({ event }) => event.memberId === peerId),
     ]
     return isDeposed && received.some((record) => isEarlier(record) && record.event.index >= index)
   })?.t

@@ -32,7 +32,7 @@ export interface ConfigRejected {
 export interface ConfigWarning {
   readonly kind: 'config.warning'
   /** A code from `lintUserData`, e.g. "CLOUD_CONFIG_UNKNOWN_KEY". */
-  readonly code: string
+  readonly issueCode: string
   /** 1-based line number; 0 if unknown. */
   readonly line: number
   /** The `data` of the lint issue. The event has no text; `describeWarning` produces it. */

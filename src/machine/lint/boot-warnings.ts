@@ -28,7 +28,7 @@ const lintMemoized = memoize((input: string): readonly UserDataWarning[] => {
     const match = matchRule(issue)
     return {
       kind: 'config.warning',
-      code: issue.code,
+      issueCode: issue.code,
       line: issue.line ?? 0,
       data: issue.data ?? {},
       variable: match?.rule === 'EMPTY_ADDRESS' ? match.data.variable : null,

@@ -469,7 +469,7 @@ export type RuleMatch<R extends LintRule = LintRule> = {
   [K in R]: { readonly rule: K; readonly data: Readonly<DataOf[K]> }
 }[R]
 
-/** The fields that an `Issue` and a `config.warning` event have in common. */
+/** The fields of an `Issue` that a `config.warning` event records. */
 type CodedIssue = { readonly code: string; readonly data?: IssueData }
 
 function formatRuleMatch<R extends LintRule>({ rule, data }: RuleMatch<R>): WarningText {
@@ -490,13 +490,19 @@ export function matchRule({ code, data }: CodedIssue): RuleMatch | undefined {
 }
 
 /** Produces the message and the hint of a `config.warning` event. */
-export function describeWarning(warning: CodedIssue): WarningText {
-  const report = warning.data?.report
+export function describeWarning({
+  issueCode: code,
+  data,
+}: {
+  readonly issueCode: string
+  readonly data: IssueData
+}): WarningText {
+  const report = data.report
   if (typeof report === 'string') return describeButaneReport(report)
-  const match = matchRule(warning)
+  const match = matchRule({ code, data })
   if (match !== undefined) return formatRuleMatch(match)
   return {
-    message: `The user-data has the issue ${warning.code}.`,
+    message: `The user-data has the issue ${code}.`,
     hint: 'Run "etcdsim validate" on it for details.',
   }
 }

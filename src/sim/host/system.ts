@@ -34,6 +34,11 @@ export interface System {
    */
   readonly machine: string
   /**
+   * Returns the name of the machine that has a host name or IP address, or undefined if none has
+   * it. For events only; behaviour must not depend on it.
+   */
+  findMachine(address: string): string | undefined
+  /**
    * The etcd version of this process. It is the version installed on the machine, unless the
    * process was started with a different one.
    */

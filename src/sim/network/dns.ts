@@ -30,6 +30,12 @@ export function resolveHost(network: Network, from: number, name: string): Resol
   return isIpv4(name) ? SILENT : UNKNOWN
 }
 
+/** Returns the host that a name or address denotes on host `from`, even if there is no route. */
+export function findHost(network: Network, from: number, name: string): number | undefined {
+  const resolution = resolveHost(network, from, name)
+  return resolution.kind === 'host' ? resolution.number : network.names.get(name)
+}
+
 /** A DNS SRV record: the service `name`, such as `_etcd-server._tcp.example.com`, is at `host:port`. */
 export interface SrvRecord {
   /** The name that is looked up, including the service and protocol labels. */

@@ -13,7 +13,7 @@ import type {
 } from '../../sim/host/system.ts'
 import { type MachineClock, monotonicAt, toTrueDelay, wallClockAt } from '../../sim/kernel/clock.ts'
 import { eventRank, TIMER_EVENT } from '../../sim/kernel/event-priority.ts'
-import { destinationAddress, lookUpAddress, resolveHost } from '../../sim/network/dns.ts'
+import { destinationAddress, findHost, lookUpAddress, resolveHost } from '../../sim/network/dns.ts'
 import { abortExchange, openExchange } from '../../sim/network/exchange.ts'
 import type {
   Body,
@@ -73,6 +73,11 @@ export class ProcessHost implements InitSystem, ToolSystem {
     this.machine = this.host.name
     this.etcdVersion = self.etcdVersion
     this.disk = new ProcessDisk(core, this.host, self)
+  }
+
+  findMachine(address: string): string | undefined {
+    const number = findHost(this.core.network, this.host.number, address)
+    return number === undefined ? undefined : this.core.machine(number).name
   }
 
   monotonic(): Micros {

@@ -2,7 +2,7 @@ import { hashCombine, hashText } from '../../base/hash.ts'
 import type { TraceRecord } from '../runtime/trace-record.ts'
 
 /** Version of the trace file format. Increment it when an old reader would misread a new file. */
-export const TRACE_SCHEMA = 2
+export const TRACE_SCHEMA = 3
 
 /** Any JSON value. */
 export type JsonValue =

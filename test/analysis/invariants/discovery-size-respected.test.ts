@@ -10,10 +10,10 @@ const bootstrapped = (
 ): EventSpec[2] => ({
   kind: 'cluster.bootstrapped',
   name: id,
-  id,
+  memberId: id,
   clusterId: 'c',
   token,
-  members,
+  memberIds: members,
 })
 const messagesOf = (...run: EventSpec[]) =>
   violationsOf(discoverySizeRespected, runOf(...run)).map(({ message }) => message)

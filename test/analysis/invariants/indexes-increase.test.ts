@@ -6,9 +6,10 @@ import { violationsOf } from './verdict.ts'
 const changed = (name: string, index: number): EventSpec[2] => ({
   kind: 'store.changed',
   name,
-  action: 'set',
+  memberId: name,
+  operation: 'set',
   key: '/k',
-  index,
+  storeIndex: index,
 })
 
 test('reports an index that does not increase', () => {
@@ -37,7 +38,11 @@ test('tracks each member separately and resets on restart', () => {
 test('resets when a standby is promoted', () => {
   const run = runOf(
     [1, 'm1', changed('a', 9)],
-    [2, 'm1', { kind: 'standby.promoted', name: 'a', via: 'http://10.10.10.2:7001' }],
+    [
+      2,
+      'm1',
+      { kind: 'standby.promoted', name: 'a', memberId: 'a', via: 'http://10.10.10.2:7001' },
+    ],
     [3, 'm1', changed('a', 1)],
     [4, 'm1', changed('a', 1)],
   )

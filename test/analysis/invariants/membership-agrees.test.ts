@@ -6,9 +6,10 @@ import { violationsOf } from './verdict.ts'
 const applied = (name: string, index: number, members: number): EventSpec[2] => ({
   kind: 'membership.applied',
   name,
+  memberId: name,
   clusterId: 'c',
   index,
-  members,
+  membersDigest: members,
 })
 
 test('reports different member lists after the same configuration change', () => {

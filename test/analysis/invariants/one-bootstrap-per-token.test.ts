@@ -6,13 +6,33 @@ import { violationsOf } from './verdict.ts'
 
 test('reports a second bootstrap with the same token once, with its causes', () => {
   const run = runOf(
-    [1, 'm1', { kind: 'discovery.state-created', token: 't' }],
+    [1, 'm1', { kind: 'discovery.state-created', name: 'a', memberId: 'a', token: 't' }],
     [2, 'm1', clusterCreated('a', 'm1@2', 't')],
-    [3, 'm4', { kind: 'discovery.registered', token: 't', name: 'd', url: 'http://10.0.0.4:7001' }],
-    [4, 'm4', { kind: 'discovery.state-found', token: 't' }],
-    [5, 'm4', { kind: 'cluster.join-failed', name: 'd', via: '10.0.0.1:7001', reason: 'timeout' }],
+    [
+      3,
+      'm4',
+      {
+        kind: 'discovery.registered',
+        token: 't',
+        name: 'd',
+        memberId: 'd',
+        peerUrl: 'http://10.0.0.4:7001',
+      },
+    ],
+    [4, 'm4', { kind: 'discovery.state-found', name: 'a', memberId: 'a', token: 't' }],
+    [
+      5,
+      'm4',
+      {
+        kind: 'cluster.join-failed',
+        name: 'd',
+        memberId: 'd',
+        via: '10.0.0.1:7001',
+        reason: 'timeout',
+      },
+    ],
     [6, 'm4', clusterCreated('d', 'm4@6', 't')],
-    [7, 'm4', { kind: 'discovery.state-created', token: 't' }],
+    [7, 'm4', { kind: 'discovery.state-created', name: 'a', memberId: 'a', token: 't' }],
   )
 
   expect(violationsOf(oneBootstrapPerToken, run)).toEqual([
@@ -29,9 +49,9 @@ test('reports a second bootstrap with the same token once, with its causes', () 
 
 test('allows one bootstrap per token, and any number without a token', () => {
   const run = runOf(
-    [1, 'm1', { kind: 'discovery.state-created', token: 't' }],
+    [1, 'm1', { kind: 'discovery.state-created', name: 'a', memberId: 'a', token: 't' }],
     [2, 'm1', clusterCreated('a', 'm1@2', 't')],
-    [3, 'm2', { kind: 'discovery.state-created', token: 'u' }],
+    [3, 'm2', { kind: 'discovery.state-created', name: 'a', memberId: 'a', token: 'u' }],
     [4, 'm3', clusterCreated('c', 'm3@4', null)],
     [5, 'm4', clusterCreated('d', 'm4@5', null)],
   )

@@ -5,15 +5,35 @@ import { bootstrapped, clusterCreated, exited, learnedClusterId } from './raft-e
 import { violationsOf } from './verdict.ts'
 
 const FIRST: readonly EventSpec[] = [
-  [1, 'm1', { kind: 'discovery.registered', token: 't', name: 'a', url: 'http://10.0.0.1:7001' }],
-  [2, 'm1', { kind: 'discovery.state-created', token: 't' }],
+  [
+    1,
+    'm1',
+    {
+      kind: 'discovery.registered',
+      token: 't',
+      name: 'a',
+      memberId: 'a',
+      peerUrl: 'http://10.0.0.1:7001',
+    },
+  ],
+  [2, 'm1', { kind: 'discovery.state-created', name: 'a', memberId: 'a', token: 't' }],
   [3, 'm1', clusterCreated('a', 'm1@3', 't')],
   [4, 'm2', learnedClusterId('b', 'm1@3')],
 ]
 
 const SECOND: readonly EventSpec[] = [
-  [6, 'm4', { kind: 'discovery.registered', token: 't', name: 'd', url: 'http://10.0.0.4:7001' }],
-  [7, 'm4', { kind: 'discovery.state-found', token: 't' }],
+  [
+    6,
+    'm4',
+    {
+      kind: 'discovery.registered',
+      token: 't',
+      name: 'd',
+      memberId: 'd',
+      peerUrl: 'http://10.0.0.4:7001',
+    },
+  ],
+  [7, 'm4', { kind: 'discovery.state-found', name: 'a', memberId: 'a', token: 't' }],
   [8, 'm4', clusterCreated('d', 'm4@8', 't')],
 ]
 

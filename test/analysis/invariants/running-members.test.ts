@@ -82,7 +82,11 @@ test('the exit of an unnamed process does not affect other members', () => {
 })
 
 test('reports a second bootstrap on the same machine', () => {
-  const created: EventSpec = [1, 'm1', { kind: 'discovery.state-created', token: 't' }]
+  const created: EventSpec = [
+    1,
+    'm1',
+    { kind: 'discovery.state-created', name: 'a', memberId: 'a', token: 't' },
+  ]
   const one = runOf(created, [2, 'm1', clusterCreated('a', 'm1@2', 't')])
   const two = runOf(
     created,

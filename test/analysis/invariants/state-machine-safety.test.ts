@@ -6,6 +6,7 @@ import { violationsOf } from './verdict.ts'
 const applied = (name: string, index: number, store: number, clusterId = 'c'): EventSpec[2] => ({
   kind: 'raft.applied',
   name,
+  memberId: name,
   clusterId,
   index,
   term: 1,

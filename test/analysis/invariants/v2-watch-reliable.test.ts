@@ -9,8 +9,8 @@ const name = 'a'
 
 const changed = (index: number, key = '/k', action = 'set'): TraceEvent => {
   return action === 'expire'
-    ? { kind: 'store.expired', name, key, index }
-    : { kind: 'store.changed', name, action, key, index }
+    ? { kind: 'store.expired', name, memberId: name, key, storeIndex: index }
+    : { kind: 'store.changed', name, memberId: name, operation: action, key, storeIndex: index }
 }
 
 const started = (overrides: Partial<V2WatchStartedEvent> = {}): EtcdTransientEvent => ({

@@ -7,7 +7,11 @@ const token = 't0'
 function failedAttempt(machine: string, at: number, code = 1): readonly EventSpec[] {
   return [
     [at, machine, { kind: 'process.started', process: at, program: 'etcd' }],
-    [at + 1, machine, { kind: 'discovery.failed', token, reason: 'no-peer-listed' }],
+    [
+      at + 1,
+      machine,
+      { kind: 'discovery.failed', name: 'a', memberId: 'a', token, reason: 'no-peer-listed' },
+    ],
     [at + 2, machine, { kind: 'process.exited', process: at, program: 'etcd', code, signal: null }],
   ]
 }

@@ -41,7 +41,17 @@ function discovery(machine: string, at: number, number: number): readonly EventS
       requested(base, ['discovery', 'PUT', `//${TOKEN}/${machine}`], `ttl=604800&value=${address}`),
     ],
     [at + 800, machine, responded(base, 'discovery', 201)],
-    [at + 800, machine, { kind: 'discovery.registered', token: TOKEN, name: machine, url }],
+    [
+      at + 800,
+      machine,
+      {
+        kind: 'discovery.registered',
+        token: TOKEN,
+        name: machine,
+        memberId: machine,
+        peerUrl: url,
+      },
+    ],
     [
       at + 900,
       machine,
@@ -55,14 +65,23 @@ function discovery(machine: string, at: number, number: number): readonly EventS
     [
       at + 1700,
       machine,
-      { kind: isFirst ? 'discovery.state-created' : 'discovery.state-found', token: TOKEN },
+      {
+        kind: isFirst ? 'discovery.state-created' : 'discovery.state-found',
+        name: machine,
+        memberId: machine,
+        token: TOKEN,
+      },
     ],
     ...(isFirst
       ? []
       : ([
           [at + 1800, machine, requested(base + 2, ['discovery', 'GET', `//${TOKEN}`])],
           [at + 2500, machine, responded(base + 2, 'discovery', 200, list)],
-          [at + 2500, machine, { kind: 'discovery.peers-listed', token: TOKEN, peers }],
+          [
+            at + 2500,
+            machine,
+            { kind: 'discovery.peers-listed', name: 'a', memberId: 'a', token: TOKEN, peers },
+          ],
         ] as const)),
   ]
 }
@@ -71,13 +90,15 @@ function join(machine: string, at: number, exchange: ExchangeId): readonly Event
   const follows = {
     kind: 'raft.became-follower',
     name: machine,
+    memberId: machine,
     clusterId: '',
     term: 0,
-    from: 'x',
+    previousRole: 'x',
   } as const
   const accepted = {
     kind: 'cluster.join-accepted',
     name: machine,
+    memberId: machine,
     via: '10.10.10.1:7001',
     token: TOKEN,
   } as const
@@ -105,8 +126,16 @@ function boot(machine: string, at: number, process: number): readonly EventSpec[
 export const TIMELINE = runOf(
   ...boot('m1', 0, 1),
   ...discovery('m1', ms(1204), 1),
-  [ms(1206), 'm1', { kind: 'cluster.created', name: 'm1', clusterId: 'm1@1206000', token: TOKEN }],
-  [ms(1206), 'm1', { kind: 'raft.became-leader', name: 'm1', clusterId: 'm1@1206000', term: 0 }],
+  [
+    ms(1206),
+    'm1',
+    { kind: 'cluster.created', name: 'm1', memberId: 'm1', clusterId: 'm1@1206000', token: TOKEN },
+  ],
+  [
+    ms(1206),
+    'm1',
+    { kind: 'raft.became-leader', name: 'm1', memberId: 'm1', clusterId: 'm1@1206000', term: 0 },
+  ],
   ...boot('m2', ms(4000), 2),
   ...discovery('m2', ms(5210), 2),
   ...join('m2', ms(5214), 25),

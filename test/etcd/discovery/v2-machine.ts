@@ -99,6 +99,7 @@ export const MEMBER_OPTIONS: V2DiscoveryOptions = {
   url: `http://${REGISTRY_IP}${TOKEN}`,
   purpose: 'join',
   proxy: '',
+  name: 'm1',
   memberId: 'a1',
   registration: 'm1=http://10.10.10.1:2380',
 }

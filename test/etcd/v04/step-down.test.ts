@@ -28,7 +28,9 @@ function measureStepDown(seed: string, hasHangingFollower: boolean) {
   lab.wait(seconds(3))
   const change = lab.recorder
     .all('raft.became-follower')
-    .find(({ machine, event, t }) => machine === 'm1' && event.from === 'leader' && t >= from)
+    .find(
+      ({ machine, event, t }) => machine === 'm1' && event.previousRole === 'leader' && t >= from,
+    )
   return {
     afterMs: ((change?.t ?? 0) - from) / 1000,
     write: lab.recorder.response('write')?.status,

@@ -407,7 +407,7 @@ describe('a second etcd on a machine', () => {
       { at: '9s', members: ['m1', 'm2'] },
       { at: '9s', members: ['m1', 'm2'], on: 'm1' },
       { at: '9s', leader: 'm1', leaders: ['m1'], followers: ['m1', 'm2'] },
-      { at: '9s', event: { kind: 'member.added', member: 'second', machine: 'm1' } },
+      { at: '9s', event: { kind: 'member.added', peerName: 'second', machine: 'm1' } },
     ]
 
     expect(lines.map((line) => evaluate(line, steps))).toEqual(lines.map(() => 'holds'))

@@ -15,7 +15,7 @@ coreos:
 `
 
 const warnings = (userData: string) =>
-  findBootWarnings('ec2-metadata-service', userData).map(({ code, line, variable }) => [
+  findBootWarnings('ec2-metadata-service', userData).map(({ issueCode: code, line, variable }) => [
     code,
     line,
     variable,

@@ -7,7 +7,17 @@ import {
 import { runOf } from '../trace/run-builder.ts'
 
 const [listed, booted] = runOf(
-  [5, 'm2', { kind: 'discovery.peers-listed', token: 't0', peers: ['10.10.10.1:7001'] }],
+  [
+    5,
+    'm2',
+    {
+      kind: 'discovery.peers-listed',
+      name: 'a',
+      memberId: 'a',
+      token: 't0',
+      peers: ['10.10.10.1:7001'],
+    },
+  ],
   [6, null, { kind: 'action.applied', action: { kind: 'boot', machine: 'm1' } }],
 )
 

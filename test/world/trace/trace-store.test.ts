@@ -78,7 +78,16 @@ test('preserves nested fields when packing a chunk', () => {
     { kind: 'client.head', id: 'w', status: 200, headers: [] },
     { kind: 'action.applied', action },
     { kind: 'unit.exited', unit: 'etcd', code: null, signal: 'SIGKILL', restartInUs: 2 ** 40 },
-    { kind: 'raft.applied', name: 'n', clusterId: 'l', index: 1, term: 2, digest: -5, store: 7 },
+    {
+      kind: 'raft.applied',
+      name: 'n',
+      memberId: 'n',
+      clusterId: 'l',
+      index: 1,
+      term: 2,
+      digest: -5,
+      store: 7,
+    },
   ]
   const recorded = Array.from({ length: 5000 }, (_, index): TraceRecord => {
     const event = events[index % events.length] ?? { kind: 'machine.paused' }

@@ -37,7 +37,6 @@ function peerAddressesIn(event: TraceRecord['event']): readonly string[] {
     case 'etcd.configured':
       return event.cluster.split(',').map((pair) => hostPortOf(pair.replace(/^[^=]*=/, '')))
     case 'discovery.registered':
-      return [hostPortOf(event.url)]
     case 'server.listening':
     case 'member.added':
       return [hostPortOf(event.peerUrl)]

@@ -438,29 +438,29 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     const own = handleJoined(builder, clusterId, origin, name)
     if (own !== null) own.bootstrapped = true
   },
-  'cluster.bootstrapped': (builder, { clusterId, name, id }, origin) => {
+  'cluster.bootstrapped': (builder, { clusterId, name, memberId }, origin) => {
     const own = handleJoined(builder, clusterId, origin, name)
-    if (own !== null) Object.assign(own, { id, bootstrapped: true })
+    if (own !== null) Object.assign(own, { id: memberId, bootstrapped: true })
   },
   'cluster.id-learned': (builder, { clusterId, name }, origin) =>
     void handleJoined(builder, clusterId, origin, name),
-  'member.added': (builder, { name, member, peerUrl }, { at, seq, machine }) => {
+  'member.added': (builder, { name, peerId, peerUrl }, { at, seq, machine }) => {
     const own = findRunningMember(builder, machine, name)
     if (own === undefined) return
-    recordMemberAdded(builder, own, { at, seq }, [member, peerUrl])
+    recordMemberAdded(builder, own, { at, seq }, [peerId, peerUrl])
     // A joining member has the last ID added with its peer URL; earlier ones belong to removed
     // members.
     if (own.config.bootstrapMode === 'existing' && own.config.peerUrls.includes(peerUrl))
-      own.id = member
+      own.id = peerId
   },
-  'member.updated': (builder, { name, member, peerUrl }, { machine }) => {
+  'member.updated': (builder, { name, peerId, peerUrl }, { machine }) => {
     const listed = builder.memberLists
       .get(findRunningMember(builder, machine, name)?.clusterId ?? '')
-      ?.get(member)
+      ?.get(peerId)
     if (listed !== undefined) listed.url = peerUrl
   },
-  'member.removed': (builder, { name, member }, origin) =>
-    recordMemberRemoved(builder, member, origin, name),
+  'member.removed': (builder, { name, peerId }, origin) =>
+    recordMemberRemoved(builder, peerId, origin, name),
   'raft.heartbeat-late': (builder, _, origin) => handleLateHeartbeat(builder, origin),
   'raft.appended': handleAppended,
   'raft.became-leader': handleBecameLeader,

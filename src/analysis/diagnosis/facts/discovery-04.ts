@@ -151,7 +151,7 @@ function trackAttempt(
   const attempt = tracker.attempts.get(machine)
   switch (event.kind) {
     case 'discovery.registered': {
-      tracker.owners.set(hostPortOf(event.url), machine)
+      tracker.owners.set(hostPortOf(event.peerUrl), machine)
       const started = { token: event.token, evidence: [seq], peers: [] }
       tracker.attempts.set(machine, started)
       return started

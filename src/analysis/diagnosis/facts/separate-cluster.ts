@@ -32,7 +32,7 @@ function findSeparateBootstraps({ starts, warnings }: RunFacts): readonly EtcdSt
   const isEachAlone = new Set(running.map(({ clusterId }) => clusterId)).size === running.length
   const isMisconfigured = ({ machine, config }: EtcdStart): boolean =>
     warnings.some(
-      ({ machine: own, code, data }) =>
+      ({ machine: own, issueCode: code, data }) =>
         own === machine &&
         (config.discovery === ''
           ? WITHOUT_TOKEN.test(code)
@@ -73,7 +73,7 @@ export function disambiguateClusterId(
   const { clusterId } = event
   const isOther = (start: EtcdStart): boolean =>
     start.bootstrapped && start.clusterId === clusterId && start.machine !== machine
-  if (event.kind === 'cluster.bootstrapped' && event.members.length === 1) {
+  if (event.kind === 'cluster.bootstrapped' && event.memberIds.length === 1) {
     // `--force-new-cluster` continues the existing cluster.
     const isForced =
       findRunningMember(builder, machine, event.name)?.config.traits.includes(

@@ -212,16 +212,20 @@ function onEvent(state: V3State, record: CheckerEvent): Violation | undefined {
 function trackBootstrap(
   { initialMembers, recreatedClusters, floors, shadows }: V3State,
   machine: string,
-  { clusterId, id, members }: { clusterId: string; id: string; members: readonly string[] },
+  {
+    clusterId,
+    memberId,
+    memberIds,
+  }: { clusterId: string; memberId: string; memberIds: readonly string[] },
 ): void {
   const isRepeated =
-    members.length === 1 ? floors.has(clusterId) : initialMembers.has(`${clusterId} ${id}`)
+    memberIds.length === 1 ? floors.has(clusterId) : initialMembers.has(`${clusterId} ${memberId}`)
   if (isRepeated) recreatedClusters.add(clusterId)
   // A start from a restored backup looks like a restart, but has no term and no vote, so the
   // member's earlier promises no longer apply.
-  const before = shadows.get(memberKey(machine, id))
+  const before = shadows.get(memberKey(machine, memberId))
   if (before !== undefined) before.raft.promised = NO_PROMISES
-  initialMembers.add(`${clusterId} ${id}`)
+  initialMembers.add(`${clusterId} ${memberId}`)
 }
 
 function onApiEvent(

@@ -34,8 +34,6 @@ interface ScanState {
   /** Sentences already emitted since the last action. */
   readonly emitted: Set<string>
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
-  /** Machine names, keyed by member name and member ID. */
-  readonly hosts: Map<string, string>
   /** Faults that have an ID, by that ID. */
   readonly faults: Map<string, Fault>
 }
@@ -53,19 +51,14 @@ export function findKeyEvents(
     campaigns: new Map(),
     emitted: new Set(),
     outcomes: collectOutcomes(events),
-    hosts: new Map(),
     faults: new Map(),
   }
   for (const recorded of events) {
     const { seq, t, machine, event } = recorded
     if (machine !== null && !machines.has(machine)) continue
     if (event.kind === 'action.applied' && event.action.kind !== 'request') state.emitted.clear()
-    if (machine !== null && 'name' in event) state.hosts.set(event.name, machine)
-    if (machine !== null && event.kind === 'cluster.bootstrapped') {
-      state.hosts.set(event.id, machine)
-    }
     const since = machine === null ? undefined : state.campaigns.get(machine)
-    const cause = describeElectionEvent(state, recorded)
+    const cause = describeElectionEvent(recorded)
     if (cause !== undefined) keyEvents.push({ seq, t, machine, text: cause, shownAs: 'cause' })
     const text = describeKeyEvent(state, recorded)
     if (text === undefined || state.emitted.has(text)) continue
@@ -96,16 +89,10 @@ const isStepOnly = (event: TraceRecord['event']): boolean =>
   (event.kind === 'action.applied' && event.action.kind === 'clock-skew')
 
 /** Describes votes and election results for violation timelines. */
-function describeElectionEvent(
-  { hosts }: ScanState,
-  { machine, event }: TraceRecord,
-): string | undefined {
+function describeElectionEvent({ machine, event }: TraceRecord): string | undefined {
   if (event.kind === 'raft.became-leader') return `${machine} becomes leader in term ${event.term}.`
-  if (event.kind !== 'raft.voted' || event.candidate === event.name) return undefined
-  const candidate = hosts.get(event.candidate) ?? event.candidate
-  return candidate === machine
-    ? undefined
-    : `${machine} votes for ${candidate} in term ${event.term}.`
+  if (event.kind !== 'raft.voted' || event.peerId === event.memberId) return undefined
+  return `${machine} votes for ${event.peerMachine || event.peerId} in term ${event.term}.`
 }
 
 function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | undefined {

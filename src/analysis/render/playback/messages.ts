@@ -49,8 +49,6 @@ export class MessageTracker {
   private readonly requests = new Map<number, HttpRequested>()
   /** Requests that clients sent to their own machine, by request ID. */
   private readonly calls = new Map<string, ClientCall>()
-  /** Machine names, keyed by member name and member ID. */
-  private readonly hosts = new Map<string, string>()
   /** Leaders, keyed by cluster ID and term. */
   private readonly leaders = new Map<string, string>()
 
@@ -74,8 +72,6 @@ export class MessageTracker {
     isFollower: boolean,
   ): MessageFields | undefined {
     if (machine === null) return undefined
-    if ('name' in event) this.hosts.set(event.name, machine)
-    if (event.kind === 'cluster.bootstrapped') this.hosts.set(event.id, machine)
     switch (event.kind) {
       case 'http.requested':
         this.requests.set(event.exchange, event)
@@ -100,7 +96,7 @@ export class MessageTracker {
       case 'raft.voted':
         return createMessage(
           machine,
-          this.hosts.get(event.candidate) ?? event.candidate,
+          event.peerMachine || event.peerId,
           [`vote for term ${event.term}`, 'vote'],
           { isInferred: true },
         )

@@ -34,7 +34,7 @@ export class RegistryTracker {
   next(registry: Registry, { t, event }: TraceRecord): Registry {
     if (event.kind === 'etcd.configured') this.isV3 ||= event.traits.includes('v3-discovery')
     if (event.kind === 'discovery.registered' && this.isV3) {
-      const { name, url } = event
+      const { name, peerUrl: url } = event
       return { ...registry, [url]: { value: `${name}=${url}`, until: null, index: 0 } }
     }
     if (event.kind === 'http.requested' && event.method === 'PUT') {
@@ -45,12 +45,12 @@ export class RegistryTracker {
     if (event.kind !== 'store.changed' && event.kind !== 'store.expired') return registry
     const [, path, name] = UNDER_TOKEN.exec(event.key) ?? []
     if (path === undefined || name === undefined) return registry
-    if (event.kind === 'store.expired' || event.action === 'delete') {
+    if (event.kind === 'store.expired' || event.operation === 'delete') {
       if (!(name in registry)) return registry
       return Object.fromEntries(Object.entries(registry).filter(([key]) => key !== name))
     }
     // Every member of the hosting cluster emits an event for the same write.
-    const { index } = event
+    const { storeIndex: index } = event
     if (name === '_config' || registry[name]?.index === index) return registry
     if (name === '_state') return { _state: { value: '', until: null, index }, ...registry }
     const form = new URLSearchParams(this.written.get(path) ?? '')

@@ -78,7 +78,7 @@ export class ReplicationRows {
         return []
       case 'raft.truncated':
         return [
-          { ...marker(recorded, machine, `discards its log from entry ${event.from}`), ...FAULT },
+          { ...marker(recorded, machine, `discards its log from entry ${event.index}`), ...FAULT },
         ]
       case 'raft.appended':
         return this.appendRows(recorded, machine, event)
@@ -86,14 +86,14 @@ export class ReplicationRows {
         return this.applyRows(recorded, machine)
       case 'member.added': {
         const host = this.machines.get(event.peerUrl) ?? hostOf(event.peerUrl)
-        return this.changeRows(recorded, machine, { member: event.member, host })
+        return this.changeRows(recorded, machine, { member: event.peerId, host })
       }
       case 'member.removed':
-        return this.changeRows(recorded, machine, { member: event.member, host: null })
+        return this.changeRows(recorded, machine, { member: event.peerId, host: null })
       case 'store.changed':
         // etcd 0.4 emits `member.added` only for its peers. A member's own addition is visible only
         // as the creation of its key under `/_etcd/machines`.
-        if (event.key !== `/_etcd/machines/${event.name}` || event.action !== 'create') return []
+        if (event.key !== `/_etcd/machines/${event.name}` || event.operation !== 'create') return []
         return this.changeRows(recorded, machine, { member: event.name, host: machine })
       default:
         return []

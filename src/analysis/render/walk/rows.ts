@@ -116,7 +116,7 @@ export function buildWalkRows(
     const isNarrated =
       narrated.has(recorded.seq) && !(isDetailed && ENTRY_KINDS.has(recorded.event.kind))
     for (const row of [
-      own ?? (isNarrated ? narratedRow(state, recorded) : undefined),
+      own ?? (isNarrated ? narratedRow(recorded) : undefined),
       ...(isDetailed ? details : []),
     ]) {
       if (row !== undefined && rows.length < MAX_ROWS) rows.push(row)
@@ -189,7 +189,7 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
     case 'raft.term-started':
       return state.shownTerms.has(recorded.seq) ? toMarkerRow(state, recorded) : undefined
     case 'member.removed':
-      return removalRow(state, recorded, event.member)
+      return removalRow(state, recorded, event.peerId)
     case 'client.requested': {
       const outcome = state.outcomes.get(event.id)
       if (!isSlow(outcome, t)) return undefined
@@ -398,11 +398,8 @@ function removalRow(
 }
 
 /** Creates a row for an event that is normally hidden but that a narration step refers to. */
-function narratedRow(
-  { owners }: RowState,
-  { t, machine, event }: TraceRecord,
-): MarkerRow | undefined {
-  const text = formatNarratedEvent(event, owners)
+function narratedRow({ t, machine, event }: TraceRecord): MarkerRow | undefined {
+  const text = formatNarratedEvent(event)
   if (machine === null || text === undefined) return undefined
   return { kind: 'marker', t, actor: machine, sign: '·', label: [text], style: 'plain' }
 }
@@ -414,7 +411,7 @@ function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefi
   // Hide the internals of a single-member discovery service, except for TTL expiry.
   const isHidden = machine === DISCOVERY_HOST && !state.isServiceShown
   if (isHidden && event.kind !== 'store.expired') return undefined
-  if (event.kind === 'cluster.bootstrapped') state.owners.set(event.id, machine)
+  if (event.kind === 'cluster.bootstrapped') state.owners.set(event.memberId, machine)
   const key = marker.repeats ?? `${marker.sign} ${marker.label[0]}`
   if (marker.repeats !== undefined && state.lastMarkers.get(machine) === key) return undefined
   state.lastMarkers.set(machine, key)

@@ -232,18 +232,17 @@ function handleCreateStateResponse(
   log: DiscoveryLogger,
 ): DiscoveryOutcome | undefined {
   const decision = decideCreateState(response)
-  const { token } = parsedUrlOf(client)
   switch (decision.kind) {
     case 'error':
       return fail(client, 'service-error', decision.error, log)
     case 'created':
-      emitEvent(system, { kind: 'discovery.state-created', token })
+      emitEvent(system, { kind: 'discovery.state-created', ...eventFieldsOf(client) })
       client.step = { kind: 'done' }
       log('INFO', 'Discovery _state was empty, so this machine is the initial leader.')
       log('INFO', 'Discovery fetched back peer list: []')
       return { kind: 'initial-leader' }
     case 'exists': {
-      emitEvent(system, { kind: 'discovery.state-found', token })
+      emitEvent(system, { kind: 'discovery.state-found', ...eventFieldsOf(client) })
       const url = listPeersUrl(parsedUrlOf(client))
       const call = startGoEtcdCall({ method: 'GET', url, body: '' }, STARTUP_KEY, system)
       client.step = { kind: 'listing', call }
@@ -260,17 +259,21 @@ function handleListResponse(
   system: System,
   log: DiscoveryLogger,
 ): DiscoveryOutcome {
-  const { token, prefix } = parsedUrlOf(client)
+  const { prefix } = parsedUrlOf(client)
   const decision = decidePeerList(response, client.options.name, prefix)
   switch (decision.kind) {
     case 'error':
       return fail(client, 'service-error', decision.error, log)
     case 'no-peers':
-      emitEvent(system, { kind: 'discovery.peers-listed', token, peers: [] })
+      emitEvent(system, { kind: 'discovery.peers-listed', ...eventFieldsOf(client), peers: [] })
       return fail(client, 'no-peer-listed', decision.error, log)
     case 'peers': {
       const peers = decision.urls.map(withoutScheme)
-      emitEvent(system, { kind: 'discovery.peers-listed', token, peers })
+      emitEvent(system, {
+        kind: 'discovery.peers-listed',
+        ...eventFieldsOf(client),
+        peers: decision.urls,
+      })
       client.step = { kind: 'done' }
       log('INFO', `Discovery found peers [${decision.urls.join(' ')}]`)
       log('INFO', `Discovery fetched back peer list: [${peers.join(' ')}]`)
@@ -303,7 +306,7 @@ function sendHeartbeat(client: DiscoveryClient, system: System): void {
   if (client.heartbeat !== null) return
   const parsedUrl = parsedUrlOf(client)
   client.heartbeat = startRegistration(client.options, parsedUrl, HEARTBEAT_KEY, system)
-  emitEvent(system, { kind: 'discovery.heartbeat-sent', token: parsedUrl.token })
+  emitEvent(system, { kind: 'discovery.heartbeat-sent', ...eventFieldsOf(client) })
 }
 
 function finishHeartbeat(
@@ -339,12 +342,11 @@ function startRegistration(
 }
 
 function emitRegistered(client: DiscoveryClient, system: System): void {
-  const { name, peerUrl } = client.options
+  const { peerUrl } = client.options
   emitEvent(system, {
     kind: 'discovery.registered',
-    token: parsedUrlOf(client).token,
-    name,
-    url: peerUrl,
+    ...eventFieldsOf(client),
+    peerUrl,
   })
 }
 
@@ -354,4 +356,10 @@ function callOf(step: DiscoveryStep): GoEtcdCall | null {
 
 function parsedUrlOf(client: DiscoveryClient): DiscoveryUrl {
   return assertDefined(client.parsedUrl, 'discovery sends requests only for a valid URL')
+}
+
+/** Returns the fields that all events of a client have. */
+function eventFieldsOf(client: DiscoveryClient) {
+  const { name } = client.options
+  return { name, memberId: name, token: parsedUrlOf(client).token }
 }

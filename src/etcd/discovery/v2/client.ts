@@ -20,7 +20,7 @@ import type { LogEvent } from '../../shared/log-event.ts'
 import { baseName, compareBytes, joinPath, normalizeKey } from '../../v2store/path.ts'
 import { type DiscoveryRules, REAL_DISCOVERY_RULES } from '../bug-hooks.ts'
 import { discoveryToken } from '../discovery-url.ts'
-import { backoffDelayUs, createRegisteredEvent, type Registration } from '../registration.ts'
+import { backoffDelayUs, parseRegistrationValue, type Registration } from '../registration.ts'
 import {
   advanceCall,
   type CallResult,
@@ -52,6 +52,8 @@ export interface V2DiscoveryOptions {
   readonly url: string
   /** A member joins. An etcd proxy uses `get-cluster`, which never registers. */
   readonly purpose: 'join' | 'get-cluster'
+  /** The member name, for trace events. */
+  readonly name: string
   /** The key under which this member registers; empty for an etcd proxy. */
   readonly memberId: string
   /** `name=url` pairs, sorted and joined by commas; empty for an etcd proxy. */
@@ -242,7 +244,11 @@ function handleNode(
       client.waitIndex = index + 1
       return handleList(client, listRegistrations(node), context)
     case 'register':
-      emitEvent(system, createRegisteredEvent(tokenOf(client), client.options.registration))
+      emitEvent(system, {
+        kind: 'discovery.registered',
+        ...eventFieldsOf(client),
+        peerUrl: parseRegistrationValue(client.options.registration).peerUrl,
+      })
       client.waitIndex = node.createdIndex
       return request(client, 'watch-self', system)
     case 'watch-self':
@@ -290,8 +296,8 @@ function handleList(
   context: V2DiscoveryContext,
 ): V2DiscoveryOutcome | undefined {
   const { size, isRecheck, options } = client
-  const peers = listed.map(({ value }) => value)
-  emitEvent(context.system, { kind: 'discovery.peers-listed', token: tokenOf(client), peers })
+  const peers = listed.map(({ value }) => parseRegistrationValue(value).peerUrl)
+  emitEvent(context.system, { kind: 'discovery.peers-listed', ...eventFieldsOf(client), peers })
   const isJoining = options.purpose === 'join'
   const { selectMembers } = context.rules ?? REAL_DISCOVERY_RULES
   const members = selectMembers(listed, size, options.memberId)
@@ -323,7 +329,7 @@ function waitForPeers(
       fields: { ...fields, 'needed-peers': missing },
       capnslog: [['N', LOG_PACKAGE, `found ${found.length} peer(s), waiting for ${missing} more`]],
     })
-    emitEvent(system, { kind: 'discovery.waiting', token: tokenOf(client), missing })
+    emitEvent(system, { kind: 'discovery.waiting', ...eventFieldsOf(client), missing })
     return request(client, 'watch-peers', system)
   }
   log({
@@ -430,3 +436,10 @@ function logFound(
     capnslog: [['N', LOG_PACKAGE, `found ${role} ${id} in the cluster`]],
   })
 }
+
+/** Returns the fields that all events of a client have. */
+const eventFieldsOf = (client: V2DiscoveryClient) => ({
+  name: client.options.name,
+  memberId: client.options.memberId,
+  token: tokenOf(client),
+})

@@ -15,7 +15,7 @@ import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import type { LogEvent, LogFields } from '../../shared/log-event.ts'
 import type { DiscoveryRules } from '../bug-hooks.ts'
-import { backoffDelayUs, createRegisteredEvent, type Registration } from '../registration.ts'
+import { backoffDelayUs, parseRegistrationValue, type Registration } from '../registration.ts'
 import {
   advanceConnection,
   type CallResult,
@@ -34,6 +34,8 @@ export const V3_DISCOVERY_TIMERS = [BACKOFF_TIMER, ...V3_CONNECTION_TIMERS] as c
 
 export interface V3DiscoveryClient {
   readonly connection: RegistryConnection
+  /** The member name, for trace events. */
+  readonly name: string
   readonly memberId: string
   /** This member's name and peer URLs: `name=url,name=url`. */
   readonly registration: string
@@ -68,7 +70,7 @@ export interface V3DiscoveryContext {
  */
 export function startV3Discovery(
   settings: V3DiscoverySettings,
-  member: Pick<V3DiscoveryClient, 'memberId' | 'registration'>,
+  member: Pick<V3DiscoveryClient, 'name' | 'memberId' | 'registration'>,
   system: System,
 ): V3DiscoveryClient {
   const client: V3DiscoveryClient = {
@@ -190,7 +192,7 @@ function handleList(
 
 function emitWaiting(client: V3DiscoveryClient, context: V3DiscoveryContext): undefined {
   const missing = client.size - client.found.length
-  emitEvent(context.system, { kind: 'discovery.waiting', token: tokenOf(client), missing })
+  emitEvent(context.system, { kind: 'discovery.waiting', ...eventFieldsOf(client), missing })
   return undefined
 }
 
@@ -200,7 +202,11 @@ function handleRegistered(client: V3DiscoveryClient, context: V3DiscoveryContext
   client.isRegistered = true
   const fields = { memberKey: memberKey(client, memberId), memberInfo: registration }
   log(client, { level: 'info', msg: 'register member itself successfully', fields }, context)
-  emitEvent(context.system, createRegisteredEvent(tokenOf(client), registration))
+  emitEvent(context.system, {
+    kind: 'discovery.registered',
+    ...eventFieldsOf(client),
+    peerUrl: parseRegistrationValue(registration).peerUrl,
+  })
   request(client, 'size', context.system)
   return undefined
 }
@@ -227,8 +233,8 @@ function addRegistrations(
       client.found = found.sort((a, b) => a.createdIndex - b.createdIndex)
     }
   }
-  const peers = client.found.map(({ value }) => value)
-  emitEvent(context.system, { kind: 'discovery.peers-listed', token: tokenOf(client), peers })
+  const peers = client.found.map(({ value }) => parseRegistrationValue(value).peerUrl)
+  emitEvent(context.system, { kind: 'discovery.peers-listed', ...eventFieldsOf(client), peers })
 }
 
 function finish(client: V3DiscoveryClient, context: V3DiscoveryContext): V3DiscoveryOutcome {
@@ -259,7 +265,7 @@ function fail(
   const error = ERRORS[reason]
   const msg = 'discovery failed to join cluster'
   log(client, { level: 'error', msg, fields: { cluster, error } }, context)
-  emitEvent(context.system, { kind: 'discovery.failed', token: tokenOf(client), reason })
+  emitEvent(context.system, { kind: 'discovery.failed', ...eventFieldsOf(client), reason })
   return { kind: 'failed', error }
 }
 
@@ -309,3 +315,10 @@ function log(client: V3DiscoveryClient, event: LogEvent, context: V3DiscoveryCon
   const common = { 'discovery-token': token, 'discovery-endpoints': endpoints.join(',') }
   context.log({ ...event, fields: { ...common, ...event.fields } })
 }
+
+/** Returns the fields that all events of a client have. */
+const eventFieldsOf = (client: V3DiscoveryClient) => ({
+  name: client.name,
+  memberId: client.memberId,
+  token: tokenOf(client),
+})

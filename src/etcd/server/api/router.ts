@@ -237,7 +237,13 @@ function openClientPort(server: ApiMember, system: System): void {
   }
   const clientUrl = config.advertiseClientUrls[0] ?? ''
   const peerUrl = config.advertisePeerUrls[0] ?? ''
-  emitEvent(system, { kind: 'server.listening', name: config.name, clientUrl, peerUrl })
+  emitEvent(system, {
+    kind: 'server.listening',
+    name: config.name,
+    memberId: server.id,
+    clientUrl,
+    peerUrl,
+  })
   const { held } = serving
   serving.held = []
   for (const request of held) routeRequest(server, request, system)

@@ -94,8 +94,9 @@ export function setClusterVersion(replica: Replica, version: string, system: Sys
   emitEvent(system, {
     kind: 'cluster.version-changed',
     name: config.name,
-    from: before,
-    to: version,
+    memberId: replica.id,
+    previousVersion: before,
+    clusterVersion: version,
   })
 }
 

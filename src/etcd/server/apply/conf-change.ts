@@ -12,6 +12,7 @@ import { addPeer, removePeer, updatePeer } from '../transport/transport.ts'
 import { crashDuringApply } from './fatal.ts'
 import {
   addMember,
+  describeMember,
   type MemberChange,
   removeMember,
   updateRaftAttributes,
@@ -93,7 +94,14 @@ export function applyMemberChange(
   const { index } = replica.applied
   let hash = 0
   for (const id of [...members.keys()].sort(compareIds)) hash = hashText(id, hash)
-  emitEvent(system, { kind: 'membership.applied', name, clusterId, index, members: hash })
+  emitEvent(system, {
+    kind: 'membership.applied',
+    name,
+    memberId: replica.id,
+    clusterId,
+    index,
+    membersDigest: hash,
+  })
   return { kind: 'done' }
 }
 
@@ -120,7 +128,13 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
         },
         capnslog: [['I', PACKAGE, `added member ${id} [${peerUrls.join(' ')}] ${suffix}`]],
       })
-      emitEvent(system, { kind: 'member.added', name, member: id, peerUrl: peerUrls[0] ?? '' })
+      emitEvent(system, {
+        kind: 'member.added',
+        name,
+        memberId: replica.id,
+        ...describeMember(member, system),
+        peerUrl: peerUrls[0] ?? '',
+      })
       if (id !== replica.id) addPeer(replica.transport, peer, system)
       return
     case 'promote': {
@@ -138,7 +152,13 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
       const existing = membership.members.get(id) ?? member
       updateRaftAttributes(membership, store, { ...existing, peerUrls })
       const urls = peerUrls.join(' ')
-      emitEvent(system, { kind: 'member.updated', name, member: id, peerUrl: peerUrls[0] ?? '' })
+      emitEvent(system, {
+        kind: 'member.updated',
+        name,
+        memberId: replica.id,
+        ...describeMember({ ...existing, peerUrls }, system),
+        peerUrl: peerUrls[0] ?? '',
+      })
       logEvent(system, {
         level: 'info',
         msg: 'updated member',
@@ -165,7 +185,12 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
         },
         capnslog: [['I', PACKAGE, `removed member ${id} from cluster ${membership.clusterId}`]],
       })
-      emitEvent(system, { kind: 'member.removed', name, member: id })
+      emitEvent(system, {
+        kind: 'member.removed',
+        name,
+        memberId: replica.id,
+        ...describeMember(removed, system),
+      })
       if (id === replica.id) scheduleShutdown(replica, system)
       else removePeer(replica.transport, raftId, system)
     }

@@ -1,5 +1,7 @@
 import { memoize } from '../../../base/memoize.ts'
 import type { System } from '../../../sim/host/system.ts'
+import { identifyPeer } from '../../shared/emit.ts'
+import type { PeerIdentity } from '../../shared/event.ts'
 import { removeKey } from '../../v2store/remove.ts'
 import type { Store } from '../../v2store/store.ts'
 import { createKey, setKey, updateKey } from '../../v2store/write.ts'
@@ -39,6 +41,18 @@ export function createMembership(clusterId: HexId, ownId: HexId): Membership {
 /** Returns the member ID for a Raft ID, or an empty string for 0 (none) or an unknown ID. */
 export function toMemberId({ idsByRaftId }: Membership, raftId: number): HexId {
   return idsByRaftId.get(raftId) ?? ''
+}
+
+/** Returns the fields that identify a member in an event. */
+export const describeMember = ({ id, name, peerUrls }: Member, system: System): PeerIdentity =>
+  identifyPeer(system, { id, name, url: peerUrls[0] })
+
+/** Like `describeMember`, for a Raft ID. All fields are empty for 0 (none) or an unknown ID. */
+export function describePeer(membership: Membership, raftId: number, system: System): PeerIdentity {
+  const id = toMemberId(membership, raftId)
+  const member =
+    membership.members.get(id) ?? membership.initialMembers.find((initial) => initial.id === id)
+  return identifyPeer(system, { id, name: member?.name ?? '', url: member?.peerUrls[0] })
 }
 
 export function cloneMembership(membership: Membership): Membership {

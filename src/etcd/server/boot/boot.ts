@@ -24,6 +24,7 @@ import {
 import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3/client.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
 import type { EtcdServerRules } from '../bug-hooks.ts'
+import type { HexId } from '../ids.ts'
 import { computeMemberId } from '../ids.ts'
 import { type CapnslogLine, type LogEvent, logEvent, logLine } from '../logger.ts'
 import { type Config, parseEtcdConfig } from '../options/config.ts'
@@ -343,7 +344,7 @@ function bootstrapStep(config: Config, urls: UrlsMap, system: System): BootStep 
   const plan = createBootstrapPlan(config.name, members)
   if (config.v3Discovery !== null) {
     logEvent(system, { level: 'info', msg: 'Bootstrapping cluster using v3 discovery.' })
-    const member = { memberId: plan.id, registration: formatUrlsMap(urls) }
+    const member = { name: config.name, memberId: plan.id, registration: formatUrlsMap(urls) }
     return { kind: 'discovering-v3', client: startV3Discovery(config.v3Discovery, member, system) }
   }
   if (config.discovery !== '') {
@@ -357,6 +358,7 @@ function bootstrapStep(config: Config, urls: UrlsMap, system: System): BootStep 
     const options = {
       url: config.discovery,
       purpose: 'join',
+      name: config.name,
       memberId: plan.id,
       registration: formatUrlsMap(urls),
       proxy: resolveDiscoveryProxy(config, system),
@@ -426,7 +428,7 @@ export function handleBootInput(
         countNames: countMemberNames,
         rules: boot.rules.discovery,
       })
-      return outcome && handleDiscoveryOutcome(boot, outcome, system)
+      return outcome && handleDiscoveryOutcome(boot, step.id, outcome, system)
     }
     case 'discovering-v3': {
       const outcome = advanceV3Discovery(step.client, input, {
@@ -503,6 +505,7 @@ function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: S
 
 function handleDiscoveryOutcome(
   boot: Boot,
+  memberId: HexId,
   outcome: V2DiscoveryOutcome,
   system: System,
 ): BootResult | undefined {
@@ -511,7 +514,7 @@ function handleDiscoveryOutcome(
     case 'cluster':
       return bootstrapDiscovered(boot, outcome.text, system)
     case 'full':
-      emitDiscoveryFailed(config, 'cluster-full', system)
+      emitDiscoveryFailed(config, memberId, 'cluster-full', system)
       // The proxy fallback applies only if there is no member directory.
       // Source: etcd v3.4.23, etcdmain/etcd.go, startEtcdOrProxyV2.
       if (config.discoveryFallback === 'proxy' && !boot.hasMember) {
@@ -534,7 +537,7 @@ function handleDiscoveryOutcome(
       system.exit(2)
       return undefined
     case 'failed':
-      handleDiscoveryFailure(config, outcome, system)
+      handleDiscoveryFailure(config, memberId, outcome, system)
       return undefined
   }
 }

@@ -3,6 +3,7 @@ import { discoveryToken } from '../../discovery/discovery-url.ts'
 import type { V2DiscoveryOutcome } from '../../discovery/v2/client.ts'
 import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 import { emitEvent } from '../../shared/emit.ts'
+import type { HexId } from '../ids.ts'
 import { type LogEvent, logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { logStartFailure } from './exit.ts'
@@ -14,11 +15,12 @@ import { logStartFailure } from './exit.ts'
  */
 export function handleDiscoveryFailure(
   config: Config,
+  memberId: HexId,
   { reason, error }: Extract<V2DiscoveryOutcome, { kind: 'failed' }>,
   system: System,
 ): void {
   const { name, discovery, dataDir } = config
-  emitDiscoveryFailed(config, reason, system)
+  emitDiscoveryFailed(config, memberId, reason, system)
   if (reason !== 'previously-registered' && reason !== 'duplicate-name') {
     exitWithDiscoveryError(config, error, system)
     return
@@ -80,11 +82,18 @@ const DO_NOT_REUSE: LogEvent = {
 }
 
 export function emitDiscoveryFailed(
-  { discovery }: Config,
+  { name, discovery }: Config,
+  memberId: HexId,
   reason: DiscoveryFailureReason,
   system: System,
 ): void {
-  emitEvent(system, { kind: 'discovery.failed', token: discoveryToken(discovery), reason })
+  emitEvent(system, {
+    kind: 'discovery.failed',
+    name,
+    memberId,
+    token: discoveryToken(discovery),
+    reason,
+  })
 }
 
 /** Logs upstream's generic discovery error with the given reason, and exits. */

@@ -33,6 +33,8 @@ export function resolveSrvCluster(config: Config, system: System): Config | stri
   const peers = members.map(({ url }) => url)
   system.emit<DiscoveryEvent>({
     kind: 'discovery.srv-resolved',
+    name: config.name,
+    memberId: '',
     domain: config.discoverySrv,
     peers,
     own,

@@ -95,6 +95,7 @@ export function startProxy(
     const proxyUrl = resolveDiscoveryProxy(config, system)
     const options = {
       purpose: 'get-cluster',
+      name: config.name,
       memberId: '',
       registration: '',
       proxy: proxyUrl,

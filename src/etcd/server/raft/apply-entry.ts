@@ -57,7 +57,16 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   if (server.leaving?.kind === 'broken') return
   const emit = isSync ? emitTransientEvent : emitEvent
   const store = digestState(server)
-  emit(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
+  emit(system, {
+    kind: 'raft.applied',
+    name,
+    memberId: server.id,
+    clusterId,
+    index,
+    term,
+    digest,
+    store,
+  })
 }
 
 function refusalOf(applied: ApplyResult) {

@@ -8,7 +8,7 @@ import type { RaftEvent } from '../../raft/trace-events.ts'
 import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import { emitApiEvent } from '../api-event.ts'
 import { decodeEntry } from '../apply/entry.ts'
-import { toMemberId } from '../apply/membership.ts'
+import { describePeer, toMemberId } from '../apply/membership.ts'
 import type { HexId } from '../ids.ts'
 import { logEvent, logRaftLine } from '../logger.ts'
 import { formatRaftEvent } from './log-line.ts'
@@ -50,26 +50,51 @@ function emitRaftEvent(server: RaftMember, event: RaftEvent, system: System): vo
       emitEvent(system, {
         kind: 'raft.became-follower',
         name,
+        memberId: server.id,
         clusterId,
         term: event.term,
-        from: '',
+        previousRole: '',
       })
       return
     case 'became-candidate':
     case 'became-leader':
-      emitEvent(system, { kind: `raft.${event.kind}`, name, clusterId, term: event.term })
+      emitEvent(system, {
+        kind: `raft.${event.kind}`,
+        name,
+        memberId: server.id,
+        clusterId,
+        term: event.term,
+      })
       return
     case 'vote-granted': {
       if (event.message.kind !== 'vote') return
-      const candidate = toMemberId(server.membership, event.message.from)
-      emitEvent(system, { kind: 'raft.voted', name, clusterId, term: event.term, candidate })
+      const candidate = describePeer(server.membership, event.message.from, system)
+      emitEvent(system, {
+        kind: 'raft.voted',
+        name,
+        memberId: server.id,
+        ...candidate,
+        clusterId,
+        term: event.term,
+      })
       return
     }
     case 'snapshot-accepted':
-      emitEvent(system, { kind: 'raft.snapshot-restored', name, index: event.snapshot.index })
+      emitEvent(system, {
+        kind: 'raft.snapshot-restored',
+        name,
+        memberId: server.id,
+        index: event.snapshot.index,
+      })
       return
     case 'log-conflict':
-      emitEvent(system, { kind: 'raft.truncated', name, clusterId, from: event.index })
+      emitEvent(system, {
+        kind: 'raft.truncated',
+        name,
+        memberId: server.id,
+        clusterId,
+        index: event.index,
+      })
       return
     default:
   }
@@ -110,7 +135,16 @@ export function emitAppendedEntries(
     const { index, term } = entry
     const { isSync, name: command, digest } = decodeEntry(entry)
     const emit = isSync ? emitTransientEvent : emitEvent
-    emit(system, { kind: 'raft.appended', name, clusterId, index, term, command, digest })
+    emit(system, {
+      kind: 'raft.appended',
+      name,
+      memberId: server.id,
+      clusterId,
+      index,
+      term,
+      command,
+      digest,
+    })
   }
 }
 
@@ -127,11 +161,13 @@ export function handleSoftState(server: RaftMember, { softState }: Ready, system
   if (leader !== leadership.leader) {
     if (softState.role === 'leader') leadership.electedAtUs = system.monotonic()
     logLeaderChange(server, leader, system)
-    const change = {
-      from: toMemberId(membership, leadership.leader),
-      to: toMemberId(membership, leader),
-    }
-    emitEvent(system, { kind: 'raft.leader-changed', name: config.name, ...change })
+    emitEvent(system, {
+      kind: 'raft.leader-changed',
+      name: config.name,
+      memberId: server.id,
+      ...describePeer(membership, leader, system),
+      previousLeaderId: toMemberId(membership, leadership.leader),
+    })
     leadership.leader = leader
     if (leader !== 0) {
       server.metrics.leaderChanges += 1
@@ -197,7 +233,8 @@ export function recordHeartbeatSent(server: RaftMember, to: number, system: Syst
   emitEvent(system, {
     kind: 'raft.heartbeat-late',
     name: config.name,
-    to: toMemberId(membership, to),
+    memberId: server.id,
+    ...describePeer(membership, to, system),
   })
   const limit = `the ${formatGoDuration(config.tickUs)} timeout for ${formatGoDuration(exceededUs)}`
   const message = `failed to send out heartbeat on time (exceeded ${limit}, to ${toMemberId(membership, to)})`

@@ -30,7 +30,7 @@ import type { Ready } from '../../raft/ready.ts'
 import { emitEvent, emitTransientEvent, printFatalError } from '../../shared/emit.ts'
 import { applySnapshot, recordSnapshotMemberIds } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
-import { toMemberId } from '../apply/membership.ts'
+import { describePeer } from '../apply/membership.ts'
 import { logRaftLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
 import { sendToPeers } from '../transport/send.ts'
@@ -396,11 +396,11 @@ function withCurrentSnapshot(server: RaftMember, message: Message, system: Syste
   if (message.kind !== 'snap') return message
   const snapshot = captureSnapshot(server)
   emitStateSaved(server, true, system)
-  const to = toMemberId(server.membership, message.to)
   emitEvent(system, {
     kind: 'raft.snapshot-sent',
     name: server.config.name,
-    to,
+    memberId: server.id,
+    ...describePeer(server.membership, message.to, system),
     index: snapshot.index,
   })
   return { ...message, snapshot }

@@ -354,7 +354,12 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
     logLine(system, 'I', 'etcdserver', `compacted raft log at ${compactTo}`)
   }
   persistSnapshot(server, snapshot, system)
-  emitEvent(system, { kind: 'raft.snapshot-taken', name: config.name, index: applied.index })
+  emitEvent(system, {
+    kind: 'raft.snapshot-taken',
+    name: config.name,
+    memberId: server.id,
+    index: applied.index,
+  })
 }
 
 const catchUpEntriesOf = ({ rules, config }: RaftMember): number =>

@@ -282,7 +282,9 @@ function resume(server: Server, system: System): void {
 /** Emits `discovery.failed` if this machine has a discovery token. */
 function emitDiscoveryFailed(server: Server, reason: DiscoveryFailureReason, system: System): void {
   const { token } = server
-  if (token !== null) emitEvent(system, { kind: 'discovery.failed', token, reason })
+  const { name } = server.config
+  if (token !== null)
+    emitEvent(system, { kind: 'discovery.failed', name, memberId: name, token, reason })
 }
 
 function exitWithError(server: Server, system: System): void {

@@ -32,7 +32,13 @@ export function bootstrapCluster(server: Server, system: System): void {
   logLine(system, 'INFO', `${name} is starting a new cluster`)
   const clusterId = `${system.machine}@${system.monotonic()}`
   server.clusterId = clusterId
-  emitEvent(system, { kind: 'cluster.created', name, clusterId, token: server.token })
+  emitEvent(system, {
+    kind: 'cluster.created',
+    name,
+    memberId: name,
+    clusterId,
+    token: server.token,
+  })
   scheduleListen(server, 'bootstrap', system)
 }
 
@@ -71,7 +77,13 @@ function openPorts(server: Server, system: System): boolean {
   const isClientOpen = bind(client, system) === 'listening'
   const isOpen = isClientOpen && bind(peer, system) === 'listening'
   if (isOpen) {
-    emitEvent(system, { kind: 'server.listening', name, clientUrl: client.url, peerUrl: peer.url })
+    emitEvent(system, {
+      kind: 'server.listening',
+      name,
+      memberId: name,
+      clientUrl: client.url,
+      peerUrl: peer.url,
+    })
   }
   logLine(system, 'INFO', `etcd server ${formatListener(name, client)}`)
   if (!isClientOpen) return exitAddressInUse(server, client, system)

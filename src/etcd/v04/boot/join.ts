@@ -140,13 +140,25 @@ function finishPeer(
   switch (decision.kind) {
     case 'joined':
       logLine(system, 'INFO', `${name} joined the cluster via peer ${via}`)
-      emitEvent(system, { kind: 'cluster.join-accepted', name, via, token: server.token })
+      emitEvent(system, {
+        kind: 'cluster.join-accepted',
+        name,
+        memberId: name,
+        via,
+        token: server.token,
+      })
       return { kind: 'joined', via, index: decision.index }
     case 'rejected':
       return decision
     case 'failed':
       logLine(system, 'INFO', `${name} attempted to join via ${via} failed: ${decision.error}`)
-      emitEvent(system, { kind: 'cluster.join-failed', name, via, reason: decision.error })
+      emitEvent(system, {
+        kind: 'cluster.join-failed',
+        name,
+        memberId: name,
+        via,
+        reason: decision.error,
+      })
       attempt.isAddressTaken ||= decision.isAddressTaken
       return tryNextPeer(server, attempt, system)
   }

@@ -70,7 +70,8 @@ export function startStandby(server: Server, system: System): void {
   emitEvent(system, {
     kind: 'standby.started',
     name: server.config.name,
-    leader: leaderUrlOf(server),
+    memberId: server.config.name,
+    leaderUrl: leaderUrlOf(server),
   })
 }
 
@@ -230,7 +231,12 @@ function promote(server: Server, joinIndex: number, system: System): StandbyOutc
   logLine(system, 'INFO', `join through leader ${leader}`)
   standby.info = { ...standby.info, isRunning: false }
   persistStandby(server, system)
-  emitEvent(system, { kind: 'standby.promoted', name: config.name, via: leader })
+  emitEvent(system, {
+    kind: 'standby.promoted',
+    name: config.name,
+    memberId: config.name,
+    via: leader,
+  })
   return { kind: 'promoted', joinIndex }
 }
 

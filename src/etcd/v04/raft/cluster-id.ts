@@ -10,5 +10,11 @@ export function learnClusterId(server: Server, clusterId: string | null, system:
   if (clusterId === null || clusterId === server.clusterId) return
   server.clusterId = clusterId
   const { token } = server
-  emitEvent(system, { kind: 'cluster.id-learned', name: server.config.name, clusterId, token })
+  emitEvent(system, {
+    kind: 'cluster.id-learned',
+    name: server.config.name,
+    memberId: server.config.name,
+    clusterId,
+    token,
+  })
 }

@@ -106,7 +106,16 @@ function commit(server: Server, entry: LogEntry, system: System): ApplyResult {
   const emit = isTransient ? emitTransientEvent : emitEvent
   const digest = digestOf(entry)
   const store = digestStore(server.store)
-  emit(system, { kind: 'raft.applied', name, clusterId, index, term, digest, store })
+  emit(system, {
+    kind: 'raft.applied',
+    name,
+    memberId: name,
+    clusterId,
+    index,
+    term,
+    digest,
+    store,
+  })
   return outcome
 }
 
@@ -209,6 +218,7 @@ function emitAppended(server: Server, entry: LogEntry, system: System): void {
   emit(system, {
     kind: 'raft.appended',
     name,
+    memberId: name,
     clusterId,
     index,
     term,
@@ -220,7 +230,7 @@ function emitAppended(server: Server, entry: LogEntry, system: System): void {
 function emitTruncated(server: Server, from: number, system: System): void {
   const { name } = server.config
   const { clusterId } = server
-  emitEvent(system, { kind: 'raft.truncated', name, clusterId, from })
+  emitEvent(system, { kind: 'raft.truncated', name, memberId: name, clusterId, index: from })
   // The first entry carried the cluster ID, so the member no longer has one.
   if (from <= 1) server.clusterId = ''
 }

@@ -4,7 +4,7 @@ import type { Observation } from '../../goraft/effect.ts'
 import { formatTerm } from '../../goraft/message.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import { logLine } from '../log.ts'
-import { findMember } from '../registry.ts'
+import { describePeer, findMember } from '../registry.ts'
 import type { Server } from '../state.ts'
 
 /** Stops a member right after it learns that it was removed. */
@@ -25,20 +25,39 @@ export function reportRaftEvent(server: Server, event: Observation, system: Syst
       return
     case 'campaigned': {
       const { clusterId } = server
-      emitEvent(system, { kind: 'raft.became-candidate', name, clusterId, term: event.term })
+      emitEvent(system, {
+        kind: 'raft.became-candidate',
+        name,
+        memberId: name,
+        clusterId,
+        term: event.term,
+      })
       return
     }
     case 'term-started':
       logLine(system, 'INFO', `${name}: term #${formatTerm(event.term)} started.`)
-      emitEvent(system, { kind: 'raft.term-started', name, term: event.term })
+      emitEvent(system, { kind: 'raft.term-started', name, memberId: name, term: event.term })
       return
     case 'leader-changed':
       logLine(system, 'INFO', `${name}: leader changed from '${event.from}' to '${event.to}'.`)
-      emitEvent(system, { kind: 'raft.leader-changed', name, from: event.from, to: event.to })
+      emitEvent(system, {
+        kind: 'raft.leader-changed',
+        name,
+        memberId: name,
+        ...describePeer(server, event.to, system),
+        previousLeaderId: event.from,
+      })
       return
     case 'voted': {
       const { term, candidate } = event
-      emitEvent(system, { kind: 'raft.voted', name, clusterId: server.clusterId, term, candidate })
+      emitEvent(system, {
+        kind: 'raft.voted',
+        name,
+        memberId: name,
+        ...describePeer(server, candidate, system),
+        clusterId: server.clusterId,
+        term,
+      })
       return
     }
     case 'peer-added':
@@ -67,9 +86,18 @@ function reportState(
   logLine(system, 'INFO', `${name}: state changed from '${from}' to '${to}'.`)
   const { term } = raft
   if (to === 'follower')
-    emitEvent(system, { kind: 'raft.became-follower', name, clusterId, term, from })
-  if (to === 'leader') emitEvent(system, { kind: 'raft.became-leader', name, clusterId, term })
-  if (to === 'snapshotting') emitEvent(system, { kind: 'raft.snapshot-awaited', name })
+    emitEvent(system, {
+      kind: 'raft.became-follower',
+      name,
+      memberId: name,
+      clusterId,
+      term,
+      previousRole: from,
+    })
+  if (to === 'leader')
+    emitEvent(system, { kind: 'raft.became-leader', name, memberId: name, clusterId, term })
+  if (to === 'snapshotting')
+    emitEvent(system, { kind: 'raft.snapshot-awaited', name, memberId: name })
 }
 
 function reportPeer(
@@ -81,12 +109,23 @@ function reportPeer(
   const { peer } = event
   if (event.kind === 'peer-removed') {
     logLine(system, 'INFO', `${name}: peer removed: '${peer}'`)
-    emitEvent(system, { kind: 'member.removed', name, member: peer })
+    emitEvent(system, {
+      kind: 'member.removed',
+      name,
+      memberId: name,
+      ...describePeer(server, peer, system),
+    })
     return
   }
   logLine(system, 'INFO', `${name}: peer added: '${peer}'`)
   const peerUrl = findMember(server, peer)?.peerUrl ?? ''
-  emitEvent(system, { kind: 'member.added', name, member: peer, peerUrl })
+  emitEvent(system, {
+    kind: 'member.added',
+    name,
+    memberId: name,
+    ...describePeer(server, peer, system),
+    peerUrl,
+  })
 }
 
 function reportHeartbeat(
@@ -103,5 +142,11 @@ function reportHeartbeat(
   const { peer, missed, backoffSeconds } = event
   const detail = `heartbeat time out peer="${peer}" missed=${missed} backoff="${backoffSeconds}s"`
   logLine(system, 'INFO', `${name}: warning: ${detail}`)
-  emitEvent(system, { kind: 'raft.peer-unreachable', name, peer, missed })
+  emitEvent(system, {
+    kind: 'raft.peer-unreachable',
+    name,
+    memberId: name,
+    ...describePeer(server, peer, system),
+    missed,
+  })
 }

@@ -31,5 +31,5 @@ export function onSnapshotTick(server: Server, system: System): void {
   const { index, eventCount } = metadata
   const { name } = config
   logLine(system, 'INFO', `${name}: snapshot of ${eventCount} events at index ${index} completed`)
-  emitEvent(system, { kind: 'raft.snapshot-taken', name, index })
+  emitEvent(system, { kind: 'raft.snapshot-taken', name, memberId: name, index })
 }

@@ -9,6 +9,7 @@ import { dropV2Watches } from '../../shared/v2-watch.ts'
 import { renderStoreError } from '../../v2store/error.ts'
 import { recoverStore } from '../../v2store/snapshot.ts'
 import { clearWatchers } from '../../v2store/watch.ts'
+import { describePeer } from '../registry.ts'
 import type { Server } from '../state.ts'
 import { learnClusterId } from './cluster-id.ts'
 import { isSnapshot, loadSnapshot, persistRecovery } from './persistence.ts'
@@ -48,7 +49,8 @@ export function sendSnapshot(
     emitEvent(system, {
       kind: 'raft.snapshot-sent',
       name: server.config.name,
-      to: peer,
+      memberId: server.config.name,
+      ...describePeer(server, peer, system),
       index: lastIndex,
     })
   }

@@ -15,24 +15,38 @@ function discoveryFailure(
   const machine = `m${number}`
   const url = `http://10.0.0.${number}:7001`
   return [
-    [10, machine, { kind: 'discovery.registered', token, name: machine, url }],
-    [11, machine, { kind: 'discovery.state-found', token }],
-    [12, machine, { kind: 'discovery.peers-listed', token, peers }],
+    [
+      10,
+      machine,
+      { kind: 'discovery.registered', token, name: machine, memberId: machine, peerUrl: url },
+    ],
+    [11, machine, { kind: 'discovery.state-found', name: 'a', memberId: 'a', token }],
+    [12, machine, { kind: 'discovery.peers-listed', name: 'a', memberId: 'a', token, peers }],
     ...peers.map(
       (via): EventSpec => [
         13,
         machine,
-        { kind: 'cluster.join-failed', name: machine, via, reason: 'timeout' },
+        { kind: 'cluster.join-failed', name: machine, memberId: machine, via, reason: 'timeout' },
       ],
     ),
-    [14, machine, { kind: 'discovery.failed', token, reason }],
+    [14, machine, { kind: 'discovery.failed', name: 'a', memberId: 'a', token, reason }],
   ]
 }
 
 const BOOTSTRAPPED: readonly EventSpec[] = [
-  [1, 'm1', { kind: 'discovery.registered', token, name: 'm1', url: 'http://10.0.0.1:7001' }],
-  [2, 'm1', { kind: 'discovery.state-created', token }],
-  [3, 'm1', { kind: 'cluster.created', name: 'm1', clusterId: 'x', token }],
+  [
+    1,
+    'm1',
+    {
+      kind: 'discovery.registered',
+      token,
+      name: 'm1',
+      memberId: 'm1',
+      peerUrl: 'http://10.0.0.1:7001',
+    },
+  ],
+  [2, 'm1', { kind: 'discovery.state-created', name: 'a', memberId: 'a', token }],
+  [3, 'm1', { kind: 'cluster.created', name: 'm1', memberId: 'm1', clusterId: 'x', token }],
 ]
 const CRASH: EventSpec = [5, 'm1', { kind: 'machine.crashed', disk: 'kept' }]
 

@@ -19,7 +19,14 @@ const bootstraps = (
 ): EventSpec => [
   at,
   machine,
-  { kind: 'cluster.bootstrapped', name: machine, id: '1', clusterId, token, members },
+  {
+    kind: 'cluster.bootstrapped',
+    name: machine,
+    memberId: '1',
+    clusterId,
+    token,
+    memberIds: members,
+  },
 ]
 const discoveryFailure = (
   at: number,
@@ -27,7 +34,7 @@ const discoveryFailure = (
   reason: DiscoveryFailureReason,
 ): readonly EventSpec[] => [
   starts(at, machine),
-  [at, machine, { kind: 'discovery.failed', token, reason }],
+  [at, machine, { kind: 'discovery.failed', name: 'a', memberId: 'a', token, reason }],
 ]
 const crashes = (at: number, machine: string): EventSpec => [
   at,
@@ -37,7 +44,7 @@ const crashes = (at: number, machine: string): EventSpec => [
 const waits = (at: number, machine: string): EventSpec => [
   at,
   machine,
-  { kind: 'discovery.waiting', token, missing: 2 },
+  { kind: 'discovery.waiting', name: 'a', memberId: 'a', token, missing: 2 },
 ]
 
 const namesOf = (...events: readonly EventSpec[]): readonly string[] =>

@@ -17,7 +17,17 @@ const causesOf = (...events: readonly EventSpec[]): readonly unknown[] =>
 /** m1 registers its peer address, and m2's dial is blocked. */
 function blocked(why: BlockReason, dialled = address): readonly EventSpec[] {
   return [
-    [1, 'm1', { kind: 'discovery.registered', token, name: 'a', url: `http://${address}` }],
+    [
+      1,
+      'm1',
+      {
+        kind: 'discovery.registered',
+        token,
+        name: 'a',
+        memberId: 'a',
+        peerUrl: `http://${address}`,
+      },
+    ],
     [2, 'm2', { kind: 'dial.blocked', to: 'm1', address: dialled, reason: why }],
   ]
 }
@@ -35,7 +45,7 @@ function failedRequests(failure: ConnectionFailure): readonly EventSpec[] {
 const warningEvent = (code: string, data: IssueData): EventSpec => [
   1,
   'm1',
-  { kind: 'config.warning', code, line: 8, data },
+  { kind: 'config.warning', issueCode: code, line: 8, data },
 ]
 
 test('reports an unroutable peer address on the machine that advertised it', () => {
@@ -65,7 +75,17 @@ test.each(['no-route', 'firewall'] as const)(
 test('does not report a partition as a firewall or a missing route', () => {
   expect(
     namesOf(
-      [1, 'm1', { kind: 'discovery.registered', token, name: 'a', url: `http://${address}` }],
+      [
+        1,
+        'm1',
+        {
+          kind: 'discovery.registered',
+          token,
+          name: 'a',
+          memberId: 'a',
+          peerUrl: `http://${address}`,
+        },
+      ],
       [2, null, { kind: 'link.dropping', from: 'm2', to: 'm1', reason: 'partition' }],
       [
         3,
@@ -87,7 +107,7 @@ test.each([
     const discoveryFailure: EventSpec = [
       4,
       'm1',
-      { kind: 'discovery.failed', token, reason: 'service-unreachable' },
+      { kind: 'discovery.failed', name: 'a', memberId: 'a', token, reason: 'service-unreachable' },
     ]
 
     expect(causesOf(...failedRequests(failure), discoveryFailure)).toEqual([
@@ -107,14 +127,18 @@ test('does not report the discovery service as unreachable when it returns an er
   const discoveryFailure: EventSpec = [
     4,
     'm1',
-    { kind: 'discovery.failed', token, reason: 'service-error' },
+    { kind: 'discovery.failed', name: 'a', memberId: 'a', token, reason: 'service-error' },
   ]
 
   expect(namesOf(discoveryFailure)).toEqual([])
 })
 
 test('reports a standby once, as full-cluster', () => {
-  const full: EventSpec = [1, 'm1', { kind: 'discovery.failed', token, reason: 'cluster-full' }]
+  const full: EventSpec = [
+    1,
+    'm1',
+    { kind: 'discovery.failed', name: 'a', memberId: 'a', token, reason: 'cluster-full' },
+  ]
 
   expect(namesOf(full, full)).toEqual(['full-cluster m1'])
 })

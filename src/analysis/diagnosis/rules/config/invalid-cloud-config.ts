@@ -13,7 +13,7 @@ export const invalidCloudConfig: DiagnosisRule = {
     const problems = facts.events.flatMap(({ machine, seq, event }) => {
       const isInvalid =
         event.kind === 'config.rejected' ||
-        (event.kind === 'config.warning' && IGNORED_CONFIG_CODES.has(event.code))
+        (event.kind === 'config.warning' && IGNORED_CONFIG_CODES.has(event.issueCode))
       return isInvalid && machine !== null ? [{ machine, seq, event }] : []
     })
     return oncePerMachine(problems).map(({ machine, seq, event }) => ({
@@ -43,7 +43,7 @@ const IGNORED_CONFIG_CODES: ReadonlySet<string> = new Set([
 ])
 
 /** Whether a warning is about a `units` key that is ignored, because it is misplaced or misspelt. */
-export const hidesUnits = ({ code, data }: ConfigWarning): boolean =>
+export const hidesUnits = ({ issueCode: code, data }: ConfigWarning): boolean =>
   code.endsWith('_UNKNOWN_KEY') && [data.key, data.suggestion].includes('units')
 
 function explainedBy(
@@ -54,7 +54,9 @@ function explainedBy(
 ): readonly Symptom[] {
   // Settings for the other etcd version are unknown keys too, but have their own diagnosis.
   if (
-    warnings.some((warning) => warning.machine === machine && warning.code.endsWith('_OTHER_ETCD'))
+    warnings.some(
+      (warning) => warning.machine === machine && warning.issueCode.endsWith('_OTHER_ETCD'),
+    )
   )
     return []
   // An ignored setting does not prevent a unit from starting.
@@ -98,7 +100,7 @@ function describeIgnored(machine: string, event: ConfigWarning): Description {
   return {
     causeText: `Part of the user-data of ${machine} was ignored. Line ${event.line}: ${message}`,
     fix: autofix(hint, machine),
-    fixParams: [event.code, event.line, JSON.stringify(event.data)],
+    fixParams: [event.issueCode, event.line, JSON.stringify(event.data)],
     userDataLine: event.line,
   }
 }

@@ -23,9 +23,9 @@ function diagnose(
   { machine, seq, event }: TraceRecord,
 ): readonly Finding[] {
   if (event.kind !== 'config.warning' || machine === null) return []
-  if (event.code === 'BUTANE_UNKNOWN_VARIABLE')
+  if (event.issueCode === 'BUTANE_UNKNOWN_VARIABLE')
     return [unknownVariable(facts, symptoms, machine, seq, event)]
-  if (event.code !== 'CLOUD_CONFIG_EMPTY_ADDRESS') return []
+  if (event.issueCode !== 'CLOUD_CONFIG_EMPTY_ADDRESS') return []
   return [
     {
       name: 'no-private-address',
@@ -35,7 +35,7 @@ function diagnose(
         `Put the IP address itself on line ${event.line}, or use a variable that this provider supports.`,
       ),
       ...fromEvidence(facts, [seq]),
-      fixParams: [event.code, event.line],
+      fixParams: [event.issueCode, event.line],
       explains: hasNoHost(facts, machine) ? bootSymptoms(symptoms, machine) : [],
       isProven: true,
     },
@@ -56,11 +56,11 @@ function unknownVariable(
     fix: edit(
       `Use this platform's variable on line ${event.line}, as listed by "etcdsim validate --provider NAME".`,
       ...facts.warnings
-        .filter((own) => own.machine === machine && own.code === event.code)
+        .filter((own) => own.machine === machine && own.issueCode === event.issueCode)
         .flatMap((own) => changesForWarning(own, facts)),
     ),
     ...fromEvidence(facts, [seq]),
-    fixParams: [event.code, event.line],
+    fixParams: [event.issueCode, event.line],
     explains: hasNoHost(facts, machine) ? bootSymptoms(symptoms, machine) : [],
     isProven: true,
   }

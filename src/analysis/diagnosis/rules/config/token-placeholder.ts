@@ -26,7 +26,7 @@ function diagnose(
   { machine, seq, event }: TraceRecord,
 ): readonly Finding[] {
   if (event.kind !== 'config.warning' || machine === null) return []
-  const document = DOCUMENTS.get(event.code)
+  const document = DOCUMENTS.get(event.issueCode)
   if (document === undefined) return []
   return [
     {

@@ -63,7 +63,7 @@ export const userDataError: DiagnosisRule = {
       const errorMessage = errorTextOf(facts, first)
       const isNamed = (warning: UserDataWarning): boolean =>
         subjectsOf(warning).some((name) => errorMessage.includes(name))
-      const rankOf = ({ code }: UserDataWarning): number =>
+      const rankOf = ({ issueCode: code }: UserDataWarning): number =>
         SERIOUS_WARNINGS.findIndex((suffix) => code.endsWith(`_${suffix}`))
       const hasOwnError =
         first.kind === 'exited' ||
@@ -73,7 +73,7 @@ export const userDataError: DiagnosisRule = {
         .filter((other) => rankOf(other) >= 0)
         .filter((other) => canExplain(other, first))
         // If the list of units is ignored, that is the cause, and invalid-cloud-config reports it.
-        .filter(({ code }) => !code.endsWith('_NEVER_STARTED') || !own.some(hidesUnits))
+        .filter(({ issueCode: code }) => !code.endsWith('_NEVER_STARTED') || !own.some(hidesUnits))
         // If etcd logged an error, a warning about another unit counts only if the error mentions its subject.
         .filter((other) => !hasOwnError || isNamed(other) || !isAboutOtherUnit(facts, other))
         .sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || rankOf(a) - rankOf(b))
@@ -87,17 +87,17 @@ export const userDataError: DiagnosisRule = {
           at,
           seq,
           causeText: `Line ${line} of ${machine}'s user-data: ${message}`,
-          fixParams: [warning.code, line],
+          fixParams: [warning.issueCode, line],
           fix: edit(
             hint,
             ...own
-              .filter(({ code }) => code === warning.code)
+              .filter(({ issueCode }) => issueCode === warning.issueCode)
               .flatMap((other) => changesForWarning(other, facts)),
           ),
           explains: affected,
           isProven: true,
           // systemd's own message may show why the unit could not be loaded.
-          isGeneral: warning.code.endsWith('_UNIT_LOAD_FAILED'),
+          isGeneral: warning.issueCode.endsWith('_UNIT_LOAD_FAILED'),
         },
       ]
     })
@@ -110,7 +110,7 @@ export const userDataError: DiagnosisRule = {
  */
 function findIgnoredSettings(facts: RunFacts, machine: string): readonly Finding[] {
   const warning = facts.warnings.find(
-    (other) => other.machine === machine && /_(?:OTHER|BOTH)_ETCDS?$/.test(other.code),
+    (other) => other.machine === machine && /_(?:OTHER|BOTH)_ETCDS?$/.test(other.issueCode),
   )
   if (warning === undefined || lastEtcdOn(facts, machine)?.config.discovery !== '') return []
   const { at, seq, line } = warning
@@ -123,7 +123,7 @@ function findIgnoredSettings(facts: RunFacts, machine: string): readonly Finding
     seq,
     causeText,
     fix: advice(hint),
-    fixParams: ['unread', warning.code, line],
+    fixParams: ['unread', warning.issueCode, line],
   }
   return [{ ...common, explains: [], isNote: true }]
 }
@@ -146,7 +146,7 @@ function errorTextOf(facts: RunFacts, symptom: Symptom): string {
  * Whether a warning can explain a symptom. For example, a unit that is never started cannot explain
  * a running etcd.
  */
-function canExplain({ code, data }: UserDataWarning, { kind }: Symptom): boolean {
+function canExplain({ issueCode: code, data }: UserDataWarning, { kind }: Symptom): boolean {
   if (code.endsWith('_UNIT_SUFFIX'))
     return kind === 'not-started' && String(data.value).startsWith('etcd')
   if (code.endsWith('_INVALID_VALUE')) return kind === 'not-started' && data.key === 'command'
@@ -178,7 +178,7 @@ export function changesForWarning(
   const { machine } = warning
   const replace = (find: string, put: string) => [userDataChange(machine, find, put)]
   const [section, settings] = !hasV3Api(etcdVersion) ? ETCD_04_SETTINGS : ETCD2_SETTINGS
-  const match = matchRule(warning)
+  const match = matchRule({ code: warning.issueCode, data: warning.data })
   if (match === undefined) return []
   const { rule, data } = match
   switch (rule) {

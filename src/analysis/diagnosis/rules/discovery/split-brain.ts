@@ -40,7 +40,7 @@ export const splitBrain: DiagnosisRule = {
 
 function toBootstraps({ machine, seq, event }: TraceRecord): readonly Bootstrap[] {
   if (event.kind !== 'cluster.bootstrapped' || event.token === null || machine === null) return []
-  const { token, clusterId, members } = event
+  const { token, clusterId, memberIds: members } = event
   return [{ machine, token, clusterId, members, seq }]
 }
 

@@ -70,7 +70,8 @@ const findRegistrations: DiagnosisRule['detect'] = (facts, symptoms) => {
   const [first] = all
   // If a line of the user-data overrides a correct address, the user-data rule reports that line.
   const isOverridden = facts.warnings.some(
-    ({ code, data }) => code.endsWith('_SET_TWICE') && String(data.variable).includes('PEER'),
+    ({ issueCode: code, data }) =>
+      code.endsWith('_SET_TWICE') && String(data.variable).includes('PEER'),
   )
   if (first === undefined || machines.length < 2 || isOverridden) return []
   const [effect, fix] = hasV3Api(facts.etcdVersion)
