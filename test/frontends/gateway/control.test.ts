@@ -107,7 +107,7 @@ describe('faults', () => {
       status: 200,
       body: { time: 1, date: '2014-08-10T00:00:00.000001Z', steps },
     })
-    const yaml = '- heal\n- get: { key: /a, from: m1 }\n  as: first-read\n'
+    const yaml = '- heal: true\n- get: { key: /a, from: m1 }\n  as: first-read\n'
     expect(await post('/_sim/faults', yaml)).toMatchObject({
       status: 200,
       body: { time: 2, steps: [{ kind: 'heal' }, { kind: 'request', id: 'first-read' }] },
@@ -127,7 +127,7 @@ describe('faults', () => {
       status: 400,
       body: {
         issues: [
-          { file: 'body', line: 2, message: 'Unknown key "kil".' },
+          { file: 'body', line: 2, hint: 'Did you mean "kill"?' },
           { line: 3, code: 'SCENARIO_UNKNOWN_MACHINE' },
         ],
       },

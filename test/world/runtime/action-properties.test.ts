@@ -18,8 +18,9 @@ const factsAfter = (...actions: Action[]) =>
 test.each<Action>([
   { kind: 'full-disk', machine: 'm1', id: 'fault' },
   { kind: 'clock-skew', machine: 'm1', byUs: 1, driftPpm: 0, id: 'fault' },
-])('diagnosis sees $kind as an active fault until it is healed by its ID', (fault) => {
-  expect(factsAfter(fault, { kind: 'heal' }).faults.map(({ action }) => action)).toEqual([fault])
+])('diagnosis sees $kind as an active fault until it is healed', (fault) => {
+  expect(factsAfter(fault, { kind: 'heal', id: 'other' }).faults).toMatchObject([{ action: fault }])
+  expect(factsAfter(fault, { kind: 'heal' }).faults).toEqual([])
   expect(factsAfter(fault, { kind: 'heal', id: 'fault' }).faults).toEqual([])
 })
 
