@@ -306,6 +306,7 @@ diagnoses:
 
 # Only the codes whose message is computed. The others are listed with their messages.
 errors:
+  BAD_DURATION: An argument is not a duration. Write a string with a unit, such as '500ms'.
   COMMAND_UNKNOWN: The playground's shell does not have this command.
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.
   CONTROL_UNKNOWN_PATH: The control API has no such endpoint.
@@ -326,5 +327,6 @@ errors:
   GATEWAY_BAD_OPTION: An option of `serve` is invalid, or conflicts with another.
   SCENARIO_OTHER_RELEASE: The scenario names a patch release, and another release of that minor version is simulated.
   SCENARIO_OTHER_VERSION: A flag or variable belongs to another etcd version. Remove it, or change etcd-version.
+  STEP_NO_EFFECT: A step had nothing to act on. Change it, or give it allow-failure.
   TESTING_BAD_MODULE: A module of the application cannot be compiled or linked.
   TESTING_NOT_SIMULATED: The application uses a part of Node that is not simulated, such as TLS or a child process.

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { runOnBareMachines, start } from './bare-cluster.ts'
 
 const SINGLE_MEMBER = ['m1'] as const
-const put = { from: 'm1', key: '/a', value: '1' }
-const get = { from: 'm1', key: '/a' }
+const put = { from: 'm1', key: '/a', value: '1', api: 'v2' } as const
+const get = { from: 'm1', key: '/a', api: 'v2' } as const
 
 test.each([
   ['before the fsync loses the write', '10100ms', undefined, 404],
