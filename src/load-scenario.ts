@@ -8,6 +8,7 @@ import {
   statSync,
 } from 'node:fs'
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { requireArgument, STRING } from './base/arguments.ts'
 import { SimError, throwIssue } from './base/errors.ts'
 import { decodeUtf8Lossless } from './base/text/utf8.ts'
 import type { EtcdVersion } from './base/version.ts'
@@ -28,10 +29,18 @@ const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
  *
  * @param path - Absolute, or relative to the working directory.
  * @param displayName - The file name to show in messages and commands. Default: `path`.
- * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE, FILE_TOO_LARGE, or the codes of
- *   `parseScenario`.
+ * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE, FILE_TOO_LARGE, or all
+ *   `TEXT_*`, `YAML_*` and `SCENARIO_*` issues of the file.
+ * @example
+ * ```ts
+ * import { loadScenario } from 'etcdsim/node'
+ *
+ * const { title, etcdVersion } = loadScenario('scenarios/new-cluster.yaml')
+ * ```
  */
 export function loadScenario(path: string, displayName: string = path): Scenario {
+  requireArgument('path', path, STRING)
+  requireArgument('display name', displayName, STRING)
   return loadScenarioWithWarnings(path, displayName).scenario
 }
 

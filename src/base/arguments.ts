@@ -1,6 +1,118 @@
 // Checks of the library's arguments. Test runners do not check types, so any value can arrive.
+// Scenarios and steps are checked by their schema instead.
 
+import { throwIssue } from './errors.ts'
+import { findClosestName } from './text/suggest.ts'
 import { truncate } from './text/truncate.ts'
+
+/** The values that an argument or option may have. */
+export interface Rule {
+  /** A noun phrase that completes "Pass ...". */
+  readonly expected: string
+  readonly accepts: (value: unknown) => boolean
+}
+
+/** A rule for each key of an options type. The compiler checks that none is missing. */
+export type OptionRules<Options> = Readonly<Record<keyof Options, Rule>>
+
+const ofType = (type: string, expected: string): Rule => ({
+  expected,
+  accepts: (value) => typeof value === type,
+})
+
+export const STRING = ofType('string', 'a string')
+export const NUMBER = ofType('number', 'a number')
+export const BOOLEAN = ofType('boolean', 'true or false')
+export const FUNCTION = ofType('function', 'a function')
+export const OBJECT: Rule = {
+  expected: 'an object',
+  accepts: (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+}
+/** For a value that other code checks, with a more specific message. */
+export const CHECKED_LATER: Rule = { expected: 'any value', accepts: () => true }
+
+export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): Rule => ({
+  expected:
+    max === Number.MAX_SAFE_INTEGER
+      ? `an integer of at least ${min}`
+      : `an integer from ${min} to ${max}`,
+  accepts: (value) =>
+    typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max,
+})
+
+export const oneOf = (...values: readonly unknown[]): Rule => ({
+  expected: values.map(describeArgument).join(' or '),
+  accepts: (value) => values.includes(value),
+})
+
+export const either = (...rules: readonly Rule[]): Rule => ({
+  expected: rules.map(({ expected }) => expected).join(', or '),
+  accepts: (value) => rules.some(({ accepts }) => accepts(value)),
+})
+
+export const listOf = ({ expected, accepts }: Rule): Rule => ({
+  expected: `an array in which each item is ${expected}`,
+  accepts: (value) => Array.isArray(value) && [...value].every(accepts),
+})
+
+/** Accepts an object that has at least these fields. */
+export const objectWith = (fields: Readonly<Record<string, Rule>>): Rule => ({
+  expected: `an object with ${Object.entries(fields)
+    .map(([name, { expected }]) => `${name} (${expected})`)
+    .join(', ')}`,
+  accepts: (value) =>
+    OBJECT.accepts(value) &&
+    Object.entries(fields).every(([name, { accepts }]) =>
+      accepts(Reflect.get(Object(value), name)),
+    ),
+})
+
+/**
+ * @param name The argument and its function, such as "body of simulate".
+ * @throws {SimError} BAD_ARGUMENT.
+ */
+export function requireArgument(name: string, value: unknown, { expected, accepts }: Rule): void {
+  if (accepts(value)) return
+  throwIssue({
+    code: 'BAD_ARGUMENT',
+    message: `Invalid ${name}: ${describeArgument(value)}.`,
+    hint: `Pass ${expected}.`,
+  })
+}
+
+/**
+ * Checks the names and values of options. An option whose value is undefined counts as absent.
+ * @param callee The function that takes the options, for the error message.
+ * @throws {SimError} BAD_ARGUMENT, UNKNOWN_OPTION.
+ */
+export function validateOptions<Options extends object>(
+  callee: string,
+  options: Options,
+  rules: OptionRules<NoInfer<Options>>,
+): void {
+  const known = new Map(Object.entries<Rule>(rules))
+  const names = [...known.keys()]
+  if (!OBJECT.accepts(options)) {
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: `The options of ${callee} are not an object.`,
+      hint: `Pass {} or an object with some of ${names.join(', ')}.`,
+    })
+  }
+  for (const [name, value] of Object.entries(options)) {
+    const rule = known.get(name) ?? throwUnknownOption(callee, name, names)
+    if (value !== undefined) requireArgument(`option "${name}" of ${callee}`, value, rule)
+  }
+}
+
+function throwUnknownOption(callee: string, name: string, names: readonly string[]): never {
+  const suggestion = findClosestName(name, names)
+  return throwIssue({
+    code: 'UNKNOWN_OPTION',
+    message: `Unknown option "${name}" of ${callee}.`,
+    hint: suggestion ? `Did you mean "${suggestion}"?` : `Use one of ${names.join(', ')}.`,
+  })
+}
 
 /** Describes any value for an error message, without calling its methods. */
 export function describeArgument(value: unknown): string {

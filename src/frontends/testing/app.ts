@@ -1,11 +1,25 @@
-import { realpathSync, statSync } from 'node:fs'
+import { existsSync, realpathSync, statSync } from 'node:fs'
+import { constants } from 'node:os'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import {
+  BOOLEAN,
+  CHECKED_LATER,
+  either,
+  FUNCTION,
+  listOf,
+  OBJECT,
+  type OptionRules,
+  objectWith,
+  oneOf,
+  type Rule,
+  requireArgument,
+  STRING,
+} from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { isolateLoadedLibraries } from './node/libraries.ts'
 import { loadEntry } from './node/modules.ts'
-import type { OptionNames } from './options.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
 import { type AppProcess, outsideApps } from './runtime/process.ts'
 
@@ -68,13 +82,26 @@ export interface ServiceOptions extends AppOptions {
   readonly restartsOnExit?: boolean
 }
 
-const APP_OPTIONS: OptionNames<AppOptions> = { env: true, args: true, restarts: true }
-export const RUN_APP_OPTIONS: OptionNames<RunAppOptions> = {
-  ...APP_OPTIONS,
-  on: true,
-  duration: true,
+const APP: Rule = {
+  expected: 'a function, or the path or file URL of an entry module',
+  // `instanceof` would not do: under Jest, URLs come from two realms.
+  accepts: either(FUNCTION, STRING, objectWith({ href: STRING })).accepts,
 }
-export const SERVICE_OPTIONS: OptionNames<ServiceOptions> = { ...APP_OPTIONS, restartsOnExit: true }
+const ENV: Rule = {
+  expected: 'an object whose values are strings',
+  accepts: (env) =>
+    OBJECT.accepts(env) && Object.values(Object(env)).every((value) => Object(value) !== value),
+}
+const APP_OPTIONS: OptionRules<AppOptions> = { env: ENV, args: listOf(STRING), restarts: BOOLEAN }
+export const RUN_APP_OPTIONS: OptionRules<RunAppOptions> = {
+  ...APP_OPTIONS,
+  on: listOf(STRING),
+  duration: CHECKED_LATER,
+}
+export const SERVICE_OPTIONS: OptionRules<ServiceOptions> = {
+  ...APP_OPTIONS,
+  restartsOnExit: BOOLEAN,
+}
 
 /** An application that `World.start` has started. */
 export interface Service<Exports = Record<string, unknown>> {
@@ -106,6 +133,7 @@ export function toAppSpec(
   options: ServiceOptions,
   finishes: AppSpec['finishes'],
 ): AppSpec {
+  requireArgument('application', app, APP)
   const { env = {}, args = [], restarts = true, restartsOnExit = false } = options
   // Like Node, convert environment values to strings.
   const variables = Object.entries(env).flatMap(([name, value]) =>
@@ -131,10 +159,9 @@ export function toAppSpec(
 }
 
 function findEntry(entry: string | URL): string {
-  const path = String(entry).startsWith('file:')
-    ? fileURLToPath(String(entry))
-    : resolve(String(entry))
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return realpathSync(path)
+  const text = typeof entry === 'string' ? entry : entry.href
+  const path = text.startsWith('file:///') ? fileURLToPath(text) : resolve(text)
+  if (existsSync(path) && statSync(path).isFile()) return realpathSync(path)
   return throwIssue({
     code: 'TESTING_ENTRY_NOT_FOUND',
     message: `The entry module ${path} does not exist.`,
@@ -165,7 +192,10 @@ export function createService<Exports>(apps: Apps, app: RunningApp): Service<Exp
     get exports() {
       return app.returned?.exports as Exports | undefined
     },
-    kill: (signal = 'SIGTERM') => app.process?.kill(signal),
+    kill(signal = 'SIGTERM') {
+      requireArgument('signal', signal, oneOf(...Object.keys(constants.signals)))
+      app.process?.kill(signal)
+    },
     stop: () => apps.stop(app, 'SIGKILL'),
   }
 }

@@ -1,13 +1,27 @@
 import { randomInt } from 'node:crypto'
 import fc from 'fast-check'
+import {
+  FUNCTION,
+  integer,
+  OBJECT,
+  type OptionRules,
+  objectWith,
+  oneOf,
+  requireArgument,
+  validateOptions,
+} from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { enumerateFaults, type RunStep, type Trial } from '../../harness/explore/enumerate.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { createFaultArbitrary, type FaultOptions, listFaultsAtCall } from './faults/generate.ts'
-import { validateOptions } from './options.ts'
+import {
+  createFaultArbitrary,
+  FAULT_OPTIONS,
+  type FaultOptions,
+  listFaultsAtCall,
+} from './faults/generate.ts'
 import { findReplay, identifyTest } from './replay.ts'
 import {
   type Outcome,
@@ -39,6 +53,20 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
    * Default: false.
    */
   readonly everyStep?: boolean | 'pairs'
+}
+
+const ARBITRARY = objectWith({ generate: FUNCTION })
+
+const CHECK_OPTIONS: OptionRules<CheckOptions> = {
+  ...WORLD_OPTIONS,
+  runs: integer(1),
+  seed: { expected: 'an integer', accepts: Number.isSafeInteger },
+  faults: {
+    ...OBJECT,
+    expected:
+      'options such as { kinds: [...] } or an arbitrary. To run one list of faults, use simulate()',
+  },
+  everyStep: oneOf(true, false, 'pairs'),
 }
 
 /** The result of a `check` that passed. */
@@ -94,7 +122,8 @@ export async function check(
   options: CheckOptions,
   body: (world: World) => unknown,
 ): Promise<CheckResult> {
-  validateOptions('check', options, { ...WORLD_OPTIONS, runs: true, everyStep: true })
+  validateOptions('check', options, CHECK_OPTIONS)
+  requireArgument('body of check', body, FUNCTION)
   const defaults = fc.readConfigureGlobal()
   const {
     runs = defaults.numRuns ?? 100,
@@ -103,14 +132,8 @@ export async function check(
     everyStep,
     ...shared
   } = options
-  validateRuns(runs)
-  if (Array.isArray(options.faults)) {
-    throwIssue({
-      code: 'TESTING_BAD_FAULT',
-      message: 'The faults option of check is a list.',
-      hint: 'Pass options such as { kinds: [...] }, or use simulate() to run one list of faults.',
-    })
-  }
+  if (options.faults !== undefined && !ARBITRARY.accepts(options.faults))
+    validateOptions('faults', options.faults as FaultOptions, FAULT_OPTIONS)
   const test = identifyTest(options.name)
   const replay = findReplay(test)
   if (replay !== undefined) {
@@ -276,13 +299,4 @@ function findDifference(first: Outcome<unknown>, second: Outcome<unknown>): stri
       : [`  first run: ${a?.[index]}`, `  second run:${b?.[index] ?? ' (ended)'}`]),
     'Look for state that outlives a run: a variable outside the test, a file, or a library that the test file imports. An entry module gets fresh libraries.',
   ].join('\n')
-}
-
-function validateRuns(runs: number): void {
-  if (Number.isInteger(runs) && runs > 0) return
-  throwIssue({
-    code: 'TESTING_BAD_RUNS',
-    message: `Invalid number of runs: ${runs}.`,
-    hint: 'Use a positive integer, such as 100.',
-  })
 }

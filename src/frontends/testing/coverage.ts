@@ -1,3 +1,5 @@
+import { BOOLEAN, OBJECT, type Rule, requireArgument, STRING } from '../../base/arguments.ts'
+
 /** Counts how often labelled conditions occurred across the runs of a property test. */
 export interface Coverage {
   /** Records whether the condition occurred in one run. Default for `happened`: true. */
@@ -9,6 +11,15 @@ export interface Coverage {
    * @throws {Error} Lists every label that is below its rate or was never recorded.
    */
   atLeast(rates: Readonly<Record<string, number>>): void
+}
+
+const RATES: Rule = {
+  expected: 'an object whose values are numbers from 0 to 1',
+  accepts: (rates) =>
+    OBJECT.accepts(rates) &&
+    Object.values(Object(rates)).every(
+      (rate) => typeof rate === 'number' && rate >= 0 && rate <= 1,
+    ),
 }
 
 /**
@@ -27,10 +38,13 @@ export function coverage(): Coverage {
   const counts = new Map<string, { happened: number; runs: number }>()
   return {
     record(label, happened = true) {
+      requireArgument('label', label, STRING)
+      requireArgument('value of happened', happened, BOOLEAN)
       const { happened: before, runs } = counts.get(label) ?? { happened: 0, runs: 0 }
       counts.set(label, { happened: before + Number(happened), runs: runs + 1 })
     },
     atLeast(rates) {
+      requireArgument('rates', rates, RATES)
       const rare = Object.entries(rates).flatMap(([label, rate]) => {
         const { happened, runs } = counts.get(label) ?? { happened: 0, runs: 0 }
         if (runs > 0 && happened >= rate * runs) return []

@@ -1,11 +1,22 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
+import {
+  BOOLEAN,
+  FUNCTION,
+  listOf,
+  OBJECT,
+  type OptionRules,
+  oneOf,
+  requireArgument,
+  STRING,
+  validateOptions,
+} from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { listExpectedViolations } from '../../harness/run/failure.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
-import type { SimulationOptions } from '../../harness/run/simulation-options.ts'
+import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { loadScenarioArgument } from '../../load-scenario.ts'
@@ -22,7 +33,6 @@ import { AppNetwork } from './network/network.ts'
 import { SimulatedPorts } from './network/simulated-ports.ts'
 import { enableAsyncHook } from './node/async-hook.ts'
 import { confineGlobals, installShims } from './node/shims.ts'
-import { type OptionNames, validateOptions } from './options.ts'
 import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import { Apps } from './runtime/apps.ts'
 import { Hosts } from './runtime/hosts.ts'
@@ -66,17 +76,17 @@ export interface WorldOptions {
   readonly name?: string
 }
 
-export const WORLD_OPTIONS: OptionNames<WorldOptions> = {
-  seed: true,
-  hosts: true,
-  echo: true,
-  faults: true,
-  from: true,
-  bugs: true,
-  programs: true,
-  invariants: true,
-  allowViolations: true,
-  name: true,
+export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
+  seed: SIMULATION_OPTIONS.seed,
+  hosts: listOf(STRING),
+  echo: BOOLEAN,
+  faults: listOf(OBJECT),
+  from: oneOf('up', 'power-on'),
+  bugs: SIMULATION_OPTIONS.bugs,
+  programs: SIMULATION_OPTIONS.programs,
+  invariants: SIMULATION_OPTIONS.invariants,
+  allowViolations: listOf(STRING),
+  name: STRING,
 }
 
 /**
@@ -134,6 +144,7 @@ export async function simulate<T>(
   body: (world: World) => T | Promise<T>,
 ): Promise<T> {
   validateOptions('simulate', options, WORLD_OPTIONS)
+  requireArgument('body of simulate', body, FUNCTION)
   const test = identifyTest(options.name)
   const replay = findReplay(test)
   if (replay !== undefined) return replayWorld(cluster, options, body, { test, replay })

@@ -1,8 +1,19 @@
+import {
+  BOOLEAN,
+  listOf,
+  OBJECT,
+  oneOf,
+  type Rule,
+  requireArgument,
+  STRING,
+  validateOptions,
+} from '../../base/arguments.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { RpcStatus } from '../../etcd/api/errors.ts'
+import { type FieldDescriptor, fieldsOf } from '../../etcd/api/field-descriptors.ts'
 import { completeMessage } from '../../etcd/api/message-forms.ts'
 import {
   METHODS,
@@ -135,6 +146,8 @@ export class V3Client {
 
   /** Writes a key. Pass `{ lease }` to attach it to a lease. */
   put(key: string, value: string, fields: RequestFields<'PutRequest'> = {}) {
+    requireArgument('value', value, STRING)
+    requireArgument('fields', fields, OBJECT)
     return this.call('etcdserverpb.KV/Put', { ...fields, key, value })
   }
 
@@ -239,10 +252,12 @@ export class V3Client {
     const responses = new AsyncQueue<Message<ResponseOf<M>>>()
     const end = (status: RpcStatus) =>
       responses.end(status.code === 0 ? undefined : new RpcError(status))
+    requireArgument('method', method, METHOD)
     const [requestType, responseType]: readonly [RequestOf<M>, ResponseOf<M>] = [
       METHODS[method][0],
       METHODS[method][1],
     ]
+    validateMessage(requestType, message)
     const rpc = {
       path: `/${method}`,
       metadata: options.token === undefined ? {} : { token: options.token },
@@ -265,6 +280,37 @@ export class V3Client {
       cancel()
     }
   }
+}
+
+const METHOD: Rule = {
+  expected: "the full name of an RPC, such as 'etcdserverpb.KV/Compact'",
+  accepts: (name) => typeof name === 'string' && Object.hasOwn(METHODS, name),
+}
+const INTEGER: Rule = { expected: 'an integer', accepts: Number.isInteger }
+const ID: Rule = {
+  expected: 'a string of decimal digits',
+  accepts: (id) => typeof id === 'string' && /^-?\d{1,20}$/.test(id),
+}
+
+/** @throws {SimError} BAD_ARGUMENT, UNKNOWN_OPTION. */
+function validateMessage(name: MessageName, message: object): void {
+  const fields = fieldsOf(name)
+  const rules = fields.map((field) => [
+    field.property,
+    field.isList ? listOf(ruleOf(field)) : ruleOf(field),
+  ])
+  validateOptions(name, message, Object.fromEntries(rules))
+  for (const { property, message: type } of fields) {
+    if (type === undefined) continue
+    for (const item of [Reflect.get(message, property) ?? []].flat()) validateMessage(type, item)
+  }
+}
+
+function ruleOf({ type, message }: FieldDescriptor): Rule {
+  if (message !== undefined) return OBJECT
+  if (type === 'bytes' || type === 'string') return STRING
+  if (type === 'id' || type === 'uid') return ID
+  return type === 'bool' ? BOOLEAN : INTEGER
 }
 
 function decodeResponse<N extends MessageName>(name: N, bytes: Buffer): Message<N> {
@@ -306,10 +352,10 @@ class AsyncQueue<T> {
   }
 }
 
-function withKeyRange<T extends object>(
-  key: string,
-  { prefix = false, ...fields }: T & KeyRangeOptions,
-) {
+function withKeyRange<T extends object>(key: string, options: T & KeyRangeOptions) {
+  requireArgument('key', key, STRING)
+  requireArgument('fields', options, OBJECT)
+  const { prefix = false, ...fields } = options
   if (!prefix) return { ...fields, key }
   // In etcd, "\0" is the smallest key, and as a range end it means no upper bound.
   return key === ''
@@ -326,11 +372,11 @@ function prefixRangeEnd(prefix: string): string {
   return prefix.slice(0, -last.length) + String.fromCodePoint((last.codePointAt(0) ?? 0) + 1)
 }
 
-function toTxnRequest({
-  compare = [],
-  success = [],
-  failure = [],
-}: Transaction): MessageInit<'TxnRequest'> {
+function toTxnRequest(transaction: Transaction): MessageInit<'TxnRequest'> {
+  const list = listOf(OBJECT)
+  validateOptions('txn', transaction, { compare: list, success: list, failure: list })
+  const { compare = [], success = [], failure = [] } = transaction
+  for (const { is = '=' } of compare) requireArgument('comparison', is, oneOf(...RESULTS))
   return {
     compare: compare.map(({ is = '=', ...condition }) => ({
       ...condition,
@@ -343,6 +389,12 @@ function toTxnRequest({
 }
 
 function toRequestOp(operation: Operation): MessageInit<'RequestOp'> {
+  validateOptions<object>('an operation of txn', operation, {
+    put: OBJECT,
+    get: OBJECT,
+    delete: OBJECT,
+    txn: OBJECT,
+  })
   if ('put' in operation) return { requestPut: operation.put }
   if ('get' in operation) return { requestRange: operation.get }
   if ('delete' in operation) return { requestDeleteRange: operation.delete }

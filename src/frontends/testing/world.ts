@@ -5,6 +5,14 @@ import {
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
+import {
+  BOOLEAN,
+  CHECKED_LATER,
+  FUNCTION,
+  requireArgument,
+  STRING,
+  validateOptions,
+} from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
 import { type Micros, minutes, seconds } from '../../base/time.ts'
@@ -27,7 +35,6 @@ import {
 } from './app.ts'
 import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
 import type { FaultSchedule } from './faults/schedule.ts'
-import { validateOptions } from './options.ts'
 import { PendingCalls } from './pending-calls.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
 import { currentProcess, outsideApps, type Runtime, throwOutsideApp } from './runtime/process.ts'
@@ -141,6 +148,7 @@ export class World {
    *   outside an application.
    */
   v3(machine: string, options: V3Options = {}): V3Client {
+    validateOptions('v3', options, { timeout: CHECKED_LATER, token: STRING })
     this.requireV3Api()
     if (currentProcess() === undefined) throwOutsideApp()
     return new V3Client(this.url(machine), options)
@@ -221,7 +229,7 @@ export class World {
       duration === undefined
         ? DEFAULT_TIMEOUT_US + this.parts.faults.extraTimeUs
         : requireDuration(duration, 'duration')
-    if (!Array.isArray(on) || on.length === 0) {
+    if (on.length === 0) {
       throwIssue({
         code: 'TESTING_NO_HOSTS',
         message: 'runApp has no host to run on.',
@@ -276,7 +284,8 @@ export class World {
     options: { readonly within?: Duration },
     error: Error,
   ): Promise<void> {
-    validateOptions('eventually', options, { within: true })
+    validateOptions('eventually', options, { within: CHECKED_LATER })
+    requireArgument('assertion of eventually', assertion, FUNCTION)
     const withinUs = requireDuration(options.within ?? '1m', 'within')
     let last: { readonly value: unknown } | undefined
     const retry: App = async (_, { sleep }) => {
@@ -308,6 +317,7 @@ export class World {
    * as soon as the assertion throws or returns false.
    */
   always(assertion: () => unknown): void {
+    requireArgument('assertion of always', assertion, FUNCTION)
     const error = new Error('The condition of always() is false.')
     const observe = (): void => {
       const result = assertion()
@@ -347,6 +357,7 @@ export class World {
    */
   assert(assertion: () => void): void {
     try {
+      requireArgument('assertion of assert', assertion, FUNCTION)
       requireSynchronous('assert', assertion())
     } catch (value) {
       this.scheduler.fail(value)
@@ -365,6 +376,7 @@ export class World {
    *   serializable.
    */
   linearizability(options: { readonly staleReads?: boolean } = {}): LinearizabilityResult {
+    validateOptions('linearizability', options, { staleReads: BOOLEAN })
     const v3 = this.simulation.v3Linearizability()
     if (v3.kind !== 'linearizable') return v3
     const v2 = this.v2Linearizability(options)

@@ -181,7 +181,8 @@ class ScenarioSubject implements EnumerationSubject {
   constructor(scenario: Scenario, options: ScenarioSearchOptions) {
     this.scenario = withoutChecks(scenario)
     this.options = options
-    this.start = Simulation.start(this.scenario, options)
+    const { seed = scenario.seed, bugs = [], programs = [] } = options
+    this.start = Simulation.start(this.scenario, { seed, bugs, programs })
   }
 
   faultsAt(step: RunStep): readonly StepFault[] {

@@ -10,20 +10,20 @@ import type { Scenario } from '../scenario/scenario.ts'
 /** Overrides and extensions applied to a scenario for one run. */
 export interface CompileOptions {
   /** Overrides the scenario's seed. */
-  readonly seed?: string
+  readonly seed?: string | number
   /**
    * Bugs to inject in addition to the scenario's: names of built-in bugs, or custom bugs. Default:
    * none.
    */
   readonly bugs?: readonly (string | InjectedBug)[]
-  /** Custom programs that `start` actions can refer to by name. Default: none. */
+  /** Custom programs that `start` steps can refer to by name. Default: none. */
   readonly programs?: readonly AnyProgram[]
 }
 
 /** Converts a scenario into the configuration of its world. */
 export function compile(scenario: Scenario, options: CompileOptions = {}): WorldConfig {
   const { etcdVersion, startUs, network, discovery, machines } = scenario
-  const { seed = scenario.seed } = options
+  const seed = String(options.seed ?? scenario.seed)
   assert(
     scenario.fuzz === undefined || seed === scenario.seed,
     'a fuzz scenario runs with the seed that generated it',

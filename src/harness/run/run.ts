@@ -18,6 +18,7 @@ import {
   type NarrationBindings,
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
+import { FUNCTION, validateOptions } from '../../base/arguments.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
@@ -38,11 +39,16 @@ import {
   type RunFailure,
 } from './failure.ts'
 import { getDiagnoser, Simulation } from './simulation.ts'
-import type { SimulationLimits, SimulationOptions } from './simulation-options.ts'
+import {
+  LIMIT_OPTIONS,
+  SIMULATION_OPTIONS,
+  type SimulationLimits,
+  type SimulationOptions,
+} from './simulation-options.ts'
 import { countChecks, listWarnings, type RunTotals } from './totals.ts'
 
 /** Options for `runScenario`. */
-export interface RunOptions extends SimulationOptions, SimulationLimits {
+export interface RunOptions extends SimulationOptions, Pick<SimulationLimits, 'maxEvents'> {
   /** Called for every recorded event. It cannot influence the run; if it throws, the run stops. */
   readonly listener?: RunListener
 }
@@ -133,8 +139,8 @@ export type Verdict =
 /**
  * Runs a scenario to its end and evaluates it. The same scenario and options always produce the
  * same events.
- * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED. Failures
- *   inside the simulation are not thrown; see `verdict`.
+ * @throws {SimError} The codes of `Simulation.start`. Failures inside the simulation are not
+ *   thrown; see `verdict`.
  * @example
  * ```ts
  * import { runScenario } from 'etcdsim'
@@ -145,9 +151,12 @@ export type Verdict =
  * ```
  */
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
-  const simulation = Simulation.start(scenario, options)
-  if (options.listener !== undefined) simulation.on('*', options.listener)
-  const end = simulation.runToEnd(options)
+  const rules = { ...SIMULATION_OPTIONS, maxEvents: LIMIT_OPTIONS.maxEvents, listener: FUNCTION }
+  validateOptions('runScenario', options, rules)
+  const { listener, maxEvents, ...startOptions } = options
+  const simulation = Simulation.start(scenario, startOptions)
+  if (listener !== undefined) simulation.on('*', listener)
+  const end = simulation.runToEnd(maxEvents === undefined ? {} : { maxEvents })
   return evaluateRun(simulation, end)
 }
 

@@ -1,5 +1,15 @@
 import type { Invariant } from '../../analysis/invariants/invariant.ts'
-import { throwIssue } from '../../base/errors.ts'
+import {
+  BOOLEAN,
+  either,
+  FUNCTION,
+  integer,
+  listOf,
+  type OptionRules,
+  objectWith,
+  oneOf,
+  STRING,
+} from '../../base/arguments.ts'
 import type { Duration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
@@ -48,19 +58,39 @@ export interface SimulationOptions extends CompileOptions {
   readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
 }
 
-/**
- * @throws {SimError} SIMULATION_BAD_RETAIN_EVENTS unless the value is a non-negative integer or
- *   infinity.
- */
-export function validateRetainEvents(retainEvents: number): void {
-  if (
-    retainEvents >= 0 &&
-    (Number.isSafeInteger(retainEvents) || retainEvents === Number.POSITIVE_INFINITY)
-  )
-    return
-  throwIssue({
-    code: 'SIMULATION_BAD_RETAIN_EVENTS',
-    message: `Invalid value for retainEvents: ${retainEvents}.`,
-    hint: 'Use a non-negative integer such as 100000, or omit the option.',
-  })
+const COUNT = either(integer(0), oneOf(Number.POSITIVE_INFINITY))
+
+export const LIMIT_OPTIONS: OptionRules<SimulationLimits> = {
+  maxEvents: COUNT,
+  by: either(STRING, COUNT),
+  isEventDriven: BOOLEAN,
+}
+
+const BUG = objectWith({ name: STRING, inject: FUNCTION })
+const PROGRAM = objectWith({
+  name: STRING,
+  timers: listOf(STRING),
+  start: FUNCTION,
+  handle: FUNCTION,
+  clone: FUNCTION,
+})
+const INVARIANT = objectWith({
+  name: STRING,
+  kinds: listOf(STRING),
+  create: FUNCTION,
+  clone: FUNCTION,
+  onEvent: FUNCTION,
+})
+
+export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
+  seed: {
+    expected: 'a string or an integer',
+    accepts: (value) => STRING.accepts(value) || Number.isInteger(value),
+  },
+  bugs: listOf(either(STRING, BUG)),
+  programs: listOf(PROGRAM),
+  invariants: listOf(INVARIANT),
+  packets: oneOf('last', 'all'),
+  retainEvents: COUNT,
+  keepSteps: BOOLEAN,
 }

@@ -8,7 +8,16 @@ import type { LinearizabilityResult } from '../../analysis/linearizability/v2-ch
 import { checkV3Linearizability } from '../../analysis/linearizability/v3-checker.ts'
 import type { RequestOutcome } from '../../analysis/requests/outcome.ts'
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
-import { describeArgument } from '../../base/arguments.ts'
+import {
+  describeArgument,
+  either,
+  FUNCTION,
+  oneOf,
+  type Rule,
+  requireArgument,
+  STRING,
+  validateOptions,
+} from '../../base/arguments.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
@@ -36,9 +45,11 @@ import type {
 } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
 import { type EventKind, RunEvents, type RunListener } from '../../world/trace/emitter.ts'
+import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import { FanOut } from '../../world/trace/fan-out.ts'
 import { PacketLog } from '../../world/trace/packets.ts'
 import { type Trace, TraceStore } from '../../world/trace/trace-store.ts'
+import { isScenario } from '../scenario/build.ts'
 import { parseSteps, type StepScope } from '../scenario/parse-steps.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
@@ -51,15 +62,27 @@ import { MemberNames, type MemberUrls } from './member-names.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
 import {
+  LIMIT_OPTIONS,
+  SIMULATION_OPTIONS,
   type SimulationLimits,
   type SimulationOptions,
-  validateRetainEvents,
 } from './simulation-options.ts'
 import { StepMonitor } from './step-monitor.ts'
 import { TimeControl } from './time-control.ts'
 
 const MAX_EVENTS = 1_000_000_000
 const END_CHECK_INTERVAL_US = 100_000
+
+const SCENARIO: Rule = {
+  expected: "the result of scenario({ cluster: 3, duration: '1m' }) or of loadScenario(path)",
+  accepts: isScenario,
+}
+
+const EVENT_KIND: Rule = {
+  expected: "'*' or a kind from the reference of events, such as 'raft.became-leader'",
+  accepts: (kind) =>
+    kind === '*' || (typeof kind === 'string' && eventFieldsOf(kind) !== undefined),
+}
 
 interface Parts {
   readonly scenario: Scenario
@@ -120,7 +143,7 @@ export class Simulation {
       packets,
     )
     const world =
-      from?.world.fork(sink, options.seed) ??
+      from?.world.fork(sink, String(options.seed)) ??
       World.create(compile(scenario, options), sink, createWorldExtensions(options))
     this.world = world
     const { listeners, stepMonitor } = this
@@ -139,11 +162,12 @@ export class Simulation {
 
   /**
    * Creates a simulation at time 0, before its first event.
-   * @throws {SimError} BUG_UNKNOWN, BUG_NAME_TAKEN, INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED,
-   *   SIMULATION_BAD_RETAIN_EVENTS.
+   * @throws {SimError} BAD_ARGUMENT, UNKNOWN_OPTION, BUG_UNKNOWN, BUG_NAME_TAKEN,
+   *   INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED.
    */
   static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
-    validateRetainEvents(options.retainEvents ?? 0)
+    requireArgument('scenario', scenario, SCENARIO)
+    validateOptions('Simulation.start', options, SIMULATION_OPTIONS)
     return new Simulation({
       scenario,
       options,
@@ -306,22 +330,32 @@ export class Simulation {
   /**
    * Calls `listener` for every future event of a kind (`*` for all kinds). If it throws, `runUntil`
    * or `apply` rethrows after the event is fully handled, so the run can be resumed.
+   * @throws {SimError} BAD_ARGUMENT for a kind that no event has, unless there are custom programs.
    */
   on<K extends EventKind>(kind: K, listener: RunListener<K>): this {
+    this.validateListener(kind, listener)
     this.listeners.on(kind, listener)
     return this
   }
 
   /** Like `on`, for the next event only. */
   once<K extends EventKind>(kind: K, listener: RunListener<K>): this {
+    this.validateListener(kind, listener)
     this.listeners.once(kind, listener)
     return this
   }
 
   /** Removes a listener added with `on`. */
   off<K extends EventKind>(kind: K, listener: RunListener<K>): this {
+    this.validateListener(kind, listener)
     this.listeners.off(kind, listener)
     return this
+  }
+
+  private validateListener(kind: string, listener: unknown): void {
+    const hasCustomEvents = (this.options.programs ?? []).length > 0
+    requireArgument('event kind', kind, hasCustomEvents ? STRING : EVENT_KIND)
+    requireArgument('listener', listener, FUNCTION)
   }
 
   /**
@@ -357,6 +391,7 @@ export class Simulation {
    */
   registry(token: string | null = this.scenario.token): TokenView | undefined {
     const storage = this.world.discoveryStorage()
+    requireArgument('token', token, either(STRING, oneOf(null)))
     if (token === null || storage === undefined) return undefined
     if (isV3Registry(this.scenario.discovery)) return readV3DiscoveryToken(storage, token)
     const { directory: root } = getTokenLocation(discoveryServiceOf(this.scenario.discovery))
@@ -632,6 +667,7 @@ export class Simulation {
     until: Duration | SimTime | ((simulation: Simulation) => boolean),
     limits: SimulationLimits = {},
   ): StopReason {
+    validateOptions('runUntil', limits, LIMIT_OPTIONS)
     const { maxEvents = MAX_EVENTS, by = this.scenario.endsAt, isEventDriven = false } = limits
     const target = typeof until === 'function' ? () => until(this) : toTime(until, 'time')
     return this.timeControl.runUntil(target, { maxEvents, by: toTime(by, 'by'), isEventDriven })
@@ -643,7 +679,9 @@ export class Simulation {
    * pending.
    * @throws {SimError} The codes of `runUntil`.
    */
-  runToEnd({ maxEvents = MAX_EVENTS }: SimulationLimits = {}): StopReason {
+  runToEnd(limits: Pick<SimulationLimits, 'maxEvents'> = {}): StopReason {
+    validateOptions('runToEnd', limits, { maxEvents: LIMIT_OPTIONS.maxEvents })
+    const { maxEvents = MAX_EVENTS } = limits
     const { endsAt, endsWithWorkload, steps, expect } = this.scenario
     const workloads = steps
       .flatMap(({ actions }) => actions)
@@ -666,11 +704,13 @@ export class Simulation {
 
   /**
    * Returns an independent copy of the simulation, without its listeners.
-   * @param options With a `seed`, the copy keeps the history so far and draws different random
+   * @param overrides With a `seed`, the copy keeps the history so far and draws different random
    *   values from now on.
    * @throws {SimError} PRNG_MISSING_SEED; SIMULATION_IS_RUNNING inside a listener or predicate.
    */
-  fork({ seed = this.seed }: { readonly seed?: string } = {}): Simulation {
+  fork(overrides: Pick<SimulationOptions, 'seed'> = {}): Simulation {
+    validateOptions('fork', overrides, { seed: SIMULATION_OPTIONS.seed })
+    const seed = String(overrides.seed ?? this.seed)
     this.timeControl.requireBetweenEvents()
     const { scenario, options, trace, packets, checker, monitor, names, recording } = this.parts
     const copies = {

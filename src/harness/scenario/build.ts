@@ -1,4 +1,4 @@
-import { describeArgument } from '../../base/arguments.ts'
+import { describeArgument, FUNCTION, validateOptions } from '../../base/arguments.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
@@ -40,6 +40,7 @@ export interface BuildOptions {
  * ```
  */
 export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scenario {
+  validateOptions('scenario', options, { read: FUNCTION })
   const result = validateScenario(toPlainData(input, 'scenario'), {
     file: null,
     read: options.read ?? (() => undefined),

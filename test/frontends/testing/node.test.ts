@@ -178,7 +178,11 @@ describe('no vacuous pass:', () => {
       (world) => world.eventually(() => 0, untyped('5s')),
     ],
     ['Did you mean "faults"?', () => simulate(1, untyped({ fault: [] }), () => 0)],
-    ['List at least one', (world) => world.runApp(() => 0, untyped({ on: 'a' }))],
+    ['List at least one', (world) => world.runApp(() => 0, { on: [] })],
+    [
+      'Invalid option "on" of runApp: "a". Pass an array',
+      (world) => world.runApp(() => 0, untyped({ on: 'a' })),
+    ],
     ['Unknown key "for"', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
     ['Unknown key "explode"', (world) => world.apply(untyped({ explode: 'a' }))],
     ['always() must be synchronous', (world) => world.always(async () => expect.fail())],

@@ -291,9 +291,7 @@ describe('a simulation', () => {
         'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.',
       ],
     })
-    expect(() => Simulation.start(built, { retainEvents: -1 })).toThrow(
-      'SIMULATION_BAD_RETAIN_EVENTS',
-    )
+    expect(() => Simulation.start(built, { retainEvents: -1 })).toThrow('BAD_ARGUMENT')
   })
 
   test('can schedule actions and stub random draws', () => {

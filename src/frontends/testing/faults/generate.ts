@@ -1,9 +1,22 @@
 import fc from 'fast-check'
+import {
+  BOOLEAN,
+  CHECKED_LATER,
+  either,
+  integer,
+  listOf,
+  type OptionRules,
+  oneOf,
+  requireArgument,
+  STRING,
+  validateOptions,
+} from '../../../base/arguments.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
 import { ms, seconds } from '../../../base/time.ts'
 import {
   DEFAULT_ETCD_VERSION,
+  ETCD_VERSIONS,
   type EtcdVersion,
   hasV3Api,
   requireEtcdVersion,
@@ -13,7 +26,6 @@ import { matchesRequest } from '../../../sim/network/deliver.ts'
 import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import type { Call } from '../network/calls.ts'
-import { type OptionNames, validateOptions } from '../options.ts'
 import { type EncodedFault, FaultListArbitrary, TRIGGERS } from './arbitrary.ts'
 import { formatLiteral, violatedInvariants } from './format.ts'
 import {
@@ -42,14 +54,17 @@ export interface FaultOptions {
   readonly keepQuorum?: boolean
 }
 
-const FAULT_OPTIONS: OptionNames<FaultOptions> = {
-  kinds: true,
-  appHosts: true,
-  etcdVersion: true,
-  max: true,
-  within: true,
-  maxDuration: true,
-  keepQuorum: true,
+const MAX_FAULTS = 1000
+const MAX_MACHINES = 1000
+
+export const FAULT_OPTIONS: OptionRules<FaultOptions> = {
+  kinds: listOf(STRING),
+  appHosts: listOf(STRING),
+  etcdVersion: oneOf(...ETCD_VERSIONS),
+  max: integer(1, MAX_FAULTS),
+  within: CHECKED_LATER,
+  maxDuration: CHECKED_LATER,
+  keepQuorum: BOOLEAN,
 }
 
 const ROLES: readonly string[] = ['leader', 'follower']
@@ -101,6 +116,7 @@ export function faults(
   hosts: number | readonly string[],
   options: FaultOptions = {},
 ): fc.Arbitrary<readonly Step[]> {
+  requireArgument('hosts of faults', hosts, either(integer(1, MAX_MACHINES), listOf(STRING)))
   return createFaultArbitrary(hosts, options)
 }
 
@@ -197,7 +213,7 @@ function selectResponse({ caller: from, path: target }: Call, calls: readonly Ca
 /** Returns which side of the triggering call is the target of a fault. */
 const targetAtCall = ({ on }: FaultSpec): string => (on === 'etcd' ? EVENT_PEER : EVENT_MACHINE)
 
-/** @throws {SimError} TESTING_BAD_OPTION, TESTING_UNKNOWN_FAULT_KIND. */
+/** @throws {SimError} UNKNOWN_OPTION, BAD_ARGUMENT, TESTING_UNKNOWN_FAULT_KIND. */
 export function selectSpecs(options: FaultOptions): readonly FaultSpec[] {
   validateOptions('faults', options, FAULT_OPTIONS)
   const { kinds = DEFAULT_FAULT_KINDS, etcdVersion = DEFAULT_ETCD_VERSION } = options

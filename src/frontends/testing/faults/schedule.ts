@@ -1,4 +1,3 @@
-import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
@@ -28,11 +27,10 @@ export class FaultSchedule {
 
   /**
    * Schedules steps whose times count from now.
-   * @throws {SimError} TESTING_BAD_FAULT if `faults` is not a list; the `SCENARIO_*` codes.
+   * @throws {SimError} The `SCENARIO_*` codes.
    */
   start(faults: readonly Step[]): void {
     const { scheduler } = this
-    if (!Array.isArray(faults)) throwNotAList()
     const parsed = parseSteps(faults, { ...scheduler.simulation.stepScope, now: 0 })
     const ends = [
       ...parsed.map(endOf),
@@ -79,12 +77,4 @@ function endOf({ at, actions }: ScenarioStep): SimTime {
     0,
     ...faults.map((action) => at + (isFault(action) ? (action.durationUs ?? 0) : 0)),
   )
-}
-
-function throwNotAList(): never {
-  return throwIssue({
-    code: 'TESTING_BAD_FAULT',
-    message: 'The faults option of simulate is not a list.',
-    hint: "Pass a list of steps, such as [{ at: '1s', crash: 'leader' }], or use check() to generate them.",
-  })
 }

@@ -1,0 +1,265 @@
+// Test runners do not check types, so the library must reject any wrong argument with a SimError
+// that has a fix. Each call here is a valid one in which some values have been replaced.
+
+import { rmSync } from 'node:fs'
+import fc from 'fast-check'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import * as testing from '../../src/frontends/testing/testing.ts'
+import { STEP_TYPES } from '../../src/harness/scenario/steps/registry.ts'
+import * as main from '../../src/index.ts'
+import * as node from '../../src/node.ts'
+import { propertyRuns } from '../support/long-suite.ts'
+
+const noop = () => undefined
+const cyclic: Record<string, unknown> = {}
+cyclic.self = cyclic
+
+/** Numbers are small, because a valid call with a large one may take as long as it asks for. */
+const anyValue = fc.oneof(
+  fc.constantFrom<unknown>(
+    undefined,
+    null,
+    true,
+    false,
+    0,
+    1,
+    -1,
+    1.5,
+    Number.NaN,
+    1n,
+    '',
+    '1s',
+    '0s',
+    '30',
+    'm1',
+    'leader',
+    '__proto__',
+    'constructor',
+    '\0',
+    'file://x/y',
+    [],
+    {},
+    [null],
+    [undefined],
+    [[]],
+    [{}],
+    ['m1'],
+    noop,
+    Symbol('a'),
+    cyclic,
+    Object.create(null),
+    new Map(),
+  ),
+  fc.anything({
+    maxDepth: 2,
+    maxKeys: 2,
+    withNullPrototype: true,
+    values: [
+      fc.string(),
+      fc.boolean(),
+      fc.integer({ min: -2, max: 3 }),
+      fc.constantFrom(null, undefined),
+    ],
+  }),
+)
+
+/** Generates copies of a value in which one part, or the whole, is replaced. */
+function mutate(value: unknown): fc.Arbitrary<unknown> {
+  const isContainer =
+    Array.isArray(value) || (value?.constructor === Object && !('endsAt' in Object(value)))
+  const entries = isContainer ? Object.entries(value as object) : []
+  const withPart = entries.map(([key, part]) =>
+    mutate(part).map((other) =>
+      Object.assign(Array.isArray(value) ? [...value] : { ...Object(value) }, { [key]: other }),
+    ),
+  )
+  return fc.oneof(anyValue, ...withPart)
+}
+
+type Calls = Readonly<Record<string, readonly unknown[]>>
+
+/** Generates the name of a function with its arguments, of which one is mutated. */
+const callsOf = (calls: Calls) =>
+  fc.oneof(
+    ...Object.entries(calls).flatMap(([name, args]) =>
+      args.map((arg, index) =>
+        mutate(arg).map((other) => ({ name, args: args.with(index, other) })),
+      ),
+    ),
+  )
+
+/** Failures of the simulated cluster or of an assertion, which valid arguments can cause too. */
+const OUTCOMES =
+  /^(A step|The step|Expected \{|No cluster formed|The (condition|application|assertion)|".*" occurred in)/
+
+function expectUsefulError(error: unknown): void {
+  if (error instanceof testing.RpcError) return
+  if (error instanceof main.SimError) expect(error.issues.map(({ hint }) => hint)).not.toContain('')
+  else if (!(error instanceof Error && error.name === 'Error' && OUTCOMES.test(error.message)))
+    throw error
+}
+
+async function call(target: object, { name, args }: { name: string; args: readonly unknown[] }) {
+  try {
+    const result = await Reflect.apply(Reflect.get(target, name), target, args)
+    await Object(result).close?.()
+  } catch (error) {
+    expectUsefulError(error)
+  }
+}
+
+const STEP = {
+  at: '1m',
+  when: { kind: 'raft.became-leader', machine: 'm1' },
+  nth: 1,
+  crash: { machine: 'm1', disk: 'kept' },
+  duration: '1s',
+  as: 'a',
+}
+const INPUT = {
+  cluster: { size: 1, flags: [] },
+  'etcd-version': '3.6',
+  seed: '1',
+  steps: [{ at: '5s', put: { key: '/a', value: '1' } }],
+  expect: [{ at: '6s', leader: 'any' }],
+  duration: '6s',
+}
+const SCENARIO = main.scenario({ cluster: 1, duration: '5s' })
+const EXTENSIONS = {
+  seed: 1,
+  bugs: ['assume-dead-means-new'],
+  programs: [{ name: 'mine', timers: [], start: noop, handle: noop, clone: noop }],
+  invariants: [{ name: 'mine', kinds: [], create: noop, clone: noop, onEvent: noop }],
+}
+const START_OPTIONS = { ...EXTENSIONS, packets: 'last', retainEvents: 1000, keepSteps: true }
+const WORLD_OPTIONS = { ...EXTENSIONS, hosts: ['a'], echo: false, from: 'up', allowViolations: [] }
+const FAULT_OPTIONS = {
+  kinds: ['crash'],
+  appHosts: [],
+  max: 1,
+  within: '1s',
+  maxDuration: '1s',
+  keepQuorum: false,
+}
+const APP_OPTIONS = { env: { A: 'b' }, args: ['a'], restarts: true }
+const advance = (world: testing.World) => world.advance('2s')
+
+const FUNCTIONS: Calls = {
+  scenario: [INPUT, { read: noop }],
+  runScenario: [SCENARIO, { ...START_OPTIONS, maxEvents: 1000, listener: noop }],
+  start: [SCENARIO, START_OPTIONS],
+  seconds: [1],
+  loadScenario: ['scenarios/new-cluster.yaml', 'a name'],
+  serve: [1, { speed: 'manual' }],
+  simulate: [INPUT, { ...WORLD_OPTIONS, faults: [{ at: '1s', kill: 'm1' }] }, noop],
+  check: [1, { ...WORLD_OPTIONS, runs: 1, everyStep: false, faults: FAULT_OPTIONS }, advance],
+  faults: [['m1'], FAULT_OPTIONS],
+  coverage: [],
+  record: ['a', true],
+  atLeast: [{ a: 0 }],
+}
+
+const SIMULATION_METHODS: Calls = {
+  apply: [[STEP]],
+  result: ['a'],
+  runUntil: ['6s', { maxEvents: 1000, by: '6s', isEventDriven: false }],
+  runToEnd: [{ maxEvents: 1000 }],
+  on: ['*', noop],
+  once: ['*', noop],
+  off: ['*', noop],
+  fork: [{ seed: 2 }],
+  machine: ['m1'],
+  registry: ['token'],
+}
+
+const WORLD_METHODS: Calls = {
+  apply: [STEP],
+  advance: ['1s'],
+  url: ['m1'],
+  v3: ['m1', { timeout: '1s', token: 'a' }],
+  runApp: [noop, { ...APP_OPTIONS, on: ['m1'], duration: '1s' }],
+  start: ['m1', noop, { ...APP_OPTIONS, restartsOnExit: false }],
+  eventually: [noop, { within: '1s' }],
+  always: [noop],
+  assert: [noop],
+  linearizability: [{ staleReads: true }],
+}
+
+const CLIENT_METHODS: Calls = {
+  put: ['a', 'b', { lease: '1', prevKv: true }],
+  get: ['a', { prefix: true, limit: 1 }],
+  delete: ['a', { prefix: true }],
+  txn: [{ compare: [{ key: 'a', is: '=', version: 1 }], success: [{ put: { key: 'a' } }] }],
+  grant: [5],
+  keepAlive: ['1'],
+  revoke: ['1'],
+  unlock: ['a'],
+  resign: [{ key: 'a', lease: '1' }],
+  watch: ['a', { startRevision: 1 }],
+  call: ['etcdserverpb.KV/Compact', { revision: 1 }],
+}
+
+/** Any step type with any value. */
+const anyStepCall = fc
+  .tuple(fc.constantFrom(...Object.keys(STEP_TYPES)), anyValue)
+  .map(([type, value]) => ({ name: 'apply', args: [{ [type]: value }] }))
+
+const assertProperty = <T>(
+  arbitrary: fc.Arbitrary<T>,
+  runs: number,
+  predicate: (value: T) => Promise<void>,
+) => fc.assert(fc.asyncProperty(arbitrary, predicate), { numRuns: propertyRuns(runs) })
+
+beforeAll(() => void vi.spyOn(console, 'error').mockImplementation(noop))
+
+afterAll(() => {
+  vi.restoreAllMocks()
+  for (const type of ['json', 'ndjson', 'yaml'])
+    rmSync(`.etcdsim/arguments.${type}`, { force: true })
+})
+
+test('the calls cover every exported function', () => {
+  const exported = Object.keys({ ...main, ...node, ...testing }).filter((name) =>
+    /^[a-z]/.test(name),
+  )
+  expect(Object.keys(FUNCTIONS)).toEqual(expect.arrayContaining(exported))
+})
+
+test('functions', () => {
+  const library = {
+    ...main,
+    ...node,
+    ...testing,
+    ...testing.coverage(),
+    start: main.Simulation.start,
+  }
+  return assertProperty(callsOf(FUNCTIONS), 300, (one) => call(library, one))
+})
+
+test('methods of Simulation', () => {
+  const started = main.Simulation.start(main.scenario({ cluster: 1, duration: '6s' }))
+  started.runUntil('5s')
+  return assertProperty(fc.oneof(callsOf(SIMULATION_METHODS), anyStepCall), 600, async (one) => {
+    const run = started.fork()
+    await call(run, one)
+    run.runUntil(run.now + main.seconds(1))
+  })
+})
+
+const inWorld = (body: (world: testing.World) => Promise<void>) =>
+  testing.simulate(1, { seed: 1, echo: false, name: 'arguments' }, body).catch(expectUsefulError)
+
+test('methods of World', () =>
+  assertProperty(callsOf(WORLD_METHODS), 150, (one) => inWorld((world) => call(world, one))))
+
+test('methods of the v3 client', () =>
+  assertProperty(fc.array(callsOf(CLIENT_METHODS), { minLength: 20, maxLength: 20 }), 10, (calls) =>
+    inWorld((world) =>
+      world.runApp(
+        async () => {
+          for (const one of calls) await call(world.v3('m1'), one)
+        },
+        { duration: '5m' },
+      ),
+    ),
+  ))
