@@ -4,7 +4,7 @@ import { renderWalkthrough } from '../src/harness/run/view/walk.ts'
 import { runScenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { builtinScenarios } from '../src/package.ts'
-import { sampleCases } from './support/long-suite.ts'
+import { IS_LONG_SUITE, sampleCases } from './support/long-suite.ts'
 
 /** Extracts the parts of a run that must be equal between equivalent runs. */
 function comparableParts(run: Run) {
@@ -12,9 +12,26 @@ function comparableParts(run: Run) {
   return { fingerprint, end, expectations, violations, registry, events: [...run.trace] }
 }
 
-const FORKED_SCENARIOS = sampleCases(builtinScenarios())
+/** These take nearly half of the time, so only the long suite and `npm run golden` run them. */
+const SLOW_SCENARIOS = [
+  'cloud-config-errors',
+  'database-full',
+  'firewall',
+  'fourth-machine-becomes-proxy',
+  'late-joiner',
+  'metadata-late',
+  'thirty-machines',
+  'thirty-machines-v2-discovery',
+  'wrong-cluster-id',
+  'wrong-url-spelling',
+]
 
-describe.each(builtinScenarios())('%s', (name) => {
+const SCENARIOS = builtinScenarios().filter(
+  (name) => IS_LONG_SUITE || !SLOW_SCENARIOS.includes(name),
+)
+const FORKED_SCENARIOS = sampleCases(SCENARIOS)
+
+describe.each(SCENARIOS)('%s', (name) => {
   const scenario = loadScenario(`scenarios/${name}.yaml`, name)
   let received = 0
   const run = runScenario(scenario, {

@@ -16,14 +16,16 @@ describe.each(['3.5', '3.6'] as const)('etcd %s', (version) => {
 })
 
 /** Changes one recorded value, to check that the driver detects it. */
-test.each([
-  ['flags/debug', '"exitCode": 2', '"exitCode": 1', 'exit: 2, recorded 1'],
-  ['flags/name-only', '8e9e05c52164694d', '8e9e05c52164694e', 'log lacks'],
-  ['health/healthy', '"status":404', '"status":200', 'step 14 (http)'],
-  ['health/healthy', '"reason":""', '"reason":"x"', 'step 4 (http)'],
-  ['health/healthy', 'ready to serve client requests', 'starting an etcd server', 'log lacks'],
-  ['versions/skipped-version', '"exits":[2]', '"exits":[1]', 'step 12 (exits)'],
-] as const)('in %s, reports a change to %s', (name, before, after, expected) => {
+test.each(
+  sampleCases([
+    ['flags/debug', '"exitCode": 2', '"exitCode": 1', 'exit: 2, recorded 1'],
+    ['flags/name-only', '8e9e05c52164694d', '8e9e05c52164694e', 'log lacks'],
+    ['health/healthy', '"status":404', '"status":200', 'step 14 (http)'],
+    ['health/healthy', '"reason":""', '"reason":"x"', 'step 4 (http)'],
+    ['health/healthy', 'ready to serve client requests', 'starting an etcd server', 'log lacks'],
+    ['versions/skipped-version', '"exits":[2]', '"exits":[1]', 'step 12 (exits)'],
+  ] as const),
+)('in %s, reports a change to %s', (name, before, after, expected) => {
   const recorded = readFileSync(`${folderOf('3.6')}/${name}.json`, 'utf8')
 
   expect(recorded).toContain(before)

@@ -1,6 +1,6 @@
 import { test } from 'vitest'
 
-const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
+export const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
 
 /** Declares a slow test that only `npm run test:long` runs. For a whole file, use `*.long.test.ts`. */
 export const longTest: (
@@ -15,7 +15,7 @@ const SAMPLE_INTERVAL = 8
  * Selects from many slow cases of one test: all of them under `npm run test:long`, and every eighth
  * under `npm test`.
  */
-export function sampleCases<T>(cases: readonly T[]): readonly T[] {
+export function sampleCases<const T>(cases: readonly T[]): readonly T[] {
   return IS_LONG_SUITE ? cases : cases.filter((_, index) => index % SAMPLE_INTERVAL === 0)
 }
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { findKnownMessage } from '../../../src/analysis/diagnosis/log-messages.ts'
 import { etcdsim, writeTempFile } from '../../frontends/cli/run-cli.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { INPUTS } from './inputs.ts'
 
 test('every documented diagnosis has an input', () => {
@@ -44,17 +44,19 @@ describe('diagnose reports', () => {
 })
 
 describe('the cause is complete for', () => {
-  test.each([
-    [
-      'replacement-with-old-token.yaml',
-      null,
-      /m3 was added .* became a proxy.*without the discovery URL/,
-    ],
-    ['learner-blocks-join.yaml', null, /as a learner.*too many learner members.*member add m5/],
-    ['config-two-mistakes.yml', 4, /db1 and db3 are swapped.*spaces/],
-    ['srv-client-port.yaml', null, /not-in-srv-records/],
-    ['invalid-address.env', 4, /10\.0\.0\.256 is not a valid IP address/],
-  ])('%s', async (file, line, text) => {
+  test.each(
+    sampleCases([
+      [
+        'replacement-with-old-token.yaml',
+        null,
+        /m3 was added .* became a proxy.*without the discovery URL/,
+      ],
+      ['learner-blocks-join.yaml', null, /as a learner.*too many learner members.*member add m5/],
+      ['config-two-mistakes.yml', 4, /db1 and db3 are swapped.*spaces/],
+      ['srv-client-port.yaml', null, /not-in-srv-records/],
+      ['invalid-address.env', 4, /10\.0\.0\.256 is not a valid IP address/],
+    ]),
+  )('%s', async (file, line, text) => {
     const { code, out } = await etcdsim('diagnose', `test/fixtures/deployments/${file}`, '--json')
 
     const { findings } = JSON.parse(out)

@@ -10,6 +10,7 @@ import type { InjectedBug, WorldHooks } from '../../../src/world/runtime/bug-hoo
 import { World } from '../../../src/world/runtime/world.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
+import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
 
 const MACHINES = ['m1', 'm2', 'm3'] as const
@@ -101,7 +102,7 @@ describe('an injected bug violates', () => {
     )
   })
 
-  test('log-matching when two leaders of one term accept writes', () => {
+  longTest('log-matching when two leaders of one term accept writes', () => {
     const world = new BuggyWorld(withGoraft({ winsElection: () => true }))
       .at(20, isolateAll)
       .at(25, put('m2', 'red'), put('m3', 'blue'))
@@ -171,7 +172,7 @@ describe('an injected bug violates', () => {
   })
 })
 
-test.each(['1', '2', '3', '4', '5'])(
+test.each(sampleCases(['1', '2', '3', '4', '5']))(
   'the same faults violate nothing without an injected bug (seed %s)',
   (seed) => {
     const healthy = new BuggyWorld((rules) => rules, seed)

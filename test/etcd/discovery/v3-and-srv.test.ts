@@ -7,6 +7,7 @@ import {
   seconds,
 } from '../../../src/index.ts'
 import { roundTrip } from '../../harness/scenario/round-trip.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { addressOf, journalOf } from '../server/bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3']
@@ -69,7 +70,7 @@ describe('v3 discovery', () => {
     expect(journalOf(run, 'm1')).toContain('discovery: size key not found')
   })
 
-  it('moves its watch to another endpoint when the first one goes silent', () => {
+  longTest('moves its watch to another endpoint when the first one goes silent', () => {
     const endpoints = '10.10.10.201:2379,10.10.10.202:2379'
     const steps = [
       discover('3s', 'm1', 'blue', endpoints),

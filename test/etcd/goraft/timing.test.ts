@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
 import { Cluster } from './cluster.ts'
 
 const SEEDS = Array.from({ length: 40 }, (_, position) => position + 1)
@@ -14,7 +15,7 @@ function settled(seed: number): { cluster: Cluster; leader: string; others: read
 }
 
 describe('a partitioned follower', () => {
-  test('increments its term about every 300 ms: 33 times in 10.1 s', () => {
+  longTest('increments its term about every 300 ms: 33 times in 10.1 s', () => {
     const rises = SEEDS.map((seed) => {
       const { cluster, others } = settled(seed)
       const [isolated = ''] = others

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { REAL_DISCOVERY_RULES } from '../../../src/etcd/discovery/bug-hooks.ts'
 import type { InjectedBug } from '../../../src/world/runtime/bug-hooks.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { EventRecorder, Lab, nameOf } from './lab.ts'
 
 test('the first machine bootstraps and the second joins, with the log output of etcd 0.4.9', () => {
@@ -209,7 +210,7 @@ test('every member rejects a wiped machine that rejoins with a new name at its o
   expect(reasons).toEqual(['address-taken'])
 })
 
-test('a fork taken mid-run ends with the same fingerprint as the original', () => {
+longTest('a fork taken mid-run ends with the same fingerprint as the original', () => {
   for (const at of [ms(5), ms(1005), ms(2500), ms(3300), ms(4100)]) {
     const lab = new Lab({ seed: 'f' })
     lab.start(1)

@@ -43,7 +43,7 @@ test('the audit does not pass while one member is cut off', () => {
   expect([run.verdict.kind, run.end.at]).toEqual(['failed', 12_000_000])
 })
 
-test('with small limits, a follower that was cut off briefly needs a snapshot', () => {
+longTest('with small limits, a follower that was cut off briefly needs a snapshot', () => {
   const steps: Steps = [
     { at: '5s', workload: { for: '1s', pause: '20ms' } },
     { at: '5s', isolate: 'follower', duration: '1s' },
@@ -63,7 +63,7 @@ test('rejects operations that the version does not serve', () => {
   expect(() => threeMembers(steps, { 'etcd-version': '3.6', cluster: 3 })).toThrow(/does not serve/)
 })
 
-test('the end of a workload does not end the run before a later step or expectation', () => {
+longTest('the end of a workload does not end the run before a later step or expectation', () => {
   const workload = { at: '5s', workload: { for: '100ms' } }
   const endOf = (steps: Steps, at: string) =>
     runScenario(threeMembers(steps, { expect: [{ at, leader: 'any' }] })).end.at
@@ -81,7 +81,7 @@ test.each([
   expect(() => threeMembers(steps as Steps)).toThrow(message)
 })
 
-test('a member learns from a snapshot that a peer has a new URL', () => {
+longTest('a member learns from a snapshot that a peer has a new URL', () => {
   const update = { run: 'member update $m2 --peer-urls=http://10.10.10.2:2381', from: 'm1' }
   const steps: Steps = [
     { at: '5s', pause: 'm3', duration: '5s' },
@@ -99,7 +99,7 @@ test('a member learns from a snapshot that a peer has a new URL', () => {
   expect(JSON.stringify(onThird)).toContain('updated peer')
 })
 
-test('a leader sends a snapshot again if its receiver lost power before reading it', () => {
+longTest('a leader sends a snapshot again if its receiver lost power before reading it', () => {
   const steps: Steps = [
     { at: '5s', stop: 'm3', duration: '3s' },
     { at: '7s', workload: { for: '500ms', to: ['m1'], pause: '20ms' } },

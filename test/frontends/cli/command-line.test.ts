@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { runCommandLine } from '../../../src/frontends/cli/command-line.ts'
 import { detectProgramName } from '../../../src/frontends/cli/program-name.ts'
 import { toPortablePath } from '../../../src/platform.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
 
 interface Outcome {
@@ -210,15 +211,15 @@ describe('walk', () => {
   })
 
   test('--color always adds colors without changing the text', async () => {
-    const plain = await etcdsim('walk', 'split-brain')
-    const colored = await etcdsim('walk', 'split-brain', '--color', 'always')
+    const plain = await etcdsim('walk', 'new-cluster')
+    const colored = await etcdsim('walk', 'new-cluster', '--color', 'always')
 
     expect(colored.out).not.toBe(plain.out)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: the escapes are what is looked for
     expect(colored.out.replace(/\x1b\[[0-9;]*m/g, '')).toBe(plain.out)
   })
 
-  test('--explain adds explanations to the walkthrough', async () => {
+  longTest('--explain adds explanations to the walkthrough', async () => {
     const plain = await etcdsim('walk', 'new-cluster')
     const explained = await etcdsim('walk', 'new-cluster', '--explain')
 

@@ -65,7 +65,7 @@ longTest('--faults 2 reports the second fault of a stuck run', async () => {
   expect(out).toMatch(/fault 2 {2}pause m1 after .*, then crash m1 after /)
 })
 
-test('without --every-step, each seed draws one fault', async () => {
+longTest('without --every-step, each seed draws one fault', async () => {
   const json = join(folder, 'drawn.json')
   const { code } = await run(`fuzz new-cluster --seeds 1..2 --reporter json=${json}`)
   const [first, second] = JSON.parse(readFileSync(json, 'utf8')).runs

@@ -16,6 +16,7 @@ import { Etcd3 } from 'etcd3'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { simulate, type World, type WorldOptions } from '../../../src/frontends/testing/testing.ts'
 import type { Duration } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 const inWorld = <T>(body: (world: World) => T | Promise<T>, options: WorldOptions = {}) =>
   simulate(1, { seed: 1, hosts: ['a', 'b'], echo: false, ...options }, body)
@@ -392,7 +393,7 @@ describe('time', () => {
     expect(await inWorld((world) => runOnA(world, poll))).toBe(true)
   })
 
-  test('an idle application with timers skips a day, but misses no event', async () => {
+  longTest('an idle application with timers skips a day, but misses no event', async () => {
     const { expiredAfter, packets } = await inWorld(async (world) => {
       const expiredAfter = await runOnA(
         world,
@@ -499,7 +500,7 @@ describe('every process has its own', () => {
     await expect(inWorld((world) => world.runApp(join(folder, name)))).rejects.toThrow(message)
   })
 
-  test('gRPC client, in a TypeScript service that shuts down on SIGTERM', async () => {
+  longTest('gRPC client, in a TypeScript service that shuts down on SIGTERM', async () => {
     const run = () =>
       inWorld(async (world) => {
         const store = world.start('b', entry('store.ts'), { env: { ETCD: world.endpoints.join() } })

@@ -50,17 +50,20 @@ longTest('exports injected faults as a scenario with the same fingerprint and tr
   expect(exportRun(spec, library, 'ndjson').text.trimEnd().split('\n').slice(1, -1)).toEqual(events)
 })
 
-test('exports an asciinema recording that starts with a header and ends with the fingerprint', () => {
-  const lines = exportRun(
-    { scenarioName: NAME, faults: [], edits: {} },
-    library,
-    'cast',
-  ).text.trimEnd()
-  const [header = '', ...frames] = lines.split('\n')
+longTest(
+  'exports an asciinema recording that starts with a header and ends with the fingerprint',
+  () => {
+    const lines = exportRun(
+      { scenarioName: NAME, faults: [], edits: {} },
+      library,
+      'cast',
+    ).text.trimEnd()
+    const [header = '', ...frames] = lines.split('\n')
 
-  expect(JSON.parse(header)).toMatchObject({ version: 2, width: 80 })
-  expect(frames.at(-1)).toContain(playValid({}).fingerprint)
-})
+    expect(JSON.parse(header)).toMatchObject({ version: 2, width: 80 })
+    expect(frames.at(-1)).toContain(playValid({}).fingerprint)
+  },
+)
 
 test('runs a typed command and shows its response in the journal', () => {
   const typed = (target: string): Fault => ({ at: 18_000_000, action: 'command', target })

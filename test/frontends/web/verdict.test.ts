@@ -122,7 +122,7 @@ describe('a trace', () => {
     })
   })
 
-  test('is shown as recorded if its replay differs', () => {
+  longTest('is shown as recorded if its replay differs', () => {
     const shown = playValid({ trace: trace.replace('\\nseed: \\"1\\"', '\\nseed: \\"2\\"') })
 
     expect(shown).toMatchObject({
@@ -132,7 +132,7 @@ describe('a trace', () => {
     })
   })
 
-  test('has a warning if an event was edited', () => {
+  longTest('has a warning if an event was edited', () => {
     const { result } = playValid({ trace: trace.replace('"output":"OK', '"output":"NO') })
 
     expect(result.remarks).toEqual([expect.stringContaining('edited or damaged')])

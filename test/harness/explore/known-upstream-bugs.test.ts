@@ -8,6 +8,7 @@ import { createUserData, DISCOVERY_URL } from '../../../src/harness/fuzz/user-da
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario, Simulation } from '../../../src/index.ts'
 import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 /** Classifies a run as if the fuzzer had generated it. */
 function classify(run: Simulation): string | undefined {
@@ -97,25 +98,31 @@ function runWithShortLogs(steps: readonly object[]) {
   return { run, known: known?.name }
 }
 
-test('a snapshot that replaces the uncommitted entries of an etcd 0.4 leader violates nothing', () => {
-  const { run } = runWithShortLogs([
-    { at: '10s', partition: [['m1'], ['m2', 'm3']], duration: '8s' },
-    { at: '10s', workload: { for: '2s', to: ['m1'], timeout: '50ms', pause: '10ms' } },
-  ])
+longTest(
+  'a snapshot that replaces the uncommitted entries of an etcd 0.4 leader violates nothing',
+  () => {
+    const { run } = runWithShortLogs([
+      { at: '10s', partition: [['m1'], ['m2', 'm3']], duration: '8s' },
+      { at: '10s', workload: { for: '2s', to: ['m1'], timeout: '50ms', pause: '10ms' } },
+    ])
 
-  expect([...run.trace.of(new Set(['raft.snapshot-sent']))].at(-1)?.t).toBeGreaterThan(ms(18_000))
-  expect([run.violations, run.verdict]).toEqual([[], { kind: 'passed' }])
-})
+    expect([...run.trace.of(new Set(['raft.snapshot-sent']))].at(-1)?.t).toBeGreaterThan(ms(18_000))
+    expect([run.violations, run.verdict]).toEqual([[], { kind: 'passed' }])
+  },
+)
 
-test('an etcd 0.4 member that panics over the snapshot of a deposed leader is a known bug', () => {
-  const { run, known } = runWithShortLogs([
-    { at: '10s', partition: [['m1'], ['m3']], duration: '20s' },
-    { at: '10s', pause: 'm3', duration: '8s' },
-    { at: '18s', partition: [['m1'], ['m2']], duration: '20s' },
-  ])
+longTest(
+  'an etcd 0.4 member that panics over the snapshot of a deposed leader is a known bug',
+  () => {
+    const { run, known } = runWithShortLogs([
+      { at: '10s', partition: [['m1'], ['m3']], duration: '20s' },
+      { at: '10s', pause: 'm3', duration: '8s' },
+      { at: '18s', partition: [['m1'], ['m2']], duration: '20s' },
+    ])
 
-  expect([...run.trace.of(new Set(['etcd.failed']))]).toMatchObject([
-    { machine: 'm3', event: { error: 'panic: runtime error: slice bounds out of range' } },
-  ])
-  expect(known).toBe('snapshot-from-deposed-leader')
-})
+    expect([...run.trace.of(new Set(['etcd.failed']))]).toMatchObject([
+      { machine: 'm3', event: { error: 'panic: runtime error: slice bounds out of range' } },
+    ])
+    expect(known).toBe('snapshot-from-deposed-leader')
+  },
+)

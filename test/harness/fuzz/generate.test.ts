@@ -8,7 +8,7 @@ import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.t
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 import { runScenario, type Scenario, Simulation } from '../../../src/index.ts'
-import { longTest, sampleCases } from '../../support/long-suite.ts'
+import { IS_LONG_SUITE, longTest, sampleCases } from '../../support/long-suite.ts'
 
 const fuzz = (seed: number, etcdVersion: EtcdVersion = '3.4'): Scenario =>
   generateFuzzScenario({ etcdVersion, allowQuorumLoss: false }, `${seed}`)
@@ -34,7 +34,7 @@ function finish(run: Simulation): Simulation {
 
 const original = finish(Simulation.start(BUSY))
 
-test.each(ETCD_VERSIONS)(
+test.each(sampleCases(ETCD_VERSIONS))(
   'a fuzz run of etcd %s ends as soon as the cluster has recovered',
   (version) => {
     const run = runScenario(fuzz(2, version))
@@ -57,13 +57,11 @@ longTest('some runs raise the cluster version while clients and faults are activ
   expect(upgrades.some(raisesVersion)).toBe(true)
 })
 
-test.each(
-  sampleCases([
-    ['every request is answered in time', 'client.failed'],
-    ['leadership is transferred', 'raft.became-leader, machine'],
-    ['a member moves and another is removed', 'id: update'],
-  ]),
-)('a run without faults expects that %s, and fails with a slow network', (_, expected) => {
+test.runIf(IS_LONG_SUITE).each([
+  ['every request is answered in time', 'client.failed'],
+  ['leadership is transferred', 'raft.became-leader, machine'],
+  ['a member moves and another is removed', 'id: update'],
+])('a run without faults expects that %s, and fails with a slow network', (_, expected) => {
   let seed = 1
   while (!fuzz(seed).expect.some(({ text }) => text.includes(expected))) seed += 1
   const scenario = fuzz(seed)
@@ -106,7 +104,7 @@ longTest('a fork in the middle of a workload continues like the original', () =>
   ])
 })
 
-test('fixed steps in place of workloads and triggers give the same responses', () => {
+longTest('fixed steps in place of workloads and triggers give the same responses', () => {
   const responses = ({ trace }: Simulation) =>
     [...trace.of(new Set(['client.responded']))].map(({ t, event }) => [t, event])
   const fixed = withFixedSteps(BUSY, original)
@@ -115,7 +113,7 @@ test('fixed steps in place of workloads and triggers give the same responses', (
   expect(responses(finish(Simulation.start(fixed)))).toEqual(responses(original))
 })
 
-test('a member loses its disk only in runs without other faults', () => {
+longTest('a member loses its disk only in runs without other faults', () => {
   const wipes = Array.from({ length: 500 }, (_, seed) =>
     JSON.stringify(fuzz(seed + 1).steps),
   ).filter((steps) => steps.includes('"wiped"'))

@@ -5,7 +5,7 @@ import { SimError } from '../../../src/base/errors.ts'
 import { compile } from '../../../src/harness/run/compile.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { scenarioJsonSchema } from '../../../src/harness/scenario/schema.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 
 const SCENARIO_TEXTS = [
   'new-cluster',
@@ -36,7 +36,7 @@ test('parses arbitrary text or rejects it with a SimError', () => {
   })
 })
 
-test('parses or cleanly rejects a scenario with random insertions and deletions', () => {
+longTest('parses or cleanly rejects a scenario with random insertions and deletions', () => {
   const fragment = fc.oneof(
     fc.constantFrom(
       '\t',

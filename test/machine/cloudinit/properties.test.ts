@@ -11,7 +11,7 @@ import {
 import { validateUserData } from '../../../src/machine/cloudinit/validate.ts'
 import { explainCloudConfig } from '../../../src/machine/lint/parse-errors.ts'
 import { loadUnit } from '../../../src/machine/systemd/unit.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 import { mutatedCloudConfig as mutated, YAML_FRAGMENTS } from './arbitrary-document.ts'
 import { EXAMPLE_CLOUD_CONFIG, MACHINE } from './example-config.ts'
 
@@ -95,7 +95,7 @@ test('the validator reports every YAML error that causes a rejection', () => {
   )
 })
 
-test('adding comments to a valid cloud-config does not change the files written', () => {
+longTest('adding comments to a valid cloud-config does not change the files written', () => {
   const lines = EXAMPLE_CLOUD_CONFIG.split('\n')
   fc.assert(
     fc.property(fc.integer({ min: 1, max: lines.length - 1 }), fc.nat({ max: 8 }), (at, indent) => {

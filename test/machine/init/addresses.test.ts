@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 // Machine addresses, and machines that reboot with a different address, user-data or disk.
 
@@ -69,7 +70,7 @@ test('Vagrant machines form a cluster on their public addresses, but not on the 
 })
 
 describe('a machine that reboots', () => {
-  test('with a new address advertises the new peer URL but keeps the old client URL', () => {
+  longTest('with a new address advertises the new peer URL but keeps the old client URL', () => {
     const steps: Steps = [
       { at: '20s', reboot: { machine: 'm2', 'private-ipv4': '10.10.10.9' } },
       {
@@ -128,7 +129,7 @@ describe('a machine that reboots', () => {
     expect(verdictOf(three, expectations, steps)).toBe('passed')
   })
 
-  test("with another member's disk restarts from that member's log", () => {
+  longTest("with another member's disk restarts from that member's log", () => {
     const steps: Steps = [
       { at: '15s', 'backup-disk': 'm1' },
       { at: '20s', stop: 'm3' },

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { runScenario, scenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
 
 // Real-world problems with systemd units, each reproduced as a scenario.
 
@@ -72,18 +73,21 @@ ExecStart=/usr/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n`,
     expect(verdictOf('0.4', booted, [{ at: '39s', journal, on: 'm1' }], reboot)).toBe('passed')
   })
 
-  test('etcd2.service joins through v2 discovery, but starts unconfigured after a reboot if it is enabled', () => {
-    const units = [{ name: 'etcd2.service', enable: true, command: 'start' }]
-    const expectations: Expectations = [
-      { at: '19s', registry: ['m1', 'm2', 'm3'] },
-      { at: '19s', members: ['m1', 'm2', 'm3'], on: 'm3' },
-      { at: '39s', journal: 'serving insecure client requests on 127.0.0.1:2379', on: 'm3' },
-    ]
+  longTest(
+    'etcd2.service joins through v2 discovery, but starts unconfigured after a reboot if it is enabled',
+    () => {
+      const units = [{ name: 'etcd2.service', enable: true, command: 'start' }]
+      const expectations: Expectations = [
+        { at: '19s', registry: ['m1', 'm2', 'm3'] },
+        { at: '19s', members: ['m1', 'm2', 'm3'], on: 'm3' },
+        { at: '39s', journal: 'serving insecure client requests on 127.0.0.1:2379', on: 'm3' },
+      ]
 
-    expect(verdictOf('3.4', machines(3, coreos({ etcd2, units })), expectations, reboot)).toBe(
-      'passed',
-    )
-  })
+      expect(verdictOf('3.4', machines(3, coreos({ etcd2, units })), expectations, reboot)).toBe(
+        'passed',
+      )
+    },
+  )
 
   test('units after etcd2.service wait for the cluster to form, until cloud-init times out', () => {
     const units = ['etcd2', 'fleet'].map((name) => ({ name: `${name}.service`, command: 'start' }))

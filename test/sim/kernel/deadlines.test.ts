@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Deadlines } from '../../../src/sim/kernel/deadlines.ts'
 import { EventQueue } from '../../../src/sim/kernel/event-queue.ts'
-import { propertyRuns } from '../../support/long-suite.ts'
+import { longTest, propertyRuns } from '../../support/long-suite.ts'
 import { compareEvents, type NaiveEvent, NaiveQueue } from './naive-queue.ts'
 
 /** A minimal event loop that fires deadlines. */
@@ -111,7 +111,7 @@ function applyToLoop(
 }
 
 describe('deadlines', () => {
-  test('fire in the same order as with eager rescheduling', () => {
+  longTest('fire in the same order as with eager rescheduling', () => {
     fc.assert(
       fc.property(script, (actions) => {
         const loop = new Loop()

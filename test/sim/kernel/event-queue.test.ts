@@ -120,7 +120,7 @@ describe('order', () => {
     })
   })
 
-  test('matches the reference queue while it grows and shrinks', () => {
+  longTest('matches the reference queue while it grows and shrinks', () => {
     const script = fc
       .tuple(actions({ push: 12, pop: 2 }), actions({ push: 2, pop: 8 }))
       .map(([up, down]) => [...up, ...down])

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { retransmitDelay } from '../../../src/sim/network/link.ts'
+import { longTest } from '../../support/long-suite.ts'
 import { type RequestResult, RequestWorld } from './request-world.ts'
 
 const outcomes = (results: readonly RequestResult[]) => [
@@ -241,7 +242,7 @@ test('dials to a blocked port are one drop period, although other packets are de
   expect(linkEventsFrom('b', sim)).toEqual(['link.dropping blocked', 'link.delivering'])
 })
 
-test('sends a 10 MiB body as one packet without copying it', () => {
+longTest('sends a 10 MiB body as one packet without copying it', () => {
   const sim = new RequestWorld().startServer()
   sim.run(ms(100))
   const body = 'x'.repeat(10 * 2 ** 20)

@@ -44,7 +44,7 @@ longTest('retains the last 2^20 packets and evicts the oldest first', () => {
   expect([packets.at(-1), packets.at(packets.length)]).toEqual([undefined, undefined])
 })
 
-test('a fork keeps its packets while the original reuses blocks', () => {
+longTest('a fork keeps its packets while the original reuses blocks', () => {
   const packets = new PacketLog()
   for (let at = 0; at < 6000; at += 1) packets.packet(at, 1, 2, 3, 4, 0, 0)
   const fork = packets.fork()

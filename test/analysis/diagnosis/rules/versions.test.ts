@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/load-scenario.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 type Machine = NonNullable<ScenarioInput['machines']>[number]
 
@@ -88,7 +89,7 @@ describe('v3 discovery', () => {
     ])
   })
 
-  test('merges two members with one name', () => {
+  longTest('merges two members with one name', () => {
     const machines = ['a', 'a', 'b'].map((name, index) => machine(index + 1, V3_DISCOVERY, name))
 
     expect(discovering('3.6', '20s', machines).verifyFixes()).toMatchObject([

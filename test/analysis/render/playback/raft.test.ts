@@ -4,6 +4,7 @@ import { createRunPlayback } from '../../../../src/harness/run/view/playback.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario, type Scenario, Simulation, seconds } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 const parse = (text: string): Scenario =>
   parseScenario(`title: A test\nseed: "1"\n${text}`, { file: 'a.yaml', read: () => undefined })
@@ -115,7 +116,7 @@ duration: 11s`),
   expect(run.failures).toMatchObject([{ kind: 'step', received: 'no message matched' }])
 })
 
-test('follows a learner from its addition to its promotion', () => {
+longTest('follows a learner from its addition to its promotion', () => {
   const { handoffs } = observe(loadScenario('scenarios/learner-too-early.yaml')).raft
 
   expect(handoffs.map(({ command, stages }) => [command, stages[4]?.text])).toEqual([

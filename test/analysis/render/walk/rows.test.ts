@@ -3,6 +3,7 @@ import { findKeyEvents } from '../../../../src/analysis/render/playback/key-even
 import { buildWalkRows } from '../../../../src/analysis/render/walk/rows.ts'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { longTest } from '../../../support/long-suite.ts'
 
 const run = (input: Partial<ScenarioInput>) =>
   runScenario(scenario({ cluster: 3, duration: '13s', ...input }))
@@ -44,7 +45,7 @@ test('states no quorum if there is a learner', () => {
   expect(rowsOf(addMember(' --learner', true))).toContain('m1: members 10.10.10.2, m1')
 })
 
-test('shows a restarted follower of etcd 0.4 entering the term of the new leader', () => {
+longTest('shows a restarted follower of etcd 0.4 entering the term of the new leader', () => {
   const rows = rowsOf({ 'etcd-version': '0.4', steps: [{ at: '8s', reboot: 'm1' }] })
   const term = rows
     .findLast((row) => row.includes('LEADER'))

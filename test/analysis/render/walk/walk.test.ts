@@ -218,7 +218,7 @@ longTest('never exceeds the line width', () => {
   )
 })
 
-test('prints only printable ASCII with --ascii', () => {
+longTest('prints only printable ASCII with --ascii', () => {
   fc.assert(
     fc.property(anyRun, anyOptions, (events, options) => {
       const text = renderWalk(events, NARRATION, { ...options, ascii: true }).join('')

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { minutes, ms, seconds } from '../../../../src/base/time.ts'
 import { COMPARE_TARGET } from '../../../../src/etcd/mvcc/request.ts'
 import type { Simulation } from '../../../../src/harness/run/simulation.ts'
+import { IS_LONG_SUITE } from '../../../support/long-suite.ts'
 import { callRpc, startCall, startMembers } from './v3-world.ts'
 
 const PUT = 'etcdserverpb.KV/Put'
@@ -141,7 +142,7 @@ test('serves the KV hash on the peer port, and drops a request for a future revi
   ])
 })
 
-test.each([
+test.runIf(IS_LONG_SUITE).each([
   ['kept', ['--experimental-enable-lease-checkpoint-persist'], 300],
   ['none', [], 600],
 ])(

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { createPeerDialer, findHttpProxy } from '../../../../src/etcd/server/options/peer-dialer.ts'
 import { findAssumptions } from '../../../../src/harness/scenario/warnings.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import {
   addressOf,
   etcdctl,
@@ -40,29 +41,32 @@ describe('peer TLS', () => {
     ])
   })
 
-  it('has no leader after a restart with https, because the stored URLs still say http', () => {
-    const run = runOnBareMachines(ALL, {
-      steps: [
-        ...ALL.map((name) => ({ at: '0s', ...start(name, ALL) })),
-        { at: '4s', kill: ALL },
-        ...ALL.map((name) => ({ at: '5s', ...startWithTls(name, ['--peer-auto-tls']) })),
-        etcdctl('8s', 'put a 1', 'write'),
-      ],
-      expect: [
-        { at: '14s', response: 'write', 'exit-code': 1 },
-        { at: '14s', diagnosis: 'peer-scheme-mismatch' },
-      ],
-      duration: '14s',
-    })
-    expect(resultsOf(run)).toEqual({ write: '1 Error: context deadline exceeded' })
-    expect(run.verdict).toEqual({ kind: 'passed' })
-    const journal = journalOf(run, 'm1')
-    expect(journal).toMatch(
-      /rejected connection from "10.10.10.2:\d+" \(error "tls: first record does not look like a TLS handshake"/,
-    )
-    expect(journal).toContain('could not connect: EOF')
-    expect([...run.trace.of(new Set(['dial.tls-failed']))]).toHaveLength(6)
-  })
+  longTest(
+    'has no leader after a restart with https, because the stored URLs still say http',
+    () => {
+      const run = runOnBareMachines(ALL, {
+        steps: [
+          ...ALL.map((name) => ({ at: '0s', ...start(name, ALL) })),
+          { at: '4s', kill: ALL },
+          ...ALL.map((name) => ({ at: '5s', ...startWithTls(name, ['--peer-auto-tls']) })),
+          etcdctl('8s', 'put a 1', 'write'),
+        ],
+        expect: [
+          { at: '14s', response: 'write', 'exit-code': 1 },
+          { at: '14s', diagnosis: 'peer-scheme-mismatch' },
+        ],
+        duration: '14s',
+      })
+      expect(resultsOf(run)).toEqual({ write: '1 Error: context deadline exceeded' })
+      expect(run.verdict).toEqual({ kind: 'passed' })
+      const journal = journalOf(run, 'm1')
+      expect(journal).toMatch(
+        /rejected connection from "10.10.10.2:\d+" \(error "tls: first record does not look like a TLS handshake"/,
+      )
+      expect(journal).toContain('could not connect: EOF')
+      expect([...run.trace.of(new Set(['dial.tls-failed']))]).toHaveLength(6)
+    },
+  )
 
   it('migrates to https with member update, one member at a time', () => {
     const steps = ALL.flatMap((name, index) => [

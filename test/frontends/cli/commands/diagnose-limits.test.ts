@@ -1,6 +1,7 @@
 // What `diagnose` says about the parts of a deployment that it does not simulate.
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import { etcdsim, writeTempFile } from '../run-cli.ts'
 
 const fixture = (name: string): string => readFileSync(`test/fixtures/deployments/${name}`, 'utf8')
@@ -39,22 +40,27 @@ const COMMAND = 'command: [etcd, --data-dir=/data]'
 const unit = (...lines: readonly string[]): string => `[Service]\n${lines.join('\n')}\n`
 
 describe('restarts are not checked with', () => {
-  test.each([
-    ['the preStop hook', fixture('statefulset-prestop.yaml')],
-    ['the liveness probe', pod(`${COMMAND}\n      livenessProbe: { tcpSocket: { port: 2379 } }`)],
-    ['the init container restore', pod(COMMAND, 'initContainers: [{ name: restore, image: r }]')],
-    ['the container backup', pod(`${COMMAND}\n    - { name: backup, command: [etcdctl] }`)],
-    ['the variables from a Secret', pod(`${COMMAND}\n      envFrom: [secretRef: { name: s }]`)],
-    ['the pre_stop hook', compose(...PERSISTENT, 'pre_stop: [command: ./leave.sh]')],
-    ['the service init', `${compose(...PERSISTENT)}  init: { ${IMAGE}, command: etcdctl version }`],
-    ['the start script', compose('image: milvusdb/etcd:3.5.18-r1')],
-    ['the entrypoint of', compose('image: example.com/mine/etcd:v3.5.9')],
-    ["the image's working directory", compose('image: etcd', 'volumes: ["data:/default.etcd"]')],
-    ['ExecStopPost=', unit('ExecStart=/usr/bin/etcd', 'ExecStopPost=/bin/rm -rf /var/lib/etcd')],
-    ['--wal-dir', unit('ExecStart=/usr/bin/etcd --wal-dir=/wal')],
-    ['the removal of temporary', unit('ExecStart=/usr/bin/etcd --data-dir=/tmp/etcd')],
-    ["the container's volumes", fixture('butane-podman.yaml').replace('1.6.0', '1.5.0')],
-  ])('%s', async (subject, input) => {
+  test.each(
+    sampleCases([
+      ['the preStop hook', fixture('statefulset-prestop.yaml')],
+      ['the liveness probe', pod(`${COMMAND}\n      livenessProbe: { tcpSocket: { port: 2379 } }`)],
+      ['the init container restore', pod(COMMAND, 'initContainers: [{ name: restore, image: r }]')],
+      ['the container backup', pod(`${COMMAND}\n    - { name: backup, command: [etcdctl] }`)],
+      ['the variables from a Secret', pod(`${COMMAND}\n      envFrom: [secretRef: { name: s }]`)],
+      ['the pre_stop hook', compose(...PERSISTENT, 'pre_stop: [command: ./leave.sh]')],
+      [
+        'the service init',
+        `${compose(...PERSISTENT)}  init: { ${IMAGE}, command: etcdctl version }`,
+      ],
+      ['the start script', compose('image: milvusdb/etcd:3.5.18-r1')],
+      ['the entrypoint of', compose('image: example.com/mine/etcd:v3.5.9')],
+      ["the image's working directory", compose('image: etcd', 'volumes: ["data:/default.etcd"]')],
+      ['ExecStopPost=', unit('ExecStart=/usr/bin/etcd', 'ExecStopPost=/bin/rm -rf /var/lib/etcd')],
+      ['--wal-dir', unit('ExecStart=/usr/bin/etcd --wal-dir=/wal')],
+      ['the removal of temporary', unit('ExecStart=/usr/bin/etcd --data-dir=/tmp/etcd')],
+      ["the container's volumes", fixture('butane-podman.yaml').replace('1.6.0', '1.5.0')],
+    ]),
+  )('%s', async (subject, input) => {
     const { code, text } = await diagnose(input)
 
     expect(text).toContain(`Restarts were not checked, because they depend on ${subject}`)
@@ -65,38 +71,40 @@ describe('restarts are not checked with', () => {
 })
 
 describe('a working deployment survives a restart with', () => {
-  test.each([
-    ['an annotation in a variable', fixture('statefulset-annotation.yaml')],
-    [
-      'a namespace that only the URLs name',
-      fixture('statefulset-annotation.yaml').replaceAll('.$(SERVICE):', '.kv.infra.svc:'),
-    ],
-    ['a relative data directory', fixture('compose-relative-data-dir.yml')],
-    ['the default data directory', compose(IMAGE, 'volumes: ["data:/var/lib/etcd"]')],
-    ['a working directory', compose('image: etcd', 'working_dir: /w', 'volumes: ["data:/w"]')],
-    ['a shell that sets a variable', fixture('unit-shell-prefix.service')],
-    ['a wrapper', unit('ExecStart=/usr/bin/ionice -c2 -n0 /usr/bin/etcd --name a')],
-    ['a harmless hook', unit('ExecStartPre=/bin/mkdir -p /data', 'ExecStart=/usr/bin/etcd')],
-    ['a health check', compose(...PERSISTENT, 'healthcheck: { test: etcdctl endpoint health }')],
-    [
-      'a script without conditions',
-      pod(
-        'command: [sh, -ec, "D=/data\\nmkdir -p $D\\nexec etcd --name $(hostname) --data-dir $D"]',
-      ),
-    ],
-    [
-      'an optional ConfigMap that is missing',
-      pod(`${COMMAND}\n      envFrom: [configMapRef: { name: extra, optional: true }]`),
-    ],
-    [
-      "braces in Helm's output",
-      `# Source: a.yaml\n${pod(COMMAND)}---\ndata: "{{ $labels.job }}"\n`,
-    ],
-    [
-      'Compose written as JSON',
-      '{ "services": { "kv": { "image": "etcd", "command": "etcd --data-dir /d", "volumes": ["d:/d"] } } }',
-    ],
-  ])('%s', async (_, input) => {
+  test.each(
+    sampleCases([
+      ['an annotation in a variable', fixture('statefulset-annotation.yaml')],
+      [
+        'a namespace that only the URLs name',
+        fixture('statefulset-annotation.yaml').replaceAll('.$(SERVICE):', '.kv.infra.svc:'),
+      ],
+      ['a relative data directory', fixture('compose-relative-data-dir.yml')],
+      ['the default data directory', compose(IMAGE, 'volumes: ["data:/var/lib/etcd"]')],
+      ['a working directory', compose('image: etcd', 'working_dir: /w', 'volumes: ["data:/w"]')],
+      ['a shell that sets a variable', fixture('unit-shell-prefix.service')],
+      ['a wrapper', unit('ExecStart=/usr/bin/ionice -c2 -n0 /usr/bin/etcd --name a')],
+      ['a harmless hook', unit('ExecStartPre=/bin/mkdir -p /data', 'ExecStart=/usr/bin/etcd')],
+      ['a health check', compose(...PERSISTENT, 'healthcheck: { test: etcdctl endpoint health }')],
+      [
+        'a script without conditions',
+        pod(
+          'command: [sh, -ec, "D=/data\\nmkdir -p $D\\nexec etcd --name $(hostname) --data-dir $D"]',
+        ),
+      ],
+      [
+        'an optional ConfigMap that is missing',
+        pod(`${COMMAND}\n      envFrom: [configMapRef: { name: extra, optional: true }]`),
+      ],
+      [
+        "braces in Helm's output",
+        `# Source: a.yaml\n${pod(COMMAND)}---\ndata: "{{ $labels.job }}"\n`,
+      ],
+      [
+        'Compose written as JSON',
+        '{ "services": { "kv": { "image": "etcd", "command": "etcd --data-dir /d", "volumes": ["d:/d"] } } }',
+      ],
+    ]),
+  )('%s', async (_, input) => {
     expect(await diagnose(input)).toEqual(outcome(0, 'It survives a restart'))
   })
 })
@@ -158,13 +166,13 @@ test('a liveness probe on a closed port is reported', async () => {
   )
 })
 
-test('three members without a volume get one warning, with the line', async () => {
+longTest('three members without a volume get one warning, with the line', async () => {
   const { text } = await diagnose(fixture('compose-healthy.yml').replace(/ +volumes:.*\n/g, ''))
 
   expect(text.match(/.*Warning.*/g)).toEqual([expect.stringMatching(/input:\d+: .*no persistent/)])
 })
 
-test('a failed restart is reported once, with its cause', async () => {
+longTest('a failed restart is reported once, with its cause', async () => {
   const input = readFileSync('scenarios/user-data/enabled-unit.cloud-config.yaml', 'utf8')
 
   const { text } = await diagnose(input)

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { describe, expect, test } from 'vitest'
 import { findKnownMessages } from '../../../../src/analysis/diagnosis/log-messages.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { etcdsim, runCli, writeTempFile } from '../run-cli.ts'
 
 const pathOf = (name: string): string => `test/fixtures/logs/${name}.txt`
@@ -40,7 +41,7 @@ test('the printed command reproduces the cause', async () => {
   })
 })
 
-test('a log may be larger than a scenario', async () => {
+longTest('a log may be larger than a scenario', async () => {
   const file = writeTempFile('large.log', log('3.5-healthy').repeat(500) + log('3.5-name'))
 
   expect(await etcdsim('diagnose', file)).toMatchObject({ code: 1 })

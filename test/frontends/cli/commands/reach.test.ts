@@ -98,7 +98,7 @@ test('--json lists every pair', async () => {
   `)
 })
 
-test('probing does not change the fingerprint', async () => {
+longTest('probing does not change the fingerprint', async () => {
   const { Simulation, seconds } = await import('../../../../src/index.ts')
   const { probeReachability } = await import('../../../../src/harness/run/view/reach.ts')
   const { loadScenario } = await import('../../../../src/node.ts')

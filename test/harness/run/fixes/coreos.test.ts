@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { sampleCases } from '../../../support/long-suite.ts'
 
 // Problems that CoreOS users reported publicly from 2014 to 2017. Each is one change to a working
 // cloud-config.
@@ -87,195 +88,201 @@ type Row = [claim: string, edit: Edit, cause: string, more?: World]
 const dropIn = (section: string, lines: string): string =>
   `start\n      drop-ins:\n        - name: 30-own.conf\n          content: |\n            [${section}]\n            ${lines}`
 
-test.each<Row>([
-  [
-    'every machine has the same name',
-    put('etcd:\n', 'etcd:\n    name: node\n'),
-    'duplicate-name m2',
-  ],
-  ['both addresses have a scheme', put('addr: $', 'addr: http://$'), 'user-data-error m1+m2'],
-  ['the discovery URL ends in /new', put(OLD.slice(-32), 'new'), 'user-data-error m1+m2'],
-  ['the settings are under etcd2', put('etcd:', 'etcd2:'), 'user-data-error m2'],
-  [
-    'there are no etcd settings',
-    (text) => text.replace(/ {2}etcd:[\s\S]*7001\n/, ''),
-    'user-data-error m2',
-  ],
-  ['a misspelt key', put('discovery:', 'dicsovery:'), 'invalid-cloud-config m1+m2'],
-  ['a colon is missing', put('discovery:', 'discovery'), 'invalid-cloud-config m1+m2'],
-  ['a line is indented with a tab', put('    addr', '\taddr'), 'invalid-cloud-config m1+m2'],
-  [
-    'the #cloud-config header contains a space',
-    put('#cloud', '# cloud'),
-    'invalid-cloud-config m1+m2',
-  ],
-  ['units is a map instead of a list', put('- name', '  name'), 'invalid-cloud-config m1+m2'],
-  [
-    'the unit is enabled but not started',
-    put('command: start', 'enable: true'),
-    'user-data-error m1+m2',
-  ],
-  ['units is nested under etcd', put('  units:\n', '    units:\n'), 'invalid-cloud-config m1+m2'],
-  [
-    'every machine advertises the address of m1',
-    put('$private_ipv4', '10.10.10.1'),
-    'address-not-local m2',
-  ],
-  [
-    'each machine has a different token',
-    (text, number) => text.replace(OLD.slice(-32), `${number}`.repeat(32)),
-    'token-mismatch m2+m1',
-    { discovery: { url: OLD, tokens: ['1'.repeat(32), '2'.repeat(32)] } },
-  ],
-  [
-    'the discovery URL points at a member',
-    put(OLD, 'http://10.10.10.1:4001/v2/keys/_etcd/machines'),
-    'discovery-on-member m1+m2',
-  ],
-  [
-    'every machine has peers, so none bootstraps',
-    put(`discovery: ${OLD}`, 'peers: 10.10.10.1:7001,10.10.10.2:7001'),
-    'no-bootstrap-member m1',
-  ],
-  [
-    'the heartbeat interval exceeds the election timeout',
-    put(
-      'addr: $private_ipv4:4001',
-      'addr: $private_ipv4:4001\n    peer-heartbeat-interval: 1000\n    peer-election-timeout: 400',
-    ),
-    'election-timeout-too-short m1',
-    { count: 3 },
-  ],
-  [
-    'a drop-in overrides the token',
-    (text, number) =>
-      number > 1
-        ? text
-        : text.replace(
-            'start',
-            dropIn('Service', `Environment="ETCD_DISCOVERY=${OLD.slice(0, -4)}0000"`),
-          ),
-    'user-data-error m1',
-  ],
-  [
-    'an ExecStartPre command fails',
-    put('start', dropIn('Service', 'ExecStartPre=/usr/bin/false')),
-    'exec-start-pre-failed m1+m2',
-  ],
-  [
-    'a required unit does not exist',
-    put('start', dropIn('Unit', 'Requires=disk.service')),
-    'required-unit-failed m1+m2',
-  ],
-  [
-    'the reboot strategy is invalid',
-    put('  units:', '  update:\n    reboot-strategy: etcd_lock\n  units:'),
-    'config-not-applied m1+m2',
-  ],
-  [
-    'machines advertise the shared Vagrant NAT address',
-    unchanged,
-    'shared-address m1+m2',
-    { machine: (number) => ({ 'private-ipv4': '10.0.2.15', 'public-ipv4': `172.17.8.${number}` }) },
-  ],
-  [
-    'cloned machines share a machine ID',
-    unchanged,
-    'duplicate-name m2',
-    { machine: () => ({ 'machine-id': '0123456789abcdef0123456789abcdef' }) },
-  ],
-  [
-    'a firewall blocks the peer port',
-    unchanged,
-    'firewall m2',
-    { network: { firewall: [{ to: '*', port: 7001, action: 'drop' }] } },
-  ],
-  [
-    'all machines are reprovisioned with the old token',
-    unchanged,
-    'stale-token m2+m1',
-    {
-      steps: [
-        { at: '20s', crash: { machine: 'm1', disk: 'wiped' } },
-        { at: '20s', crash: { machine: 'm2', disk: 'wiped' } },
-        { at: '25s', boot: ['m1', 'm2'] },
-      ],
-      duration: '60s',
-    },
-  ],
-])('etcd 0.4: %s', (_, edit, cause, more) => {
+test.each(
+  sampleCases<Row>([
+    [
+      'every machine has the same name',
+      put('etcd:\n', 'etcd:\n    name: node\n'),
+      'duplicate-name m2',
+    ],
+    ['both addresses have a scheme', put('addr: $', 'addr: http://$'), 'user-data-error m1+m2'],
+    ['the discovery URL ends in /new', put(OLD.slice(-32), 'new'), 'user-data-error m1+m2'],
+    ['the settings are under etcd2', put('etcd:', 'etcd2:'), 'user-data-error m2'],
+    [
+      'there are no etcd settings',
+      (text) => text.replace(/ {2}etcd:[\s\S]*7001\n/, ''),
+      'user-data-error m2',
+    ],
+    ['a misspelt key', put('discovery:', 'dicsovery:'), 'invalid-cloud-config m1+m2'],
+    ['a colon is missing', put('discovery:', 'discovery'), 'invalid-cloud-config m1+m2'],
+    ['a line is indented with a tab', put('    addr', '\taddr'), 'invalid-cloud-config m1+m2'],
+    [
+      'the #cloud-config header contains a space',
+      put('#cloud', '# cloud'),
+      'invalid-cloud-config m1+m2',
+    ],
+    ['units is a map instead of a list', put('- name', '  name'), 'invalid-cloud-config m1+m2'],
+    [
+      'the unit is enabled but not started',
+      put('command: start', 'enable: true'),
+      'user-data-error m1+m2',
+    ],
+    ['units is nested under etcd', put('  units:\n', '    units:\n'), 'invalid-cloud-config m1+m2'],
+    [
+      'every machine advertises the address of m1',
+      put('$private_ipv4', '10.10.10.1'),
+      'address-not-local m2',
+    ],
+    [
+      'each machine has a different token',
+      (text, number) => text.replace(OLD.slice(-32), `${number}`.repeat(32)),
+      'token-mismatch m2+m1',
+      { discovery: { url: OLD, tokens: ['1'.repeat(32), '2'.repeat(32)] } },
+    ],
+    [
+      'the discovery URL points at a member',
+      put(OLD, 'http://10.10.10.1:4001/v2/keys/_etcd/machines'),
+      'discovery-on-member m1+m2',
+    ],
+    [
+      'every machine has peers, so none bootstraps',
+      put(`discovery: ${OLD}`, 'peers: 10.10.10.1:7001,10.10.10.2:7001'),
+      'no-bootstrap-member m1',
+    ],
+    [
+      'the heartbeat interval exceeds the election timeout',
+      put(
+        'addr: $private_ipv4:4001',
+        'addr: $private_ipv4:4001\n    peer-heartbeat-interval: 1000\n    peer-election-timeout: 400',
+      ),
+      'election-timeout-too-short m1',
+      { count: 3 },
+    ],
+    [
+      'a drop-in overrides the token',
+      (text, number) =>
+        number > 1
+          ? text
+          : text.replace(
+              'start',
+              dropIn('Service', `Environment="ETCD_DISCOVERY=${OLD.slice(0, -4)}0000"`),
+            ),
+      'user-data-error m1',
+    ],
+    [
+      'an ExecStartPre command fails',
+      put('start', dropIn('Service', 'ExecStartPre=/usr/bin/false')),
+      'exec-start-pre-failed m1+m2',
+    ],
+    [
+      'a required unit does not exist',
+      put('start', dropIn('Unit', 'Requires=disk.service')),
+      'required-unit-failed m1+m2',
+    ],
+    [
+      'the reboot strategy is invalid',
+      put('  units:', '  update:\n    reboot-strategy: etcd_lock\n  units:'),
+      'config-not-applied m1+m2',
+    ],
+    [
+      'machines advertise the shared Vagrant NAT address',
+      unchanged,
+      'shared-address m1+m2',
+      {
+        machine: (number) => ({ 'private-ipv4': '10.0.2.15', 'public-ipv4': `172.17.8.${number}` }),
+      },
+    ],
+    [
+      'cloned machines share a machine ID',
+      unchanged,
+      'duplicate-name m2',
+      { machine: () => ({ 'machine-id': '0123456789abcdef0123456789abcdef' }) },
+    ],
+    [
+      'a firewall blocks the peer port',
+      unchanged,
+      'firewall m2',
+      { network: { firewall: [{ to: '*', port: 7001, action: 'drop' }] } },
+    ],
+    [
+      'all machines are reprovisioned with the old token',
+      unchanged,
+      'stale-token m2+m1',
+      {
+        steps: [
+          { at: '20s', crash: { machine: 'm1', disk: 'wiped' } },
+          { at: '20s', crash: { machine: 'm2', disk: 'wiped' } },
+          { at: '25s', boot: ['m1', 'm2'] },
+        ],
+        duration: '60s',
+      },
+    ],
+  ]),
+)('etcd 0.4: %s', (_, edit, cause, more) => {
   expect(summarize(worldOf(CONFIG_2014, edit, more))).toEqual([cause])
 })
 
-test.each<Row>([
-  [
-    'the token placeholder was not replaced',
-    put(NEW.slice(-32), '<token>'),
-    'token-placeholder m1+m2+m3',
-  ],
-  [
-    'etcd.service with the settings of etcd2',
-    put('name: etcd2', 'name: etcd'),
-    'user-data-error m2+m3',
-  ],
-  [
-    'etcd2 is masked',
-    put('command: start\n    - name: fleet', 'mask: true\n    - name: fleet'),
-    'user-data-error m1+m2+m3',
-  ],
-  [
-    'one machine has no units',
-    (text, number) => (number < 3 ? text : text.replace(/ {2}units:[\s\S]*/, '')),
-    'user-data-error m3',
-  ],
-  [
-    'a self-hosted discovery service has no size key',
-    put(NEW, `${OWN_SERVICE}/ab1e078895c5ec737174db2419bb2f3c`),
-    'unknown-token m1+m2+m3',
-    { discovery: { url: `${OWN_SERVICE}/${NEW.slice(-32)}`, ip: '10.10.10.200', size: 3 } },
-  ],
-  ['URLs without a scheme', put('http://$', '$'), 'invalid-flag-value m1+m2+m3'],
-  [
-    'every machine has the same name',
-    put('etcd2:\n', 'etcd2:\n    name: core\n'),
-    'duplicate-name m2+m1+m3',
-  ],
-  [
-    'one machine has a different token',
-    (text, number) => (number < 3 ? text : text.replace(NEW.slice(-32), 'f'.repeat(32))),
-    'token-mismatch m1+m2+m3',
-    { discovery: { url: NEW, size: 3, tokens: ['f'.repeat(32)] } },
-  ],
-  [
-    'etcd does not listen on loopback for local clients',
-    put('http://0.0.0.0', 'http://$private_ipv4'),
-    'listen-address-mismatch m1',
-    { steps: [{ at: '20s', curl: { url: 'http://127.0.0.1:2379/version', from: 'm1' } }] },
-  ],
-  [
-    'etcd listens on the EC2 public address',
-    put('private', 'public'),
-    'address-not-local m1+m2+m3',
-    { machine: (number) => ({ 'public-ipv4': `203.0.113.${number}`, provider: 'ec2' }) },
-  ],
-  [
-    'private peer addresses are used across two regions',
-    unchanged,
-    'unreachable-peer-address m1+m2+m3',
-    {
-      machine: (number) => ({
-        'public-ipv4': `203.0.113.${number}`,
-        region: number < 2 ? 'here' : 'there',
-      }),
-    },
-  ],
-  [
-    'new machines use a stale token',
-    unchanged,
-    'stale-token m4+m5+m6',
-    { count: 6, steps: [{ at: '11s', crash: ['m1', 'm2', 'm3'] }], duration: '60s' },
-  ],
-])('etcd 2: %s', (_, edit, cause, more) => {
+test.each(
+  sampleCases<Row>([
+    [
+      'the token placeholder was not replaced',
+      put(NEW.slice(-32), '<token>'),
+      'token-placeholder m1+m2+m3',
+    ],
+    [
+      'etcd.service with the settings of etcd2',
+      put('name: etcd2', 'name: etcd'),
+      'user-data-error m2+m3',
+    ],
+    [
+      'etcd2 is masked',
+      put('command: start\n    - name: fleet', 'mask: true\n    - name: fleet'),
+      'user-data-error m1+m2+m3',
+    ],
+    [
+      'one machine has no units',
+      (text, number) => (number < 3 ? text : text.replace(/ {2}units:[\s\S]*/, '')),
+      'user-data-error m3',
+    ],
+    [
+      'a self-hosted discovery service has no size key',
+      put(NEW, `${OWN_SERVICE}/ab1e078895c5ec737174db2419bb2f3c`),
+      'unknown-token m1+m2+m3',
+      { discovery: { url: `${OWN_SERVICE}/${NEW.slice(-32)}`, ip: '10.10.10.200', size: 3 } },
+    ],
+    ['URLs without a scheme', put('http://$', '$'), 'invalid-flag-value m1+m2+m3'],
+    [
+      'every machine has the same name',
+      put('etcd2:\n', 'etcd2:\n    name: core\n'),
+      'duplicate-name m2+m1+m3',
+    ],
+    [
+      'one machine has a different token',
+      (text, number) => (number < 3 ? text : text.replace(NEW.slice(-32), 'f'.repeat(32))),
+      'token-mismatch m1+m2+m3',
+      { discovery: { url: NEW, size: 3, tokens: ['f'.repeat(32)] } },
+    ],
+    [
+      'etcd does not listen on loopback for local clients',
+      put('http://0.0.0.0', 'http://$private_ipv4'),
+      'listen-address-mismatch m1',
+      { steps: [{ at: '20s', curl: { url: 'http://127.0.0.1:2379/version', from: 'm1' } }] },
+    ],
+    [
+      'etcd listens on the EC2 public address',
+      put('private', 'public'),
+      'address-not-local m1+m2+m3',
+      { machine: (number) => ({ 'public-ipv4': `203.0.113.${number}`, provider: 'ec2' }) },
+    ],
+    [
+      'private peer addresses are used across two regions',
+      unchanged,
+      'unreachable-peer-address m1+m2+m3',
+      {
+        machine: (number) => ({
+          'public-ipv4': `203.0.113.${number}`,
+          region: number < 2 ? 'here' : 'there',
+        }),
+      },
+    ],
+    [
+      'new machines use a stale token',
+      unchanged,
+      'stale-token m4+m5+m6',
+      { count: 6, steps: [{ at: '11s', crash: ['m1', 'm2', 'm3'] }], duration: '60s' },
+    ],
+  ]),
+)('etcd 2: %s', (_, edit, cause, more) => {
   expect(summarize(worldOf(CONFIG_2015, edit, more))).toEqual([cause])
 })
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { runScenario } from '../../../../src/index.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import {
   bareWorld,
   bootstrapSteps,
@@ -13,22 +14,25 @@ import {
 const etcdctl = (run: string, via = 'm1') => ({ etcdctl: { run, from: via } })
 const THREE = bootstrapSteps(1, 2, 3)
 
-test('names the member whose --initial-cluster differs from that of the working cluster', () => {
-  const typo = `m1=${peerUrl(1)},m2=${peerUrl(22)},m3=${peerUrl(3)}`
-  const world = bareWorld(3, [
-    [0, start(1, [1, 2, 3])],
-    [0, start(2, [1, 2, 3])],
-    [0, start(3, [1, 2, 3], { ETCD_INITIAL_CLUSTER: typo })],
-    [10, etcdctl('put /colour green')],
-  ])
-  const [diagnosis, ...others] = runScenario(world).verifyFixes()
+longTest(
+  'names the member whose --initial-cluster differs from that of the working cluster',
+  () => {
+    const typo = `m1=${peerUrl(1)},m2=${peerUrl(22)},m3=${peerUrl(3)}`
+    const world = bareWorld(3, [
+      [0, start(1, [1, 2, 3])],
+      [0, start(2, [1, 2, 3])],
+      [0, start(3, [1, 2, 3], { ETCD_INITIAL_CLUSTER: typo })],
+      [10, etcdctl('put /colour green')],
+    ])
+    const [diagnosis, ...others] = runScenario(world).verifyFixes()
 
-  expect(others).toEqual([])
-  expect(diagnosis?.cause).toMatch(
-    /on m1 and m2 has m2=http:\/\/10.10.10.2:2380, but the value on m3 has m2=http:\/\/10.10.10.22:2380\.$/,
-  )
-  expect(diagnosis?.machine).toBe('m3')
-})
+    expect(others).toEqual([])
+    expect(diagnosis?.cause).toMatch(
+      /on m1 and m2 has m2=http:\/\/10.10.10.2:2380, but the value on m3 has m2=http:\/\/10.10.10.22:2380\.$/,
+    )
+    expect(diagnosis?.machine).toBe('m3')
+  },
+)
 
 test('restores quorum by restarting the crashed member when another was added but never started', () => {
   const stray = etcdctl('member add m4 --peer-urls=http://10.10.10.44:2380')
@@ -56,7 +60,7 @@ test('replaces a member that fails to start on a wiped disk', () => {
   })
 })
 
-test('reports one cause for a partly applied fix, with only the effects that follow it', () => {
+longTest('reports one cause for a partly applied fix, with only the effects that follow it', () => {
   const world = bareWorld(3, [
     ...LOST,
     [20, etcdctl('member remove $m3')],

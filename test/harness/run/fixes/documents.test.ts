@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { scenario } from '../../../../src/index.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { summarize as summarizeScenario } from './clusters.ts'
 
 const OLD = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
@@ -77,18 +78,21 @@ test.each([
   expect(summarize('0.4', documents)).toEqual([`${cause} m1`])
 })
 
-test('diagnoses a missing token, a duplicate name, a loopback address and a mistyped token', () => {
-  const [, ...addresses] = GOOD
-  const wrong = GOOD.map((line) => line.replace('7119', '7191'))
-  const twice = (lines: readonly string[]) =>
-    summarize('0.4', [cloudConfig(lines), cloudConfig(lines)])
+longTest(
+  'diagnoses a missing token, a duplicate name, a loopback address and a mistyped token',
+  () => {
+    const [, ...addresses] = GOOD
+    const wrong = GOOD.map((line) => line.replace('7119', '7191'))
+    const twice = (lines: readonly string[]) =>
+      summarize('0.4', [cloudConfig(lines), cloudConfig(lines)])
 
-  expect(twice(addresses)).toEqual(['user-data-error m2'])
-  expect(twice(['name: node', ...GOOD])).toEqual(['duplicate-name m2'])
-  expect(twice(GOOD.slice(0, 1))).toEqual(['unreachable-peer-address m1+m2'])
-  expect(summarize('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual(['misspelt-token m2'])
-  expect(twice(GOOD)).toEqual([])
-})
+    expect(twice(addresses)).toEqual(['user-data-error m2'])
+    expect(twice(['name: node', ...GOOD])).toEqual(['duplicate-name m2'])
+    expect(twice(GOOD.slice(0, 1))).toEqual(['unreachable-peer-address m1+m2'])
+    expect(summarize('0.4', [cloudConfig(GOOD), cloudConfig(wrong)])).toEqual(['misspelt-token m2'])
+    expect(twice(GOOD)).toEqual([])
+  },
+)
 
 test.each([
   [

@@ -6,6 +6,7 @@ import { SCENARIO_FILE } from '../../../../src/frontends/web/documents.ts'
 import { execute } from '../../../../src/frontends/web/execute.ts'
 import type { RunSpec } from '../../../../src/frontends/web/run-spec.ts'
 import { etcdsim } from '../../../frontends/cli/run-cli.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { applyPrintedDiff, requirePatch } from '../../../support/patch.ts'
 
 type Files = Readonly<Record<string, string>>
@@ -49,7 +50,7 @@ const withUserData = (userData: string) => ({
 })
 
 describe.runIf(requirePatch())('patch applies the printed diff', () => {
-  test('to a template, which gets one edit with its variable', async () => {
+  longTest('to a template, which gets one edit with its variable', async () => {
     const text = fixture('statefulset-short-names.yaml')
 
     expect(await patched({ 'kv.yaml': text })).toEqual([
@@ -77,7 +78,7 @@ describe.runIf(requirePatch())('patch applies the printed diff', () => {
     ])
   })
 
-  test('to user-data in a JSON string', async () => {
+  longTest('to user-data in a JSON string', async () => {
     expect(await patched({ 'a.json': JSON.stringify(withUserData(USER_DATA)) })).toEqual([
       JSON.stringify(withUserData(STARTED)),
     ])
@@ -139,7 +140,7 @@ describe('no diff is printed', () => {
     expect(await fixesOf({ 'a.yaml': text })).toMatchObject([{ kind: 'advice' }])
   })
 
-  test('if it would change the member list of members that serve', async () => {
+  longTest('if it would change the member list of members that serve', async () => {
     const text = fixture('compose-healthy.yml').replaceAll('http://kv3:2380', 'http://typo:2380')
 
     expect(await fixesOf({ 'compose.yml': text })).toMatchObject([

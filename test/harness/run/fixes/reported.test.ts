@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { runScenario } from '../../../../src/index.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import {
   bareWorld,
   bootstrapSteps,
@@ -301,11 +302,14 @@ const CLIENT_PROBLEMS: readonly ReportedProblem[] = [
 ]
 
 describe('publicly reported problems', () => {
-  test.each([...MEMBERSHIP_PROBLEMS, ...BOOTSTRAP_PROBLEMS])('%s', (_, cause, machines, steps) => {
-    expect(summarize(bareWorld(machines, steps))).toEqual([cause])
-  })
+  test.each(sampleCases([...MEMBERSHIP_PROBLEMS, ...BOOTSTRAP_PROBLEMS]))(
+    '%s',
+    (_, cause, machines, steps) => {
+      expect(summarize(bareWorld(machines, steps))).toEqual([cause])
+    },
+  )
 
-  test.each(CLIENT_PROBLEMS)('%s', (_, cause, machines, steps) => {
+  test.each(sampleCases(CLIENT_PROBLEMS))('%s', (_, cause, machines, steps) => {
     const world = bareWorld(machines, [[0, start(1, [1])], ...steps])
 
     expect(summarize(world)).toEqual([cause])
@@ -331,7 +335,7 @@ describe('publicly reported problems', () => {
     expect([...summarize(bareWorld(5, wrong))].sort()).toEqual([...names, ...values].sort())
   })
 
-  test('reports a cluster problem before a failed client request', () => {
+  longTest('reports a cluster problem before a failed client request', () => {
     const steps = [1, 2, 3].map((number): TimedStep => {
       const own = number === 2 ? {} : listed(HTTPS)
       return [number, start(number, [1, 2, 3], { ...own, ETCD_ENABLE_V2: null })]

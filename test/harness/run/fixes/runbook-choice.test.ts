@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { loadScenario } from '../../../../src/node.ts'
 import { etcdsim } from '../../../frontends/cli/run-cli.ts'
+import { longTest } from '../../../support/long-suite.ts'
 import { bareWorld, bootstrapSteps, start, type TimedStep } from './clusters.ts'
 
 const FIXTURES = 'test/fixtures/deployments'
@@ -25,20 +26,23 @@ test.each([
   ])
 })
 
-test('recovers from the survivor that served last, not from one that runs with older data', () => {
-  const steps: readonly TimedStep[] = [
-    ...bootstrapSteps(1, 2, 3, 4, 5),
-    [8, { kill: 'm1' }],
-    [12, { etcdctl: { run: 'put a 1', from: 'm2' } }],
-    [13, { kill: 'm2' }],
-    ...['m3', 'm4', 'm5'].map((machine): TimedStep => [13, wiped(machine)]),
-    [14, start(1, [1, 2, 3, 4, 5])],
-  ]
+longTest(
+  'recovers from the survivor that served last, not from one that runs with older data',
+  () => {
+    const steps: readonly TimedStep[] = [
+      ...bootstrapSteps(1, 2, 3, 4, 5),
+      [8, { kill: 'm1' }],
+      [12, { etcdctl: { run: 'put a 1', from: 'm2' } }],
+      [13, { kill: 'm2' }],
+      ...['m3', 'm4', 'm5'].map((machine): TimedStep => [13, wiped(machine)]),
+      [14, start(1, [1, 2, 3, 4, 5])],
+    ]
 
-  expect(runScenario(bareWorld(5, steps)).verifyFixes()).toMatchObject([
-    { fix: { runbook: 'recover-from-quorum-loss', machine: 'm2' } },
-  ])
-})
+    expect(runScenario(bareWorld(5, steps)).verifyFixes()).toMatchObject([
+      { fix: { runbook: 'recover-from-quorum-loss', machine: 'm2' } },
+    ])
+  },
+)
 
 test('members that have all moved to other addresses need a recovery, not a replacement', () => {
   expect(

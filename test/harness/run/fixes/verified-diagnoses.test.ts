@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario } from '../../../../src/index.ts'
+import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import {
   bareWorld,
   bootstrapSteps,
@@ -19,160 +20,162 @@ const wiped = (machine: string) => ({ crash: { machine, disk: 'wiped' as const }
 const THREE = bootstrapSteps(1, 2, 3)
 
 describe('etcd 3.4 clusters', () => {
-  test.each<readonly [string, string, number, readonly TimedStep[]]>([
-    ['two of three are down', 'quorum-lost m2', 3, [...THREE, [9, { crash: ['m2', 'm3'] }]]],
-    ['two of three are paused', 'quorum-lost m2', 3, [...THREE, [9, { pause: ['m2', 'm3'] }]]],
-    [
-      'two of three lost their disks',
-      'quorum-lost m2',
-      3,
-      [...THREE, [9, wiped('m2')], [9, wiped('m3')]],
-    ],
-    [
-      'only one initial member is started',
-      'quorum-lost m2',
-      3,
+  test.each(
+    sampleCases<readonly [string, string, number, readonly TimedStep[]]>([
+      ['two of three are down', 'quorum-lost m2', 3, [...THREE, [9, { crash: ['m2', 'm3'] }]]],
+      ['two of three are paused', 'quorum-lost m2', 3, [...THREE, [9, { pause: ['m2', 'm3'] }]]],
       [
-        [0, start(1, [1, 2, 3])],
-        [9, write()],
+        'two of three lost their disks',
+        'quorum-lost m2',
+        3,
+        [...THREE, [9, wiped('m2')], [9, wiped('m3')]],
       ],
-    ],
-    [
-      'the second member is added with the wrong port',
-      'quorum-lost m2',
-      2,
       [
-        [0, start(1, [1])],
-        [9, add('m2', peerUrl(2, 12_380))],
-      ],
-    ],
-    [
-      'a member loses its disk and restarts with its original flags',
-      'lost-disk m3',
-      3,
-      [...THREE, [9, wiped('m3')], [11, { boot: 'm3' }], [12, start(3, [1, 2, 3])]],
-    ],
-    [
-      'a removed member restarts with its old data',
-      'removed-member m3',
-      3,
-      [
-        ...THREE,
-        [9, { etcdctl: { run: 'member remove $m3', from: 'm1' } }],
-        [14, start(3, [1, 2, 3], EXISTING)],
-      ],
-    ],
-    [
-      'a new member bootstraps instead of joining',
-      'bootstrapped-separately m4',
-      4,
-      [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4])]],
-    ],
-    [
-      'a new member has an extra entry in --initial-cluster',
-      'initial-cluster-mismatch m4',
-      5,
-      [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4, 5], EXISTING)]],
-    ],
-    [
-      'a new member was not added',
-      'member-not-added m4',
-      4,
-      [...THREE, [9, start(4, [1, 2, 3, 4], EXISTING)]],
-    ],
-    [
-      'a member is added while a failed one is still in the member list',
-      'member-add-rejected m3',
-      4,
-      [...THREE, [9, wiped('m3')], [14, add('m4')], [15, start(4, [1, 2, 3, 4], EXISTING)]],
-    ],
-    [
-      '--force-new-cluster is used while the other members are running',
-      'force-new-cluster-split m3',
-      3,
-      [
-        ...THREE,
-        [9, { kill: 'm3' }],
-        [11, start(3, [1, 2, 3], { ETCD_FORCE_NEW_CLUSTER: 'true' })],
-      ],
-    ],
-    [
-      'a member restarts on a different peer port',
-      'peer-address-changed m3',
-      3,
-      [
-        ...THREE,
-        [9, { kill: 'm3' }],
+        'only one initial member is started',
+        'quorum-lost m2',
+        3,
         [
-          11,
-          start(3, [1, 2, 3], {
-            ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2390',
-            ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrl(3, 2390),
-          }),
+          [0, start(1, [1, 2, 3])],
+          [9, write()],
         ],
       ],
-    ],
-    [
-      'the v2 API is disabled',
-      'v2-api-disabled m1',
-      1,
       [
-        [0, start(1, [1], { ETCD_ENABLE_V2: null })],
-        [5, write()],
+        'the second member is added with the wrong port',
+        'quorum-lost m2',
+        2,
+        [
+          [0, start(1, [1])],
+          [9, add('m2', peerUrl(2, 12_380))],
+        ],
       ],
-    ],
-    [
-      'every member starts with --initial-cluster-state=existing',
-      'no-bootstrap-member m1+m2',
-      2,
-      [1, 2].map((number) => [number, start(number, [1, 2], EXISTING)]),
-    ],
-    [
-      'a member restarts with a different data directory',
-      'wrong-data-dir m2',
-      2,
       [
-        ...bootstrapSteps(1, 2),
-        [9, { kill: 'm2' }],
-        [11, start(2, [1, 2], { ETCD_DATA_DIR: '/other' })],
+        'a member loses its disk and restarts with its original flags',
+        'lost-disk m3',
+        3,
+        [...THREE, [9, wiped('m3')], [11, { boot: 'm3' }], [12, start(3, [1, 2, 3])]],
       ],
-    ],
-    [
-      'a request goes to a crashed member of a cluster with quorum',
-      'member-unavailable m3',
-      3,
       [
-        ...THREE,
-        [9, { crash: 'm3' }],
-        [12, { get: { key: '/', from: 'm1', to: 'm3', api: 'v2' as const } }],
+        'a removed member restarts with its old data',
+        'removed-member m3',
+        3,
+        [
+          ...THREE,
+          [9, { etcdctl: { run: 'member remove $m3', from: 'm1' } }],
+          [14, start(3, [1, 2, 3], EXISTING)],
+        ],
       ],
-    ],
-    [
-      'a firewall blocks the client port',
-      'firewall m1',
-      2,
       [
-        [0, { firewall: { from: 'm2', to: 'm1', port: 2379, action: 'reject' } }],
-        [0, start(1, [1])],
-        [5, { get: { key: '/', from: 'm2', to: 'm1', api: 'v2' as const } }],
+        'a new member bootstraps instead of joining',
+        'bootstrapped-separately m4',
+        4,
+        [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4])]],
       ],
-    ],
-    [
-      'initial members have different cluster tokens',
-      'bootstrap-mismatch m2+m1',
-      2,
-      [0, 1].map((second) => [
-        second,
-        start(second + 1, [1, 2], { ETCD_INITIAL_CLUSTER_TOKEN: `t${second}` }),
-      ]),
-    ],
-    [
-      'the round-trip time exceeds the election timeout',
-      'slow-network m1+m2',
-      3,
-      [...THREE, [9, { delay: { from: '*', to: '*', by: '600ms' } }], [15, write()]],
-    ],
-  ])('%s', (_, cause, machines, steps) => {
+      [
+        'a new member has an extra entry in --initial-cluster',
+        'initial-cluster-mismatch m4',
+        5,
+        [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4, 5], EXISTING)]],
+      ],
+      [
+        'a new member was not added',
+        'member-not-added m4',
+        4,
+        [...THREE, [9, start(4, [1, 2, 3, 4], EXISTING)]],
+      ],
+      [
+        'a member is added while a failed one is still in the member list',
+        'member-add-rejected m3',
+        4,
+        [...THREE, [9, wiped('m3')], [14, add('m4')], [15, start(4, [1, 2, 3, 4], EXISTING)]],
+      ],
+      [
+        '--force-new-cluster is used while the other members are running',
+        'force-new-cluster-split m3',
+        3,
+        [
+          ...THREE,
+          [9, { kill: 'm3' }],
+          [11, start(3, [1, 2, 3], { ETCD_FORCE_NEW_CLUSTER: 'true' })],
+        ],
+      ],
+      [
+        'a member restarts on a different peer port',
+        'peer-address-changed m3',
+        3,
+        [
+          ...THREE,
+          [9, { kill: 'm3' }],
+          [
+            11,
+            start(3, [1, 2, 3], {
+              ETCD_LISTEN_PEER_URLS: 'http://0.0.0.0:2390',
+              ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrl(3, 2390),
+            }),
+          ],
+        ],
+      ],
+      [
+        'the v2 API is disabled',
+        'v2-api-disabled m1',
+        1,
+        [
+          [0, start(1, [1], { ETCD_ENABLE_V2: null })],
+          [5, write()],
+        ],
+      ],
+      [
+        'every member starts with --initial-cluster-state=existing',
+        'no-bootstrap-member m1+m2',
+        2,
+        [1, 2].map((number) => [number, start(number, [1, 2], EXISTING)]),
+      ],
+      [
+        'a member restarts with a different data directory',
+        'wrong-data-dir m2',
+        2,
+        [
+          ...bootstrapSteps(1, 2),
+          [9, { kill: 'm2' }],
+          [11, start(2, [1, 2], { ETCD_DATA_DIR: '/other' })],
+        ],
+      ],
+      [
+        'a request goes to a crashed member of a cluster with quorum',
+        'member-unavailable m3',
+        3,
+        [
+          ...THREE,
+          [9, { crash: 'm3' }],
+          [12, { get: { key: '/', from: 'm1', to: 'm3', api: 'v2' as const } }],
+        ],
+      ],
+      [
+        'a firewall blocks the client port',
+        'firewall m1',
+        2,
+        [
+          [0, { firewall: { from: 'm2', to: 'm1', port: 2379, action: 'reject' } }],
+          [0, start(1, [1])],
+          [5, { get: { key: '/', from: 'm2', to: 'm1', api: 'v2' as const } }],
+        ],
+      ],
+      [
+        'initial members have different cluster tokens',
+        'bootstrap-mismatch m2+m1',
+        2,
+        [0, 1].map((second) => [
+          second,
+          start(second + 1, [1, 2], { ETCD_INITIAL_CLUSTER_TOKEN: `t${second}` }),
+        ]),
+      ],
+      [
+        'the round-trip time exceeds the election timeout',
+        'slow-network m1+m2',
+        3,
+        [...THREE, [9, { delay: { from: '*', to: '*', by: '600ms' } }], [15, write()]],
+      ],
+    ]),
+  )('%s', (_, cause, machines, steps) => {
     expect(summarize(bareWorld(machines, steps))).toEqual([cause])
   })
 
@@ -195,7 +198,7 @@ describe('etcd 3.4 clusters', () => {
     expect(summarize(world)).toEqual(['clock-skew m1'])
   })
 
-  test('reports nothing for a deliberate removal, shutdown or addition', () => {
+  longTest('reports nothing for a deliberate removal, shutdown or addition', () => {
     const removal = { etcdctl: { run: 'member remove $m3', from: 'm1' } }
 
     expect(summarize(bareWorld(3, [...THREE, [9, removal]]))).toEqual([])
@@ -254,7 +257,7 @@ test('diagnoses configuration errors at start-up', () => {
   )
 })
 
-test('--explain prints only the diagnosis for a scenario without narration', () => {
+longTest('--explain prints only the diagnosis for a scenario without narration', () => {
   const steps: readonly TimedStep[] = [...THREE, [9, add('m4')], [10, start(4, [1, 2, 3, 4])]]
   const run = runScenario(bareWorld(4, steps))
   const lines = renderWalkthrough(run, { explain: true, next: ['etcdsim run a.yaml'] })
