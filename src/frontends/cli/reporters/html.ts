@@ -107,9 +107,7 @@ function readSource(file: string): Source | null {
 export function htmlReporter({ outRaw }: ReportOutput, job: JobInfo): Reporter {
   const html = new HtmlReport()
   return {
-    begin: () => undefined,
     add: (report) => html.add(report),
-    close: () => undefined,
     end(result) {
       const stop = formatEarlyStop(job, result)
       const problems = [

@@ -9,10 +9,8 @@ import { hasExpectedOutcome, type RunReport } from './run-report.ts'
 export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   const runs: RunReport[] = []
   return {
-    begin: () => undefined,
     add: (report) =>
       void runs.push({ ...report, reproCommand: withProgramName(report.reproCommand, name) }),
-    close: () => undefined,
     end({ stoppedEarly }) {
       const { versions, bugs, invalidFiles, count } = job
       const passed = runs.filter(hasExpectedOutcome).length
@@ -34,9 +32,7 @@ export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporte
 /** Writes one line of JSON per run, as soon as the run finishes. */
 export function ndjsonReporter({ out }: ReportOutput): Reporter {
   return {
-    begin: () => undefined,
     add: (report) => void out(`${JSON.stringify(report)}\n`),
-    close: () => undefined,
     end: () => undefined,
   }
 }

@@ -26,13 +26,11 @@ export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Report
     ),
   ]
   return {
-    begin: () => undefined,
     add(report) {
       const reports = suites.get(report.file) ?? []
       suites.set(report.file, reports)
       reports.push(report)
     },
-    close: () => undefined,
     end(end) {
       const stop = formatEarlyStop(job, end)
       const lines = [

@@ -37,9 +37,9 @@ export function openReporters(
     for (const reporter of reporters) call(reporter)
   }
   return {
-    begin: (group) => broadcast((reporter) => reporter.begin(group)),
+    begin: (group) => broadcast((reporter) => reporter.begin?.(group)),
     add: (report) => broadcast((reporter) => reporter.add(report)),
-    close: (group) => broadcast((reporter) => reporter.close(group)),
+    close: (group) => broadcast((reporter) => reporter.close?.(group)),
     end: (end) => broadcast((reporter) => reporter.end(end)),
   }
 }

@@ -50,10 +50,10 @@ export interface JobResult {
 
 /** Receives the results of runs, ordered by scenario and then by seed. */
 export interface Reporter {
-  readonly begin: (group: RunGroup) => void
+  readonly begin?: (group: RunGroup) => void
   readonly add: (report: RunReport) => void
   /** Called after the last run of a group. */
-  readonly close: (group: RunGroup) => void
+  readonly close?: (group: RunGroup) => void
   /** Called once, after the last group. */
   readonly end: (end: JobResult) => void
 }

@@ -26,13 +26,11 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
     out(`${[`not ok ${number} - ${escapeDescription(file)}`, ...comments].join('\n')}\n`)
   }
   return {
-    begin: () => undefined,
     add(report) {
       checks.add(report)
       number += 1
       out(`${formatTestPoint(report, number, name).join('\n')}\n`)
     },
-    close: () => undefined,
     end(end) {
       for (const warning of checks.warnings) out(`# warning: ${escapeDescription(warning)}\n`)
       if (checks.totals !== null) out(`# ${formatChecked(checks.totals)}\n`)

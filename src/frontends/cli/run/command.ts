@@ -97,7 +97,9 @@ async function runOnce(
   const { seed, seeds, shard, bail } = options
   const settings = createRunSettings(inputs, options)
   const requests =
-    options.everyStep === true ? await requestEveryStep(settings, options) : inputs.requests
+    options.everyStep === true
+      ? await requestEveryStep(loaded.scenarios, { ...options.addedFaults?.search, bugs }, options)
+      : inputs.requests
   const plan = planRuns(requests, { seed, seeds, shard, inRounds: options.maxTime !== undefined })
   const limits = new JobLimits({
     ...(options.maxTime === undefined ? {} : { maxTimeMs: options.maxTime / 1000 }),

@@ -1,17 +1,11 @@
 import type { RunReport } from '../reporters/run-report.ts'
 import { TaskLostError, type TaskPool } from '../worker-pool.ts'
 import type { JobLimits } from './limits.ts'
-import type { PlannedRun, RunPlan } from './plan.ts'
+import type { PlannedRun, RunPlan, RunTask } from './plan.ts'
 import type { ProgressLogger } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'
 import type { ResumeFile } from './resume-file.ts'
-import {
-  createBareReport,
-  type RunSettings,
-  type RunTask,
-  type RunTaskResult,
-  toTask,
-} from './run-task.ts'
+import { createBareReport, type RunSettings, type RunTaskResult, toTask } from './run-task.ts'
 
 export interface JobContext {
   readonly pool: TaskPool<RunTask, RunTaskResult>

@@ -15,8 +15,7 @@ import { serializeStep } from '../../../harness/scenario/serialize-step.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import { iterateSeeds, type SeedRange } from '../seed-range.ts'
-import type { ScenarioRequest } from './plan.ts'
-import type { RunSettings, RunTask } from './run-task.ts'
+import type { RunTask, ScenarioRequest } from './plan.ts'
 
 export interface FaultSettings {
   readonly search: ScenarioSearchOptions
@@ -29,7 +28,8 @@ export interface FaultSettings {
  * @throws {SimError} ENUMERATION_NO_STEPS.
  */
 export async function requestEveryStep(
-  { scenarios, faults, bugs }: RunSettings,
+  scenarios: readonly Scenario[],
+  search: ScenarioSearchOptions,
   options: { readonly seed?: string; readonly seeds?: SeedRange },
 ): Promise<readonly ScenarioRequest[]> {
   const requests: ScenarioRequest[] = []
@@ -37,7 +37,7 @@ export async function requestEveryStep(
     const source = await loadScenarioSource(scenario)
     const { seeds, seed: only = scenario.seed } = options
     for (const seed of seeds === undefined ? [only] : iterateSeeds(seeds)) {
-      const { count } = new ScenarioSearch(source(seed), { ...faults?.search, seed, bugs })
+      const { count } = new ScenarioSearch(source(seed), { ...search, seed })
       requests.push({ scenario, seed, faultCount: count })
     }
   }

@@ -11,6 +11,15 @@ export interface PlannedRun {
   readonly group: number
 }
 
+/** A planned run in the form that is sent to a worker process. */
+export interface RunTask {
+  /** Index into `RunSettings.scenarios`. */
+  readonly scenario: number
+  readonly seed: string
+  /** See `PlannedRun.fault`. */
+  readonly fault?: number
+}
+
 /** All runs of a job, in reporting order. */
 export interface RunPlan {
   readonly groups: readonly RunGroup[]

@@ -17,18 +17,23 @@ interface ReportContext {
 
 /**
  * Passes finished runs to the reporter. Returns true if all had the expected outcome, and false if
- * any did not or if runs were planned but none ran.
+ * any did not or if runs were planned but none ran. Groups without runs are never reported.
  */
 export async function reportRuns(
   { groups, count }: RunPlan,
   finished: AsyncIterable<FinishedRun>,
   { reporter, limits, onRun }: ReportContext,
 ): Promise<boolean> {
-  const tracker = new GroupTracker(groups, reporter)
+  let current: RunGroup | undefined
   let completed = 0
   let succeeded = true
   for await (const { run, report } of finished) {
-    tracker.switchTo(run.group)
+    const group = groups[run.group]
+    if (group !== undefined && group !== current) {
+      if (current !== undefined) reporter.close?.(current)
+      reporter.begin?.(group)
+      current = group
+    }
     reporter.add(report)
     onRun({ run, report })
     completed += 1
@@ -37,35 +42,7 @@ export async function reportRuns(
     limits.countFailure()
     if (limits.hasBailed) break
   }
-  tracker.end()
+  if (current !== undefined) reporter.close?.(current)
   reporter.end({ completed, stoppedEarly: completed < count })
   return succeeded && (completed > 0 || count === 0)
-}
-
-/**
- * Calls the reporter's `begin` and `close` as the group changes. Groups without runs are never
- * reported.
- */
-class GroupTracker {
-  private readonly groups: readonly RunGroup[]
-  private readonly reporter: Reporter
-  private current: RunGroup | undefined
-
-  constructor(groups: readonly RunGroup[], reporter: Reporter) {
-    this.groups = groups
-    this.reporter = reporter
-  }
-
-  switchTo(index: number): void {
-    const next = this.groups[index]
-    if (next === undefined || next === this.current) return
-    this.end()
-    this.current = next
-    this.reporter.begin(next)
-  }
-
-  end(): void {
-    if (this.current !== undefined) this.reporter.close(this.current)
-    this.current = undefined
-  }
 }

@@ -9,7 +9,7 @@ import { loadScenarioSource } from '../scenario-files.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { BaselineTraces } from './baseline-traces.ts'
 import { FaultRunner, type FaultSettings } from './fault-runs.ts'
-import type { PlannedRun } from './plan.ts'
+import type { PlannedRun, RunTask } from './plan.ts'
 import { TraceFolder } from './trace-folder.ts'
 
 /** Settings shared by all runs of a job. */
@@ -29,14 +29,6 @@ export interface RunSettings {
   readonly traceOn: 'all' | 'failed'
   /** Directory of traces to compare against. */
   readonly baseline: string | undefined
-}
-
-export interface RunTask {
-  /** Index into `RunSettings.scenarios`. */
-  readonly scenario: number
-  readonly seed: string
-  /** See `PlannedRun.fault`. */
-  readonly fault?: number
 }
 
 export const toTask = (

@@ -7,7 +7,6 @@ import { basename, dirname, join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatScenarioSize } from '../../../harness/explore/scenario-size.ts'
-import { labelShrunkScenario, shrink } from '../../../harness/explore/shrink.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize.ts'
 import { quotePath, toPortablePath } from '../../../platform.ts'
 import { failureKey, formatRunName } from '../reporters/run-report.ts'
@@ -15,10 +14,10 @@ import type { Terminal } from '../terminal.ts'
 import { openTaskPool, type TaskKind, TaskLostError, type TaskPool } from '../worker-pool.ts'
 import { writeWithDirectory } from '../write-file.ts'
 import { FaultRunner } from './fault-runs.ts'
-import type { RunPlan } from './plan.ts'
+import type { RunPlan, RunTask } from './plan.ts'
 import { LOG_INTERVAL_MS } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'
-import { createScenarioLookup, type RunSettings, type RunTask, toTask } from './run-task.ts'
+import { createScenarioLookup, type RunSettings, toTask } from './run-task.ts'
 import { toFileName } from './trace-folder.ts'
 
 export interface ShrinkOptions {
@@ -50,6 +49,8 @@ export const SHRINK_TASKS: TaskKind<RunSettings, ShrinkTask, string, string> = {
     const { bugs, faults } = settings
     const findScenario = createScenarioLookup(settings)
     return async (task, onProgress) => {
+      // The shrinker loads the fuzzer, which most jobs do not need.
+      const { labelShrunkScenario, shrink } = await import('../../../harness/explore/shrink.ts')
       const deadline = Date.now() + task.timeoutMs
       const original = await findScenario(task)
       const scenario =
