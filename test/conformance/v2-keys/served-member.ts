@@ -93,7 +93,7 @@ export class ServedMember implements TargetMember {
     await this.control('faults', { crash: { machine: machine.name, disk: 'wiped' } })
     await this.control('faults', { boot: machine.name })
     await this.wait(BOOT_MS * 1000)
-    await this.control('faults', { start: { machine: machine.name, args: [...args, ...flags] } })
+    await this.control('faults', { start: { machine: machine.name, flags: [...args, ...flags] } })
     await this.wait(BOOT_MS * 1000)
   }
 }

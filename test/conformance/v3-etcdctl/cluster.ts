@@ -109,7 +109,7 @@ export class Cluster {
       .find((action) => action.kind === 'start' && action.machine === member)
     const args = first?.kind === 'start' ? first.args : []
     const moved = args.map((arg) => arg.replaceAll('10.10.10.', `${IP_PREFIX}.1`))
-    await this.control('faults', { start: { machine: member, args: moved } })
+    await this.control('faults', { start: { machine: member, flags: moved } })
     this.running.add(member)
   }
 
