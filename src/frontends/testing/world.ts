@@ -136,6 +136,10 @@ export class World {
    * Returns the client URL of a machine's etcd, such as `http://10.10.10.1:2379`.
    * @param machine A machine's name, `leader`, `follower`, or an alias from a step's `as`.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE; TESTING_NO_SUCH_ROLE if no machine has the role now.
+   * @example
+   * ```ts
+   * await world.runApp(() => fetch(`${world.url('leader')}/version`))
+   * ```
    */
   url(machine: string): string {
     return clientUrl(this.scheduler.lagging.scenario, this.resolveRole(machine))
@@ -146,6 +150,10 @@ export class World {
    * @param machine As for `url`. A role is resolved once, by this call.
    * @throws {SimError} The codes of `url`; TESTING_NO_V3_API for etcd 0.4; TESTING_OUTSIDE_APP
    *   outside an application.
+   * @example
+   * ```ts
+   * await world.runApp(() => world.v3('leader').put('a', '1'), { on: ['operator'] })
+   * ```
    */
   v3(machine: string, options: V3Options = {}): V3Client {
     validateOptions('v3', options, { timeout: CHECKED_LATER, token: STRING })
@@ -193,6 +201,10 @@ export class World {
    * @param duration Such as `'250ms'` or `'30s'`.
    * @throws {SimError} BAD_DURATION.
    * @throws {Error} If an invariant is violated, or an application does not catch an error.
+   * @example
+   * ```ts
+   * await world.advance('1m30s')
+   * ```
    */
   advance(duration: Duration): Promise<void> {
     const { scheduler } = this
@@ -215,6 +227,10 @@ export class World {
    * or sockets; such a process is stopped when `options.duration` has elapsed.
    * @throws {Error} If the application has not finished within `options.duration`; the message
    *   lists its pending calls. An error that the application does not catch is rethrown.
+   * @example
+   * ```ts
+   * await world.runApp('./src/job.js', { on: ['m1'], duration: '5m' })
+   * ```
    */
   runApp(app: App, options: RunAppOptions = {}): Promise<void> {
     // Create the error now, so that its stack shows the call in the test.
@@ -252,6 +268,11 @@ export class World {
    * Starts an application that keeps running, such as a server. The application runs whenever the
    * test lets virtual time pass, and restarts after a fault has killed it.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE, TESTING_ENTRY_NOT_FOUND.
+   * @example
+   * ```ts
+   * const server = world.start('m1', './src/server.js', { env: { PORT: '8080' } })
+   * await world.eventually(() => server.output.includes('listening'))
+   * ```
    */
   start<Exports = Record<string, unknown>>(
     host: string,
@@ -270,6 +291,10 @@ export class World {
    * every 250 ms as an application on `operator`, so it may use the network and `apply`.
    * @param options `within` is the time allowed. Default: 1 minute.
    * @throws The last error of `assertion`, if it has not passed in time.
+   * @example
+   * ```ts
+   * await world.eventually(() => world.leader !== null, { within: '10s' })
+   * ```
    */
   eventually(
     assertion: () => unknown,
@@ -315,6 +340,10 @@ export class World {
   /**
    * Checks a synchronous assertion now and after every later task of an application. The test fails
    * as soon as the assertion throws or returns false.
+   * @example
+   * ```ts
+   * world.always(() => lockHolders.size <= 1)
+   * ```
    */
   always(assertion: () => unknown): void {
     requireArgument('assertion of always', assertion, FUNCTION)
@@ -352,13 +381,19 @@ export class World {
   }
 
   /**
-   * Runs an assertion inside application code. If it throws, the test fails even if the application
-   * catches the error, as retry loops do.
+   * Runs an assertion inside application code. If it throws or returns false, the test fails even if
+   * the application catches the error, as retry loops do.
+   * @example
+   * ```ts
+   * world.assert(() => expect(ticket).toBeGreaterThan(previous))
+   * ```
    */
-  assert(assertion: () => void): void {
+  assert(assertion: () => unknown): void {
     try {
       requireArgument('assertion of assert', assertion, FUNCTION)
-      requireSynchronous('assert', assertion())
+      const result = assertion()
+      if (result === false) throw new Error('The condition of assert() is false.')
+      requireSynchronous('assert', result)
     } catch (value) {
       this.scheduler.fail(value)
       throw value
@@ -374,6 +409,10 @@ export class World {
    * @param options `staleReads` allows v2 reads without `quorum=true` to return old values, since a
    *   member serves them locally. Default: false. A v3 read may be stale only if it is
    *   serializable.
+   * @example
+   * ```ts
+   * expect(world.linearizability().kind).toBe('linearizable')
+   * ```
    */
   linearizability(options: { readonly staleReads?: boolean } = {}): LinearizabilityResult {
     validateOptions('linearizability', options, { staleReads: BOOLEAN })

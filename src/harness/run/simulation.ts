@@ -331,6 +331,10 @@ export class Simulation {
    * Calls `listener` for every future event of a kind (`*` for all kinds). If it throws, `runUntil`
    * or `apply` rethrows after the event is fully handled, so the run can be resumed.
    * @throws {SimError} BAD_ARGUMENT for a kind that no event has, unless there are custom programs.
+   * @example
+   * ```ts
+   * run.on('raft.became-leader', ({ t, machine }) => console.log(t, machine))
+   * ```
    */
   on<K extends EventKind>(kind: K, listener: RunListener<K>): this {
     this.validateListener(kind, listener)
@@ -565,6 +569,11 @@ export class Simulation {
    * Returns the result so far of a request that `apply` has sent.
    * @param name The step's `as`.
    * @throws {SimError} SIMULATION_UNKNOWN_REQUEST.
+   * @example
+   * ```ts
+   * run.apply({ get: { key: '/a' }, as: 'read' })
+   * run.runUntil(() => run.result('read').ok)
+   * ```
    */
   result(name: string): RequestResult {
     const outcome = this.outcomeOf(name)
@@ -662,6 +671,11 @@ export class Simulation {
    *   the run can be resumed.
    * @throws {SimError} BAD_DURATION; SIMULATION_BAD_TIME if the time has passed;
    *   SIMULATION_IS_RUNNING if called from a listener or predicate.
+   * @example
+   * ```ts
+   * run.runUntil('30s')
+   * run.runUntil(() => run.members().length === 3, { by: '1m' })
+   * ```
    */
   runUntil(
     until: Duration | SimTime | ((simulation: Simulation) => boolean),
@@ -707,6 +721,10 @@ export class Simulation {
    * @param overrides With a `seed`, the copy keeps the history so far and draws different random
    *   values from now on.
    * @throws {SimError} PRNG_MISSING_SEED; SIMULATION_IS_RUNNING inside a listener or predicate.
+   * @example
+   * ```ts
+   * const other = run.fork({ seed: 2 })
+   * ```
    */
   fork(overrides: Pick<SimulationOptions, 'seed'> = {}): Simulation {
     validateOptions('fork', overrides, { seed: SIMULATION_OPTIONS.seed })

@@ -25,7 +25,7 @@ export type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
  *
  * @example
  * ```ts
- * import { type Program, scenario, seconds, Simulation } from 'etcdsim'
+ * import { type Program, scenario, Simulation } from 'etcdsim'
  *
  * // Responds to each request with the number of requests so far.
  * const counter: Program<{ count: number }> = {
@@ -50,8 +50,8 @@ export type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
  *   duration: '10s',
  * })
  * const run = Simulation.start(custom, { programs: [counter] })
- * run.apply({ kind: 'start', machine: 'm1', program: 'counter', env: {}, args: [] })
- * run.runUntil(seconds(10))
+ * run.apply({ start: { machine: 'm1', program: 'counter' } })
+ * run.runUntil('10s')
  * ```
  */
 export interface Program<S, O = StartOptions, H extends System = System> {

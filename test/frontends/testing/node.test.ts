@@ -187,6 +187,7 @@ describe('no vacuous pass:', () => {
     ['Unknown key "for"', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
     ['Unknown key "explode"', (world) => world.apply(untyped({ explode: 'a' }))],
     ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
+    ['The condition of assert() is false', (world) => world.assert(() => false)],
     ['assert() must be synchronous', (world) => world.assert(async () => expect.fail())],
     [
       'no call matched app.requested with path containing "verson". Match a part of a path, as in path: { contains: \'Put\' }. The test called: /version.',
