@@ -129,7 +129,7 @@ test('real clients and the control API act on the same simulation', async () => 
   const post = (path: string, body: string) =>
     fetch(`${control}/_sim/${path}`, { method: 'POST', body })
 
-  await post('faults', 'put: { key: /b, value: y, ttl: 10, from: m1 }')
+  await post('faults', 'put: { key: /b, value: y, ttl: 10, from: m1, api: v2 }')
   await post('advance', '{"ms": 1000}')
   const expiry = await fetch(`${M1}/v2/keys/b?wait=true`)
   await post('advance', '{"ms": 11000}')
