@@ -84,8 +84,13 @@ export interface Invariant<S, H extends TraceRecord<DomainEvent> = CheckerEvent>
   readonly name: string
   /** The property, as a full sentence. */
   readonly description: string
-  /** The event kinds for which `onEvent` is called. */
+  /** The event kinds for which `onEvent` is called. An unknown kind is an error. */
   readonly kinds: readonly H['event']['kind'][]
+  /**
+   * Whether a custom invariant also receives the events on the hosts of the discovery service,
+   * which runs an etcd cluster of its own. Default: false.
+   */
+  readonly includeDiscoveryService?: boolean
   /** What `countChecked` counts, as a plural noun such as "elections". Default: "events". */
   readonly unit?: string
   /**

@@ -10,8 +10,11 @@
 // running members and Raft logs, in bounded memory.
 
 import { throwIssue } from '../../base/errors.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import { committedEntriesDurable } from './committed-entries-durable.ts'
 import { discoverySizeRespected } from './discovery-size-respected.ts'
 import { electionSafety } from './election-safety.ts'
@@ -59,15 +62,20 @@ export const INVARIANTS: readonly InvariantInfo[] = GROUPS.flatMap(({ invariants
 
 export const INVARIANT_NAMES: readonly string[] = INVARIANTS.map(({ name }) => name)
 
+type CustomInvariant = Invariant<unknown, TraceRecord<DomainEvent>>
+
 /**
  * Starts the built-in invariants, followed by the custom ones.
- * @throws {SimError} INVARIANT_NAME_TAKEN.
+ * @param hasCustomPrograms Whether the run has programs that may emit their own kinds of events.
+ * @throws {SimError} INVARIANT_NAME_TAKEN, INVARIANT_UNKNOWN_KIND.
  */
 export function startChecks(
-  custom: readonly Invariant<unknown, TraceRecord<DomainEvent>>[] = [],
+  custom: readonly CustomInvariant[] = [],
+  hasCustomPrograms = false,
 ): readonly RunningCheck[] {
   const names = [...INVARIANT_NAMES]
-  for (const { name } of custom) {
+  for (const { name, kinds } of custom) {
+    for (const kind of kinds) validateKind(name, kind, hasCustomPrograms)
     if (names.includes(name)) {
       throwIssue({
         code: 'INVARIANT_NAME_TAKEN',
@@ -77,5 +85,37 @@ export function startChecks(
     }
     names.push(name)
   }
-  return [...GROUPS, ...custom.map(toGroup)].map(startGroup)
+  return [...GROUPS, ...custom.map(toCustomGroup)].map(startGroup)
+}
+
+/** The recorded kinds of events, and the transient ones, which exist for the built-in invariants. */
+const KNOWN_KINDS: readonly string[] = [...EVENT_KINDS, ...GROUPS.flatMap(({ kinds }) => kinds)]
+
+const prefixOf = (kind: string): string => kind.slice(0, kind.indexOf('.') + 1)
+
+/**
+ * Rejects a kind that no event has, because the invariant would never fail. A custom program can
+ * emit any kind, so a run with one rejects only a misspelling such as `member.remove`.
+ */
+function validateKind(invariant: string, kind: string, hasCustomPrograms: boolean): void {
+  if (KNOWN_KINDS.includes(kind)) return
+  const close = findClosestName(kind, KNOWN_KINDS)
+  if (hasCustomPrograms && (close === undefined || prefixOf(close) !== prefixOf(kind))) return
+  const suggestion = close === undefined ? '' : `Did you mean "${close}"? `
+  throwIssue({
+    code: 'INVARIANT_UNKNOWN_KIND',
+    message: `The invariant "${invariant}" lists the unknown event kind "${kind}".`,
+    hint: `${suggestion}Use a kind from docs/reference/events.md, or pass the program that emits it in "programs".`,
+  })
+}
+
+/** Hides the events of the discovery service from an invariant that does not ask for them. */
+function toCustomGroup(invariant: CustomInvariant): InvariantGroup<unknown> {
+  const group: InvariantGroup<unknown> = toGroup(invariant)
+  if (invariant.includeDiscoveryService === true) return group
+  return {
+    ...group,
+    onEvent: (state, record, isTransient) =>
+      isDiscoveryHost(record.machine) ? undefined : group.onEvent(state, record, isTransient),
+  }
 }

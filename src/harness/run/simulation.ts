@@ -163,7 +163,7 @@ export class Simulation {
   /**
    * Creates a simulation at time 0, before its first event.
    * @throws {SimError} BAD_ARGUMENT, UNKNOWN_OPTION, BUG_UNKNOWN, BUG_NAME_TAKEN,
-   *   INVARIANT_NAME_TAKEN, PRNG_MISSING_SEED.
+   *   INVARIANT_NAME_TAKEN, INVARIANT_UNKNOWN_KIND, PRNG_MISSING_SEED.
    */
   static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
     requireArgument('scenario', scenario, SCENARIO)
@@ -173,7 +173,7 @@ export class Simulation {
       options,
       trace: new TraceStore(options.retainEvents),
       packets: new PacketLog(options.packets),
-      checker: new Checker(startChecks(options.invariants)),
+      checker: new Checker(startChecks(options.invariants, (options.programs ?? []).length > 0)),
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       intended: new IntendedMembers(scenario.machines),

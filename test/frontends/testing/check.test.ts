@@ -220,8 +220,8 @@ describe('a fault', () => {
 
   test.each([
     [
-      'raft.become-leader',
-      ['etcdsim: the invariant "mine" checked nothing: no run had raft.become-leader.'],
+      'raft.snapshot-sent',
+      ['etcdsim: the invariant "mine" checked nothing: no run had raft.snapshot-sent.'],
     ],
     ['raft.became-leader', []],
   ] as const)('warns if an invariant on %s receives no event', async (kind, warnings) => {

@@ -8,6 +8,7 @@ import {
   scenario,
   seconds,
 } from '../../../src/index.ts'
+import type { DomainEvent } from '../../../src/sim/host/event.ts'
 import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import { threeMachines } from './small-scenario.ts'
 
@@ -118,5 +119,41 @@ test('rejects duplicate and unknown bug and invariant names', () => {
   expect(start({ bugs: [oneIsEnough, oneIsEnough] })).toThrow(/BUG_NAME_TAKEN/)
   expect(start({ bugs: [{ ...oneIsEnough, name: 'assume-dead-means-new' }] })).toThrow(/TAKEN/)
   expect(start({ bugs: ['one-is-enough'] })).toThrow(/BUG_UNKNOWN/)
-  expect(start({ invariants: [staysSmall, staysSmall] })).toThrow(/INVARIANT_NAME_TAKEN/)
+  expect(start({ programs: [counter], invariants: [staysSmall, staysSmall] })).toThrow(
+    /INVARIANT_NAME_TAKEN/,
+  )
+})
+
+test('rejects an invariant with an unknown event kind', () => {
+  const run = (kind: DomainEvent['kind'], programs: readonly (typeof counter)[]) => () =>
+    runScenario(bare, { programs, invariants: [{ ...staysSmall, kinds: [kind] }] })
+
+  expect(run('member.remove', [])).toThrow(/"stays-small".*Did you mean "member.removed"\?/)
+  expect(run('member.remove', [counter])).toThrow(/INVARIANT_UNKNOWN_KIND/)
+  expect(run('counter.grew', [])).toThrow(/INVARIANT_UNKNOWN_KIND/)
+  expect(run('counter.grew', [counter])).not.toThrow()
+  expect(run('store.ttl-elapsed', [])).not.toThrow()
+})
+
+test.each([
+  [{}, ['m1']],
+  [{ includeDiscoveryService: true }, ['discovery', 'm1']],
+])('an invariant with %j sees the elections on %j', (option, expected) => {
+  const elected: (string | null)[] = []
+  const observer: Invariant<null, TraceRecord> = {
+    name: 'observer',
+    description: 'Records the elections.',
+    kinds: ['raft.became-leader'],
+    create: () => null,
+    clone: () => null,
+    onEvent: (_, { machine }) => void elected.push(machine),
+    ...option,
+  }
+  const cluster = { size: 1, bootstrap: 'discovery' } as const
+
+  runScenario(scenario({ 'etcd-version': '3.5', cluster, duration: '20s' }), {
+    invariants: [observer],
+  })
+
+  expect(elected).toEqual(expected)
 })
