@@ -54,6 +54,8 @@ duration: 9s`)
   run.runUntil(seconds(9))
 
   const changes = [...run.eventsOfKind(new Set(['store.changed']))]
-  expect(changes.filter(({ event }) => 'index' in event && event.index === 1)).toHaveLength(2)
+  expect(
+    changes.filter(({ event }) => 'storeIndex' in event && event.storeIndex === 1),
+  ).toHaveLength(2)
   expect(run.violations()).toEqual([])
 })

@@ -63,9 +63,10 @@ describe('successful discovery', () => {
         kind: 'discovery.registered',
         token: TOKEN,
         name: 'name1',
-        url: 'http://10.10.10.1:7001',
+        memberId: 'name1',
+        peerUrl: 'http://10.10.10.1:7001',
       },
-      { kind: 'discovery.state-created', token: TOKEN },
+      { kind: 'discovery.state-created', token: TOKEN, name: 'name1', memberId: 'name1' },
     ])
   })
 
@@ -82,13 +83,14 @@ describe('successful discovery', () => {
     expect(third.outcomes).toEqual([
       { kind: 'peers', peers: ['10.10.10.1:7001', '10.10.10.2:7001'] },
     ])
+    const common = { token: TOKEN, name: 'name3', memberId: 'name3' }
     expect(lab.events.filter(({ ip }) => ip === '10.10.10.3').map(({ event }) => event)).toEqual([
-      { kind: 'discovery.registered', token: TOKEN, name: 'name3', url: 'http://10.10.10.3:7001' },
-      { kind: 'discovery.state-found', token: TOKEN },
+      { kind: 'discovery.registered', ...common, peerUrl: 'http://10.10.10.3:7001' },
+      { kind: 'discovery.state-found', ...common },
       {
         kind: 'discovery.peers-listed',
-        token: TOKEN,
-        peers: ['10.10.10.1:7001', '10.10.10.2:7001'],
+        ...common,
+        peers: ['http://10.10.10.1:7001', 'http://10.10.10.2:7001'],
       },
     ])
   })

@@ -42,7 +42,13 @@ describe.each(SERVICES)('with %s', (_, service, url) => {
 
       expect(listed.members.map(({ name }: { name: string }) => name).sort()).toEqual(['m1', 'm2'])
       expect(events.filter(({ kind }) => kind === 'discovery.failed')).toEqual([
-        { kind: 'discovery.failed', token: TOKEN, reason: 'cluster-full' },
+        {
+          kind: 'discovery.failed',
+          name: 'm3',
+          memberId: expect.stringMatching(/^[0-9a-f]+$/),
+          token: TOKEN,
+          reason: 'cluster-full',
+        },
       ])
     },
   )
