@@ -396,7 +396,7 @@ export const stepSchema = z.strictObject({
     .union([pattern, z.array(pattern).min(1)])
     .optional()
     .describe(
-      'Delays the step from `at` until this event, or these events in order. In the step, event-machine names the machine of the event, and event-peer the host in its field `to`.',
+      'Delays the step from `at` until this event, or these events in order. In the step, event-machine names the machine of the event, and event-peer the host in its field `to` or `peerMachine`.',
     ),
   nth: z.int().min(1).optional().describe('Which occurrence of `when` to wait for. Default: 1.'),
   after: durationSchema.optional().describe('Time from the event to the step. Default: 0s.'),

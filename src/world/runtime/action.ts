@@ -181,7 +181,7 @@ export interface Trigger {
   /**
    * The action to apply, which must not be another trigger. In it, the machine name `event-machine`
    * stands for the machine on which the last matching event occurred, and `event-peer` for the host
-   * in that event's field `to`.
+   * in that event's field `to` or `peerMachine`.
    */
   readonly action: Action
 }

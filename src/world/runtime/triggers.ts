@@ -9,7 +9,7 @@ import { listHosts, type RoleAliases, renameHosts } from './role-aliases.ts'
 /** In the action of a trigger, the name of the machine on which the triggering event occurred. */
 export const EVENT_MACHINE = 'event-machine'
 
-/** In the action of a trigger, the name of the host in the field `to` of the triggering event. */
+/** In the action of a trigger, the host in the field `to` or `peerMachine` of the event. */
 export const EVENT_PEER = 'event-peer'
 
 /** A trigger that is waiting for events, or for the delay after them. */
@@ -76,7 +76,9 @@ export class Triggers {
       const at = core.now + Math.max(1, afterUs)
       this.fired = [...this.fired, { ...armed, matched, dueAt: at }]
       const { machine, event } = record
-      const peer = 'to' in event ? String(event.to) : ''
+      const peer = String(
+        'peerMachine' in event ? event.peerMachine : 'to' in event ? event.to : '',
+      )
       const bound = bindEventHosts(core, action, machine ?? 'operator', peer)
       if (bound !== undefined) steps.push({ at, action: bound })
       return []

@@ -121,3 +121,12 @@ test('a field has the same type in every kind of event', () => {
     }
   }
 })
+
+test('event-peer is the machine of the peer', () => {
+  const step = { at: '0s', when: { kind: 'raft.voted' }, crash: 'event-peer' }
+  const records = [...runScenario(scenario({ cluster: 3, steps: [step], duration: '10s' })).trace]
+  const vote = records.find(({ event }) => event.kind === 'raft.voted')
+  const crash = records.find(({ event }) => event.kind === 'machine.crashed')
+
+  expect(vote?.event).toMatchObject({ peerMachine: crash?.machine })
+})

@@ -205,7 +205,9 @@ export function resolveStepActions(
   if (shape.when === undefined) context.roles?.aliases.delete(EVENT_MACHINE)
   else context.roles?.aliases.add(EVENT_MACHINE)
   const lastEvent = [shape.when ?? []].flat().at(-1)
-  if (eventFieldsOf(lastEvent?.kind ?? '')?.has('to')) context.roles?.aliases.add(EVENT_PEER)
+  const eventFields = eventFieldsOf(lastEvent?.kind ?? '')
+  if (eventFields?.has('to') || eventFields?.has('peerMachine'))
+    context.roles?.aliases.add(EVENT_PEER)
   else context.roles?.aliases.delete(EVENT_PEER)
   const types = listStepTypes(shape)
   const [type] = types
