@@ -15,6 +15,7 @@ import type { EtcdVersion } from './base/version.ts'
 import { type ScenarioArgument, toScenario } from './harness/scenario/build.ts'
 import { type ParsedScenario, parseScenarioWithWarnings } from './harness/scenario/parse.ts'
 import type { Scenario } from './harness/scenario/scenario.ts'
+import type { MachineConfig } from './world/runtime/config.ts'
 
 const MEBIBYTE = 1_048_576
 /** In bytes. Larger files cannot be scenarios or user-data, so they are not read. */
@@ -50,8 +51,8 @@ export function loadScenario(path: string, displayName: string = path): Scenario
  *
  * @throws {SimError} as `scenario` does.
  */
-export const loadScenarioArgument = (argument: ScenarioArgument): Scenario =>
-  toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read })
+export const loadScenarioArgument = (argument: ScenarioArgument, appHosts: readonly MachineConfig[] = []): Scenario =>
+  toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read, appHosts })
 
 export interface LoadedScenario extends ParsedScenario {
   /** The real path of each file that the scenario includes, by the name that it uses. */

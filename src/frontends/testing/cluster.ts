@@ -3,11 +3,14 @@ import { throwIssue } from '../../base/errors.ts'
 import { seconds } from '../../base/time.ts'
 import { capabilitiesOf } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import type { ScenarioArgument } from '../../harness/scenario/build.ts'
+import { loadScenarioArgument } from '../../load-scenario.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { latestBootOf, type MachineConfig } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/runtime/host-roles.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../world/runtime/triggers.ts'
 
 /** A machine that has not started a member this long after its boot is taken to have none. */
 const START_TIME_US = seconds(10)
@@ -19,30 +22,37 @@ const RESERVED_NAMES = [
   'leader',
   'follower',
   'followers',
-  'caller',
-  'callee',
+  EVENT_MACHINE,
+  EVENT_PEER,
 ]
 
 /**
- * Adds a bare machine for each application host, at 10.10.20.1 and up.
- * @throws {SimError} TESTING_BAD_HOST.
+ * Resolves the first argument of `simulate`, and adds a bare machine for each application host, at
+ * 10.10.20.1 and up. The steps of the argument can name those hosts.
+ * @throws {SimError} TESTING_BAD_HOST, and the codes of `scenario`.
  */
-export function withAppHosts(cluster: Scenario, hosts: readonly string[]): Scenario {
-  const taken = new Set([...RESERVED_NAMES, ...cluster.machines.map(({ name }) => name)])
+export function loadWithAppHosts(argument: ScenarioArgument, hosts: readonly string[]): Scenario {
   const machines = hosts.map((name, index): MachineConfig => {
-    if (taken.has(name) || !/^[a-z][a-z0-9-]*$/.test(name) || index >= MAX_APP_HOSTS) {
-      throwIssue({
-        code: 'TESTING_BAD_HOST',
-        message: `Cannot add a host named "${name}".`,
-        hint: `Use at most ${MAX_APP_HOSTS} names of lower-case letters, digits and hyphens, other than ${[...taken].join(', ')}.`,
-      })
-    }
-    taken.add(name)
+    const taken = [...RESERVED_NAMES, ...hosts.slice(0, index)]
+    if (taken.includes(name) || !/^[a-z][a-z0-9-]*$/.test(name) || index >= MAX_APP_HOSTS)
+      throwBadHost(name, taken)
     const addresses = { privateIpv4: `10.10.20.${index + 1}`, publicIpv4: null }
     const unprovisioned = { bare: true, bootAt: null, userData: null, userDataFile: null }
     return { name, machineId: machineIdOf(name), ...addresses, ...unprovisioned }
   })
+  const cluster = loadScenarioArgument(argument, machines)
+  const declared = cluster.machines.map(({ name }) => name)
+  const clash = hosts.find((name) => declared.includes(name))
+  if (clash !== undefined) throwBadHost(clash, [...RESERVED_NAMES, ...declared])
   return { ...cluster, machines: [...cluster.machines, ...machines] }
+}
+
+function throwBadHost(name: string, taken: readonly string[]): never {
+  return throwIssue({
+    code: 'TESTING_BAD_HOST',
+    message: `Cannot add a host named "${name}".`,
+    hint: `Use at most ${MAX_APP_HOSTS} names of lower-case letters, digits and hyphens, other than ${taken.join(', ')}.`,
+  })
 }
 
 /** @throws {SimError} TESTING_UNKNOWN_MACHINE unless an application can run on the host. */

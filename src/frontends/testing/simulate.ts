@@ -19,11 +19,10 @@ import { Simulation } from '../../harness/run/simulation.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { loadScenarioArgument } from '../../load-scenario.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { withAppHosts } from './cluster.ts'
+import { loadWithAppHosts } from './cluster.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { extendStepsToApps } from './faults/effects.ts'
 import { violatedInvariants } from './faults/format.ts'
@@ -193,7 +192,6 @@ export async function runWorld<T>(
     apps,
     faults: new FaultSchedule(scheduler),
     machines,
-    mayHaveFaults: options.faults !== undefined,
   }
   const world = new World(parts)
   scheduler.observers.add(() => checkInvariants(run, options))
@@ -254,7 +252,7 @@ function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime 
 function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {
   const { seed, hosts = [], bugs, programs, invariants } = options
   enableDiagnosis()
-  return Simulation.start(withAppHosts(loadScenarioArgument(cluster), hosts), {
+  return Simulation.start(loadWithAppHosts(cluster, hosts), {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),
     ...(programs === undefined ? {} : { programs }),

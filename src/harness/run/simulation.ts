@@ -67,7 +67,7 @@ import {
   type SimulationLimits,
   type SimulationOptions,
 } from './simulation-options.ts'
-import { StepMonitor } from './step-monitor.ts'
+import { type AffectsApps, StepMonitor } from './step-monitor.ts'
 import { TimeControl } from './time-control.ts'
 
 const MAX_EVENTS = 1_000_000_000
@@ -235,6 +235,15 @@ export class Simulation {
    */
   get raftHistory(): RaftHistory | undefined {
     return this.raftObserver?.history
+  }
+
+  /**
+   * Keeps a step that affects only a test's applications from being reported as having no effect.
+   *
+   * @internal
+   */
+  observeApps(affectsApps: AffectsApps): void {
+    this.stepMonitor.affectsApps = affectsApps
   }
 
   /**

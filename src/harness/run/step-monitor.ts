@@ -37,10 +37,17 @@ interface AppliedAction {
 }
 
 /**
+ * Returns true if an action affects the applications of a test, which a simulation cannot see. It is
+ * called just before the action takes effect, but for `tamper-response` at the end of the run.
+ */
+export type AffectsApps = (action: Action) => boolean
+
+/**
  * Finds the steps that failed: requests that returned an error or never finished, and actions that
  * had no effect. Only steps with a `check` are examined.
  */
 export class StepMonitor implements WorldSink {
+  affectsApps: AffectsApps = () => false
   private readonly scenario: Scenario
   private readonly view: RunView
   private readonly requests: Map<string, CheckedRequest>
@@ -120,6 +127,7 @@ export class StepMonitor implements WorldSink {
         .flatMap((applied, index) => {
           const missing = counts[index] ?? 0
           if (missing === 0 || !('nth' in applied.action)) return []
+          if (this.affectsApps(applied.action)) return []
           const { nth } = applied.action
           const noun = kind === 'drop-message' ? 'message' : 'request'
           const count = missing === nth ? `no ${noun}` : `only ${nth - missing} of ${nth} ${noun}s`
@@ -173,7 +181,7 @@ export class StepMonitor implements WorldSink {
     }
     if (isJoinAction(action)) this.joins.push({ action, at })
     const reason = this.explainNoEffect(action)
-    if (reason !== undefined)
+    if (reason !== undefined && !this.affectsApps(action))
       this.ineffective.push(...this.describeNoEffect({ action, at }, reason))
   }
 

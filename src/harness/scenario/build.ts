@@ -1,6 +1,7 @@
 import { describeArgument, FUNCTION, validateOptions } from '../../base/arguments.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
+import type { MachineConfig } from '../../world/runtime/config.ts'
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario } from './scenario.ts'
@@ -14,6 +15,12 @@ export interface BuildOptions {
    * be inline.
    */
   readonly read?: (path: string) => string | undefined
+  /**
+   * See `ResolveOptions.appHosts`.
+   *
+   * @internal
+   */
+  readonly appHosts?: readonly MachineConfig[]
 }
 
 /**
@@ -46,6 +53,7 @@ export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scen
     read: options.read ?? (() => undefined),
     locate: () => null,
     known: getRegistryNames(),
+    appHosts: options.appHosts ?? [],
   })
   if (result.kind === 'invalid') throw toSimError(result.errors)
   return result.scenario

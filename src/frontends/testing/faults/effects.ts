@@ -37,6 +37,7 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
       updateFaults()
     })
   })
+  scheduler.lagging.observeApps((action) => affectsApps(runtime, apps, action))
   scheduler.on('fault.healed', ({ event }) => {
     timeline.add('fault', '', formatHealedFault(event.action))
     scheduler.after(0, updateFaults)
@@ -53,13 +54,20 @@ function isShownInTimeline(action: Action): boolean {
   )
 }
 
+function affectsApps({ network }: Runtime, apps: Apps, action: Action): boolean {
+  if (action.kind === 'tamper-response') return network.calls.hasTamperedWith(action)
+  if (action.kind === 'resume') return apps.processesOn(action.machine).some(({ isPaused }) => isPaused)
+  const isForApps = (action.kind === 'kill' || action.kind === 'pause-program') && action.program === APP_PROGRAM
+  return isForApps && apps.processesOn(action.machine).length > 0
+}
+
 function applyInstantly({ network }: Runtime, apps: Apps, action: Action): void {
   if (action.kind === 'reset-connections') {
     for (const server of network.connectionsOf(action.host)) server.fail('ECONNRESET', true)
   } else if (action.kind === 'half-open') {
     for (const server of network.connectionsOf(action.host)) server.fail('ETIMEDOUT')
   } else if (action.kind === 'kill' && action.program === APP_PROGRAM) {
-    apps.kill(action.machine, action.signal)
+    for (const process of apps.processesOn(action.machine)) process.kill(action.signal)
   }
 }
 

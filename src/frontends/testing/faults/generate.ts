@@ -174,7 +174,10 @@ export function createFaultArbitrary(
       const choice = choices[fault.choice]
       return choice === undefined ? [] : [{ ...fault, ...choice }]
     })
-    const list = limitToMinority(chosen, minority, appHosts).flatMap((fault) =>
+    // An operator replaces one member at a time.
+    const replacement = chosen.find(({ spec }) => spec.kind === 'replace-member')
+    const allowed = chosen.filter((fault) => fault.spec !== replacement?.spec || fault === replacement)
+    const list = limitToMinority(allowed, minority, appHosts).flatMap((fault) =>
       decode(fault, machines, keepQuorum),
     )
     return Object.defineProperty(list, fc.toStringMethod, {
@@ -265,7 +268,9 @@ function decode(
   // `drop-response` counts calls itself. With `when`, it would start too late for the call.
   if (when !== undefined && spec.kind === 'drop-response')
     return [{ at, 'drop-response': { from: fault.host, ...count } }]
-  const host = when === undefined ? fault.host : targetAtCall(spec)
+  // The server of a call may be an application, whose host must not be made a member.
+  const isNamed = when === undefined || spec.kind === 'replace-member'
+  const host = isNamed ? fault.host : targetAtCall(spec)
   const peers = machines.filter((machine) => machine !== host)
   const duration = formatDuration(ms(fault.duration))
   const timing = when === undefined ? { at } : { at, when: { ...when }, ...count }

@@ -218,6 +218,13 @@ export const FAULT_SPECS: readonly FaultSpec[] = [
     create: ({ host, duration }) => [{ crash: host, duration }, { wipe: host }],
   },
   {
+    kind: 'replace-member',
+    on: 'etcd',
+    weight: 1,
+    needsV3: true,
+    create: ({ host, peers, duration }) => (peers.length < 2 ? [] : [{ 'replace-member': host, duration }]),
+  },
+  {
     kind: 'etcdctl member remove',
     on: 'etcd',
     weight: 2,

@@ -98,14 +98,13 @@ export class Apps {
     for (const app of this.apps) this.stop(app, 'the end of the test')
   }
 
-  /** Sends a signal to the processes on a host. */
-  kill(host: string, signal: string): void {
-    for (const { process } of this.on(host)) process?.kill(signal)
+  processesOn(host: string): readonly AppProcess[] {
+    return this.on(host).flatMap(({ process }) => process ?? [])
   }
 
   /** Pauses the processes on a host. Returns a function that resumes them. */
   pause(host: string): () => void {
-    const processes = this.on(host).flatMap(({ process }) => process ?? [])
+    const processes = this.processesOn(host)
     for (const process of processes) process.pauses += 1
     return () => {
       for (const process of processes) process.pauses -= 1

@@ -45,6 +45,7 @@ import {
   validateHostName,
   warnIfOtherRelease,
 } from './context.ts'
+import type { MachineConfig } from '../../../world/runtime/config.ts'
 import { resolveDiscovery, resolveSrvRecords, validateDiscoveryUse } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
@@ -60,6 +61,8 @@ export interface ResolveOptions {
   readonly readBytes?: (path: string) => string | undefined
   readonly locate: (path: DocumentPath) => SourceLocation | null
   readonly known: RegistryNames
+  /** The hosts that a test will add to the scenario, which steps can therefore name. */
+  readonly appHosts?: readonly MachineConfig[]
 }
 
 /**
@@ -106,11 +109,13 @@ export function resolveScenario(
   if (parseDuration(shape.duration) === 0)
     errors.push(createIssue('SCENARIO_ZERO_DURATION', ['duration'], {}))
   const roles = createRoleScope()
-  const steps = resolveSteps({ ...context, roles }, stepShapes)
+  const appHosts = (options.appHosts ?? []).map((host) => [host.name, host] as const)
+  const stepContext = { ...context, roles, machines: new Map([...machines, ...appHosts]) }
+  const steps = resolveSteps(stepContext, stepShapes)
   const triggered = steps.map(({ step }, index) => ({
     ...step,
     actions: resolveTrigger(
-      { context: { ...context, roles }, path: ['steps', index], name: `step-${index + 1}` },
+      { context: stepContext, path: ['steps', index], name: `step-${index + 1}` },
       stepShapes[index] ?? {},
       step.actions,
     ),
