@@ -51,7 +51,10 @@ export function loadScenario(path: string, displayName: string = path): Scenario
  *
  * @throws {SimError} as `scenario` does.
  */
-export const loadScenarioArgument = (argument: ScenarioArgument, appHosts: readonly MachineConfig[] = []): Scenario =>
+export const loadScenarioArgument = (
+  argument: ScenarioArgument,
+  appHosts: readonly MachineConfig[] = [],
+): Scenario =>
   toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read, appHosts })
 
 export interface LoadedScenario extends ParsedScenario {

@@ -11,9 +11,16 @@ import {
   validateOptions,
 } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { type Duration, formatDuration } from '../../base/text/duration.ts'
+import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'
-import { enumerateFaults, type RunStep, type Trial } from '../../harness/explore/enumerate.ts'
+import {
+  createStepFaults,
+  enumerateFaults,
+  type RunStep,
+  STEP_FAULT_KINDS,
+  type Trial,
+} from '../../harness/explore/enumerate.ts'
+import { listRunSteps } from '../../harness/explore/enumerate-scenario.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import {
@@ -21,6 +28,7 @@ import {
   FAULT_OPTIONS,
   type FaultOptions,
   listFaultsAtCall,
+  selectSpecs,
 } from './faults/generate.ts'
 import { findReplay, identifyTest } from './replay.ts'
 import {
@@ -49,7 +57,9 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
   /**
    * If true, faults are enumerated instead of generated, and `runs` is ignored: there is one run
    * for each combination of a call of the fault-free run and a kind of fault that can be injected
-   * at a call. With `pairs`, each of those runs is repeated with a second fault at each later call.
+   * at a call. If no application makes a call, the steps of the cluster take their place, as in
+   * `etcdsim fuzz --every-step`. Each fault lasts for `faults.maxDuration`. With `pairs`, each run is
+   * repeated with a second fault at each later call or step.
    * Default: false.
    */
   readonly everyStep?: boolean | 'pairs'
@@ -248,21 +258,19 @@ async function tryEveryStep(
   baseline: Outcome<unknown>,
   { faults: given = {}, everyStep, seed }: CheckOptions & { readonly seed: number },
 ): Promise<number | Counterexample> {
-  const faultsAt = new WeakMap<RunStep, readonly (readonly Step[])[]>()
+  const options = 'generate' in given ? { kinds: [] } : given
+  const listSteps = baseline.calls.length > 0 ? listCallSteps : listClusterSteps
+  const faultsAt = new WeakMap<RunStep, TestStep['faults']>()
+  const maxFaults = everyStep === 'pairs' ? 2 : 1
   let failed: Omit<Counterexample, 'runs'> | undefined
-  const toTrial = ({ calls, failure }: Outcome<unknown>): Trial => ({
-    outcome: failure
-      ? { kind: 'failed', name: failure.signature, message: '' }
-      : { kind: 'passed' },
-    steps: calls.map(({ at, caller, path }, index) => {
-      const step = { at, machine: caller, description: path }
-      faultsAt.set(
-        step,
-        'generate' in given ? [] : listFaultsAtCall(calls.slice(0, index + 1), given),
-      )
-      return step
-    }),
-  })
+  const toTrial = (outcome: Outcome<unknown>, faultCount: number): Trial => {
+    const { failure } = outcome
+    if (failure)
+      return { outcome: { kind: 'failed', name: failure.signature, message: '' }, steps: [] }
+    const steps = faultCount < maxFaults ? listSteps(outcome, options) : []
+    for (const step of steps) faultsAt.set(step, step.faults)
+    return { outcome: { kind: 'passed' }, steps }
+  }
   const { runs } = await enumerateFaults<{ readonly steps: readonly Step[] }>(
     {
       async run(injected) {
@@ -270,17 +278,53 @@ async function tryEveryStep(
         const outcome = list.length === 0 ? baseline : await run(list, seed)
         if (outcome.failure)
           failed = { outcome, note: findDifference(outcome, await run(list, seed)) }
-        return toTrial(outcome)
+        return toTrial(outcome, injected.length)
       },
       faultsAt: (step) => (faultsAt.get(step) ?? []).map((steps) => ({ steps })),
     },
-    { maxFaults: everyStep === 'pairs' ? 2 : 1, shouldStop: () => failed !== undefined },
+    { maxFaults, shouldStop: () => failed !== undefined },
   )
   if (runs > 0) return failed === undefined ? runs : { ...failed, runs }
   return throwIssue({
     code: 'TESTING_NO_STEPS',
-    message: `everyStep has nothing to try: the test makes ${baseline.calls.length} calls.`,
-    hint: 'Run an application that makes calls, and allow a kind of fault that is injected at a call, such as drop-response.',
+    message:
+      'everyStep has nothing to try: no kind of fault applies to a call or a step of the test.',
+    hint: 'Let the test make a request, and allow a kind such as drop-response for an application, or crash for the cluster.',
+  })
+}
+
+/** A step of a test's run, with the faults to try there, each as its scenario steps. */
+interface TestStep extends RunStep {
+  readonly faults: readonly (readonly Step[])[]
+}
+
+function listCallSteps({ calls }: Outcome<unknown>, options: FaultOptions): readonly TestStep[] {
+  return calls.map(({ at, caller, callee, path }, index) => ({
+    at,
+    machine: caller,
+    description: path,
+    targets: [caller, callee],
+    faults: listFaultsAtCall(calls.slice(0, index + 1), options),
+  }))
+}
+
+function listClusterSteps(
+  { simulation, machines, timeline: { origin } }: Outcome<unknown>,
+  options: FaultOptions,
+): readonly TestStep[] {
+  const { within, maxDuration = '20s' } = options
+  const allowed = selectSpecs(options).map(({ kind }) => kind)
+  const faultOptions = {
+    scenario: simulation.scenario,
+    kinds: STEP_FAULT_KINDS.filter((kind) => allowed.includes(kind)),
+    durationUs: requireDuration(maxDuration, 'maxDuration'),
+    origin,
+  }
+  const to = within === undefined ? simulation.now : origin + requireDuration(within, 'within')
+  return listRunSteps(simulation, origin, to).map((step) => {
+    const targets = step.targets.filter((name) => machines.includes(name))
+    const faults = createStepFaults({ ...step, targets }, faultOptions).map(({ steps }) => steps)
+    return { ...step, targets, faults }
   })
 }
 

@@ -192,6 +192,8 @@ export async function runWorld<T>(
     apps,
     faults: new FaultSchedule(scheduler),
     machines,
+    mayHaveFaults:
+      options.faults !== undefined || (typeof cluster === 'object' && 'steps' in cluster),
   }
   const world = new World(parts)
   scheduler.observers.add(() => checkInvariants(run, options))

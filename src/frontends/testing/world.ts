@@ -55,6 +55,8 @@ export interface WorldParts {
   readonly apps: Apps
   readonly faults: FaultSchedule
   readonly machines: readonly string[]
+  /** True in every run of `check`, and if `simulate` was given `faults` or a scenario's `steps`. */
+  readonly mayHaveFaults: boolean
 }
 
 /** Default time for a cluster to start, and for an application to finish. */
@@ -467,7 +469,7 @@ export class World {
   private extendHealToGeneratedFaults(step: ScenarioStep): ScenarioStep {
     const { at, actions } = step
     const healsAll = actions.some((action) => action.kind === 'heal' && action.id === undefined)
-    if (!healsAll) return step
+    if (!healsAll || !this.parts.mayHaveFaults) return step
     if (at <= this.scheduler.now) this.parts.faults.cancel()
     return { at, actions }
   }

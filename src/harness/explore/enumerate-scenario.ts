@@ -3,12 +3,11 @@ import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
-import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
-import { extraDiscoveryHosts } from '../../world/runtime/hosts.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
+import { parseSteps } from '../scenario/parse-steps.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import {
   createStepFaults,
@@ -29,7 +28,7 @@ import { explainStuckCluster } from './known-upstream-bugs.ts'
 export interface ScenarioSearchOptions
   extends Pick<EnumerationOptions, 'maxFaults'>,
     CompileOptions {
-  /** The kinds of fault to inject. Default: `isolate`, `outbound`, `pause` and `crash`. */
+  /** The kinds of fault to inject. Default: all. */
   readonly kinds?: readonly StepFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. Default: 10 s. */
   readonly durationUs?: Micros | undefined
@@ -45,7 +44,6 @@ export interface ScenarioSearchOptions
   readonly to?: SimTime | undefined
 }
 
-const DEFAULT_FAULT_KINDS: readonly StepFaultKind[] = ['isolate', 'outbound', 'pause', 'crash']
 const DEFAULT_FAULT_DURATION_US = seconds(10)
 
 /** How long a cluster may take to recover, after the scenario and the last fault have ended. */
@@ -175,36 +173,28 @@ class ScenarioSubject implements EnumerationSubject {
   private goal:
     | { readonly clusters: number; readonly members: number; readonly endsAt: SimTime }
     | undefined
-  /** For each step, the machines that are powered on and so can be the target of a fault. */
-  private readonly targets = new WeakMap<RunStep, readonly string[]>()
+  private readonly durationUs: Micros
 
   constructor(scenario: Scenario, options: ScenarioSearchOptions) {
     this.scenario = withoutChecks(scenario)
     this.options = options
+    this.durationUs = options.durationUs ?? DEFAULT_FAULT_DURATION_US
     const { seed = scenario.seed, bugs = [], programs = [] } = options
     this.start = Simulation.start(this.scenario, { seed, bugs, programs })
   }
 
   faultsAt(step: RunStep): readonly StepFault[] {
-    const { kinds = DEFAULT_FAULT_KINDS, durationUs = DEFAULT_FAULT_DURATION_US } = this.options
-    const { machines, discovery } = this.scenario
-    const service =
-      discovery === null ? [] : [{ name: DISCOVERY_HOST }, ...extraDiscoveryHosts(this.scenario)]
-    const hosts = [...machines, ...service].map(({ name }) => name)
-    return createStepFaults(step, {
-      machines: this.targets.get(step) ?? [],
-      hosts,
-      kinds,
-      durationUs,
-    })
+    const { scenario, durationUs, options } = this
+    return createStepFaults(step, { scenario, kinds: options.kinds, durationUs })
   }
 
   run(faults: readonly InjectedFault[]): Trial {
     const { run, clusters, members, healedAt } = this.runUntilRecovered(faults)
+    const { from = 0, to = NEVER } = this.options
     const needsSteps = faults.length < (this.options.maxFaults ?? 1)
     return {
       outcome: classifyOutcome(run, clusters, members),
-      steps: needsSteps ? this.listSteps(run, healedAt) : [],
+      steps: needsSteps ? listRunSteps(run, from, Math.min(to, healedAt)) : [],
     }
   }
 
@@ -218,7 +208,7 @@ class ScenarioSubject implements EnumerationSubject {
     const { clusters, members, endsAt } = this.goal
     const healedAt = Math.max(
       endsAt,
-      ...faults.map(({ step, durationUs }) => step.at + durationUs + POLL_US),
+      ...faults.map(({ step }) => step.at + this.durationUs + POLL_US),
     )
     run.runUntil(healedAt)
     while (countFollowing(run) < members && run.now < healedAt + RECOVERY_US)
@@ -233,37 +223,29 @@ class ScenarioSubject implements EnumerationSubject {
       if (prefix?.fault !== fault) {
         run.runUntil(fault.step.at)
         prefix = { fault, run: run.fork() }
-        for (const { at, action } of fault.steps) prefix.run.schedule(at, action)
+        prefix.run.scheduleSteps(parseSteps(fault.steps, prefix.run.stepScope))
         this.prefixes[depth] = prefix
       }
       run = prefix.run
     }
     return run.fork()
   }
+}
 
-  private listSteps(run: Simulation, until: SimTime): readonly RunStep[] {
-    const { from = 0, to = NEVER } = this.options
-    const { machines } = this.scenario
-    const powered = new Set(machines.flatMap(({ name, bare }) => (bare ? name : [])))
-    const steps: RunStep[] = []
-    for (const { t: at, machine, event } of run.trace) {
-      if (machine === null || !machines.some(({ name }) => name === machine)) continue
-      if (event.kind === 'machine.powered-on') powered.add(machine)
-      if (event.kind === 'machine.powered-off' || event.kind === 'machine.crashed')
-        powered.delete(machine)
-      if (
-        !STEP_KINDS.has(event.kind) ||
-        at < from ||
-        at > Math.min(to, until) ||
-        at === steps.at(-1)?.at
-      )
-        continue
-      const step = { at, machine, description: event.kind }
-      steps.push(step)
-      this.targets.set(step, [...powered])
-    }
-    return steps
+/** Returns the steps of a run from the time `from` to the time `to`. */
+export function listRunSteps(run: Simulation, from: SimTime, to: SimTime): readonly RunStep[] {
+  const { machines } = run.scenario
+  const powered = new Set(machines.flatMap(({ name, bare }) => (bare ? name : [])))
+  const steps: RunStep[] = []
+  for (const { t: at, machine, event } of run.trace) {
+    if (machine === null || !machines.some(({ name }) => name === machine)) continue
+    if (event.kind === 'machine.powered-on') powered.add(machine)
+    if (event.kind === 'machine.powered-off' || event.kind === 'machine.crashed')
+      powered.delete(machine)
+    if (!STEP_KINDS.has(event.kind) || at < from || at > to || at === steps.at(-1)?.at) continue
+    steps.push({ at, machine, description: event.kind, targets: [...powered] })
   }
+  return steps
 }
 
 function countClusters(run: Simulation): number {

@@ -6,9 +6,10 @@
 // and the test library replays application code. It covers only the ordering of events that the
 // seed produces, so a result without findings does not prove that no fault can cause a failure.
 
+import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, type SimTime } from '../../base/time.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { Step } from '../scenario/schema.ts'
 
 /** A moment of a run after which a fault can be injected. */
 export interface RunStep {
@@ -18,32 +19,21 @@ export interface RunStep {
   readonly machine: string
   /** What happened, such as `raft.voted`. */
   readonly description: string
+  /** The machines that are powered on, and so can be the target of a fault. */
+  readonly targets: readonly string[]
 }
 
-/** The kinds of fault that can be injected at a step. */
-export const STEP_FAULT_KINDS: readonly StepFaultKind[] = [
-  'isolate',
-  'outbound',
-  'inbound',
-  'pause',
-  'crash',
-]
+/** The types of scenario step that can be injected at a step of a run. */
+export const STEP_FAULT_KINDS = ['isolate', 'partition-oneway', 'pause', 'crash'] as const
 
-/**
- * `isolate` cuts a machine off from the other hosts, `outbound` drops what it sends, `inbound` drops
- * what it receives, `pause` freezes it, and `crash` cuts its power and loses unsynced writes.
- */
-export type StepFaultKind = 'isolate' | 'outbound' | 'inbound' | 'pause' | 'crash'
+export type StepFaultKind = (typeof STEP_FAULT_KINDS)[number]
 
 /** A temporary fault that starts right after a step. */
 export interface StepFault {
-  readonly kind: StepFaultKind
-  /** The name of the machine that the fault affects. */
-  readonly machine: string
-  /** How long the fault lasts, in microseconds. */
-  readonly durationUs: Micros
-  /** The actions that make up the fault, with absolute times, for `Simulation.schedule`. */
-  readonly steps: readonly ScheduledStep[]
+  /** The type of the fault's step and its arguments, such as `crash m1`. */
+  readonly label: string
+  /** The scenario steps that make up the fault. */
+  readonly steps: readonly Step[]
 }
 
 /** A fault together with the step that it follows. */
@@ -150,41 +140,52 @@ export async function enumerateFaults<F = StepFault>(
 
 /** Options for `createStepFaults`. */
 export interface StepFaultOptions {
-  /** The machines to inject faults into. */
-  readonly machines: readonly string[]
-  /** The hosts that `isolate` cuts a machine off from. May include the machine itself. */
-  readonly hosts: readonly string[]
+  readonly scenario: Pick<Scenario, 'machines' | 'discovery'>
   /** The kinds of fault to create. Default: all kinds. */
-  readonly kinds?: readonly StepFaultKind[]
+  readonly kinds?: readonly StepFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. */
   readonly durationUs: Micros
+  /** The time from which the `at` of the faults counts. Default: 0. */
+  readonly origin?: SimTime
 }
 
-/** Returns each kind of fault for each machine, starting in the microsecond after a step. */
+/**
+ * Returns each kind of fault for each target, starting in the microsecond after a step. A one-way
+ * partition is tried in both directions, and a crash with and without the loss of unsynced writes.
+ */
 export function createStepFaults(step: RunStep, options: StepFaultOptions): readonly StepFault[] {
-  const { machines, hosts, kinds = STEP_FAULT_KINDS, durationUs } = options
-  const at = step.at + 1
-  return machines.flatMap((machine) => {
-    const actions: Readonly<Record<StepFaultKind, Action>> = {
-      isolate: {
-        kind: 'partition',
-        groups: [[machine], hosts.filter((host) => host !== machine)],
-        durationUs,
-      },
-      outbound: { kind: 'partition-oneway', from: machine, to: '*', durationUs },
-      inbound: { kind: 'partition-oneway', from: '*', to: machine, durationUs },
-      pause: { kind: 'pause', machine, durationUs },
-      crash: { kind: 'crash', machine, disk: 'unsynced-lost', durationUs },
-    }
+  const { scenario, kinds = STEP_FAULT_KINDS, durationUs, origin = 0 } = options
+  const at = step.at + 1 - origin
+  const create = (label: string, fault: Step, after: readonly Step[] = []): StepFault => ({
+    label,
+    steps: [{ at: formatDuration(at), ...fault, duration: formatDuration(durationUs) }, ...after],
+  })
+  const hasOtherHosts = scenario.machines.length > 1 || scenario.discovery !== null
+  return step.targets.flatMap((machine) => {
     // A bare machine has no systemd, so etcd must be restarted explicitly after a crash.
-    const respawn = { at: at + durationUs + ms(1), action: { kind: 'respawn', machine } } as const
-    return kinds.map((kind) => {
-      return {
-        kind,
-        machine,
-        durationUs,
-        steps: [{ at, action: actions[kind] }, ...(kind === 'crash' ? [respawn] : [])],
-      }
-    })
+    const isBare = scenario.machines.some(({ name, bare }) => name === machine && bare)
+    const restartAt = formatDuration(at + durationUs + ms(1))
+    const restart = isBare ? [{ at: restartAt, start: machine, 'allow-failure': true }] : []
+    const faults: Readonly<Record<StepFaultKind, readonly StepFault[]>> = {
+      isolate: hasOtherHosts ? [create(`isolate ${machine}`, { isolate: machine })] : [],
+      'partition-oneway': [
+        create(`partition-oneway from ${machine}`, {
+          'partition-oneway': { from: machine, to: '*' },
+        }),
+        create(`partition-oneway to ${machine}`, {
+          'partition-oneway': { from: '*', to: machine },
+        }),
+      ],
+      pause: [create(`pause ${machine}`, { pause: machine })],
+      crash: [
+        create(`crash ${machine}`, { crash: machine }, restart),
+        create(
+          `crash ${machine} (disk: unsynced-lost)`,
+          { crash: { machine, disk: 'unsynced-lost' } },
+          restart,
+        ),
+      ],
+    }
+    return kinds.flatMap((kind) => faults[kind])
   })
 }

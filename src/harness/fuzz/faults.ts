@@ -116,12 +116,12 @@ function split(context: FaultContext, isBridge: boolean): Action {
     : { kind: 'partition', groups: [names.slice(0, half), names.slice(half)], durationUs }
 }
 
-/** All kinds of single fault, by name. */
+/** The generators of single faults. Users see only the steps that they generate, not these keys. */
 export const FAULT_KINDS = {
   isolate: single('disconnects', (context) => isolate(context)),
   partition: single('disconnects', (context) => split(context, false)),
   bridge: single('disconnects', (context) => split(context, true)),
-  'one-way': single('disconnects', (context) => ({
+  'partition-oneway': single('disconnects', (context) => ({
     kind: 'partition-oneway',
     ...drawLink(context, {}),
   })),
@@ -138,8 +138,8 @@ export const FAULT_KINDS = {
     machine,
     durationUs,
   })),
-  'power-loss': { effect: 'stops', generate: losePower },
-  shutdown: {
+  crash: { effect: 'stops', generate: losePower },
+  stop: {
     effect: 'stops',
     generate: (context) =>
       withRestart(context, {

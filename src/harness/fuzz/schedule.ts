@@ -83,7 +83,7 @@ export function generateSingleFaults(
     (kind) => isBare || kind !== FAULT_KINDS['full-disk'],
   )
   const mix = [
-    random.pick([FAULT_KINDS.isolate, FAULT_KINDS['power-loss']]),
+    random.pick([FAULT_KINDS.isolate, FAULT_KINDS.crash]),
     ...random.shuffle(kinds).slice(0, random.between(1, 5)),
   ]
   // In a single-member cluster, faults may hit the only member.

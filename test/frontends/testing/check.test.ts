@@ -1,8 +1,13 @@
 import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { loadWithAppHosts } from '../../../src/frontends/testing/cluster.ts'
+import { FAULT_KINDS } from '../../../src/frontends/testing/faults/kinds.ts'
 import { check, faults, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import type { Step } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { IS_WINDOWS } from '../../support/platform.ts'
@@ -115,6 +120,104 @@ describe('check', () => {
       "'drop-response': { from: 'app', path: '/etcdserverpb.KV/Txn', nth: 1 }",
     )
   })
+
+  describe('prints steps that reproduce the failure in a scenario', () => {
+    const readsAfterWrite = async (world: World) => {
+      await world.apply({ put: { key: '/a', value: '1' }, 'allow-failure': true })
+      await world.advance('1s')
+      const states = world.simulation.machines().map(({ power }) => power)
+      expect(states, 'a machine is off').not.toContain('off')
+    }
+    const timelineOf = (message: string) => /^Scenario: .*\n([\s\S]*?)^Open in/m.exec(message)?.[1]
+
+    test.each([
+      ['at a time', { faults: { kinds: ['drop-response'] } }, writesOnce(false), /'drop-response'/],
+      [
+        'on a call',
+        { everyStep: true, faults: { kinds: ['kill'] } },
+        writesOnce(false),
+        /when: .*program: 'app'/,
+      ],
+      [
+        'at a step of the cluster',
+        { everyStep: true, faults: { kinds: ['crash'] } },
+        readsAfterWrite,
+        /crash: 'm1'/,
+      ],
+    ] as const)('%s', async (_, options, body, expected) => {
+      const message = await messageOf(check(1, { ...OPTIONS, ...options }, body))
+      const [, printed = ''] = /^Scenario: (.*)/m.exec(message) ?? []
+      const pasted = { cluster: 1, ...runInThisContext(`(${printed})`) }
+      const { seed: _seed, ...unseeded } = OPTIONS
+
+      const again = await messageOf(simulate(pasted, { ...unseeded, echo: false }, body))
+
+      expect(printed).toMatch(expected)
+      expect(again.split('\n')[0]).toBe(message.split('\n')[0])
+      expect(timelineOf(again)).toBe(timelineOf(message) ?? 'no timeline')
+      const yaml = `cluster: 1
+machines: [{ name: app, private-ipv4: 10.10.20.1, bare: true }]
+steps: ${/steps: (.*) \}$/.exec(printed)?.[1]}
+duration: 1m
+`
+      expect(
+        parseScenario(yaml, { file: 'pasted.yaml', read: () => undefined }).steps,
+      ).toHaveLength(pasted.steps.length)
+    })
+
+    test('and that pass once the application is fixed', async () => {
+      const steps = [
+        { at: '0s', 'drop-response': { from: 'app' } },
+        {
+          at: '0s',
+          when: { kind: 'app.responded' },
+          kill: { machine: 'event-machine', program: 'app' },
+        },
+      ]
+
+      await simulate({ cluster: 1, steps }, { ...OPTIONS, echo: false }, writesOnce(true))
+    })
+  })
+
+  test('generates only steps that run without a violation', async () => {
+    const options = {
+      ...OPTIONS,
+      runs: 4,
+      faults: { max: 12, within: '5s', maxDuration: '5s' },
+    } as const
+    const scope = { scenario: loadWithAppHosts(3, ['app']) }
+    const lists = fc.sample(faults(3, { kinds: FAULT_KINDS, appHosts: ['app'] }), {
+      numRuns: 300,
+      seed: 1,
+    })
+
+    for (const list of lists) parseSteps(list, scope)
+
+    for (const kind of FAULT_KINDS)
+      expect(
+        lists.flat().some((step) => (kind.split(' ')[0] ?? '') in step),
+        kind,
+      ).toBe(true)
+    await check(3, options, writesOnce(true))
+  })
+
+  test('starts no generated fault after the test has healed all faults', () =>
+    simulate(
+      1,
+      {
+        faults: [
+          { at: '2s', crash: 'm1' },
+          { when: { kind: 'app.requested' }, crash: 'm1' },
+        ],
+      },
+      async (world) => {
+        await world.apply({ heal: true })
+        await world.advance('3s')
+        await world.runApp(() => world.v3('m1').put('a', '1'), { on: ['operator'] })
+
+        expect(world.simulation.machine('m1')?.power).toBe('on')
+      },
+    ))
 
   test('reports a test that is not deterministic, and does not shrink it', async () => {
     let runs = 0
@@ -244,6 +347,32 @@ describe('a fault', () => {
     const result = check(1, { faults: { kinds: ['partition'] } }, (world) => world.advance('1m'))
 
     await expect(result).rejects.toThrow('TESTING_NO_APPLICABLE_FAULT')
+  })
+
+  test('replace-member ends with a new member that has the data', () =>
+    withFault({ at: '6s', 'replace-member': 'leader', duration: '1m' }, async (world) => {
+      await world.apply({ etcdctl: 'put a 1' })
+      const before = await world.apply({ etcdctl: 'member list' })
+      await world.advance('20s')
+      expect(memberCounts(world)).toEqual([2, 2])
+
+      await world.apply({ heal: true })
+
+      await world.eventually(() =>
+        expect(world.simulation.members().map(({ view }) => view.keys().v3?.count)).toEqual([
+          1, 1, 1,
+        ]),
+      )
+      expect(await world.apply({ etcdctl: 'member list' })).not.toEqual(before)
+    }))
+
+  test.each([
+    { pause: { machine: 'm1', program: 'app' } },
+    { kill: { machine: 'm1', program: 'app' } },
+  ] as const)('%j has no effect without an application', async (step) => {
+    const result = simulate(1, { name: 'retry' }, (world) => world.apply(step))
+
+    await expect(result).rejects.toThrow('app was not running on m1')
   })
 
   test('etcdctl member remove removes a member', async () => {

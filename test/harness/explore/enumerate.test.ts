@@ -7,25 +7,24 @@ import {
 import { ScenarioSearch } from '../../../src/harness/explore/enumerate-scenario.ts'
 import { scenario } from '../../../src/index.ts'
 
-const STEPS = [10, 20, 30].map((at) => ({ at, machine: 'a', description: 'step' }))
+const STEPS = [10, 20, 30].map((at) => ({ at, machine: 'a', description: 'step', targets: ['a'] }))
 
-/** Fails if `a` is paused at 10 and crashes at 30. */
+/** Fails if the packets from `a` are dropped at 10, and those to it at 30. */
 function createSubject(tried: string[] = []): EnumerationSubject {
   return {
     faultsAt: (step) =>
       createStepFaults(step, {
-        machines: ['a'],
-        hosts: [],
-        kinds: ['pause', 'crash'],
+        scenario: { machines: [], discovery: null },
+        kinds: ['partition-oneway'],
         durationUs: 1,
       }),
     run(faults) {
-      const name = faults.map(({ kind, step }) => `${kind}@${step.at}`).join(' ')
+      const name = faults.map(({ label, step }) => `${label.split(' ')[1]}@${step.at}`).join(' ')
       tried.push(name)
       return {
         steps: STEPS,
         outcome:
-          name === 'pause@10 crash@30' ? { kind: 'failed', name, message: '' } : { kind: 'passed' },
+          name === 'from@10 to@30' ? { kind: 'failed', name, message: '' } : { kind: 'passed' },
       }
     },
   }
@@ -36,8 +35,8 @@ test('tries each fault once, and with two faults each later one after it', async
 
   expect(await enumerateFaults(createSubject(one))).toEqual({ runs: 6 })
   expect(await enumerateFaults(createSubject(two), { maxFaults: 2 })).toEqual({ runs: 18 })
-  expect(one).not.toContain('pause@10 crash@30')
-  expect(two).toContain('pause@10 crash@30')
+  expect(one).not.toContain('from@10 to@30')
+  expect(two).toContain('from@10 to@30')
   expect(new Set(two).size).toBe(two.length)
 })
 

@@ -9,9 +9,7 @@ import {
   ScenarioSearch,
   type ScenarioSearchOptions,
 } from '../../../harness/explore/enumerate-scenario.ts'
-import { CompanionFiles } from '../../../harness/scenario/companion-files.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { serializeStep } from '../../../harness/scenario/serialize-step.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import { iterateSeeds, type SeedRange } from '../seed-range.ts'
@@ -61,11 +59,8 @@ export class FaultRunner {
     const { faults, outcome } = await this.run(scenario, task)
     const injected = faults.map(describeFault).join(', then ') || 'none'
     if (outcome.kind === 'passed') return { injected }
-    const { etcdVersion, machines } = scenario
-    const context = { etcdVersion, machines, companionFiles: new CompanionFiles() }
     const steps = faults
       .flatMap((fault) => fault.steps)
-      .flatMap(({ at, action }) => serializeStep(context, { at, actions: [action] }))
       .map((step) => `  - ${JSON.stringify(step)}`)
     return {
       injected,
@@ -102,5 +97,5 @@ export class FaultRunner {
   }
 }
 
-const describeFault = ({ kind, machine, step }: InjectedFault): string =>
-  `${kind} ${machine} after ${step.description} on ${step.machine} at ${formatDuration(step.at)}`
+const describeFault = ({ label, step }: InjectedFault): string =>
+  `${label} after ${step.description} on ${step.machine} at ${formatDuration(step.at)}`

@@ -56,8 +56,10 @@ function isShownInTimeline(action: Action): boolean {
 
 function affectsApps({ network }: Runtime, apps: Apps, action: Action): boolean {
   if (action.kind === 'tamper-response') return network.calls.hasTamperedWith(action)
-  if (action.kind === 'resume') return apps.processesOn(action.machine).some(({ isPaused }) => isPaused)
-  const isForApps = (action.kind === 'kill' || action.kind === 'pause-program') && action.program === APP_PROGRAM
+  if (action.kind === 'resume')
+    return apps.processesOn(action.machine).some(({ isPaused }) => isPaused)
+  const isForApps =
+    (action.kind === 'kill' || action.kind === 'pause-program') && action.program === APP_PROGRAM
   return isForApps && apps.processesOn(action.machine).length > 0
 }
 

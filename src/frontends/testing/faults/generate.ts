@@ -38,7 +38,10 @@ import {
 
 /** Options of `faults`. */
 export interface FaultOptions {
-  /** The types of step to generate. Default: all except `clock-skew`, `wipe` and `etcdctl member remove`. */
+  /**
+   * The types of step to generate. Default: all except `clock-skew`, `wipe` and
+   * `etcdctl member remove`.
+   */
   readonly kinds?: readonly FaultKind[]
   /** Hosts that run applications and no etcd (see `WorldOptions.hosts`). Default: none. */
   readonly appHosts?: readonly string[]
@@ -176,7 +179,9 @@ export function createFaultArbitrary(
     })
     // An operator replaces one member at a time.
     const replacement = chosen.find(({ spec }) => spec.kind === 'replace-member')
-    const allowed = chosen.filter((fault) => fault.spec !== replacement?.spec || fault === replacement)
+    const allowed = chosen.filter(
+      (fault) => fault.spec !== replacement?.spec || fault === replacement,
+    )
     const list = limitToMinority(allowed, minority, appHosts).flatMap((fault) =>
       decode(fault, machines, keepQuorum),
     )

@@ -222,7 +222,8 @@ export const FAULT_SPECS: readonly FaultSpec[] = [
     on: 'etcd',
     weight: 1,
     needsV3: true,
-    create: ({ host, peers, duration }) => (peers.length < 2 ? [] : [{ 'replace-member': host, duration }]),
+    create: ({ host, peers, duration }) =>
+      peers.length < 2 ? [] : [{ 'replace-member': host, duration }],
   },
   {
     kind: 'etcdctl member remove',

@@ -13,6 +13,7 @@ import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { DEFAULT_ETCD_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { isFault } from '../../../world/runtime/action-properties.ts'
+import type { MachineConfig } from '../../../world/runtime/config.ts'
 import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/runtime/config.ts'
 import { readIncludedFile } from '../included-file.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
@@ -45,7 +46,6 @@ import {
   validateHostName,
   warnIfOtherRelease,
 } from './context.ts'
-import type { MachineConfig } from '../../../world/runtime/config.ts'
 import { resolveDiscovery, resolveSrvRecords, validateDiscoveryUse } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
