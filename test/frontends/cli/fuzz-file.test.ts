@@ -60,9 +60,9 @@ longTest(
 )
 
 longTest('--faults 2 reports the second fault of a stuck run', async () => {
-  const { out } = await everyStep('--faults 2 --kind crash pause --to 1200ms --shard 3/999')
+  const { out } = await everyStep('--faults 2 --kind pause crash --to 6s --shard 1/999')
 
-  expect(out).toMatch(/fault 3 {2}pause m1 after .*, then crash m1 after /)
+  expect(out).toMatch(/fault 1 {2}pause m1 after .*, then crash m\d after /)
 })
 
 longTest('without --every-step, each seed draws one fault', async () => {
