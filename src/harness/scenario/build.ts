@@ -1,9 +1,9 @@
 import { describeArgument, FUNCTION, validateOptions } from '../../base/arguments.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
-import type { MachineConfig } from '../../world/runtime/config.ts'
 import type { DocumentPath, ScenarioIssue } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
+import type { ResolveOptions } from './resolve/resolve.ts'
 import type { Scenario } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import { validateScenario } from './validate.ts'
@@ -15,12 +15,6 @@ export interface BuildOptions {
    * be inline.
    */
   readonly read?: (path: string) => string | undefined
-  /**
-   * See `ResolveOptions.appHosts`.
-   *
-   * @internal
-   */
-  readonly appHosts?: readonly MachineConfig[]
 }
 
 /**
@@ -48,6 +42,12 @@ export interface BuildOptions {
  */
 export function scenario(input: ScenarioInput, options: BuildOptions = {}): Scenario {
   validateOptions('scenario', options, { read: FUNCTION })
+  return build(input, options)
+}
+
+type InternalBuildOptions = BuildOptions & Pick<ResolveOptions, 'appHosts'>
+
+function build(input: ScenarioInput, options: InternalBuildOptions): Scenario {
   const result = validateScenario(toPlainData(input, 'scenario'), {
     file: null,
     read: options.read ?? (() => undefined),
@@ -72,7 +72,10 @@ export type ScenarioArgument = number | Partial<ScenarioInput> | Scenario
  *
  * @throws {SimError} as `scenario` does.
  */
-export function toScenario(argument: ScenarioArgument, options: BuildOptions = {}): Scenario {
+export function toScenario(
+  argument: ScenarioArgument,
+  options: InternalBuildOptions = {},
+): Scenario {
   if (isScenario(argument)) return argument
   const input = typeof argument === 'number' ? { cluster: argument } : argument
   if (typeof input !== 'object' || input === null || Array.isArray(input)) {
@@ -82,10 +85,7 @@ export function toScenario(argument: ScenarioArgument, options: BuildOptions = {
       hint: "Pass 3, { cluster: 3, 'etcd-version': '3.5' } or loadScenario('FILE.yaml').",
     })
   }
-  return scenario(
-    { ...input, duration: input.duration ?? formatDuration(MAX_DURATION_US) },
-    options,
-  )
+  return build({ ...input, duration: input.duration ?? formatDuration(MAX_DURATION_US) }, options)
 }
 
 /** Returns true for a resolved scenario, or a copy of one. A `ScenarioInput` has no `endsAt`. */
