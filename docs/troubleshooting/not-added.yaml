@@ -1,13 +1,10 @@
 title: A member joins without "member add"
 description: "\"etcdctl member list\" does not show the new member."
 etcd-version: "3.4"
-machines:
-  - { name: m1, private-ipv4: 10.0.0.1, bare: true }
-  - { name: m2, private-ipv4: 10.0.0.2, bare: true }
+cluster: { size: 1, spares: 1 }
 steps:
-  - { at: 0s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380"] } }
-  - { at: 6s, etcdctl: { run: "put orders 42", from: m1 } }
-  - { at: 8s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", --initial-cluster-state=existing] } }
+  - { at: 6s, etcdctl: put orders 42 }
+  - { at: 8s, boot: m2 }
 expect:
   - { by: 10s, on: m2, journal: "member count is unequal" }
 duration: 10s

@@ -4,108 +4,39 @@
 import type { Random } from '../../base/random.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
-import { V3_REGISTRY_ROOT } from '../../etcd/discovery/v3/registry.ts'
-import { profileOf } from '../../etcd/server/profile.ts'
-import {
-  DEFAULT_NETWORK,
-  isV3Registry,
-  type MachineConfig,
-  type ScheduledStep,
-} from '../../world/runtime/config.ts'
+import { isV3Registry, type ScheduledStep } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
-import { createMachine, type FuzzPlan, memberFlags, nameMachines } from './cluster.ts'
+import { usesDiscovery } from '../scenario/resolve/cluster.ts'
+import type { ClusterOptions } from '../scenario/schema.ts'
+import { createUserData, type FuzzPlan, nameMachines, resolveHosts } from './cluster.ts'
 import { delayBy, endOf, onEvent } from './faults.ts'
-import { createUserData, DISCOVERY_SERVICE, DISCOVERY_URL } from './user-data.ts'
 import { createAudit } from './workload.ts'
 
-/** A bootstrap protocol, by which the machines of a run find each other. */
-interface Protocol extends Pick<FuzzPlan, 'discovery' | 'network'> {
-  /**
-   * Whether the protocol admits only the first `size` machines. Otherwise all machines become
-   * members.
-   */
-  readonly hasSize: boolean
-  readonly configure: (name: string) => Partial<MachineConfig>
-}
-
-const DOMAIN = 'example.com'
-
-/** Returns the protocols that a version supports. */
-function listProtocols(
-  version: EtcdVersion,
-  names: readonly string[],
-  size: number,
-): readonly Protocol[] {
-  const { hasV3Api, hasV2Discovery, hasV3Discovery } = capabilitiesOf(version)
-  const network = DEFAULT_NETWORK
-  if (!hasV3Api) {
-    return [
-      {
-        hasSize: false,
-        network,
-        discovery: DISCOVERY_SERVICE,
-        configure: () => ({ userData: createUserData() }),
-      },
-    ]
-  }
-  const withFlags = (name: string, ...flags: readonly string[]) => ({
-    etcd: { args: [...memberFlags(name, version), ...flags], env: {}, files: {} },
-  })
-  const { ip, tokens } = DISCOVERY_SERVICE
-  const service = { kind: 'registry', port: 2379, directory: V3_REGISTRY_ROOT, api: 'v3' } as const
-  const v2: Protocol = {
-    hasSize: true,
-    network,
-    discovery: { ...DISCOVERY_SERVICE, size },
-    configure: (name) => withFlags(name, `--discovery=${DISCOVERY_URL}`),
-  }
-  const v3: Protocol = {
-    hasSize: true,
-    network,
-    discovery: { ip, names: [], tokens, size, service },
-    configure: (name) =>
-      withFlags(
-        name,
-        `--discovery-token=${tokens[0]}`,
-        `--discovery-endpoints=http://${ip}:${service.port}`,
-      ),
-  }
-  const records = names.map((name) => ({
-    name: `_etcd-server._tcp.${DOMAIN}`,
-    host: `${name}.${DOMAIN}`,
-    port: 2380,
-  }))
-  const srv: Protocol = {
-    hasSize: false,
-    network: { ...network, srv: records },
-    discovery: null,
-    configure: (name) => ({
-      names: [`${name}.${DOMAIN}`],
-      ...withFlags(name, `--discovery-srv=${DOMAIN}`),
-    }),
-  }
-  return [
-    ...(hasV2Discovery ? [v2, v2] : []),
-    ...(hasV3Discovery ? [v3, v3] : []),
-    ...(profileOf({ etcdVersion: version }).usesPlainSrvRecords ? [srv] : []),
+/** Returns the bootstrap methods of a version. Discovery is listed twice, to be drawn more often. */
+function listMethods(version: EtcdVersion): readonly Omit<ClusterOptions, 'size'>[] {
+  const { hasV3Api, hasV2Discovery, hasV3Discovery, usesPlainSrvRecords } = capabilitiesOf(version)
+  if (!hasV3Api) return [{ 'user-data': createUserData() }]
+  const bootstraps = [
+    ...(hasV2Discovery ? (['discovery-v2', 'discovery-v2'] as const) : []),
+    ...(hasV3Discovery ? (['discovery-v3', 'discovery-v3'] as const) : []),
+    ...(usesPlainSrvRecords ? (['dns'] as const) : []),
   ]
+  return bootstraps.map((bootstrap) => ({ bootstrap }))
 }
 
 export function generateBootstrapPlan(random: Random, etcdVersion: EtcdVersion): FuzzPlan {
   const size = random.pick([1, 3, 3, 3, 4, 5, 5])
   const names = nameMachines(size + random.pick([0, 0, 1, 1, 2]))
-  const { hasSize, discovery, network, configure } = random.pick(
-    listProtocols(etcdVersion, names, size),
-  )
+  const method = random.pick(listMethods(etcdVersion))
   const spreadUs = random.pick([0, ms(500), seconds(4)])
-  const machines = names.map((name): MachineConfig => {
-    return {
-      ...createMachine(name),
-      bare: false,
-      bootAt: ms(random.between(0, spreadUs / 1000)),
-      ...configure(name),
-    }
+  const bootTimes = names.map(() => `${random.between(0, spreadUs / 1000)}ms`)
+  const cluster = { size: names.length, 'boot-at': bootTimes, ...method }
+  // v2 and v3 discovery admit only the first `size` machines. Otherwise all become members.
+  const hasSize = usesDiscovery(cluster)
+  const { machines, network, discovery } = resolveHosts(etcdVersion, {
+    cluster,
+    ...(hasSize ? { discovery: { size } } : {}),
   })
   const withinUs = spreadUs + seconds(4)
   // Faults last longer for etcd 0.4. It tries to join for 10 s, and the behaviour to test is what

@@ -14,8 +14,10 @@ import {
 } from '../../world/runtime/config.ts'
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 import type { EventPattern } from '../../world/runtime/pattern.ts'
+import { scenario } from '../scenario/build.ts'
+import { DEFAULT_DISCOVERY_URL } from '../scenario/resolve/discovery.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { createUserData, DISCOVERY_SERVICE } from './user-data.ts'
+import type { ScenarioInput } from '../scenario/schema.ts'
 
 /**
  * An event that must occur `count` times between `from` and `until`. By default, the period is the
@@ -82,7 +84,7 @@ export const clientUrlOf = (name: string, version: EtcdVersion): string =>
   `http://${ipOf(name)}:${capabilitiesOf(version).clientPort}`
 
 /** Creates a bare machine, which is on from the start. */
-export const createMachine = (name: string): MachineConfig => ({
+const createMachine = (name: string): MachineConfig => ({
   name,
   machineId: machineIdOf(name),
   privateIpv4: ipOf(name),
@@ -105,6 +107,33 @@ export function memberFlags(
   return staticMemberFlags({ name, peerUrl, clientUrl: clientUrlOf(name, version) })
 }
 
+/** Resolves the keys that declare the hosts of a scenario. */
+export function resolveHosts(
+  version: EtcdVersion,
+  hosts: Pick<ScenarioInput, 'cluster' | 'discovery'>,
+): Pick<FuzzPlan, 'machines' | 'network' | 'discovery'> {
+  const { machines, network, discovery } = scenario({
+    ...hosts,
+    'etcd-version': version,
+    duration: '1h',
+  })
+  return { machines, network, discovery }
+}
+
+/** Returns the cloud-config of a machine that runs etcd 0.4. */
+export const createUserData = (snapshotCount = 10_000): string => `#cloud-config
+
+coreos:
+  etcd:
+    discovery: ${DEFAULT_DISCOVERY_URL}
+    addr: $private_ipv4:4001
+    peer-addr: $private_ipv4:7001
+    snapshot-count: ${snapshotCount}
+  units:
+    - name: etcd.service
+      command: start
+`
+
 /**
  * Creates a cluster of CoreOS machines that boot one after another. etcd 0.4 does not persist its
  * vote, so it is only safe if restarts are slow, as they are under systemd.
@@ -118,16 +147,13 @@ export function drawCoreOsCluster(random: Random, size: number): Cluster {
     members,
     spares: [],
     flags: [],
-    machines: members.map((name, index) => {
-      return {
-        ...createMachine(name),
-        bootAt: seconds(2 * index),
-        bare: false,
-        userData,
-      }
+    ...resolveHosts('0.4', {
+      cluster: {
+        size,
+        'user-data': userData,
+        'boot-at': members.map((_, index) => `${2 * index}s`),
+      },
     }),
-    network: DEFAULT_NETWORK,
-    discovery: DISCOVERY_SERVICE,
     ...(takesSnapshots ? { limits: { catchUpEntries: random.scaled(4, 64) } } : {}),
     steps: [],
     electionUs: ms(200),

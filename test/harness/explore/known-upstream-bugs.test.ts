@@ -4,8 +4,9 @@ import {
   explainStuckCluster,
   findKnownUpstreamBug,
 } from '../../../src/harness/explore/known-upstream-bugs.ts'
-import { createUserData, DISCOVERY_URL } from '../../../src/harness/fuzz/user-data.ts'
+import { createUserData } from '../../../src/harness/fuzz/cluster.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
 import { runScenario, Simulation } from '../../../src/index.ts'
 import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
 import { longTest } from '../../support/long-suite.ts'
@@ -79,7 +80,7 @@ function runWithShortLogs(steps: readonly object[]) {
   const scenario = {
     'etcd-version': '0.4',
     limits: { 'catch-up-entries': 2 },
-    discovery: { url: DISCOVERY_URL },
+    discovery: { url: DEFAULT_DISCOVERY_URL },
     machines: [1, 2, 3].map((number) => ({
       name: `m${number}`,
       'private-ipv4': `10.10.10.${number}`,

@@ -37,7 +37,7 @@ duration: 30s
 }
 
 const MINIMAL_MACHINES =
-  'cluster: 3 # Members m1, m2 and m3. With flags: { size: 3, flags: [--snapshot-count=100] }'
+  'cluster: 3 # Members m1, m2 and m3. Or: { size: 3, bootstrap: discovery, flags: [--snapshot-count=100] }'
 
 const STATIC_MEMBERS = [1, 2, 3].map((number) => ({
   name: `m${number}`,

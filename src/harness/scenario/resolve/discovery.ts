@@ -23,6 +23,7 @@ const DEFAULT_SIZE = 3
 
 const DEFAULT_DISCOVERY_IP = '10.10.10.200'
 const DEFAULT_TOKEN = '506f6c1bc729377252232a0121247119'
+export const DEFAULT_DISCOVERY_URL = `https://discovery.etcd.io/${DEFAULT_TOKEN}`
 const DEFAULT_V3_TOKEN = 'my-cluster'
 const V3_PORT = 2379
 
@@ -127,9 +128,8 @@ function chooseUrl(
 ): DiscoveryAddress {
   if (url !== undefined) return { url }
   if (configured?.url === undefined) {
-    const registry = `http://${ip}:${V3_PORT}/v2/keys/_etcd/registry`
-    const base = service === 'registry' ? registry : 'https://discovery.etcd.io'
-    return { url: `${base}/${DEFAULT_TOKEN}` }
+    const registryUrl = `http://${ip}:${V3_PORT}/v2/keys/_etcd/registry/${DEFAULT_TOKEN}`
+    return { url: service === 'registry' ? registryUrl : DEFAULT_DISCOVERY_URL }
   }
   const path = pathOf(configured.url)
   if (/^\/v2\/keys\/.|\/[0-9a-f]{32}\/?$/.test(path)) return configured
