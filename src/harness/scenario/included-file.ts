@@ -9,7 +9,7 @@ import type { ResolveContext } from './resolve/context.ts'
  * @param read `context.read` or `context.readBytes`.
  */
 export function readIncludedFile(
-  { errors }: ResolveContext,
+  { errors }: Pick<ResolveContext, 'errors'>,
   path: DocumentPath,
   file: string,
   read: (file: string) => string | undefined,

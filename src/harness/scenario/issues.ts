@@ -284,7 +284,7 @@ const ISSUES = {
   SCENARIO_MIXED_DISCOVERY: defineIssue<{ key: string }>({
     message: (d) => `"${d.key}" belongs to another discovery protocol.`,
     hint: () =>
-      'Use "token" and "endpoint" for v3 discovery, or else "url", "service" and "public-url".',
+      'Use "token" and "endpoint" for v3 discovery (etcd 3.6 and later), or else "url", "service" and "public-url".',
   }),
   SCENARIO_WRONG_DISCOVERY: defineIssue<{ step: string; other: string }>({
     message: (d) => `"${d.step}" does not work with this scenario's discovery service.`,

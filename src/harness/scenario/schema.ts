@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { CLAIMS } from '../../analysis/render/claims.ts'
-import { ETCD_VERSIONS } from '../../base/version.ts'
+import { DEFAULT_ETCD_VERSION, ETCD_VERSIONS } from '../../base/version.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import { limitsSchema } from './limits.ts'
@@ -85,7 +85,7 @@ const discovery = z.strictObject({
     .enum(['public-2014', 'public-2019', 'registry'])
     .optional()
     .describe(
-      'The public discovery service as of 2014 or 2019, or an etcd 3.4 used directly as the registry. The last two take about three seconds to become available. Default: public-2014.',
+      'The public discovery service as of 2014 or 2019, or an etcd 3.4 used directly as the registry. The last two first elect a leader, which takes a second or two. Default: public-2014, or registry if the machines are configured with a URL under /v2/keys.',
     ),
   ip: ipv4Schema.optional().describe('Address of the service. Default: 10.10.10.200.'),
   names: z.array(stringSchema).optional().describe('Additional hostnames of the service.'),
@@ -461,7 +461,7 @@ export const scenarioSchema = z.strictObject({
   'etcd-version': etcdVersionSchema
     .optional()
     .describe(
-      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one.`,
+      `One of ${ETCD_VERSIONS.join(', ')}. A patch release, such as 3.5.16, runs as the simulated one. Default: ${DEFAULT_ETCD_VERSION}, or 0.4 if \`cluster.user-data\` is a cloud-config with a \`coreos.etcd\` section.`,
     ),
   seed: stringSchema.optional().describe('Each seed gives a different run. Default: 1.'),
   'fixed-seed': z

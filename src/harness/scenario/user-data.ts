@@ -8,6 +8,8 @@ export interface ResolvedUserData {
   readonly userDataFile: string | null
 }
 
+type ReadContext = Pick<ResolveContext, 'errors' | 'read'>
+
 const MAX_USER_DATA_LENGTH = 1_048_576
 
 /**
@@ -15,7 +17,7 @@ const MAX_USER_DATA_LENGTH = 1_048_576
  * name.
  */
 export function resolveUserData(
-  context: ResolveContext,
+  context: ReadContext,
   path: DocumentPath,
   text: string | undefined,
 ): ResolvedUserData {
@@ -25,7 +27,7 @@ export function resolveUserData(
   return { userData: readUserData(context, path, text), userDataFile: text }
 }
 
-function readUserData(context: ResolveContext, path: DocumentPath, file: string): string {
+function readUserData(context: ReadContext, path: DocumentPath, file: string): string {
   const text = readIncludedFile(context, path, file, context.read) ?? ''
   if (text.length > MAX_USER_DATA_LENGTH) {
     context.errors.push(createIssue('SCENARIO_FILE_TOO_LARGE', path, { path: file }))

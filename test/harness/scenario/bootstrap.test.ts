@@ -152,6 +152,22 @@ describe('cluster.user-data', () => {
     expect(machinesWith(simulate(text), 'discovery.registered')).toEqual(MEMBERS)
   })
 
+  test.each([
+    ['new-cluster.cloud-config.yaml', '0.4'],
+    ['flatcar-document.butane.yaml', '3.6'],
+  ])('%s runs etcd %s by default', (file, version) => {
+    const { etcdVersion } = parse(`cluster: { size: 3, user-data: ${file} }\nduration: 5s`)
+    expect(etcdVersion).toBe(version)
+  })
+
+  test('a fix edits the user-data of the cluster', () => {
+    const text = declare(
+      '0.4',
+      'cluster: { size: 2, user-data: loopback-address.cloud-config.yaml }',
+    )
+    expect(runScenario(parse(text)).verifyFixes()).toMatchObject([{ fix: { kind: 'edit' } }])
+  })
+
   test('a placeholder is not a token that exists', () => {
     const cluster = 'cluster: { size: 1, user-data: token-placeholder.cloud-config.yaml }'
     const { discovery } = parse(declare('0.4', cluster))
@@ -216,6 +232,7 @@ test.each([
   ],
   ['cluster: { size: 3, bootstrap: srv }', '2 SCENARIO_WRONG_CHOICE'],
   ['cluster: { size: 3, boot-at: [0s, 1s] }', '2 SCENARIO_BOOT_TIME_COUNT'],
+  ['cluster:\n  size: 2\n  boot-at:\n    - 0s\n    - soon', '6 SCENARIO_BAD_DURATION'],
   ['cluster: { size: 3, boot-at: soon }', '2 SCENARIO_BAD_DURATION'],
   ['cluster: { size: 3, boot-at: 5s..1s }', '2 SCENARIO_BAD_RANGE'],
   ['cluster: { size: 3, boot-at: 0s..1m }', '2 SCENARIO_ENDS_EARLY'],

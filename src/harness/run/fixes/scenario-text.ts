@@ -47,7 +47,7 @@ export function locateInScenario({ machines }: Scenario, source: ScenarioSource)
       const sections = (configFiles.length > 0 ? configFiles : words).map(
         ({ at: { from, to } }): Section => ({ file, from, to, hasKeys: configFiles.length > 0 }),
       )
-      const node = get(declaration, 'user-data')
+      const node = get(declaration ?? get(document, 'cluster'), 'user-data')
       const userData =
         node?.kind !== 'scalar' || starts.length > 0
           ? undefined
@@ -75,7 +75,7 @@ const scalarOf = (node: YamlNode | undefined) => (node?.kind === 'scalar' ? node
 function resolveAlias(document: YamlNode, text: string, node: YamlScalar): YamlScalar {
   if (text[node.at.from] !== '*') return node
   const anchor = text.lastIndexOf(`&${text.slice(node.at.from + 1, node.at.to)}`, node.at.from)
-  const target = itemsOf(get(document, 'machines'))
+  const target = [get(document, 'cluster'), ...itemsOf(get(document, 'machines'))]
     .map((machine) => get(machine, 'user-data'))
     .find(
       (other) => other !== undefined && other.at.from >= anchor && scalarOf(other) === node.value,

@@ -66,11 +66,16 @@ export function resolveMachines(
     validateBareMachine(context, path, shape)
     validateServiceMachine(context, path, shape)
     if (machines.has(shape.name)) continue
-    const machine = resolveMachine(context, path, shape)
+    const isListed = index < members.length && hasBootTimeList(scenario)
+    const bootPath = [...path, 'boot-at', ...(isListed ? [index] : [])]
+    const machine = resolveMachine(context, path, shape, bootPath)
     machines.set(shape.name, isBehindNat ? { ...machine, isBehindNat } : machine)
   }
   return machines
 }
+
+const hasBootTimeList = ({ cluster }: ScenarioShape): boolean =>
+  typeof cluster === 'object' && Array.isArray(cluster['boot-at'])
 
 /**
  * Returns the private addresses shared by several machines that all have a public address. Each
@@ -92,6 +97,7 @@ function resolveMachine(
   context: ResolveContext,
   path: DocumentPath,
   shape: MachineShape,
+  bootPath: DocumentPath,
 ): MachineConfig {
   const machineId = shape['machine-id'] ?? machineIdOf(shape.name)
   // Duplicate machine IDs are allowed, because cloned VMs have them.
@@ -107,7 +113,7 @@ function resolveMachine(
     privateIpv4: shape['private-ipv4'] ?? '',
     publicIpv4: shape['public-ipv4'] ?? null,
     ...(shape.names === undefined ? {} : { names: shape.names }),
-    ...resolveBootTime(context, [...path, 'boot-at'], shape['boot-at'] ?? defaultBootTimeOf(shape)),
+    ...resolveBootTime(context, bootPath, shape['boot-at'] ?? defaultBootTimeOf(shape)),
     ...(shape.region === undefined ? {} : { region: shape.region }),
     ...(shape.provider === undefined ? {} : { provider: shape.provider }),
     bare: shape.bare ?? false,

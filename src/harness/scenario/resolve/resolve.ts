@@ -80,7 +80,7 @@ export function resolveScenario(
   const warnings: ScenarioIssue[] = []
   const { known, locate, read } = options
   const readBytes = options.readBytes ?? ((path) => tryEncode(read(path)))
-  const etcdVersion = resolveEtcdVersion(shape)
+  const etcdVersion = resolveEtcdVersion(shape, (text) => peekUserData(read, text))
   const initialContext: ResolveContext = {
     errors,
     warnings,
@@ -94,7 +94,7 @@ export function resolveScenario(
     readBytes,
   }
   const { service = null, address } =
-    resolveDiscovery(initialContext, shape, (text) => peekUserData(initialContext, text)) ?? {}
+    resolveDiscovery(initialContext, shape, (text) => peekUserData(read, text)) ?? {}
   const stepShapes = [...(shape.steps ?? []), ...readStepsFile(initialContext, shape['steps-file'])]
   const cluster =
     shape.cluster === undefined
@@ -163,8 +163,8 @@ const withoutRepeats = (issues: readonly ScenarioIssue[]): readonly ScenarioIssu
 ]
 
 /** Reads user-data without reporting errors, which the machine that has it reports. */
-const peekUserData = (context: ResolveContext, text: string): string =>
-  resolveUserData({ ...context, errors: [] }, [], text).userData ?? ''
+const peekUserData = (read: ResolveContext['read'], text: string): string =>
+  resolveUserData({ read, errors: [] }, [], text).userData ?? ''
 
 function warnIfNeverBooted(
   { machines, warnings }: ResolveContext,
@@ -198,8 +198,14 @@ function baseName(file: string): string {
 }
 
 /** Falls back to the default for an invalid version, so that the rest can still be validated. */
-function resolveEtcdVersion(shape: ScenarioShape): EtcdVersion {
-  return parseEtcdVersion(String(shape['etcd-version'])) ?? DEFAULT_ETCD_VERSION
+function resolveEtcdVersion(
+  shape: ScenarioShape,
+  readUserData: (text: string) => string,
+): EtcdVersion {
+  const userData = typeof shape.cluster === 'object' ? shape.cluster['user-data'] : undefined
+  // The `coreos.etcd` section of a cloud-config has the options of etcd 0.4.
+  const isFor04 = userData !== undefined && /^coreos:[\s\S]*^ +etcd:/m.test(readUserData(userData))
+  return parseEtcdVersion(String(shape['etcd-version'])) ?? (isFor04 ? '0.4' : DEFAULT_ETCD_VERSION)
 }
 
 function validateVersionAndSeed(context: ResolveContext, shape: ScenarioShape): void {
