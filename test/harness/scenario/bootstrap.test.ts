@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { seconds } from '../../../src/base/time.ts'
 import { ETCD_VERSIONS } from '../../../src/base/version.ts'
-import { runScenario } from '../../../src/harness/run/run.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { runScenario } from '../../../src/index.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
 const read = (name: string) =>
@@ -161,10 +161,7 @@ describe('cluster.user-data', () => {
   })
 
   test('a fix edits the user-data of the cluster', () => {
-    const text = declare(
-      '0.4',
-      'cluster: { size: 2, user-data: loopback-address.cloud-config.yaml }',
-    )
+    const text = declare('3.5', 'cluster: { size: 2, user-data: same-name.butane.yaml }')
     expect(runScenario(parse(text)).verifyFixes()).toMatchObject([{ fix: { kind: 'edit' } }])
   })
 

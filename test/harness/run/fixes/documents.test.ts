@@ -45,11 +45,12 @@ function summarize(
   documents: readonly string[],
   size = 1,
 ): readonly string[] {
+  const discovery = etcdVersion === '0.4' ? { url: OLD } : { url: NEW, size }
   const built = scenario({
     title: 'Documents',
     'etcd-version': etcdVersion,
     seed: '1',
-    discovery: etcdVersion === '0.4' ? { url: OLD } : { url: NEW, size },
+    ...(documents.some((text) => text.includes('discovery')) ? { discovery } : {}),
     machines: documents.map((text, index) => ({
       name: `m${index + 1}`,
       'private-ipv4': `10.10.10.${index + 1}`,
