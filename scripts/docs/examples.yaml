@@ -269,12 +269,9 @@ steps:
     duration: 13s
   discovery: |
     etcd-version: "0.4"
-    discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119 }
-    machines:
-      - { name: m1, private-ipv4: 10.10.10.1, bare: true }
+    cluster: { size: 1, bootstrap: discovery, boot-at: 5s }
     steps:
       - { at: 1s, discovery: refusing }
-      - { at: 5s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
     expect:
       - { by: 30s, since: 5s, exit-code: 1, on: m1 }
     duration: 30s
@@ -480,21 +477,13 @@ assertions:
     duration: 20s
   registry: |
     etcd-version: "0.4"
-    discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119 }
-    machines:
-      - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-    steps:
-      - { at: 5s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
+    cluster: { size: 1, bootstrap: discovery, boot-at: 5s }
     expect:
       - { at: 10s, registry: [m1] }
     duration: 10s
   discovery-state: |
     etcd-version: "0.4"
-    discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119 }
-    machines:
-      - { name: m1, private-ipv4: 10.10.10.1, bare: true }
-    steps:
-      - { at: 5s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, -discovery=http://10.10.10.200/506f6c1bc729377252232a0121247119] } }
+    cluster: { size: 1, bootstrap: discovery, boot-at: 5s }
     expect:
       - { at: 4s, discovery-state: none }
       - { at: 10s, discovery-state: started }

@@ -161,7 +161,7 @@ describe('cluster.user-data', () => {
   })
 
   test('a fix edits the user-data of the cluster', () => {
-    const text = declare('3.5', 'cluster: { size: 2, user-data: same-name.butane.yaml }')
+    const text = declare('0.4', 'cluster: { size: 2, user-data: tab.cloud-config.yaml }')
     expect(runScenario(parse(text)).verifyFixes()).toMatchObject([{ fix: { kind: 'edit' } }])
   })
 
