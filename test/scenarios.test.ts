@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { evaluateRun, type Run } from '../src/harness/run/run.ts'
 import { renderWalkthrough } from '../src/harness/run/view/walk.ts'
+import { QUICK_TOUR } from '../src/harness/scenario/lessons.ts'
 import { runScenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { builtinScenarios } from '../src/package.ts'
-import { IS_LONG_SUITE, sampleCases } from './support/long-suite.ts'
+import { sampleCases } from './support/long-suite.ts'
 
 /** Extracts the parts of a run that must be equal between equivalent runs. */
 function comparableParts(run: Run) {
@@ -12,23 +13,8 @@ function comparableParts(run: Run) {
   return { fingerprint, end, expectations, violations, registry, events: [...run.trace] }
 }
 
-/** These take nearly half of the time, so only the long suite and `npm run golden` run them. */
-const SLOW_SCENARIOS = [
-  'cloud-config-errors',
-  'database-full',
-  'firewall',
-  'fourth-machine-becomes-proxy',
-  'late-joiner',
-  'metadata-late',
-  'thirty-machines',
-  'thirty-machines-v2-discovery',
-  'wrong-cluster-id',
-  'wrong-url-spelling',
-]
-
-const SCENARIOS = builtinScenarios().filter(
-  (name) => IS_LONG_SUITE || !SLOW_SCENARIOS.includes(name),
-)
+/** `npm test` runs the tour and a sample of the others. The long suite and `npm run golden` run all. */
+const SCENARIOS = [...new Set([...QUICK_TOUR, ...sampleCases(builtinScenarios())])]
 const FORKED_SCENARIOS = sampleCases(SCENARIOS)
 
 describe.each(SCENARIOS)('%s', (name) => {
