@@ -348,10 +348,6 @@ const ISSUES = {
     message: (d) => `This step has more than one action: ${formatList(d.keys)}.`,
     hint: () => 'Write one step per action. Steps may share the same time.',
   }),
-  SCENARIO_MISSING_TARGET: defineIssue<{ subject: string }>({
-    message: (d) => `The ${d.subject} has no target machine.`,
-    hint: () => 'Add `to: m1`, or `from: m1` to send it from m1 to its own etcd.',
-  }),
   SCENARIO_BAD_KEY: defineIssue<{ key: string }>({
     message: (d) => `Invalid etcd key "${d.key}".`,
     hint: () => 'Start it with a slash, such as /message.',

@@ -41,7 +41,6 @@ function findRemainingErrors(
 
 const MACHINE_CODES: ReadonlySet<string> = new Set([
   'SCENARIO_UNKNOWN_MACHINE',
-  'SCENARIO_MISSING_TARGET',
   'SCENARIO_NO_MACHINES',
   'SCENARIO_UNUSED_DISCOVERY',
 ])

@@ -16,7 +16,12 @@ import {
 import { toEtcdctlCommand } from '../../../etcd/etcdctl/key-request.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { createIssue } from '../issues.ts'
-import { machineNameSchema, machineNamesSchema, stringSchema } from '../schema-primitives.ts'
+import {
+  durationSchema,
+  machineNameSchema,
+  machineNamesSchema,
+  stringSchema,
+} from '../schema-primitives.ts'
 import {
   type ActionOfKind,
   defineShorthandStep,
@@ -24,12 +29,7 @@ import {
   type StepContext,
 } from './define-step.ts'
 import { resolveEtcdctlRoute, serializeEtcdctlRoute } from './etcdctl.ts'
-import {
-  findEndpointMachine,
-  requestTargetFields,
-  resolveRequestTarget,
-  resolveTimeout,
-} from './request-target.ts'
+import { findEndpointMachine, resolveRequestTarget, resolveTimeout } from './request-target.ts'
 
 const commonFields = {
   key: stringSchema.describe('The key. The v2 API adds a leading slash if there is none.'),
@@ -47,7 +47,9 @@ const commonFields = {
     .describe(
       'The member that receives the request or, with v3, a list of members to try. Default: the machine in `from`, or else the leader (v2) or the endpoints of an `etcdctl` step (v3).',
     ),
-  timeout: requestTargetFields.timeout,
+  timeout: durationSchema
+    .optional()
+    .describe('Timeout of the request. Default: 5s, or 60s for a watch.'),
   redirects: z
     .int()
     .min(0)
@@ -182,13 +184,12 @@ function resolveKeyStep(step: StepContext, operation: KeyOperation, input: KeySt
 }
 
 function resolveV2(step: StepContext, request: KeyRequest, input: KeyStep): Action {
-  const [to = input.from ?? 'leader', ...others] = [input.to ?? []].flat()
+  const [to, ...others] = [input.to ?? []].flat()
   if (others.length > 0) {
     const data = { option: 'to: [...]', api: 'v2', alternative: 'Name one machine', otherApi: null }
     step.context.errors.push(createIssue('SCENARIO_WRONG_API', [...step.path, 'to'], data))
   }
-  const target = input.to === undefined && input.from !== undefined ? {} : { to }
-  const { from, endpoint } = resolveRequestTarget(step, { from: input.from, ...target })
+  const { from, endpoint } = resolveRequestTarget(step, { from: input.from, to })
   const timeoutUs = resolveTimeout(step, input.timeout)
   const http = V2_REQUESTS[request.operation]({ ...request, endpoint, timeoutUs })
   return { kind: 'request', id: step.name, from, ...http }

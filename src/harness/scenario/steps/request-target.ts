@@ -1,44 +1,30 @@
 import type { Micros } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
-import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName, validateMachineName } from '../resolve/context.ts'
-import { durationSchema, machineNameSchema } from '../schema-primitives.ts'
 import type { SerializeContext, StepContext } from './define-step.ts'
-
-/** The schema fields shared by all steps that send a request to a member. */
-export const requestTargetFields = {
-  from: machineNameSchema.optional().describe('The machine that sends the request.'),
-  to: machineNameSchema
-    .optional()
-    .describe('The machine that receives the request. Default: the machine in `from`.'),
-  timeout: durationSchema
-    .optional()
-    .describe('Timeout of the whole request. Default: 5s, or 60s for a watch.'),
-}
 
 interface RequestTargetShape {
   readonly from?: string | undefined
   readonly to?: string | undefined
 }
 
-/** Returns the host that sends the request and the client URL of its target. */
+/**
+ * Returns the host that sends the request and the client URL of its target. Each defaults to the
+ * other, and both to the leader.
+ */
 export function resolveRequestTarget(
   { context, path }: StepContext,
   input: RequestTargetShape,
 ): { readonly from: string; readonly endpoint: string } {
-  const to = input.to ?? input.from
-  if (to === undefined) {
-    context.errors.push(createIssue('SCENARIO_MISSING_TARGET', path, { subject: 'request' }))
-  } else {
-    validateMachineName(context, [...path, input.to === undefined ? 'from' : 'to'], to)
-  }
-  const from = input.from ?? to ?? 'operator'
+  const to = input.to ?? input.from ?? 'leader'
+  validateMachineName(context, [...path, input.to === undefined ? 'from' : 'to'], to)
+  const from = input.from ?? to
   if (input.from !== undefined && input.to !== undefined)
     validateHostName(context, [...path, 'from'], from)
-  const machine = context.machines.get(to ?? '')
+  const machine = context.machines.get(to)
   // A role or alias stays in the URL as the hostname, and is replaced when the step runs.
-  const ip = machine === undefined ? (to ?? '0.0.0.0') : addressOf(machine)
+  const ip = machine === undefined ? to : addressOf(machine)
   return { from, endpoint: `http://${ip}:${capabilitiesOf(context.etcdVersion).clientPort}` }
 }
 
