@@ -1,5 +1,5 @@
-// Checks of the library's arguments. Test runners do not check types, so any value can arrive.
-// Scenarios and steps are checked by their schema instead.
+// Validates the arguments of the library's public functions. Test runners do not check types, so a
+// caller can pass any value. Scenarios and steps are validated against their schema instead.
 
 import { throwIssue } from './errors.ts'
 import { findClosestName } from './text/suggest.ts'
@@ -7,7 +7,9 @@ import { truncate } from './text/truncate.ts'
 
 /** The values that an argument or option may have. */
 export interface Rule {
-  /** A noun phrase that completes "Pass ...". */
+  /**
+   * Describes the accepted values, as a noun phrase that completes the error message "Pass ...".
+   */
   readonly expected: string
   readonly accepts: (value: unknown) => boolean
 }
@@ -28,7 +30,10 @@ export const OBJECT: Rule = {
   expected: 'an object',
   accepts: (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
 }
-/** For a value that other code checks, with a more specific message. */
+/**
+ * A rule that accepts anything. Use it for a value that other code validates with a more specific
+ * message.
+ */
 export const CHECKED_LATER: Rule = { expected: 'any value', accepts: () => true }
 
 export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): Rule => ({
@@ -68,6 +73,7 @@ export const objectWith = (fields: Readonly<Record<string, Rule>>): Rule => ({
 })
 
 /**
+ * Throws unless `value` satisfies a rule.
  * @param name The argument and its function, such as "body of simulate".
  * @throws {SimError} BAD_ARGUMENT.
  */

@@ -7,7 +7,10 @@ import { throwIssue } from './errors.ts'
 /** The simulated minor versions of etcd, oldest first. */
 export const ETCD_VERSIONS = ['0.4', '3.4', '3.5', '3.6', '3.7'] as const
 
-/** A simulated minor version of etcd. They run as 0.4.9, 3.4.23, 3.5.30, 3.6.14 and 3.7.1. */
+/**
+ * A simulated minor version of etcd. The simulated patch releases are 0.4.9, 3.4.23, 3.5.30, 3.6.14
+ * and 3.7.1.
+ */
 export type EtcdVersion = '0.4' | '3.4' | '3.5' | '3.6' | '3.7'
 
 /** The version that is simulated unless another one is chosen. */
@@ -40,8 +43,8 @@ export interface EtcdCapabilities {
    */
   readonly usesPlainSrvRecords: boolean
   /**
-   * The voters that must be connected for `member add` to succeed: all of them, or as many as the
-   * quorum of the cluster with the new member.
+   * How many voters must be connected for `member add` to succeed: `all` of them, or a `quorum` of
+   * the cluster as it will be with the new member.
    */
   readonly memberAddNeeds: 'all' | 'quorum'
 }

@@ -5,7 +5,10 @@ const SECRET_NAME = String.raw`[\w-]*(?:pass(?:wd|word|phrase)?|pwd|secret|crede
 const isSecretName = (name: string): boolean =>
   new RegExp(`^${SECRET_NAME}$`, 'i').test(name) && !/^(--?|ETCD_)auth.token$/i.test(name)
 
-/** `NAME=value`, `name: value` and `--name value`. A quoted value may contain spaces. */
+/**
+ * Matches `NAME=value`, `name: value` and `--name value` where the name suggests a secret. A quoted
+ * value may contain spaces.
+ */
 const ASSIGNMENT = new RegExp(
   String.raw`(?<![\w-])(${SECRET_NAME})(["']?[ \t]*[=:][ \t]*|(?<=\s--[\w-]+)[ \t]+)("[^"\n]*"|'[^'\n]*'|[^\s"'|>{[][^\s"']*)`,
   'gi',
@@ -15,7 +18,10 @@ const ASSIGNMENT = new RegExp(
 const USER_PASSWORD =
   /((?::\/\/|--user[= ]|ETCDCTL_USER[=:] ?|\s-u )["']?[^\s:/@"']+:)(?:[^\s/"']+(?=@)|(?<!\/\/[^\s/]*)[^\s"']+)/g
 
-/** A variable of a Kubernetes container, whose name and value are separate keys. */
+/**
+ * Matches an environment variable of a Kubernetes container, which is written as separate `name`
+ * and `value` keys.
+ */
 const NAMED_VALUE = new RegExp(
   String.raw`(\bname["']?: *["']?(${SECRET_NAME})["']?[,\s]+["']?value["']?: *)("[^"\n]*"|'[^'\n]*'|[^\n,}]*[^\s,}])`,
   'gi',
@@ -24,8 +30,8 @@ const NAMED_VALUE = new RegExp(
 const PRIVATE_KEY = /(?<=-----BEGIN [A-Z ]*PRIVATE KEY-----)[^-]*/g
 
 /**
- * Replaces passwords, recognized by their names, and private keys. Line numbers stay the same.
- * etcd's behaviour depends on none of them.
+ * Masks private keys, passwords in URLs, and the values of settings whose names suggest a secret.
+ * Line numbers stay the same. The simulated etcd does not depend on any of the masked values.
  */
 export const redactText = (text: string): string =>
   text
@@ -41,8 +47,9 @@ const SECRET_HINT =
   /pass|pasw|pwd|secret|credential|private.key|(api|access|auth).?(key|token)|etcdctl_user|--user\b|user\W+add\b/i
 
 /**
- * Whether a file may have a secret that `redactText` misses, for example on another line than its
- * name, or in a block. Errs on the side of caution. Quote as little of such a file as possible.
+ * Returns true if a file may contain a secret that `redactText` misses, such as a value on the line
+ * after its name or in a YAML block scalar. False positives are likely. Callers should quote as
+ * little of such a file as possible.
  */
 export const mayHaveSecret = (text: string): boolean =>
   SECRET_HINT.test(text) || redactText(text) !== text
