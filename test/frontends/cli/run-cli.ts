@@ -89,7 +89,6 @@ steps:
   - { at: 10s, curl: { url: "http://203.0.113.1:4001/version", from: m3 }, as: public }
   - { at: 10s, curl: { url: "http://203.0.113.2:4001/version", from: m3 }, as: refused }
   - { at: 15s, firewall: { from: m3, to: m1, port: 4001 } }
-  - { at: 16s, heal: true, allow-failure: true }
   - { at: 17s, curl: { url: "http://203.0.113.1:4001/version", from: m3, timeout: 3s }, as: dropped }
   - { at: 21s, firewall: { action: accept } }
   - { at: 22s, curl: { url: "http://203.0.113.2:4001/version", from: m3 }, as: opened }
