@@ -1,4 +1,4 @@
-// Who leads a cluster, and whether its members have converged.
+// Finds the leader of a cluster, and decides whether its members have converged.
 //
 // Both are pure functions of the members' own views. Steps, assertions, workloads, diagnosis,
 // renderers and the test library all use them, so that "the leader" means the same everywhere.
@@ -28,13 +28,16 @@ export const findNewestMember = <M extends Member>(members: readonly M[]): M | u
   members.toSorted((a, b) => b.view.appliedIndex - a.view.appliedIndex)[0]
 
 /**
- * How far some running members are from forming one cluster. Proxies and standbys are in none of
+ * How close a set of running members is to forming one cluster. Proxies and standbys are in none of
  * the lists. Callers add their own thresholds, such as a minimum size or a maximum lag.
  */
 export interface ClusterStatus<M extends Member> {
-  /** If the members form several clusters, the leader that has the most followers. */
+  /**
+   * The leader, if there is one. If the members form several clusters, this is the leader with the
+   * most followers.
+   */
   readonly leader: M | undefined
-  /** The leader, and those on its member list that follow it in its term. */
+  /** The leader itself, and the members on its member list that follow it in its current term. */
   readonly following: readonly M[]
   /** The other Raft members: without a leader, with another leader, or in another cluster. */
   readonly notFollowing: readonly M[]
@@ -83,9 +86,12 @@ export function clusterStatus<M extends Member>(members: readonly M[]): ClusterS
 }
 
 /**
+ * Returns true if `member` is the leader with the highest term in its cluster.
+ *
  * Terms are comparable only within one cluster, and the cluster ID is not enough to tell clusters
- * apart: `--force-new-cluster` keeps the ID, and machines with identical flags compute the same one.
- * So a rival must also have another name, and have the leader on its member list.
+ * apart: `--force-new-cluster` keeps the ID, and machines with identical flags compute the same
+ * one. Another leader therefore counts as a rival only if it also has a different name and has
+ * `member` on its member list.
  */
 function leadsItsCluster(member: Member, members: readonly Member[]): boolean {
   const { role, clusterId, name } = member.view
@@ -95,7 +101,10 @@ function leadsItsCluster(member: Member, members: readonly Member[]): boolean {
   return findLeader(members.filter((other) => other === member || isRival(other))) === member
 }
 
-/** A member that has only just joined has no cluster ID yet. */
+/**
+ * Returns true if `view` follows `leader` in the leader's term and is on the leader's member list.
+ * A member that has only just joined has no cluster ID yet, which counts as a match.
+ */
 const follows = (view: MemberView, leader: MemberView): boolean =>
   view.role !== 'leader' &&
   view.leader === leader.name &&

@@ -42,7 +42,7 @@ export interface KeyStats {
 export interface KeyRevision {
   /** The store revision of the change. */
   readonly revision: number
-  /** One character per byte. */
+  /** The key, as a byte string (one character per byte). */
   readonly key: string
   /** One character per byte; null for a deletion. */
   readonly value: string | null

@@ -35,7 +35,7 @@ export interface System {
   readonly machine: string
   /**
    * Returns the name of the machine that has a host name or IP address, or undefined if none has
-   * it. For events only; behaviour must not depend on it.
+   * it. Use the result only in trace events: a program's behaviour must not depend on it.
    */
   findMachine(address: string): string | undefined
   /**

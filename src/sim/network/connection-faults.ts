@@ -19,12 +19,15 @@ export function resetConnections(network: Network, env: NetworkEnv, host: number
   }
 }
 
-/** Closes the server's end of the connections from and to a host, without telling the clients. */
+/** Closes the server's end of every connection from or to a host, without telling the clients. */
 export function halfOpenConnections(network: Network, env: NetworkEnv, host: number): void {
   for (const connection of connectionsOf(network, host)) closeSilently(network, env, connection)
 }
 
-/** Starts dropping the packets of a host's idle connections. */
+/**
+ * Starts an `idle-drop` fault: the host's idle connections are forgotten, as by a NAT gateway, so
+ * that their packets are dropped.
+ */
 export function forgetIdleConnections(
   network: Network,
   env: NetworkEnv,

@@ -214,7 +214,10 @@ function normalizePath(path: string): string {
   return (query < 0 ? path : path.slice(0, query)).replace(/^\/+/, '/')
 }
 
-/** Returns true if a request, whose path may have a query, is one that a response fault counts. */
+/**
+ * Returns true if a request has the method and path that a response fault selects. The request's
+ * query is ignored, and a pattern that starts with `*` matches the end of the path.
+ */
 export function matchesRequest(
   request: { readonly method: string; readonly path: string },
   {

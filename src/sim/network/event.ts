@@ -77,8 +77,8 @@ export interface LinkDelivering {
 
 /**
  * A host dialled an address that is blocked by a firewall or has no route. Emitted for the first
- * such dial, and again after a firewall rule is added. The simulated programs
- * cannot see this information.
+ * such dial, and again after a firewall rule is added. The simulated programs are not told why the
+ * dial failed.
  */
 export interface DialBlocked {
   readonly kind: 'dial.blocked'

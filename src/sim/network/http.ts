@@ -83,8 +83,9 @@ export interface HttpRequest {
   /** True for a streaming request: more body chunks will follow. */
   readonly isOpen?: boolean
   /**
-   * True for the request of a test's application, relayed from the server's own host. The test
-   * library applies faults to the application's connection, so they must skip the relayed request.
+   * True if the request comes from the application under test, and is relayed from the server's own
+   * host. The test library has already applied faults to the application's own connection, so the
+   * network must not apply them to the relayed request again.
    */
   readonly isRelayed?: boolean
 }

@@ -49,7 +49,7 @@ export interface Connection {
   readonly serverAddress: string
   readonly port: number
   readonly tls: ClientTls | undefined
-  /** Set if the server refused the connection because of its TLS mode. */
+  /** Set if the server refused the connection because the TLS handshake failed. */
   handshakeFailure: HandshakeFailure | undefined
   /**
    * The pool key, derived from the HTTP client, scheme, server host and port. Idle connections with
@@ -120,7 +120,7 @@ export interface ResponseFault {
   /** The fault's ID. */
   readonly fault: number
   readonly from: number
-  /** Undefined for any method. */
+  /** The HTTP method that the fault matches. Undefined matches any method. */
   readonly method: Method | undefined
   readonly path: string
   readonly effect: { readonly kind: 'lost' } | { readonly kind: 'delayed'; readonly byUs: number }
