@@ -154,7 +154,8 @@ const LOCKSMITH = withOverrides(options('LOCKSMITHD', LOCKSMITH_OPTIONS), {
   },
   window_length: {
     variable: 'LOCKSMITHD_REBOOT_WINDOW_LENGTH',
-    // Upstream has `[a-z]+`, which accepts the same strings but backtracks exponentially here.
+    // Upstream's pattern has `[a-z]+` where this one has `[a-z]`. Both accept the same strings, but
+    // upstream's backtracks exponentially in JavaScript.
     valid: /^[-+]?(\d*(\.\d*)?[a-z])+$/,
   },
 })

@@ -56,14 +56,15 @@ export function unwrapEtcdContainer(
   const { options, rest } = parseOptions(args.slice(1))
   const image = ETCD_IMAGE.exec(rest[0] ?? '')
   if (image === null) return undefined
-  // The image also has etcdctl and, in older releases, a shell.
+  // A container of the etcd image may run etcdctl, etcdutl or (in older releases) a shell instead
+  // of etcd.
   const entrypoint = options.find(([option]) => option === '--entrypoint')?.[1] ?? rest[1] ?? ''
   if (/(?:^|\/)(?:\w*sh|etcd[cu]tl)$/.test(entrypoint)) return undefined
   const environment = new Map<string, string>()
   for (const [option, value] of options) {
     if (option === '--env-file') addFile(environment, files.get(value))
     if (option !== '-e' && option !== '--env') continue
-    // A name without a value passes on the variable of the unit.
+    // `-e NAME` without a value copies that variable from the unit's environment.
     const inherited = command.environment.get(value)
     addVariable(environment, inherited === undefined ? value : `${value}=${inherited}`)
   }
