@@ -111,6 +111,24 @@ describe('healthy', () => {
     expect(results).toEqual(['healthy: false (an alarm blocks writes on m1 to m3)'])
   })
 
+  test.each<Steps[number]>([
+    { at: '10s', isolate: 'leader', duration: '6s' },
+    { at: '10s', pause: 'follower', duration: '6s' },
+    { at: '10s', crash: 'leader', duration: '6s' },
+    { at: '10s', firewall: { from: '*', to: '*', port: 2380 } },
+  ])('agrees with a write through every member: %j', (fault) => {
+    const simulation = Simulation.start(scenario({ cluster: 3, steps: [fault], duration: '1m' }))
+    const machines = ['m1', 'm2', 'm3']
+    for (const time of ['9s', '10.1s', '14s', '25s'] as const) {
+      simulation.runUntil(time)
+      const fork = simulation.fork()
+      fork.apply(machines.map((to) => ({ put: { key: '/a', value: '1', to }, as: to })))
+      fork.runUntil(fork.now + 500_000)
+      const isWritable = machines.every((name) => fork.outcomeOf(name)?.exitCode === 0)
+      expect([time, simulation.healthProblems()?.length === 0]).toEqual([time, isWritable])
+    }
+  })
+
   test('does not change the run', () => {
     const always = { always: { healthy: true }, since: '10s' }
     expect(run({ expect: [always] }).fingerprint).toBe(run({}).fingerprint)
