@@ -16,7 +16,7 @@ steps:
       env: &cluster
         ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m2=http://10.10.10.2:2380,m3=http://10.10.10.3:2380
         ETCD_ENABLE_V2: "true"
-      flags: [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
+      flags: &m1 [--name, m1, --listen-peer-urls, &p1 "http://10.10.10.1:2380", --initial-advertise-peer-urls, *p1, --listen-client-urls, &c1 "http://10.10.10.1:2379", --advertise-client-urls, *c1]
   - at: 4s
     start:
       machine: m2
@@ -44,7 +44,15 @@ steps:
   - { at: 57s, start: { machine: m3, env: *cluster, flags: *m3 } }
   - { at: 65s, etcdctl: { run: member add m1 --peer-urls=http://10.10.10.1:2380, from: m3 }, as: add-m1 }
   - { at: 66s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: one-of-two }
-  - { at: 76s, join: m1 }
+  - { at: 75s, boot: m1 }
+  - at: 76s
+    start:
+      machine: m1
+      env:
+        ETCD_INITIAL_CLUSTER: m1=http://10.10.10.1:2380,m3=http://10.10.10.3:2380
+        ETCD_INITIAL_CLUSTER_STATE: existing
+        ETCD_ENABLE_V2: "true"
+      flags: *m1
   - { at: 85s, put: { key: /colour, value: blue, from: m3, api: v2 }, as: two-of-two }
   - { at: 86s, join: m2 }
 expect:

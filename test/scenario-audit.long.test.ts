@@ -20,10 +20,7 @@ const ORDERS_TIMEOUTS = 'Not the fault: the drift only makes the order of the ti
 /** The mutants that no expectation has to notice, by scenario, with the reason. */
 const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'new-name-same-address': { 'no boot m3 at 16s': START_BOOTS },
-  'quorum-lost-force-new-cluster': {
-    'no boot m1 at 1m15s': START_BOOTS,
-    'no boot m2 at 1m27s': START_BOOTS,
-  },
+  'quorum-lost-force-new-cluster': { 'no boot m1 at 1m15s': START_BOOTS },
   'quorum-lost-restore': { 'no boot at 25s': START_BOOTS },
   'split-brain': {
     'no stop m5 at 59s': 'It only makes sure that m4, not m5, bootstraps the second cluster.',
@@ -90,6 +87,7 @@ function isRecovery(action: Action, earlier: readonly Action[]): boolean {
   switch (action.kind) {
     case 'heal':
     case 'resume':
+    case 'join':
     case 'respawn':
       return true
     case 'host':

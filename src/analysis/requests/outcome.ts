@@ -1,6 +1,6 @@
 // The record of a client request.
 //
-// A request begins with one of four actions (`request`, `member`, `raw-request`, `etcdctl`) and ends
+// A request begins with one of three actions (`request`, `raw-request`, `etcdctl`) and ends
 // with one of three events (`client.responded`, `client.failed`, `etcdctl.exited`). `advanceOutcome`
 // folds these and the events in between into a `RequestOutcome`. Assertions, diagnosis, renderers
 // and front ends read that record instead of pairing the events themselves.
@@ -21,7 +21,7 @@ export interface RequestOutcome {
   readonly sentAt: SimTime
   /**
    * The `client.requested` event, with the method and URL. Null for etcdctl, and until the client
-   * sends the request: a `member` action first looks up the member ID.
+   * sends the request.
    */
   readonly http: TraceRecord<Extract<TraceEvent, { readonly kind: 'client.requested' }>> | null
   /** When a command first printed output before exiting, or null if it has not. */

@@ -73,6 +73,8 @@ interface Task {
   deadline: SimTime | null
   /** The earliest time of the next request or start. */
   retryAt: SimTime
+  /** The number of attempts to run etcdctl. */
+  attempts: number
   /** The ID of the latest request. */
   request: string
 }
@@ -124,6 +126,7 @@ export class Joins {
       reason: QUEUED,
       deadline: null,
       retryAt: 0,
+      attempts: 0,
       request: '',
     }
     this.tasks = [...this.tasks, task]
@@ -216,6 +219,7 @@ export class Joins {
       // Like `boot`, this ends an earlier crash. Later ones are waited out.
       this.boot(machine)
       task.phase = 'add'
+      task.attempts = 0
       this.addAndStart(task, machine, leader)
     }
   }
@@ -300,15 +304,29 @@ export class Joins {
     return undefined
   }
 
-  /** Runs etcdctl on the leader's machine, unless the last attempt was recent. */
+  /**
+   * Runs etcdctl, unless the last attempt was recent. It runs on the leader's machine first, and
+   * then on the others in turn: `--strict-reconfig-check` uses one member's view of its peers, in
+   * which a peer can stay inactive after a late dial failure.
+   */
   private runEtcdctl(task: Task, leader: RunningMember, args: readonly string[]): void {
-    const url = ownEntry(leader)?.clientUrl
-    if (!url || !this.mayRetry(task)) return
+    const followers = listRunningMembers(this.core).filter(
+      ({ machine, view }) =>
+        machine !== task.action.machine &&
+        view.role === 'follower' &&
+        view.leader === leader.view.name &&
+        !view.isLearner,
+    )
+    const server = [leader, ...followers][task.attempts % (followers.length + 1)] ?? leader
+    const url = ownEntry(server)?.clientUrl
+    if (!this.mayRetry(task)) return
+    task.attempts += 1
+    if (!url) return
     if (!task.reason.startsWith('"member')) task.reason = `"member ${args[1]}" has not finished`
     this.env.execute({
       kind: 'etcdctl',
       id: this.nextId(task),
-      from: leader.machine,
+      from: server.machine,
       args,
       input: '',
       endpoints: [`http://${hostPortOf(url)}`],

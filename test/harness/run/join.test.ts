@@ -234,6 +234,20 @@ describe('join', () => {
     expect(failures).toEqual([])
   })
 
+  test('asks another member if the leader keeps a peer marked inactive', () => {
+    const failures = check({
+      'etcd-version': '3.4',
+      seed: '0',
+      cluster: 1,
+      steps: [
+        { at: '5s', etcdctl: 'member add m2 --peer-urls=http://10.10.10.2:2380' },
+        { at: '16s', join: ['m2', 'm3'] },
+      ],
+      duration: '45s',
+    })
+    expect(failures).toEqual([])
+  })
+
   test('continues identically in a fork, and is reproduced by toScenario', () => {
     const simulation = start({ cluster: { size: 3, spares: 1 } })
     simulation.runUntil('10s')
