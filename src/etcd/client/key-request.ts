@@ -8,7 +8,7 @@ export interface KeyRequest {
   readonly operation: KeyOperation
   readonly key: string
   readonly value?: string
-  /** In seconds. */
+  /** The TTL of the key, in seconds. */
   readonly ttl?: number
   readonly recursive?: boolean
   readonly serializable?: boolean
@@ -25,8 +25,8 @@ export interface KeyResult {
   /** The value of the key. Null if the key does not exist, was deleted or is a v2 directory. */
   readonly value: string | null
   /**
-   * The revision (v3) or index (v2) at which the key last changed, as `prev-index` and
-   * `wait-index` take it. 0 if the key was not found.
+   * The revision (v3) or index (v2) at which the key last changed, or 0 if the key was not found.
+   * It can be passed to a later step as `prev-index` or `wait-index`.
    */
   readonly index: number
   /** The values of all the keys that a `get` found, by key. Absent for the other steps. */

@@ -1,4 +1,4 @@
-// Discovery URLs: the token of any such URL, and the request URLs of 0.4 discovery.
+// Extracts the token from a discovery URL, and builds the request URLs of 0.4 discovery.
 
 import { cleanPath } from '../../base/go/path.ts'
 import { formatUrlFailure, parseUrl } from '../../base/go/url.ts'

@@ -18,8 +18,9 @@ function withMember({ args }: Invocation, andThen: (id: string) => Task): Task {
 }
 
 /**
- * Resolves a hex ID or a `$machine` reference, and continues with the decimal member ID. A machine
- * refers to the member whose peer URL points at it, or else to the member that has its name.
+ * Resolves a hex ID or a `$machine` reference, and continues with the decimal member ID. `$machine`
+ * refers to the member whose peer URL points at that machine, or else to the member with the
+ * machine's name.
  *
  * @param formatError Formats the error for an invalid ID.
  */

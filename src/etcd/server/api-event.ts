@@ -1,6 +1,6 @@
 // Transient events that a member emits for the invariant checkers: the messages that it exchanges
 // with clients and peers, and the order in which it applies requests. The events report only what
-// happened, never what should happen. Checkers read them later, so an event must not refer to
+// happened, never what should happen. Checkers read the events later, so an event must not refer to
 // mutable state.
 
 import type { Micros } from '../../base/time.ts'

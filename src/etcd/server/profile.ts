@@ -21,8 +21,8 @@ interface Startup {
    */
   readonly doubleQuotesArguments: boolean
   /**
-   * Whether start-up has the structure and log lines of upstream's `etcdserver/bootstrap.go`. Such
-   * a release also reads the cluster version from the backend before it replays the log.
+   * Whether start-up has the structure and log lines of upstream's `etcdserver/bootstrap.go`. If
+   * so, the server also reads the cluster version from the backend before it replays the log.
    */
   readonly hasBootstrapPhase: boolean
   /**
@@ -81,7 +81,7 @@ interface ClientApi {
   readonly hasHealthProbes: boolean
   readonly hasLinearizableMemberList: boolean
   /**
-   * Whether Alarm responses have a header. Such a release also ignores a request to activate the
+   * Whether Alarm responses have a header. If so, the server also ignores a request to activate the
    * alarm type NONE.
    */
   readonly hasAlarmHeader: boolean

@@ -24,9 +24,12 @@ export interface MemberIdentity {
 export interface PeerIdentity {
   /** The machine that has the peer's address. Empty if there is none or the address is unknown. */
   readonly peerMachine: string
-  /** Empty on etcd 3.x until the reporting member has learned the name. */
+  /**
+   * The peer's member name. On etcd 3.x it is empty until the reporting member has learned the
+   * name.
+   */
   readonly peerName: string
-  /** As `MemberIdentity.memberId`. */
+  /** The peer's member ID, in the same form as `MemberIdentity.memberId`. */
   readonly peerId: string
 }
 
@@ -43,7 +46,7 @@ export type EtcdEvent =
    * An environment variable or a configuration key sets a flag that only other etcd versions have.
    */
   | { readonly kind: 'etcd.setting-ignored'; readonly flag: string; readonly etcdVersion: string }
-  /** etcd 3.4: this process started as a proxy, which forwards requests and is not a member. */
+  /** etcd 3.x: this process started as a proxy, which forwards requests and is not a member. */
   | { readonly kind: 'proxy.started'; readonly name: string }
   | RaftAppended
   | RaftApplied
@@ -64,7 +67,7 @@ type MemberEventDetails =
    */
   | { readonly kind: 'cluster.created'; readonly clusterId: string; readonly token: string | null }
   /**
-   * etcd 3.4: this member bootstrapped a cluster together with the other initial members.
+   * etcd 3.x: this member bootstrapped a cluster together with the other initial members.
    * `memberIds` holds their IDs in ascending order. `token` is null without discovery.
    */
   | {
@@ -101,7 +104,7 @@ type MemberEventDetails =
       readonly kind: 'raft.became-follower'
       readonly clusterId: string
       readonly term: number
-      /** Empty on etcd 3.x. */
+      /** The role that the member had before. Empty on etcd 3.x. */
       readonly previousRole: string
     }
   | { readonly kind: 'raft.became-candidate'; readonly clusterId: string; readonly term: number }
@@ -128,12 +131,15 @@ type MemberEventDetails =
 /** Events about the reporting member and a peer. */
 type PeerEventDetails =
   | { readonly kind: 'member.added'; readonly peerUrl: string }
-  /** etcd 3.4: the peer's URLs were updated. */
+  /** etcd 3.x: the peer's URLs were updated. */
   | { readonly kind: 'member.updated'; readonly peerUrl: string }
   | { readonly kind: 'member.removed' }
-  /** The peer is the new leader. Its fields are empty if this member now has no leader. */
+  /**
+   * The leader changed, and the peer is the new leader. The peer fields are empty if this member
+   * now has no leader.
+   */
   | { readonly kind: 'raft.leader-changed'; readonly previousLeaderId: string }
-  /** The peer is the candidate. */
+  /** This member voted for the peer. */
   | { readonly kind: 'raft.voted'; readonly clusterId: string; readonly term: number }
   /** The leader sent the peer a heartbeat more than two intervals after the previous one. */
   | { readonly kind: 'raft.heartbeat-late' }

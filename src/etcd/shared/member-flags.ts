@@ -6,7 +6,10 @@ export interface InitialMember {
   readonly peerUrl: string
 }
 
-/** Each URL may be a comma-separated list, unless the member is used as an `InitialMember`. */
+/**
+ * The name and URLs of a member. Each URL field may be a comma-separated list, unless the member is
+ * also used as an `InitialMember`.
+ */
 export interface StaticMember extends InitialMember {
   readonly clientUrl: string
   /** Default: `peerUrl`. */
@@ -36,7 +39,10 @@ export function staticMemberFlags(
   ]
 }
 
-/** The settings that tell etcd how to find or create its cluster. A joiner must have none. */
+/**
+ * The settings that tell etcd how to find or create its cluster. A member that joins a running
+ * cluster must not keep any of them.
+ */
 const BOOTSTRAP_SETTING =
   /^(discovery(-srv|-srv-name|-token|-endpoints)?|initial-cluster(-state)?|force-new-cluster|proxy)$/
 

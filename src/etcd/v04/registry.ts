@@ -38,8 +38,9 @@ function readMember(server: Server, name: string): Member | undefined {
 }
 
 /**
- * Returns the fields that identify a member in an event. Unlike `findMember`, it leaves the cache
- * unchanged, because reporting must not affect behaviour. A removed member is only in the cache.
+ * Returns the fields that identify a member in an event. Unlike `findMember`, it does not update
+ * the member cache, because reporting must not affect behaviour. It falls back to that cache for a
+ * removed member, which is no longer in the store.
  */
 export function describePeer(server: Server, name: string, system: System): PeerIdentity {
   if (name === server.config.name)

@@ -82,8 +82,8 @@ export function transferLeadership(
 }
 
 /**
- * Adds the next joiner. Each joiner is added at most once, because a second member ID would not
- * match its data directory.
+ * Returns the MemberAdd call for the next machine in `config.joiners`. Each machine is added at
+ * most once, because a second member ID would not match its data directory.
  */
 function addMember({ config, known }: CallContext): Call {
   const joiner = config.joiners[known.added]

@@ -68,7 +68,7 @@ export interface Knowledge {
   members: readonly Message<'Member'>[]
   /** The member IDs in the most recent list of alarms. */
   alarmed: readonly string[]
-  /** The number of joiners that a client has tried to add. */
+  /** The number of machines in `WorkloadConfig.joiners` that the clients have tried to add. */
   added: number
   /** IDs of the members that a client has tried to remove. */
   removed: readonly string[]
@@ -107,8 +107,8 @@ export interface CallContext {
   /** The client's number, from 0. */
   readonly client: number
   /**
-   * A number that is unique to this context within the workload. Unique values and lease IDs are
-   * derived from it.
+   * A number that no other context of this workload has. Unique values and lease IDs are derived
+   * from it.
    */
   readonly serial: number
 }

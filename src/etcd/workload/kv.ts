@@ -82,8 +82,7 @@ const drawDelete = (context: CallContext): MessageInit<'DeleteRangeRequest'> => 
 })
 
 /**
- * Returns a txn compare against the last known state of a key, so that it often succeeds and often
- * fails.
+ * Returns a txn compare against the last known state of a key, so that both outcomes are common.
  */
 function drawCompare(context: CallContext): MessageInit<'Compare'> {
   const { random, known } = context
@@ -146,8 +145,8 @@ function drawTxn(
 }
 
 /**
- * Returns the options of a write. A quarter of the time, they make the client read the shared keys
- * from a random member as soon as the write is acknowledged.
+ * Returns the call options for a write. A quarter of the time, the options add a read of the shared
+ * keys from a random member, sent as soon as the write is acknowledged.
  */
 const readBackOptions = ({ random }: CallContext) =>
   random.chance(25)

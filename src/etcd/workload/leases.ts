@@ -110,7 +110,10 @@ export function holdOffice(context: CallContext, leader: Message<'LeaderKey'>): 
   ]
 }
 
-/** Proclaims or resigns with the last known leader key, which may no longer hold the leadership. */
+/**
+ * Generates a Proclaim or Resign call with the last known leader key, whose holder may no longer be
+ * the leader.
+ */
 const actAsFormerLeader: CallGenerator = (context) => {
   const { leaderKey } = context.known
   if (leaderKey === undefined) return findLeader()

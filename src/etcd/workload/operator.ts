@@ -76,7 +76,7 @@ export function listSettledMembers(
     if (host?.isOn === false || isAbsent) continue
     const view = status.following.find(({ view }) => view === host?.member)?.view
     if (host === undefined || view === undefined) return undefined
-    // Wait until this member has published its client URL and caught up. That includes learners,
+    // Wait until this member has published its client URL and caught up. Learners must do so too,
     // although they are not audited.
     if (clientUrl === '' || view.appliedIndex < leader.commitIndex - MAX_LAG) return undefined
     settled.push({ clientUrl, hasV3Api: host.hasV3Api, view })

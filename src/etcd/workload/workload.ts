@@ -85,8 +85,8 @@ export interface Workload {
   readonly endsAt: SimTime
   readonly known: Knowledge
   /**
-   * The clients, indexed by client number. The last one performs the final audit, and has an even
-   * number so that it logs in as root.
+   * The clients, indexed by client number. The last client performs the final audit. Its number is
+   * even, so it logs in as root (see `userOf`).
    */
   readonly clients: Client[]
   /** The calls in flight, by request ID. */
@@ -95,7 +95,10 @@ export interface Workload {
   serial: number
   /** Client URLs of the members whose audit has passed. */
   audited: readonly string[]
-  /** The client URL of the member whose audit is under way and has not failed. */
+  /**
+   * The client URL of the member that is being audited. Reset to undefined when an audit call
+   * fails.
+   */
   auditing: string | undefined
   /** The revision at which the audit compares the members' histories. */
   auditRevision: number

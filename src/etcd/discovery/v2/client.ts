@@ -50,7 +50,10 @@ const NIL_POINTER_PANIC: V2DiscoveryOutcome = {
 export interface V2DiscoveryOptions {
   /** The discovery URL exactly as configured: `http://host:port/v2/keys/<path>/<token>`. */
   readonly url: string
-  /** A member joins. An etcd proxy uses `get-cluster`, which never registers. */
+  /**
+   * `join` for a member. `get-cluster` for an etcd proxy, which reads the registry but never
+   * registers.
+   */
   readonly purpose: 'join' | 'get-cluster'
   /** The member name, for trace events. */
   readonly name: string
@@ -73,7 +76,10 @@ export interface V2DiscoveryClient {
   step: Step
   /** Null during a backoff. */
   call: RegistryCall | null
-  /** True once this member has registered, or a watch for peers has failed. */
+  /**
+   * True if the registry is being checked again, after this member has registered or after a watch
+   * for peers has failed.
+   */
   isRecheck: boolean
   /** The number of backoffs so far. Unlike in v3 discovery, a success does not reset it. */
   retries: number
@@ -149,7 +155,7 @@ export function advanceV2Discovery(
   input: ProgramInput,
   context: V2DiscoveryContext,
 ): V2DiscoveryOutcome | undefined {
-  // Without a call, the input is the end of a backoff.
+  // No call is in flight during a backoff, so the input must be the backoff timer.
   if (client.call === null) return request(client, 'size', context.system)
   const result = advanceCall(client.call, input, context.system)
   return result && handleResult(client, result, context)

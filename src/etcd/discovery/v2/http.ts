@@ -17,12 +17,15 @@ import {
 import { escapePath, parseRequestTarget } from '../../../sim/network/request-url.ts'
 import { parseRegistryResponse, type RegistryResponse } from './response.ts'
 
-/** Fires without delay to report a URL that cannot be dialed. */
+/** A timer that fires without delay, to report a URL that cannot be dialed. */
 export const INVALID_URL_TIMER = 'v2-discovery-invalid-url'
 
 /** Covers a whole request, including redirects. Watches have no timeout. */
 const REQUEST_TIMEOUT_US = seconds(5)
-/** The time allowed for connecting. Only a watch can reach it, because it exceeds the request timeout. */
+/**
+ * The dial timeout. It is longer than the request timeout, so it affects only watches, which have
+ * no request timeout.
+ */
 const DIAL_TIMEOUT_US = seconds(30)
 const MAX_REDIRECTS = 10
 
@@ -45,13 +48,13 @@ export type RegistryRequest =
 export interface RegistryCall {
   readonly address: RegistryAddress
   readonly request: RegistryRequest
-  /** On the monotonic clock; null for a watch. */
+  /** When the request times out, on the monotonic clock. Null for a watch, which has no timeout. */
   readonly deadline: Micros | null
   /** Redirects followed so far. */
   redirects: number
   /** URL of the current exchange. */
   url: string
-  /** Null if `url` cannot be dialed. */
+  /** The current exchange, or null if `url` cannot be dialed. */
   exchange: ExchangeId | null
   /** Null until the response headers arrive. */
   head: ResponseHead | null

@@ -121,12 +121,12 @@ function parseNodes(value: unknown): readonly RegistryNode[] | undefined {
   return nodes
 }
 
-/** Returns undefined if the value has the wrong type. */
+/** Decodes a string field. Returns '' if it is missing or null, and undefined for another type. */
 function decodeString(value: unknown): string | undefined {
   return value === undefined || value === null ? '' : typeof value === 'string' ? value : undefined
 }
 
-/** Returns undefined if the value has the wrong type. */
+/** Decodes a number field. Returns 0 if it is missing or null, and undefined for another type. */
 function decodeNumber(value: unknown): number | undefined {
   return value === undefined || value === null ? 0 : typeof value === 'number' ? value : undefined
 }

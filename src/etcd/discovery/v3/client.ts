@@ -46,7 +46,10 @@ export interface V3DiscoveryClient {
   failures: number
   /** The expected cluster size; 0 until it has been read. */
   size: number
-  /** The registrations found so far, oldest first. Deleting a key does not remove it here. */
+  /**
+   * The registrations found so far, oldest first. A registration stays in this list even if its key
+   * is deleted.
+   */
   found: readonly Registration[]
 }
 

@@ -27,7 +27,7 @@ export interface V3DiscoverySettings {
 export type RegistryCall =
   | { readonly kind: 'range'; readonly key: Bytes; readonly rangeEnd: Bytes }
   | { readonly kind: 'put'; readonly key: Bytes; readonly value: Bytes }
-  /** Starts just after the revision of the last range response. */
+  /** The watch starts just after the revision of the last range response. */
   | { readonly kind: 'watch'; readonly key: Bytes; readonly rangeEnd: Bytes }
 
 export type CallResult =
@@ -39,7 +39,7 @@ export type CallResult =
 export interface RegistryConnection {
   readonly settings: V3DiscoverySettings
   call: RegistryCall | null
-  /** 0 while no request is in flight. */
+  /** The exchange of the request in flight, or 0 if there is none. */
   exchange: ExchangeId
   /** The number of failed connections. Each failure moves on to the next endpoint. */
   failures: number
@@ -118,7 +118,8 @@ export function advanceConnection(
   if (call === null) return undefined
   if (input.kind === 'timer') return handleTimer(connection, call, input.timer, system)
   if (!('exchange' in input) || input.exchange !== connection.exchange) return undefined
-  // A response that is not gRPC, such as one from a peer port, is ignored, and its end reconnects.
+  // A response that is not gRPC, such as one from a peer port, is ignored. The client reconnects
+  // when that response ends.
   if (input.kind === 'chunk' && isGrpcBody(input.body)) {
     return call.kind === 'watch'
       ? handleWatchMessages(connection, input.body, system)

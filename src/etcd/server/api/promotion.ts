@@ -110,7 +110,8 @@ export function validatePromotion(
   if (raft.role !== 'leader') return 'not-leader'
   const progress = findMember(raft.members, toRaftId(id))
   const leaderMatch = findMember(raft.members, raft.id)?.match ?? 0
-  // Versions without this check reject an unknown member ID only when the entry is applied.
+  // Versions without `checksPromotedMember` reject an unknown member ID only when the entry is
+  // applied.
   if (profileOf(system).checksPromotedMember && !server.membership.members.has(id))
     return 'id-not-found'
   if (progress !== undefined && progress.match < leaderMatch * READY_FRACTION)

@@ -79,7 +79,10 @@ export function storageVersionOf({ versions }: Pick<Replica, 'versions'>): strin
   return minStorageVersion === null ? undefined : (versions.storage ?? minStorageVersion)
 }
 
-/** Applies a new cluster version. The process exits if it is older than that version. */
+/**
+ * Applies a new cluster version. The process exits if its own etcd version is older than the new
+ * cluster version.
+ */
 export function setClusterVersion(replica: Replica, version: string, system: System): void {
   const { membership, store, applied, config } = replica
   const { version: before } = membership

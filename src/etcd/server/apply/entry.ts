@@ -43,8 +43,8 @@ export const decodeEntry = memoize(decodeEntryUncached, { maxEntries: 256 })
 function decodeEntryUncached({ term, data, change }: Entry): DecodedEntry {
   if (change !== undefined) {
     const { id, change: memberChange } = decodeConfChangeContext(change)
-    // The digest of an initial member's entry omits the name, because members may disagree about
-    // those names, as they do after SRV discovery.
+    // The digest of the entry that adds an initial member omits the member's name. Members may
+    // disagree about the initial names, as they do after SRV discovery.
     const { id: memberId, peerUrls } = memberChange.member
     const content = id === '' ? `${memberChange.kind} ${memberId} ${peerUrls}` : change.context
     const digest = hashText(content, term)

@@ -134,7 +134,11 @@ export const memberAttributesPath = (id: HexId): string => `${memberPath(id)}/at
 /** The v2 store key that holds the cluster version. */
 export const CLUSTER_VERSION_PATH = '/0/version'
 
-/** Departure: etcd keeps this in the backend database. */
+/**
+ * The v2 store key that holds the target version of a downgrade.
+ *
+ * Departure: etcd keeps the target version in the backend database.
+ */
 const DOWNGRADE_PATH = '/0/downgrade'
 
 /** Write options for a membership key, which never has a TTL. */

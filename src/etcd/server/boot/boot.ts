@@ -443,7 +443,8 @@ export function handleBootInput(
     }
     case 'starting':
       if (input.kind === 'timer' && input.timer === RAFT_START_TIMER) {
-        // Departure: etcd finds these errors just after it has created the WAL.
+        // Departure: etcd finds errors in `--v2-deprecation` and `--listen-metrics-urls` just after
+        // it has created the WAL.
         const error = validateV2Stage(boot.config) ?? bindMetrics(boot.config, system)
         if (error !== undefined) return failStart(boot.config, 'listeners', error, system)
         return { kind: 'member', plan: step.plan }

@@ -80,7 +80,11 @@ export function bindMetrics({ metricsListen, tls }: Config, system: System): str
 
 const isEncrypted = ({ url }: ListenAddress): boolean => /^(?:http|unix)s:/.test(url)
 
-/** @param addresses - The listen URLs that share one socket. */
+/**
+ * Returns the TLS mode of a listening socket.
+ *
+ * @param addresses - The listen URLs that share the socket.
+ */
 function listenerTlsOf(addresses: readonly ListenAddress[], settings: TlsSettings): ListenerTls {
   if (!addresses.some(isEncrypted)) return 'off'
   if (!addresses.every(isEncrypted)) return 'optional'

@@ -13,8 +13,8 @@ import { hasV2Keys } from '../raft/storage.ts'
 import { failStart } from './exit.ts'
 
 /**
- * Exits and returns true if this version cannot open the data directory. Versions without a storage
- * version notice a newer cluster only once they have loaded the membership.
+ * Exits and returns true if this etcd version cannot open the data directory. An etcd that has no
+ * storage version detects a newer cluster version only later, once it has loaded the membership.
  *
  * Source: etcd v3.6.14, etcdserver/bootstrap.go, bootstrapBackend and recoverSnapshot;
  * storage/schema/schema.go, schemaChangesForVersion.

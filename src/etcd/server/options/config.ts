@@ -124,8 +124,8 @@ export type ConfigResult =
       readonly config: Config
       readonly lines: readonly OutputLine[]
       /**
-       * Flags that only other etcd versions have, but that environment variables or the
-       * configuration file set. This version ignores them.
+       * Flags that are set through environment variables or the configuration file, but exist only
+       * in other etcd versions. This version ignores them.
        */
       readonly ignoredFlags: readonly string[]
     }

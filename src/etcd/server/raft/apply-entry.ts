@@ -74,7 +74,10 @@ function refusalOf(applied: ApplyResult) {
   return applied.kind === 'v3' ? applied.refusal : undefined
 }
 
-/** Tells the invariants that the member has started, or has loaded a snapshot from the leader. */
+/**
+ * Emits `api.state-loaded`, which tells the invariant checkers that the member has started or has
+ * loaded a snapshot from the leader.
+ */
 export function emitStateLoaded(
   server: RaftMember,
   reason: 'start' | 'restart' | 'snapshot',
@@ -98,7 +101,10 @@ export function emitStateLoaded(
   emitApiEvent(server, { kind: 'api.state-loaded', ...settings, ...state }, system)
 }
 
-/** Tells the invariants that the member has taken a snapshot of its current state. */
+/**
+ * Emits `api.state-saved`, which tells the invariant checkers that the member has taken a snapshot
+ * of its current state.
+ */
 export function emitStateSaved(server: RaftMember, isForPeer: boolean, system: System): void {
   const state = { index: server.applied.index, digest: digestState(server) }
   emitApiEvent(server, { kind: 'api.state-saved', isForPeer, ...state }, system)

@@ -97,8 +97,8 @@ export function clonePendingRequests(requests: PendingRequests): PendingRequests
 }
 
 /**
- * Completes and returns the pending request that proposed an applied entry, if this member proposed
- * it. Its response is sent after the Raft loop has finished.
+ * Completes and returns the pending request for an applied entry, if this member proposed the
+ * entry. The response is sent after the Raft loop has finished.
  */
 export function completeRequest(
   requests: PendingRequests,

@@ -240,12 +240,13 @@ function runReadyLoop(server: RaftMember, system: System): void {
     if (server.driver.pendingSync !== null || !hasReady(server.raft)) break
     const rd = ready(server.raft)
     if (hasOnlyMessages(rd)) {
-      // Fast path for the common case: sending messages cannot produce another `Ready`.
+      // Fast path for the common case: a `Ready` that has only messages to send.
       if (rd.messages.some(({ kind }) => kind === 'read-index-resp')) emitReady(server, rd, system)
       sendRaftMessages(server, rd.messages, system)
       advance(server.raft)
-      // Newer Raft releases count the member's own vote only at this point. The member may
-      // therefore just have won a pre-vote, so check for another `Ready`.
+      // Newer Raft releases count the member's own vote only after the `Ready` that contains the
+      // vote has been handled. The member may therefore just have won a pre-vote, so check for
+      // another `Ready`.
       if (profileOf(system).raft.countsSelfImmediately) break
       continue
     }

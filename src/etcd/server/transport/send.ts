@@ -128,8 +128,8 @@ function sendSnapshot(
 }
 
 /**
- * The TCP keep-alive interval. A POST to a peer has no timeout, but a keep-alive probe ends it if
- * the peer has lost power.
+ * The TCP keep-alive interval. A POST to a peer has no timeout, but a keep-alive probe ends the
+ * request if the peer has lost power.
  * Departure: a snapshot also fails after this time if the peer is only paused.
  *
  * Source: etcd v3.4.23, pkg/transport/timeout_transport.go, NewTimeoutTransport.

@@ -77,10 +77,11 @@ export function loadDataDir(settings: RaftSettings, files: DataFiles, disk: Disk
 }
 
 /**
- * Gives a member keys that precede its log, as a snapshot at index 0. The member still bootstraps or
- * joins, so all members of its cluster need the same keys.
+ * Writes a snapshot at index 0, so that a member starts with the keys of `store`. The member still
+ * bootstraps or joins as usual, so all members of its cluster must be given the same keys.
  *
- * Departure: real etcd has no such snapshot. It gives the discovery service its initial tokens.
+ * Departure: real etcd has no such snapshot. The simulator uses it to give the discovery service
+ * its initial tokens.
  */
 export function writeInitialStore(files: DataFiles, store: Store, disk: Disk): void {
   const position = { index: 0, term: 0, startIndex: 0, startTerm: 0 }

@@ -31,7 +31,7 @@ export const LEADER_TRANSFER_TIMER = 'move-leader'
 const RPC = 'etcdserver/api/v3rpc'
 
 /**
- * Fails the call and returns true unless the caller has the root role. Older versions send the
+ * If the caller lacks the root role, fails the call and returns true. Older versions send the
  * server's internal message, not its gRPC translation.
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go, isAuthenticated.
  */
