@@ -17,7 +17,7 @@ import type { RunningMember } from '../world/runtime/view.ts'
 /** Why a machine is not a working member of its cluster. */
 export interface HealthProblem {
   /**
-   * - `stopped`: a step of the scenario stopped or paused it.
+   * - `stopped`: a step of the scenario stopped or paused the member.
    * - `not-running`: etcd exited, or did not start.
    * - `not-started`: it is in the member list, but nothing has tried to start it.
    * - `disk-lost`: it is in the member list, but has lost its disk.
@@ -53,7 +53,7 @@ export interface HealthProblem {
 
 /** A cluster to examine, and what the caller knows about its machines. */
 export interface IntendedCluster {
-  /** The machines that are meant to be its members. */
+  /** The machines that are meant to be the cluster's members. */
   readonly machines: readonly string[]
   /** The etcd processes that run on those machines and are not paused. */
   readonly members: readonly RunningMember[]
@@ -65,7 +65,7 @@ export interface IntendedCluster {
   readonly explainAbsence: (machine: string, leader?: MemberView) => HealthProblem['kind']
 }
 
-/** Returns what keeps a cluster from being healthy. The list is empty if it is healthy. */
+/** Returns the problems that make a cluster unhealthy, or an empty list if it is healthy. */
 export function findHealthProblems(cluster: IntendedCluster): readonly HealthProblem[] {
   const { machines, members } = cluster
   const status = clusterStatus(members)
@@ -106,8 +106,9 @@ function classifyMember(
 }
 
 /**
- * A member notices a partition only after an election timeout, but cannot commit from the start. A
- * firewall rule is not a reason by itself, because it leaves established connections open.
+ * Returns true if the network drops the leader's traffic to a member. The member notices a
+ * partition only after an election timeout, but is unable to commit as soon as the partition
+ * begins. A firewall rule alone does not count, because it leaves established connections open.
  */
 function isCutOff({ reachability }: IntendedCluster, leader: string, entry: ListedMember): boolean {
   const target = parseRequestTarget(entry.peerUrl)
@@ -115,7 +116,10 @@ function isCutOff({ reachability }: IntendedCluster, leader: string, entry: List
   return outcome?.kind === 'silent' && ['partition', 'host-silent'].includes(outcome.reason)
 }
 
-/** A proxy or standby is no member, unless the member list expects a proxy's machine to be one. */
+/**
+ * Returns true for a standby or proxy, which is not expected to be a member. A proxy whose machine
+ * is in the member list is expected to be one.
+ */
 export const isOutsideCluster = (role: MemberView['role'], isListed: boolean): boolean =>
   role === 'standby' || (role === 'proxy' && !isListed)
 
@@ -137,7 +141,7 @@ const PROBLEM_TEXTS: Readonly<Record<HealthProblem['kind'], (names: string) => s
   'stranded-keys': (names) => `the cluster lacks keys that are on the disk of ${names}`,
 }
 
-/** Formats health problems as clauses. Machines with the same problem share one. */
+/** Formats health problems as clauses. Machines with the same problem share a clause. */
 export const formatProblems = (problems: readonly HealthProblem[]): string =>
   [...new Set(problems.map(({ kind }) => kind))]
     .map((kind) => {

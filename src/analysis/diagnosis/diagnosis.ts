@@ -39,7 +39,10 @@ export interface Diagnosis {
   readonly machines: readonly string[]
   /** The root cause, in complete sentences. */
   readonly cause: string
-  /** What to do. Null if an edit failed its verification, or if a resolved problem needs nothing. */
+  /**
+   * How to fix the problem. Null if the proposed edit failed its verification, or if the problem is
+   * resolved and its fix was a runbook.
+   */
   readonly fix: Fix | null
   /** The observed effects, one clause each. Empty if the problem has had no effect. */
   readonly effects: readonly string[]
@@ -53,8 +56,8 @@ export interface Diagnosis {
 }
 
 /**
- * Returns the problems in a run, or an empty array if there were none. No edit is tried, so each is
- * reported as advice.
+ * Returns the problems in a run, or an empty array if there were none. This function does not
+ * verify edits, so it reports each proposed edit as advice.
  */
 export const diagnose = (
   events: readonly TraceRecord[],
@@ -82,7 +85,10 @@ export function toDiagnosis(incident: Omit<Incident, 'first'>): Diagnosis {
   }
 }
 
-/** Returns the fix to report if no edit is tried. A problem that is resolved needs no runbook. */
+/**
+ * Returns the fix to report without verifying an edit: a proposed edit becomes advice. Returns null
+ * instead of a runbook if the problem is already resolved.
+ */
 export function withoutEdit({
   cause: { fix },
   resolvedAt,

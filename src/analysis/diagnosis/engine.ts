@@ -35,7 +35,8 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   const symptoms = detectSymptoms(facts)
   const rules = symptoms.length === 0 ? RULES.filter(({ hasNotes }) => hasNotes) : RULES
   const findings = rules.map((rule) => runRule(rule, facts, symptoms))
-  // If etcd has logged why it rejects its configuration, no unproven cause explains that exit.
+  // Collect the exits for which etcd logged why it rejected its configuration. A cause that is not
+  // proven may not claim to explain those exits.
   const rejected = findings
     .flatMap((own, index) => (rules[index]?.readsStartupErrors === true ? own : []))
     .flatMap(({ isProven, explains }) => (isProven === true ? explains : []))
@@ -47,8 +48,8 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
   )
   const chosen = chooseCauses(causes, symptoms)
   const reported = new Set(chosen.flatMap(({ effects }) => effects))
-  // An unexplained violation is reported only if there are other causes, which a reader could
-  // otherwise mistake for its explanation.
+  // An invariant violation that no cause explains is reported only if some cause is reported too. A
+  // reader could otherwise mistake that cause for the violation's explanation.
   const rest = symptoms.filter(
     (symptom) => !reported.has(symptom) && (symptom.kind !== 'violated' || chosen.length > 0),
   )
@@ -202,7 +203,10 @@ function isReportable({ cause, effects }: Explanation, { failures }: RunFacts): 
 const isSuperset = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name && other.machines.every((machine) => cause.machines.includes(machine))
 
-/** Whether two causes are one cluster-wide problem, which may show on a different member each time. */
+/**
+ * Returns true if two causes are the same cluster-wide problem, which may appear on a different
+ * member each time.
+ */
 const isSameProblem = (cause: Cause, other: Cause): boolean =>
   cause.name === other.name &&
   cause.problemKey !== undefined &&

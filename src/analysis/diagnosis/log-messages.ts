@@ -1,5 +1,5 @@
-// The messages of etcd whose causes the rules know. `etcdsim diagnose` looks up the lines of a log
-// in this table, and docs/troubleshooting/README.md is generated from it.
+// The etcd log messages whose causes the diagnosis rules can identify. `etcdsim diagnose` looks up
+// the lines of a log in this table, and docs/troubleshooting/README.md is generated from it.
 //
 // A message is matched anywhere in a line, so the log's format and prefixes do not matter.
 
@@ -10,11 +10,17 @@ export interface KnownMessage {
   readonly pattern?: RegExp
   /** True if a healthy cluster also logs the message while its members are starting. */
   readonly isTransient?: boolean
-  /** The diagnosis of each possible cause, by the name of its scenario in docs/troubleshooting. */
+  /**
+   * The possible causes. Each key is the name of a scenario in docs/troubleshooting, and each value
+   * is the name of that scenario's diagnosis.
+   */
   readonly causes: Readonly<Record<string, string>>
 }
 
-/** The first match wins, so a message comes before any more general one that may wrap it. */
+/**
+ * The known messages. The first match wins, so a specific message must precede any general message
+ * that can appear in the same log line.
+ */
 export const KNOWN_MESSAGES: readonly KnownMessage[] = [
   // Flags
   {
@@ -225,7 +231,10 @@ export interface LogMatch {
   readonly count: number
 }
 
-/** Shows that the transient messages before it were part of a normal start. */
+/**
+ * Matches a log line which shows that the member started successfully. `isTransient` messages
+ * before such a line are ignored.
+ */
 const PROGRESS = /ready to serve client requests|peer (\w+ )?became active/
 
 /** Returns the known messages of a log, in the order of their first occurrence. */

@@ -15,7 +15,10 @@ export interface Explanation {
   readonly effects: readonly Symptom[]
 }
 
-/** Takes from each general finding the symptoms that a specific, proven finding explains. */
+/**
+ * Removes a symptom from each general finding (`isGeneral`) if a specific, proven finding also
+ * explains that symptom.
+ */
 export function preferSpecific(
   byRule: readonly (readonly Finding[])[],
 ): readonly (readonly Finding[])[] {
@@ -68,7 +71,10 @@ function mergeFindings(first: Finding, all: readonly Finding[]): Cause {
   }
 }
 
-/** An edit is made on every machine that has the problem. */
+/**
+ * Combines the edits of merged findings, so that the fix changes every machine that has the
+ * problem.
+ */
 function combineEdits(first: ProposedFix, all: readonly Finding[]): ProposedFix {
   if (first.kind !== 'edit') return first
   return { ...first, changes: all.flatMap(({ fix }) => (fix.kind === 'edit' ? fix.changes : [])) }

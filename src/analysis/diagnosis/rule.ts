@@ -11,8 +11,8 @@ export interface DiagnosisRule {
   /** Whether the rule can return notes (`Finding.isNote`). Other rules do not run when there are no symptoms. */
   readonly hasNotes?: boolean
   /**
-   * Whether the rule reads the error with which etcd rejected its configuration. A finding that is
-   * not proven then cannot explain that exit.
+   * Whether the rule interprets the error with which etcd rejected its configuration. If such a
+   * rule proves the cause of an exit, unproven findings may not claim to explain that exit.
    */
   readonly readsStartupErrors?: boolean
   /** Returns the possible causes. The engine reports only those that best explain the symptoms. */
@@ -45,17 +45,23 @@ export interface Finding extends Fact {
    */
   readonly isProven?: boolean
   /**
-   * Whether the finding says little more than the error message. It does not get a symptom
-   * that a more specific, proven finding explains.
+   * Whether the finding says little more than the error message. If a more specific, proven finding
+   * explains one of its symptoms, that symptom is removed from this finding.
    */
   readonly isGeneral?: boolean
   /** Whether the finding only states a symptom whose cause is not known. */
   readonly isUnexplained?: boolean
-  /** Whether the cause is an injected fault. It lasts until it is healed, with or without symptoms. */
+  /**
+   * Whether the cause is an injected fault. Such a problem lasts until the fault is healed, even
+   * while it has no symptoms.
+   */
   readonly isInjectedFault?: boolean
-  /** Whether the problem is normal while members start or are added, and counts only if it lasts. */
+  /**
+   * Whether this condition is normal while members are starting or being added, and so is a problem
+   * only if it persists.
+   */
   readonly isNormalDuringSetup?: boolean
-  /** The flag that has the mistake, if the fix is not an edit that names it. */
+  /** The flag that is wrong. Needed only if `fix` is not an edit that already names the flag. */
   readonly flag?: string
   /** The line of the machine's user-data that has the mistake, counted from 1. */
   readonly userDataLine?: number

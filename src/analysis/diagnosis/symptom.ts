@@ -86,7 +86,7 @@ export type Symptom = Fact & { readonly machine: string } & (
     | { readonly kind: 'violated'; readonly invariant: string }
     /** A lease or TTL key expired although its holder tried to renew it, or outlived its TTL. */
     | { readonly kind: 'lifetime'; readonly anomaly: LifetimeAnomaly }
-    /** A health check found a problem, and the trace shows no other symptom of the members. */
+    /** The health check found a problem that no symptom in the trace accounts for. */
     | { readonly kind: 'unhealthy'; readonly problem: HealthProblem }
   )
 
@@ -96,7 +96,8 @@ type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K 
 export function detectSymptoms(facts: RunFacts): readonly Symptom[] {
   const symptoms = detectInTrace(facts)
   const seen = symptoms.filter(isMemberSymptom)
-  // The health check adds nothing if the trace already shows a symptom on one of the same machines.
+  // Ignore the health check's problems if the trace already shows a symptom on one of their
+  // machines.
   const isCovered = facts.problems.some(({ machine }) => symptomsOn(seen, machine).length > 0)
   const unhealthy = facts.problems
     .filter(({ kind }) => !isOneOf(kind, 'stopped', 'alarm') && !isCovered)
@@ -182,7 +183,8 @@ function detectExit(facts: RunFacts, machine: string): readonly SymptomOf<'exite
   const served = own.findLastIndex(
     ({ servingSince, exit }) => servingSince !== null && exit === null,
   )
-  // Earlier exits may have had another cause, if the flags have changed since.
+  // Consider only exits with the current flags. An exit with earlier flags may have had another
+  // cause.
   const flags = JSON.stringify(own.at(-1)?.startAction)
   const start = own
     .slice(served + 1)
@@ -381,7 +383,8 @@ function detectSlowWrites(facts: RunFacts, start: EtcdStart): readonly SymptomOf
   const failedCall = findFailedCall(facts)
   if (failedCall !== undefined) {
     const { at, seq, id: call, slowed } = failedCall
-    // Attribute it to a member with a healthy disk: the slow disk is the cause, not the symptom.
+    // Report the failed call on a member whose disk is healthy: the slow disk is the cause, not the
+    // symptom.
     const { machine } = members.find((other) => other.machine !== slowed) ?? start
     return [{ ...took, at, seq, call, machine }]
   }

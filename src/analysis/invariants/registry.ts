@@ -88,14 +88,18 @@ export function startChecks(
   return [...GROUPS, ...custom.map(toCustomGroup)].map(startGroup)
 }
 
-/** The recorded kinds of events, and the transient ones, which exist for the built-in invariants. */
+/**
+ * The event kinds that are recorded in the trace, plus the transient kinds that the built-in
+ * invariants subscribe to.
+ */
 const KNOWN_KINDS: readonly string[] = [...EVENT_KINDS, ...GROUPS.flatMap(({ kinds }) => kinds)]
 
 const prefixOf = (kind: string): string => kind.slice(0, kind.indexOf('.') + 1)
 
 /**
- * Rejects a kind that no event has, because the invariant would never fail. A custom program can
- * emit any kind, so a run with one rejects only a misspelling such as `member.remove`.
+ * Rejects an unknown event kind, because an invariant that subscribes to it would never fail. A
+ * custom program can emit any kind, so in a run with custom programs only a near miss of a known
+ * kind, such as `member.remove`, is rejected.
  */
 function validateKind(invariant: string, kind: string, hasCustomPrograms: boolean): void {
   if (KNOWN_KINDS.includes(kind)) return
@@ -109,7 +113,10 @@ function validateKind(invariant: string, kind: string, hasCustomPrograms: boolea
   })
 }
 
-/** Hides the events of the discovery service from an invariant that does not ask for them. */
+/**
+ * Wraps a custom invariant in a group. Events on the hosts of the discovery service are hidden from
+ * the invariant unless it sets `includeDiscoveryService`.
+ */
 function toCustomGroup(invariant: CustomInvariant): InvariantGroup<unknown> {
   const group: InvariantGroup<unknown> = toGroup(invariant)
   if (invariant.includeDiscoveryService === true) return group

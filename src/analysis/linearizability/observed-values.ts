@@ -53,7 +53,8 @@ export class ObservedValues {
   }
 
   /**
-   * Returns true if the only write of this value is known to have a different index.
+   * Returns true if only one request writes this value, and that write is known to have a different
+   * index.
    */
   isWrittenElsewhere({ at, key, value }: Observation): boolean {
     const writtenAt = this.uniqueWrites.get(`${key}\0${value}`)

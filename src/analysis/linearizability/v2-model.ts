@@ -149,7 +149,10 @@ export function findWrittenValue({ request }: V2ModelRequest): Omit<Observation,
   }
 }
 
-/** Returns the value that a write left in a node, by key. */
+/**
+ * Returns a node's value as a map from its key, without any in-order suffix. The map is empty for a
+ * directory.
+ */
 export const valuesWrittenTo = ({ key, value }: V2Node): ReadonlyMap<string, string> =>
   new Map(value === undefined ? [] : [[stripInOrderSuffix(key), value]])
 

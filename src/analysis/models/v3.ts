@@ -211,7 +211,7 @@ export function attachedKeys({ kv, leases }: V3Model, id: string): readonly KeyV
 
 const [GET, ACTIVATE] = [0, 1]
 
-/** Returns the alarms that the request lists, raises or clears. */
+/** Applies an Alarm request, and returns the alarms that it listed, raised or cleared. */
 function applyAlarm(
   model: V3Model,
   { action, memberId, alarm }: Message<'AlarmRequest'>,

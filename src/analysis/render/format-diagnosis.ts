@@ -29,7 +29,10 @@ export function formatDiagnosis(diagnosis: DiagnosisText): readonly string[] {
   ]
 }
 
-/** A diff is never indented, wrapped or styled, so that `patch` applies the output as it is. */
+/**
+ * Splits a diff into lines. The lines must never be indented, wrapped or styled, so that the output
+ * can be passed to `patch` unchanged.
+ */
 const splitDiff = ({ diff }: EditFix): readonly string[] => diff.slice(0, -1).split('\n')
 
 /** Says what was verified, and how to apply the diff. */

@@ -16,7 +16,7 @@ interface Discoverer {
   readonly peerUrl: string
   /** The host to which the machine last sent a request. */
   service: string
-  /** True once the machine has read the cluster size. Its next read is for the members. */
+  /** True once the machine has requested the cluster size. Its next read is for the members. */
   hasRequestedSize: boolean
 }
 

@@ -88,7 +88,10 @@ export function buildTimeline(
     }))
 }
 
-/** Whether an action is routine or undoes a fault. An etcdctl command may change the cluster. */
+/**
+ * Returns true for actions that the timeline omits: routine ones, and those that undo a fault. An
+ * etcdctl command is kept, because it may change the cluster.
+ */
 const isIgnored = (action: Action): boolean =>
   action.kind === 'select' ||
   hasProperty(action, 'recovery') ||

@@ -185,8 +185,9 @@ export function hasSucceeded(outcome: RequestOutcome): boolean {
 }
 
 /**
- * Classifies a request by how it normally ends. A `holding` command prints once it has its lock,
- * leadership or lease, and then keeps running. A `listening` one may never print anything.
+ * Classifies a request by how it normally ends. A `finite` request ends by itself. A `holding`
+ * command prints once it has its lock, leadership or lease, and then keeps running. A `listening`
+ * command, such as `watch`, keeps running and may never print anything.
  */
 export function getLifetime(action: RequestAction): 'finite' | 'holding' | 'listening' {
   if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) return 'finite'

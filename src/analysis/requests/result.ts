@@ -8,7 +8,10 @@ import { hasSucceeded, type RequestOutcome, readOutput } from './outcome.ts'
  * found no key.
  */
 export interface RequestResult extends Partial<KeyResult> {
-  /** True after a 2xx status or exit code 0, and once a command such as `lock` has printed. */
+  /**
+   * True after a 2xx status or exit code 0. Also true once a long-running command such as `lock`
+   * has printed its first output.
+   */
   readonly ok: boolean
   /** The response body, or the standard output and standard error of a command. */
   readonly output: string
@@ -22,7 +25,10 @@ export interface RequestResult extends Partial<KeyResult> {
   readonly failure: ConnectionFailure | null
 }
 
-/** @param outcome Null if the request has not been sent, for example because there is no leader. */
+/**
+ * Converts the outcome of a request to the result that its step returns.
+ * @param outcome Null if the request has not been sent, for example because there is no leader.
+ */
 export function toRequestResult(outcome: RequestOutcome | null): RequestResult {
   if (outcome === null)
     return { ok: false, output: '', status: null, headers: [], exitCode: null, failure: null }

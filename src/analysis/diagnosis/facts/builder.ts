@@ -107,7 +107,10 @@ export interface FactsBuilder {
   readonly lastLaunch: Map<string, StartAction>
   readonly processes: Map<number, EtcdProcess>
   readonly lastProcess: Map<string, number>
-  /** Units by their main process, with the sequence number of `unit.started`. */
+  /**
+   * The systemd units, by the ID of their main process, each with the sequence number of its
+   * `unit.started` event.
+   */
   readonly units: Map<number, { readonly unit: string; readonly seq: number }>
   /** The write time and TTL of each v2 key that has a TTL. */
   readonly ttls: Map<string, { readonly at: number; readonly ttlSeconds: number }>

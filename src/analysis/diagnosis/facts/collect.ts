@@ -367,7 +367,8 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     })
   },
   'link.dropping': (builder, { from, to, reason }, origin) => {
-    // The event comes with the first packet, which may be long after the partition began.
+    // `link.dropping` is emitted for the first dropped packet, which may be long after the
+    // partition began, so use the time of the fault instead.
     const cuts = ({ action }: RunFacts['faults'][number]): boolean =>
       action.kind === 'partition'
         ? [from, to].every((host) => action.groups.flat().includes(host)) &&

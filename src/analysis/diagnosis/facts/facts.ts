@@ -32,11 +32,14 @@ export interface DiagnosisContext {
   readonly addresses: ReadonlyMap<string, readonly string[]>
   /** Each machine's initial user-data. Machines without user-data are omitted. */
   readonly userData: ReadonlyMap<string, string>
-  /** The configuration of each machine that runs etcd as a service. `RunFacts` has the latest. */
+  /**
+   * The configuration of each machine that runs etcd as a service. In `RunFacts`, this is the
+   * latest configuration instead of the initial one.
+   */
   readonly services: ReadonlyMap<string, EtcdService>
-  /** Machines that are known to be meant as one cluster. May be empty. */
+  /** The machines that the user intends to form one cluster. Empty if that is not known. */
   readonly members: readonly string[]
-  /** The problems that a health check found. Empty if none was made. */
+  /** The problems that the health check found. Empty if no health check was run. */
   readonly problems: readonly HealthProblem[]
   /** The IDs of the requests that have a `response` assertion. */
   readonly assertedRequests: ReadonlySet<string>
@@ -210,7 +213,10 @@ export interface RunFacts extends DiagnosisContext {
   readonly hasLifetimes: boolean
   /** The v2 keys that were last written with a TTL. */
   readonly expiringKeys: ReadonlySet<string>
-  /** By machine. An entry is removed when the disk is wiped or the directory is moved aside. */
+  /**
+   * The disks that were restored from a backup or corrupted, by machine. An entry is removed when
+   * the disk is wiped or the data directory is moved aside.
+   */
   readonly alteredDisks: ReadonlyMap<string, AlteredDisk>
   /** Client requests that timed out, failed to connect or got a 5xx response. */
   readonly failures: readonly (Fact & { readonly id: string; readonly url: string })[]

@@ -31,7 +31,10 @@ export const flagValue = (command: CommandLine, flag: string): string | undefine
 /** A `key: value` line of a configuration file. */
 const FILE_SETTING = /^ *([a-z][\w-]*): +["']?([^\s"'#](?:[^"'#]*[^\s"'#])?)/
 
-/** The settings that a configuration file has in a section for clients and in one for peers. */
+/**
+ * Matches the TLS flags. A configuration file has these in two sections,
+ * `client-transport-security` and `peer-transport-security`, instead of at the top level.
+ */
 const TLS_FLAG = /^(peer-)?(cert-file|key-file|client-cert-auth|trusted-ca-file|auto-tls)$/
 
 /** Returns the section and key with which a configuration file sets a flag. */
@@ -51,7 +54,10 @@ export function listFileSettings(lines: readonly string[]) {
   })
 }
 
-/** Returns the configuration file of a service. etcd then ignores all flags and variables. */
+/**
+ * Returns the path and lines of a service's `--config-file`, if it has one. With such a file, etcd
+ * ignores all other flags and environment variables.
+ */
 function configFileOf(service: EtcdService) {
   const path = flagValue(service, 'config-file') ?? ''
   const text = service.files[path]

@@ -5,8 +5,8 @@ import { flagOfVariable, flagValue, parseInitialCluster } from './flags.ts'
 import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
 
 /**
- * Returns the command that last started etcd on a machine. For a systemd unit, returns an
- * equivalent one, provided that etcd got as far as loading its configuration.
+ * Returns the command that last started etcd on a machine. If a systemd unit started etcd, returns
+ * an equivalent command, provided that etcd got as far as loading its configuration.
  */
 export function launchOf(facts: RunFacts, machine: string): StartAction | undefined {
   const running = facts.starts.findLast((start) => start.machine === machine && start.exit === null)
@@ -40,7 +40,10 @@ export function launchOf(facts: RunFacts, machine: string): StartAction | undefi
 /** `ETCD_NAME=value`, `--name=value` or `--name value`. */
 const WRITTEN_SETTING = /(?:\b(ETCD_\w+)=|\s--([a-z][\w-]*)(?:=| +(?!-)))"?([^\s"'\\]+)/g
 
-/** Adds the settings in a machine's user-data that etcd does not report, such as the cluster token. */
+/**
+ * Adds to a command the settings that are written in the machine's user-data but missing from the
+ * `etcd.configured` event, such as the cluster token.
+ */
 function withWrittenSettings(facts: RunFacts, loaded: StartAction): StartAction {
   const { machine } = loaded
   const userData = facts.changedUserData.get(machine) ?? facts.userData.get(machine) ?? ''
@@ -117,7 +120,10 @@ export function findIntendedClusters(facts: RunFacts): readonly (readonly string
 export const intendedWith = (facts: RunFacts, machine: string): readonly string[] =>
   findIntendedClusters(facts).find((group) => group.includes(machine)) ?? [machine]
 
-/** Whether a step of the scenario stopped or paused etcd on a machine, and none started it again. */
+/**
+ * Returns true if a scenario step stopped or paused etcd on a machine, and no later step started it
+ * again.
+ */
 export function isStoppedOnPurpose(facts: RunFacts, machine: string): boolean {
   if (facts.down.has(machine)) return true
   const exit = lastEtcdOn(facts, machine)?.exit

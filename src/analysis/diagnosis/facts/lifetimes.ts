@@ -14,21 +14,24 @@ import {
 /** A lease or a v2 key that expired earlier or later than its holder intended. */
 export interface LifetimeAnomaly extends MachineFact {
   /**
-   * `expired`: it expired although its holder tried to renew it. `extended`: it outlived its TTL
-   * without being renewed. `machine` is the holder.
+   * `expired`: the lease or key expired although its holder tried to renew it. `extended`: it
+   * outlived its TTL without being renewed. The holder is `machine`.
    */
   readonly kind: 'expired' | 'extended'
-  /** Such as `lease 694d7a` or `/leader`. */
+  /** The lease or key, such as `lease 694d7a` or `/leader`. */
   readonly subject: string
   readonly ttlSeconds: number
   /** The time of the grant or of the last renewal. */
   readonly renewedAt: SimTime
 }
 
-/** One election extends a lease by a second or two, which is normal. */
+/**
+ * How long a lease may outlive its TTL before that counts as an anomaly. One election extends a
+ * lease by a second or two, which is normal.
+ */
 const TOLERANCE_US = seconds(5)
 
-/** The leader looks for expired leases every 500 ms. */
+/** The time allowed for the leader to notice an expired lease. The leader checks every 500 ms. */
 const EXPIRY_DELAY_US = seconds(1)
 
 type Lifetime = Pick<LifetimeAnomaly, 'machine' | 'ttlSeconds' | 'renewedAt'>
@@ -50,7 +53,8 @@ function findLeaseAnomalies({ events }: RunFacts): readonly LifetimeAnomaly[] {
     if (event.kind !== 'etcdctl.output' && event.kind !== 'etcdctl.exited') continue
     const isExit = event.kind === 'etcdctl.exited'
     const report = parseLeaseReport(isExit ? event.output : event.text)
-    // The output at the exit repeats the renewals that were printed before.
+    // `etcdctl.exited` repeats the output that the command printed earlier, so do not count those
+    // renewals twice.
     if (report?.kind === 'renewed' && !(isExit && outcome.firstOutputAt !== null)) {
       const machine = outcome.action.from
       leases.set(report.lease, { machine, ttlSeconds: report.seconds, renewedAt: at })

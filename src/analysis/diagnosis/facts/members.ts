@@ -15,9 +15,9 @@ export const membersOf = ({ memberLists }: RunFacts, clusterId: string): readonl
   [...(memberLists.get(clusterId)?.values() ?? [])].filter(({ removed }) => removed === null)
 
 /**
- * Returns the ID of the cluster in which the most machines have served clients. Ties go to the
- * first; empty if there is none. A cluster that was restored from a snapshot replaces all others,
- * unless more machines still run one of them.
+ * Returns the ID of the cluster in which the most machines have served clients. In a tie, the
+ * cluster that started first wins. Returns an empty string if no cluster has served. A cluster that
+ * was restored from a snapshot takes precedence, unless another cluster has more running members.
  */
 export function mainClusterId({ starts, events }: RunFacts): string {
   const served = new Map<string, Set<string>>()
@@ -54,8 +54,9 @@ export function findMachineByUrl({ addresses }: DiagnosisContext, url: string): 
 }
 
 /**
- * Whether a machine that dials this address reaches itself. `serve` gives each machine an address
- * in 127.0.0.0/8, and such an address reaches that machine from everywhere.
+ * Returns true if a machine that dials this address reaches only itself. The exception among
+ * loopback addresses is `etcdsim serve`, which gives each machine its own address in 127.0.0.0/8
+ * that all other machines can reach.
  */
 export const reachesDialer = (facts: DiagnosisContext, address: string): boolean =>
   isLocalAddress(address) && findMachineByUrl(facts, address) === undefined

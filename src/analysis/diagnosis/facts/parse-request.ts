@@ -7,7 +7,9 @@ import type { Action } from '../../../world/runtime/action.ts'
 
 /** An etcdctl command line, as etcdctl parses it. Variables such as `$m2` are not expanded. */
 export interface ParsedCommand extends ParsedFlags {
-  /** Such as `put` or `lease grant`. Empty if etcdctl rejects the command line. */
+  /**
+   * The command name, such as `put` or `lease grant`. Empty if etcdctl rejects the command line.
+   */
   readonly name: string
 }
 
@@ -23,7 +25,7 @@ export function parseCommand({
 
 /** The state of a lease, as a `lease` command prints it. */
 export interface LeaseReport {
-  /** `renewed` includes the grant. */
+  /** What happened to the lease. A grant counts as `renewed`. */
   readonly kind: 'renewed' | 'remaining' | 'expired' | 'revoked'
   /** The lease ID in hexadecimal. */
   readonly lease: string
@@ -58,7 +60,7 @@ interface V2KeyRequest {
   readonly ttlSeconds: number | null
 }
 
-/** Returns undefined if the URL does not name a key of the v2 API. */
+/** Parses a request to the v2 keys API. Returns undefined if the URL does not name a key. */
 export function parseV2KeyRequest(url: string, body: string): V2KeyRequest | undefined {
   const [, key, query = ''] = /\/v2\/keys(\/[^?]*)(?:\?(.*))?/.exec(url) ?? []
   if (key === undefined) return undefined

@@ -90,7 +90,10 @@ export function disambiguateClusterId(
   return own === undefined ? event : { ...event, clusterId: own }
 }
 
-/** Among machines that are meant to be one cluster, finds those that serve outside the oldest serving cluster. */
+/**
+ * Among the machines that are meant to form one cluster, finds the members that serve clients in a
+ * cluster other than the oldest one that is serving.
+ */
 export function findSeparateClusters(facts: RunFacts): readonly EtcdStart[] {
   const serving = facts.starts.filter(
     ({ exit, servingSince, clusterId }) =>

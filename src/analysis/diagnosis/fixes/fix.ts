@@ -1,9 +1,10 @@
 // A fix is one of three things: an edit of the user's own file, a runbook, or a sentence of advice.
 //
 // A rule proposes an edit as a list of `ConfigChange`s, which name machines and flags but no file.
-// `harness/run/fixes` finds them in the user's text, and reports a diff only if the patched text
-// gives a healthy cluster. Whatever moves data or changes the member list of a running cluster is
-// left to a runbook (runbooks.ts): etcdsim generates no recovery commands.
+// `harness/run/fixes` applies those changes to the user's files, and reports a diff only if a
+// simulation of the patched files ends with a healthy cluster. Any fix that moves data or changes
+// the member list of a running cluster is a runbook (runbooks.ts): etcdsim generates no recovery
+// commands.
 
 import type { RunFacts } from '../facts/facts.ts'
 import { type EtcdFlags, parseInitialCluster } from '../facts/flags.ts'
@@ -12,7 +13,10 @@ import { etcdMachines, lastEtcdOn } from '../facts/members.ts'
 /** What to do about a problem. Only an edit is verified. */
 export type Fix = EditFix | RunbookFix | AdviceFix
 
-/** An edit of the user's files. The patched text was read again and gave a healthy cluster. */
+/**
+ * A verified edit of the user's files: a simulation of the patched files ended with a healthy
+ * cluster.
+ */
 export interface EditFix {
   readonly kind: 'edit'
   /** The change, in one sentence. */
@@ -25,7 +29,7 @@ export interface EditFix {
   readonly verification: string
 }
 
-/** A fixed procedure, described in `docs/runbooks/<runbook>.md`. */
+/** A standard recovery procedure, described in `docs/runbooks/<runbook>.md`. */
 export interface RunbookFix {
   readonly kind: 'runbook'
   /** One sentence that names the runbook and the machine. */
@@ -36,7 +40,7 @@ export interface RunbookFix {
     | 'recover-from-quorum-loss'
     | 'restore-snapshot'
     | 'rejoin-after-split-brain'
-  /** The machine to start from. */
+  /** The machine that the procedure is about, such as the member to replace. */
   readonly machine: string
 }
 
@@ -54,7 +58,7 @@ export interface ProposedEdit extends Pick<EditFix, 'kind' | 'text'> {
   readonly changes: readonly ConfigChange[]
 }
 
-/** A change to the configuration of one machine, or to a line that an importer has found. */
+/** A change to the configuration of one machine, or to one line of an imported deployment file. */
 export type ConfigChange =
   /** Sets or removes etcd's settings, whether they are flags, variables or keys of a file. */
   | { readonly kind: 'flags'; readonly machine: string; readonly flags: EtcdFlags }
@@ -86,7 +90,10 @@ export type ConfigChange =
 
 export const advice = (text: string): AdviceFix => ({ kind: 'advice', text })
 
-/** Proposes an edit. `text` must also work as advice, which it becomes if the edit cannot be made. */
+/**
+ * Proposes an edit. `text` must also make sense on its own, because it is reported as advice if the
+ * edit cannot be made.
+ */
 export const edit = (text: string, ...changes: readonly ConfigChange[]): ProposedFix =>
   changes.length === 0 ? advice(text) : { kind: 'edit', text, changes }
 
@@ -125,7 +132,10 @@ export function replacePeerUrl(facts: RunFacts, from: string, to: string): reado
 export const usesV3Discovery = ({ starts }: RunFacts): boolean =>
   starts.some(({ config }) => config.traits.includes('v3-discovery'))
 
-/** Only the user's discovery service can issue a token, so replacing one is never an edit. */
+/**
+ * Advises the user to get a new discovery token. This is never an edit, because only the user's
+ * discovery service can issue a token.
+ */
 export const newTokenAdvice = (facts: RunFacts): AdviceFix =>
   advice(
     usesV3Discovery(facts)

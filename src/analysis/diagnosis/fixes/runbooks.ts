@@ -6,7 +6,7 @@ import { computeQuorum, type Quorum } from '../facts/quorum.ts'
 import { isOneOf } from '../one-of.ts'
 import { advice, type ProposedFix, type RunbookFix } from './fix.ts'
 
-/** The title of each page in `docs/runbooks`, and how a sentence relates the runbook to its machine. */
+/** The title of each page in `docs/runbooks`, and the role that `RunbookFix.machine` has in it. */
 export const RUNBOOKS: Readonly<
   Record<RunbookFix['runbook'], { readonly title: string; readonly role: string }>
 > = {
@@ -26,8 +26,8 @@ export function runbook(name: RunbookFix['runbook'], machine: string): RunbookFi
 }
 
 /**
- * Chooses the runbook for a member that cannot continue with its data directory, from the data that
- * the other members still have. A member that has served is assumed to hold data.
+ * Chooses the runbook for a member that cannot continue with its data directory, based on how many
+ * other members still have their data. A member that has served clients is assumed to hold data.
  */
 export function chooseRunbook(facts: RunFacts, machine: string): ProposedFix {
   // Removing a member requires quorum, and etcd 0.4 has neither snapshots nor --force-new-cluster.
@@ -45,7 +45,8 @@ export function chooseRunbook(facts: RunFacts, machine: string): ProposedFix {
     .filter((start) => start.clusterId === clusterId && hasIntactData(facts, start))
     .filter(({ id }) => quorum.members.some((member) => member.id === id))
     .toSorted((a, b) => servedUntil(facts, quorum, b) - servedUntil(facts, quorum, a))
-  // A member that the others cannot dial has its data, but does not help to reach a quorum.
+  // A member whose address has changed still has its data, but does not count towards a quorum,
+  // because the other members cannot dial it.
   const isMoved = (own: string) =>
     quorum.missing.some((member) => member.machine === own && member.reason === 'moved')
   const others = new Set(

@@ -8,7 +8,9 @@ import { elide } from '../text.ts'
 const UNKNOWN_CAUSE_FIX =
   'Look for the cause in the preceding log lines, with "etcdsim inspect journal".'
 
-/** States a symptom that has no error message to quote. */
+/**
+ * Returns a finding that only describes a symptom, for symptoms without an error message to quote.
+ */
 function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] {
   const { machine, at, seq } = symptom
   const common = {

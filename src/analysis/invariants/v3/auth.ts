@@ -36,9 +36,10 @@ const deleteAccesses = (range: Message<'DeleteRangeRequest'>): readonly Access[]
   range.prevKv ? [write(range), read(range)] : [write(range)]
 
 /**
- * Returns the accesses that a txn's compares and the given operations need.
+ * Returns the reads and writes that a txn's compares and the given operations perform, for the
+ * permission check.
  *
- * @param accessesOfPut Returns the accesses that a put needs.
+ * @param accessesOfPut Returns the accesses that one put performs.
  */
 function txnAccesses(
   { compare }: Message<'TxnRequest'>,

@@ -165,7 +165,10 @@ export function checkHash(context: Context, call: Call, response: TypedMessage):
   context.report('kv-matches-model', problem, { revision })
 }
 
-/** Checks that a response's header has no revision that the member has not reached. */
+/**
+ * Checks that the revision in a response's header is not ahead of the member's model. For Status,
+ * the two must be equal.
+ */
 export function checkHeader(context: Context, call: Call, response: TypedMessage): void {
   const revision = revisionOf(response)
   const { revision: current } = context.history.model.kv

@@ -64,8 +64,9 @@ export function resetTimer({ shadow, history, source }: Context, id: string): vo
 
 /**
  * Sets the time at which a lease's next checkpoint is due. Call it when the leader starts the
- * lease's timer or applies its checkpoint. A checkpoint is due after one interval, provided that
- * the lease has then used part of its TTL and has part left.
+ * lease's timer or applies its checkpoint. A checkpoint is due after one checkpoint interval,
+ * provided that the lease's remaining TTL at that time is less than its full TTL and it is not
+ * about to expire.
  */
 export function planCheckpoint({ shadow, history, source }: Context, id: string): void {
   const { checkpoints, limits } = shadow.settings
@@ -137,8 +138,8 @@ function checkExpiration(context: Context, id: string): void {
 }
 
 /**
- * Checks that the leader is not late in checkpointing a lease, in proposing to revoke an expired
- * lease, or in retrying that proposal.
+ * Checks that the leader meets its deadlines for checkpointing a lease, for proposing to revoke an
+ * expired lease, and for retrying that proposal.
  */
 export function checkLeaseDeadlines(context: Context): void {
   const { shadow, source, now } = context

@@ -1,4 +1,4 @@
-// Checks the rules from which Raft's safety follows, on the messages that members send.
+// Checks the messages that members send against the rules that make Raft safe.
 //
 // Violating one of these rules loses data only if several faults follow in the right order, but
 // these checks report the first violation. The voters are taken from the model, not from the Raft

@@ -128,8 +128,8 @@ export interface LeaseTimer {
 export interface History {
   readonly model: V3Model
   /**
-   * The revisions at which the store was compacted, except those whose events the model has
-   * discarded.
+   * The revisions at which the store was compacted. A revision is removed from this list once the
+   * model has discarded its events.
    */
   compactions: readonly number[]
   /**
@@ -159,7 +159,7 @@ export interface RaftTrack {
   readonly id: string
   /**
    * The term, the vote in that term and the last log index that the member has reported to its
-   * peers. They must survive a restart.
+   * peers. All three must survive a restart.
    */
   promised: { readonly term: number; readonly vote: number; readonly index: number }
   /** The voter IDs of each configuration that has been in effect since the last `Ready`. */
@@ -239,7 +239,9 @@ export interface V3State {
    * backup.
    */
   hasUnknownMembers: boolean
-  /** True once any member has run that does not persist lease checkpoints across a restart. */
+  /**
+   * True once the run has had a member that does not persist lease checkpoints across a restart.
+   */
   hasVolatileCheckpoints: boolean
   /**
    * True once any member has run a version that drops tombstones at the compacted revision. It
@@ -248,7 +250,10 @@ export interface V3State {
   mayLoseTombstones: boolean
   /** By cluster ID, revision and compacted revision: the first HashKV response. */
   readonly hashes: Map<string, { readonly hash: number; readonly machine: string }>
-  /** By cluster ID. */
+  /**
+   * The highest revision that any client has received: by cluster ID (`floors`), and from any
+   * cluster (`globalFloor`).
+   */
   readonly floors: Map<string, SeenRevision>
   globalFloor: SeenRevision | undefined
   /**
@@ -337,7 +342,8 @@ export interface Context {
 /** The response or error that a member sent. */
 export type Outcome = TypedMessage | { readonly error: RpcErrorName | RpcStatus }
 
-// These two casts are safe because the method determines the types of its messages.
+// The casts in `requestOf` and `responseOf` are safe because the method determines the types of
+// its messages.
 
 /** Returns the request of a call if it has one of the given methods. */
 export function requestOf<M extends MethodName>(

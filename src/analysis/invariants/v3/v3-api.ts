@@ -292,8 +292,8 @@ const endsCall = ({ method }: Call, { kind }: ApiEvent): boolean =>
 function check(context: Context, call: Call | undefined, event: ApiEvent): void {
   const { shadow, now } = context
   trackLeadership(context)
-  // Check deadlines only at the first event of a new microsecond, when the member has finished the
-  // work of earlier ones.
+  // Check deadlines only at the member's first event after virtual time has advanced, because the
+  // member has then finished all work that was due earlier.
   if (now > shadow.activeAt && now >= shadow.deadlinesCheckedAt + DEADLINE_CHECK_INTERVAL_US) {
     shadow.deadlinesCheckedAt = now
     checkWatchDeadlines(context)
@@ -483,10 +483,10 @@ function checkResponse(context: Context, call: Call, event: ApiEventOf<'api.sent
 }
 
 /**
- * Checks that a linearizable call returns no older revision than any response before the call began.
- * If the older revision comes from another cluster, or from one that was bootstrapped again, etcd is
- * not at fault. That is recorded as an anomaly, because the clients' history is still not
- * linearizable.
+ * Checks that the revision that a linearizable call returns is at least as high as every revision
+ * that clients received before the call began. If the older revision comes from another cluster, or
+ * from one that was bootstrapped again, etcd is not at fault. That is recorded as an anomaly,
+ * because the clients' history is still not linearizable.
  */
 function checkOrder(
   context: Context,

@@ -135,7 +135,8 @@ const COMPACTED = 'needs compacted revisions, but was not cancelled'
 function checkProgress(context: Context, watcher: Watcher, response: Response): string | undefined {
   if (watcher.isCompacted) return COMPACTED
   const revision = response.header?.revision ?? 0
-  // etcd 3.4 also notifies a watcher that starts in the future (etcd issue 17507).
+  // etcd 3.4 also sends progress notifications to a watcher whose start revision is in the future
+  // (etcd issue 17507).
   const mayBeEarly =
     !context.profile.ignoresProgressUnlessSynced && watcher.next === watcher.request.startRevision
   if (!mayBeEarly && revision < watcher.next - 1) {

@@ -86,8 +86,8 @@ function findInstants({ members, messages }: RaftHistory): readonly Instant[] {
 }
 
 /**
- * Returns a string for detecting changes in a member's state. It ignores the changes that periodic
- * entries cause in an idle cluster.
+ * Returns a summary of a member's state, which is compared to detect changes. The summary omits the
+ * changes that periodic entries cause in an idle cluster.
  */
 function summarize(state: ObservedMember): string {
   const { isRunning, role, term, votedFor, votes, voters, learners, commitIndex, progress } = state

@@ -29,7 +29,10 @@ export class ReplicationRows {
   private readonly latestLeaders = new Map<string, string>()
   /** The machines that consider themselves leader. */
   private readonly leaders = new Set<string>()
-  /** The member list of each machine, as a map from each member to that member's machine. */
+  /**
+   * Each machine's own member list, by machine name. A list maps each member to the machine that
+   * runs it.
+   */
   private readonly memberLists = new Map<string, Map<string, string>>()
   /**
    * The machines that received a snapshot. Their member lists are unknown, because the trace does

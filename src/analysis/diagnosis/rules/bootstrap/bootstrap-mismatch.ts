@@ -28,14 +28,15 @@ export const bootstrapMismatch: DiagnosisRule = {
       if (reported.has(first)) return []
       const group = intendedWith(facts, first.machine)
       const all = initialMembers.filter(({ machine }) => group.includes(machine))
-      // A member that "member add" added was meant to join, not to bootstrap.
+      // A member that was added with `member add` should have joined instead of bootstrapping,
+      // which is a different problem.
       const isJoiner = ({ config }: EtcdStart) =>
         [...facts.memberLists.values()].some((list) =>
           [...list.values()].some(
             (listed) => config.peerUrls.includes(listed.url) && wasAdded(list, listed),
           ),
         )
-      // Members that each list only themselves do not disagree about one cluster.
+      // If every member lists only itself, the members may be meant as separate clusters.
       const isAlone = ({ config }: EtcdStart) => parseInitialClusterUrls(config.cluster).length < 2
       if (all.some(isJoiner) || (all.every(isAlone) && facts.members.length === 0)) return []
       const clusterIds = [...new Set(all.map(({ clusterId }) => clusterId))]
@@ -101,7 +102,10 @@ function hasInitialCluster(facts: RunFacts, machine: string): boolean {
   return launch !== undefined && flagValue(launch, 'initial-cluster') !== undefined
 }
 
-/** A member that has never served holds no data, so it only needs the settings of the majority. */
+/**
+ * Chooses the fix. A member outside the majority that has never served clients holds no data, so it
+ * only needs the majority's settings. One that has served needs a runbook.
+ */
 function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): ProposedFix {
   const others = all.filter(({ clusterId }) => clusterId !== majority.clusterId)
   const serving = others.find(({ machine }) => hasServed(facts, machine))
@@ -109,7 +113,8 @@ function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): Proposed
     const { machine } = hasServed(facts, majority.machine) ? serving : majority
     return runbook('rejoin-after-split-brain', machine)
   }
-  // The cluster that serves has no place for a machine that its member list lacks.
+  // New settings cannot help a machine that is missing from the member list of a cluster that has
+  // already served clients.
   const stranger = others.find((start) => !isListed(facts, majority.clusterId, start))
   if (stranger !== undefined && hasServed(facts, majority.machine))
     return runbook('rejoin-after-split-brain', stranger.machine)

@@ -20,7 +20,8 @@ export const duplicateNameInInitialCluster: DiagnosisRule = {
       const sharing = entries.filter((entry) => entry.name === name)
       const owners = new Set(sharing.flatMap(({ url }) => findMachineByUrl(facts, url) ?? []))
       if (!hasV3Api(facts.etcdVersion) || owners.size < 2) return []
-      // A machine that already serves under the name keeps it.
+      // Rename each duplicate entry after its machine. A machine that has already served clients
+      // keeps its name.
       const renamed = entries.map((entry) => {
         const owner = findMachineByUrl(facts, entry.url)
         if (entry.name !== name || owner === undefined || hasServed(facts, owner)) return entry

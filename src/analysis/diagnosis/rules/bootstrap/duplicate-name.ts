@@ -56,7 +56,10 @@ const inV2Discovery: DiagnosisRule['detect'] = (facts, symptoms) =>
     findFailedV2Discoveries(facts.events).filter(({ reason }) => reason === 'duplicate-name'),
   ).map((attempt) => diagnose(facts, symptoms, attempt))
 
-/** v3 discovery does not check names: two entries become one member, with an ID that neither has. */
+/**
+ * Finds duplicate names in v3 discovery, which does not check for them. Two registrations with the
+ * same name become one member, whose ID matches neither machine.
+ */
 const inV3Discovery: DiagnosisRule['detect'] = (facts, symptoms) => {
   const members = facts.starts.filter(
     ({ config, bootstrapped }) => bootstrapped && config.traits.includes('v3-discovery'),
@@ -94,7 +97,8 @@ const inInitialCluster: DiagnosisRule['detect'] = (facts, symptoms) =>
     ({ symptom, failure, errorMessage }): readonly Finding[] => {
       const [, listed] = LISTED_URL_NOT_ADVERTISED.exec(errorMessage) ?? []
       const clash = listed === undefined ? undefined : findNameClash(failure, listed)
-      // A list with one name for several machines has its own rule.
+      // If `--initial-cluster` gives several machines the same name, the rule in
+      // duplicate-name-in-initial-cluster.ts reports that.
       if (clash === undefined || clash.isSwap || clash.ownName === configuredValue(failure, 'name'))
         return []
       const { machine, at, seq } = symptom

@@ -57,7 +57,7 @@ export const lifetime: DiagnosisRule = {
     }),
 }
 
-/** Describes the first faults that were active at some time between a renewal and the expiry. */
+/** Describes the first few faults that were active at any time between a renewal and the expiry. */
 function findObstacles({ events }: RunFacts, from: SimTime, until: SimTime): readonly string[] {
   return events
     .flatMap(({ t, event }) => {

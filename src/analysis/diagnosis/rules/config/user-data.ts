@@ -72,7 +72,8 @@ export const userDataError: DiagnosisRule = {
       const [warning] = own
         .filter((other) => rankOf(other) >= 0)
         .filter((other) => canExplain(other, first))
-        // If the list of units is ignored, that is the cause, and invalid-cloud-config reports it.
+        // If a misplaced `units` key is why a unit never started, the invalid-cloud-config rule
+        // reports that instead.
         .filter(({ issueCode: code }) => !code.endsWith('_NEVER_STARTED') || !own.some(hidesUnits))
         // If etcd logged an error, a warning about another unit counts only if the error mentions its subject.
         .filter((other) => !hasOwnError || isNamed(other) || !isAboutOtherUnit(facts, other))
@@ -96,7 +97,8 @@ export const userDataError: DiagnosisRule = {
           ),
           explains: affected,
           isProven: true,
-          // systemd's own message may show why the unit could not be loaded.
+          // Let a more specific finding take precedence: systemd's own message may show why the
+          // unit could not be loaded.
           isGeneral: warning.issueCode.endsWith('_UNIT_LOAD_FAILED'),
         },
       ]

@@ -56,7 +56,7 @@ function findRefusals({ events }: RunFacts, symptoms: readonly Symptom[]): reado
   })
 }
 
-/** What to use instead of a discovery setting, by the flag that a version does not have. */
+/** What to use instead of each discovery flag, in an etcd version that does not have the flag. */
 const REPLACEMENTS: Readonly<Partial<Record<string, string>>> = {
   discovery: 'v3 discovery (--discovery-token and --discovery-endpoints)',
   'discovery-token': 'a discovery URL (--discovery), or upgrade to etcd 3.6',

@@ -90,7 +90,8 @@ type HttpFailure = Extract<TraceEvent, { readonly kind: 'http.failed' }>
  * Returns the outcome of the last completed request to the discovery service, if it was a failure.
  */
 function lastFailure({ events }: RunFacts, start: EtcdStart): HttpFailure | undefined {
-  // If the host of the URL does not resolve, the event names it instead of a simulated host.
+  // If the host name in the discovery URL does not resolve, `http.failed` has that name in `to`
+  // instead of the name of a simulated host.
   const dnsName = hostOf(start.config.discovery)
   const last = events.findLast(
     ({ machine, seq, event }) =>

@@ -9,7 +9,10 @@ const isOrAre = ({ length }: readonly unknown[]): string => (length === 1 ? 'is'
 
 const DEFAULT_PEER_URL = 'http://localhost:2380'
 
-/** Returns the restore that created a cluster, if that was left to use the default peer URL. */
+/**
+ * Returns the `snapshot restore` that created a cluster, if it ran without
+ * `--initial-advertise-peer-urls` and so used the default peer URL.
+ */
 function findRestoredWithoutPeerUrl(
   { events, succeededCommands }: RunFacts,
   clusterId: string,

@@ -8,7 +8,10 @@ import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatFault, formatTime } from '../../text.ts'
 import { describeLostDisk } from '../storage/lost-disk.ts'
 
-/** Explains what only a health check shows: a listed member that is not started, not in sync or not voting. */
+/**
+ * Explains the problems that only the health check detects: a member that is in the member list but
+ * has not started, is not in sync or does not vote.
+ */
 export const outOfSync: DiagnosisRule = {
   names: [
     'learner-not-promoted',
@@ -36,7 +39,10 @@ export const outOfSync: DiagnosisRule = {
     }),
 }
 
-/** @param machine A machine, or the host in the peer URL of a member that has none. */
+/**
+ * Returns true if a member is a learner.
+ * @param machine The member's machine or, if it has no machine, the host in its peer URL.
+ */
 const isLearner = (facts: RunFacts, machine: string): boolean =>
   [...facts.learners].some((url) => (findMachineByUrl(facts, url) ?? hostOf(url)) === machine)
 

@@ -68,7 +68,8 @@ function chooseFix(
       `${areIdle ? `Restart etcd on ${names}` : `Bring ${names} back`}: a member with its data directory intact rejoins automatically.`,
     )
   }
-  // Starting a member loses nothing, whereas a recovery can.
+  // If starting the members that never started would restore the quorum, advise that. Unlike a
+  // recovery runbook, it cannot lose data.
   const unstarted = missing.filter(
     ({ reason, machine: own }) =>
       own !== undefined && isOneOf(reason, 'never-started', 'never-bootstrapped'),

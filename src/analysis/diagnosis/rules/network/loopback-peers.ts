@@ -23,10 +23,10 @@ const CLOUD_CONFIG_FIX =
 const formatFlags04 = (facts: RunFacts, machine: string): string =>
   `-addr=${addressOf(facts, machine)}:4001 and -peer-addr=${addressOf(facts, machine)}:7001`
 
-/** Returns the listen URL on all interfaces that serves a peer URL. */
+/** Returns the URL with which a member listens on all interfaces, given its peer URL. */
 const toWildcardUrl = (url: string): string => `${schemeOf(url)}://0.0.0.0:${portOf(url)}`
 
-/** Returns the fields of a proven finding that begins with the start of a member. */
+/** Returns the common fields of a proven finding whose problem began when a member started. */
 const fromStart = ({ machine, at, seq }: EtcdStart, otherMachines: readonly string[] = []) => ({
   name: NAME,
   machine,
@@ -91,7 +91,9 @@ const findRegistrations: DiagnosisRule['detect'] = (facts, symptoms) => {
   ]
 }
 
-/** So many members advertise or listen only on loopback that the cluster has no quorum. */
+/**
+ * Finds clusters that have no quorum because too many members advertise or listen only on loopback.
+ */
 const findLostQuorums: DiagnosisRule['detect'] = (facts, symptoms) =>
   symptoms.flatMap((symptom): readonly Finding[] => {
     if (symptom.kind !== 'no-quorum' || !hasV3Api(facts.etcdVersion)) return []

@@ -16,7 +16,7 @@ export const peerAddressChanged: DiagnosisRule = {
       if (isPeerReachable(facts, listed, start)) return []
       const common = { machine, at, seq, explains: [symptom] }
       const { peerUrls, peerListen } = start.config
-      // The rule for loopback addresses reports this case.
+      // The rule in loopback-peers.ts reports loopback addresses.
       if (
         reachesDialer(facts, listed.url) ||
         peerListen.every((address) => isLoopbackListener(facts, address))

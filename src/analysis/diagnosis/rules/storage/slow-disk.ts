@@ -34,7 +34,7 @@ export const slowDisk: DiagnosisRule = {
       const quorum = computeQuorum(facts, clusterId)
       const isDispensable =
         symptom.kind === 'slow' && symptom.call !== undefined && quorum.needed < members.length
-      // A single member has no elections to lose, so longer timeouts would not help it.
+      // A single-member cluster cannot lose its leader, so longer timeouts would not help.
       const stopgap =
         quorum.members.length === 1
           ? ''

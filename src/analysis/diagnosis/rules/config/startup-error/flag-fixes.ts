@@ -22,7 +22,7 @@ export interface ErrorExplanation {
   readonly dependants?: readonly string[]
   /** The flags to change on this machine. */
   readonly flags?: EtcdFlags
-  /** Used instead of `flags` for any other edit. */
+  /** Any edit other than a change of this machine's flags. Used instead of `flags`. */
   readonly changes?: readonly ConfigChange[]
 }
 

@@ -4,8 +4,9 @@ import { hasServed, versionOn } from '../../../facts/members.ts'
 import { configuredValue, type ErrorExplanation, type FailedStart } from './flag-fixes.ts'
 
 /**
- * Explains a flag that only other versions of etcd have. Removing a flag gives up what it does, so
- * the fix is an edit only if a successor takes its place, or if no data depends on it.
+ * Explains a flag that only other versions of etcd have. Removing a flag changes etcd's behaviour,
+ * so the fix is an edit only if another setting replaces the flag, or if no data depends on the
+ * flag.
  */
 export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string): ErrorExplanation {
   const { facts, machine } = failure
@@ -18,7 +19,7 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
 
   const successor = findSuccessor(failure, flag)
   if (successor !== undefined) {
-    // etcd reports only the first flag that it lacks.
+    // etcd reports only the first unknown flag, so look for others that also have a successor.
     const others = (failure.startAction?.args ?? []).flatMap((arg) => {
       const other = /^--?([a-z][\w-]*)/.exec(arg)?.[1] ?? flag
       return other === flag ? [] : (findSuccessor(failure, other) ?? [])
@@ -44,7 +45,7 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
       fixText: `Keep the data directory, go back to etcd ${versions.at(-1)}, and copy the v2 keys to the v3 API and delete them before you upgrade without the flag.`,
     }
   }
-  // Without its way of finding the others, each member would bootstrap a cluster of its own.
+  // Do not just remove a discovery flag: each member would then bootstrap a cluster of its own.
   if (flag.startsWith('discovery'))
     return {
       ...common,
@@ -57,14 +58,17 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
   }
 }
 
-/** The setting that takes the place of a flag in the version that ran. */
+/** The setting that replaces a flag in the etcd version that failed to start. */
 interface Successor {
   readonly replaces: string
   readonly flag: string
   readonly value: string
 }
 
-/** Returns undefined if the version that ran has the flag, or has nothing in its place. */
+/**
+ * Returns the successor of a flag. Returns undefined if the machine's etcd version still has the
+ * flag, or has no replacement for it.
+ */
 function findSuccessor(failure: FailedStart, replaces: string): Successor | undefined {
   const { facts, machine } = failure
   const exists = (name: string) => facts.versionsWithFlag(name).includes(versionOn(facts, machine))
@@ -79,7 +83,10 @@ function findSuccessor(failure: FailedStart, replaces: string): Successor | unde
   return exists(flag) ? { replaces, flag, value } : undefined
 }
 
-/** Returns the changes that put the successors in place. Feature gates are added to the existing ones. */
+/**
+ * Returns the flag changes that replace each old flag with its successor. A feature gate is
+ * appended to the existing `--feature-gates`.
+ */
 function toFlags(failure: FailedStart, successors: readonly Successor[]): EtcdFlags {
   const flags: Record<string, string | null> = {}
   for (const { replaces, flag, value } of successors) {

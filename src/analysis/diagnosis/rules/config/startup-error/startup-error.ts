@@ -92,7 +92,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     pattern: /conflicting environment variable "?(ETCD_\w+)"? is shadowed/,
     describe(failure, [, variable = '']) {
       const flag = flagOfVariable(variable)
-      // etcd reports only the first conflict.
+      // etcd reports only the first variable that conflicts with a flag, so look for the others.
       const { env = {}, args = [] } = failure.startAction ?? {}
       const others = Object.keys(env)
         .map(flagOfVariable)
