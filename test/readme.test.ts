@@ -71,8 +71,10 @@ describe.each([...namedSnippets, ...examples])('$name runs', async ({ name, text
 })
 
 test('the guide lists exactly the built-in scenarios', () => {
-  const rows = [...readGuidePage('scenarios.md').matchAll(/^\| (`[a-z0-9`, -]+`) \|/gm)].flatMap(
-    (match) => [...(match[1] ?? '').matchAll(/`([a-z0-9-]+)`/g)].map((name) => name[1]),
+  const sections = readGuidePage('scenarios.md').split(/^## /m)
+  const list = sections.find((section) => section.startsWith('Built-in scenarios')) ?? ''
+  const rows = [...list.matchAll(/^\| (`[a-z0-9`, -]+`) \|/gm)].flatMap((match) =>
+    [...(match[1] ?? '').matchAll(/`([a-z0-9-]+)`/g)].map((name) => name[1]),
   )
 
   expect([...rows].sort()).toEqual(builtinScenarios())
