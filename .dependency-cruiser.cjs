@@ -22,7 +22,15 @@ const GROUPS = {
   ],
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
   world: ['runtime', 'bugs', 'trace'],
-  analysis: ['models', 'invariants', 'linearizability', 'requests', 'diagnosis', 'render'],
+  analysis: [
+    'models',
+    'invariants',
+    'linearizability',
+    'requests',
+    'health',
+    'diagnosis',
+    'render',
+  ],
   harness: ['scenario', 'fuzz', 'run', 'explore', 'deployment'],
   frontends: ['wire', 'testing', 'gateway', 'web', 'cli'],
 }
@@ -84,7 +92,7 @@ module.exports = {
           // The wording of user-data warnings, which the trace records as a code and data.
           '^src/machine/lint/messages\\.ts$',
           // Pure functions of a record or of the members' views.
-          '^src/world/runtime/(pattern|action-properties|host-roles)\\.ts$',
+          '^src/world/runtime/(pattern|action-properties|host-roles|is-etcd)\\.ts$',
           '^src/sim/host/cluster-status\\.ts$',
           // The parsers of etcdctl's arguments, which the trace records as they were written.
           '^src/etcd/etcdctl/(command-line|id-variables)\\.ts$',

@@ -1,6 +1,6 @@
 import { type Micros, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import type { HealthProblem } from '../health.ts'
+import type { HealthProblem } from '../health/health-problems.ts'
 import type {
   ClientRequest,
   EarlyExpiry,

@@ -1,7 +1,7 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { summarizeJsonLogLine } from '../../base/text/log-line.ts'
+import { isEtcd } from '../../world/runtime/is-etcd.ts'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
-import { isEtcd } from '../../world/trace/is-etcd.ts'
 import type { Style } from './ansi.ts'
 import { formatDiscoveryFailure, formatExitStatus } from './format-event.ts'
 import type { Label } from './label.ts'

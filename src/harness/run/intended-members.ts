@@ -1,12 +1,16 @@
-import { findHealthProblems, type HealthProblem, isOutsideCluster } from '../../analysis/health.ts'
+import {
+  findHealthProblems,
+  type HealthProblem,
+  isOutsideCluster,
+} from '../../analysis/health/health-problems.ts'
 import { hostOf } from '../../base/address.ts'
 import { clusterStatus, findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { MachineConfig } from '../../world/runtime/config.ts'
+import { isEtcd } from '../../world/runtime/is-etcd.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
-import { isEtcd } from '../../world/trace/is-etcd.ts'
 import type { RunView } from './run-view.ts'
 
 /** The furthest that the latest etcd on a machine got. */

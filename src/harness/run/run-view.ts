@@ -1,5 +1,5 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
-import type { HealthProblem } from '../../analysis/health.ts'
+import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'

@@ -1,6 +1,6 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
-import type { HealthProblem } from '../../analysis/health.ts'
+import type { HealthProblem } from '../../analysis/health/health-problems.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { startChecks } from '../../analysis/invariants/registry.ts'

@@ -15,7 +15,7 @@ import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { Action, Fault } from '../../../world/runtime/action.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import type { HealthProblem } from '../../health.ts'
+import type { HealthProblem } from '../../health/health-problems.ts'
 import type { RequestOutcome } from '../../requests/outcome.ts'
 import type { ParsedCommand } from './parse-request.ts'
 

@@ -4,7 +4,7 @@
 // and keys. history.ts matches assertions about past events, and linearizable.ts checks client
 // histories. For a failed assertion, actual.ts describes what happened.
 
-import { formatProblems } from '../../../analysis/health.ts'
+import { formatProblems } from '../../../analysis/health/health-problems.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'

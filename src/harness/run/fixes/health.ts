@@ -27,7 +27,7 @@ import {
   formatProblems,
   type HealthProblem,
   isOutsideCluster,
-} from '../../../analysis/health.ts'
+} from '../../../analysis/health/health-problems.ts'
 import { isLocalAddress, isLoopbackAddress, portOf, schemeOf } from '../../../base/address.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'

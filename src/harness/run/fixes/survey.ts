@@ -9,8 +9,8 @@ import { runningEtcdOn } from '../../../analysis/diagnosis/facts/members.ts'
 import { ms, seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { KeyRevision, MemberView, StoredState } from '../../../sim/host/member-view.ts'
+import { isEtcd } from '../../../world/runtime/is-etcd.ts'
 import type { StoredFileName } from '../../../world/runtime/view.ts'
-import { isEtcd } from '../../../world/trace/is-etcd.ts'
 import type { Simulation } from '../simulation.ts'
 
 /** A key with the value that a client last wrote. */

@@ -1,7 +1,7 @@
 import { unreachable } from '../../../../base/unreachable.ts'
 import type { ConnectionFailure } from '../../../../sim/network/http.ts'
+import { isEtcd } from '../../../../world/runtime/is-etcd.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
-import { isEtcd } from '../../../../world/trace/is-etcd.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'

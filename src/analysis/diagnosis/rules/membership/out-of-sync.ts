@@ -1,5 +1,5 @@
 import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
-import type { HealthProblem } from '../../../health.ts'
+import type { HealthProblem } from '../../../health/health-problems.ts'
 import type { EtcdStart, Fact, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
 import { advice, editFlags } from '../../fixes/fix.ts'

@@ -5,14 +5,14 @@
 // expectation can call it after every event. Diagnosis calls it on a fork, and confirms a positive
 // result with a real write (harness/run/fixes/health.ts).
 
-import { hostOf } from '../base/address.ts'
-import { formatNameList } from '../base/text/name-list.ts'
-import { type ClusterStatus, clusterStatus } from '../sim/host/cluster-status.ts'
-import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
-import type { Endpoint } from '../sim/network/http.ts'
-import type { Reachability } from '../sim/network/reachability.ts'
-import { parseRequestTarget } from '../sim/network/request-url.ts'
-import type { RunningMember } from '../world/runtime/view.ts'
+import { hostOf } from '../../base/address.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { type ClusterStatus, clusterStatus } from '../../sim/host/cluster-status.ts'
+import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
+import type { Endpoint } from '../../sim/network/http.ts'
+import type { Reachability } from '../../sim/network/reachability.ts'
+import { parseRequestTarget } from '../../sim/network/request-url.ts'
+import type { RunningMember } from '../../world/runtime/view.ts'
 
 /** Why a machine is not a working member of its cluster. */
 export interface HealthProblem {
