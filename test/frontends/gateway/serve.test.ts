@@ -301,3 +301,14 @@ describe('control', () => {
       await expect(get(url)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
   })
 })
+
+test('reset-connections ends the watch of a real client', async () => {
+  const etcd = await start({ speed: 1 })
+  const body = JSON.stringify({ create_request: { key: KEY } })
+  const watch = await fetch(`${etcd.endpoints[0]}/v3/watch`, { method: 'POST', body })
+  const ended = expect(watch.text()).rejects.toThrow('terminated')
+
+  await etcd.apply({ 'reset-connections': 'operator' })
+
+  await ended
+})
