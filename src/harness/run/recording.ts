@@ -1,14 +1,16 @@
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
-import { drawBootTime, type ScheduledStep } from '../../world/runtime/config.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import { drawBootTime } from '../../world/runtime/config.ts'
+import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { bugNames, type CompileOptions } from './compile.ts'
 
 /** Records the external actions of a run, so that the run can be converted to a scenario. */
 export class Recording {
-  /** External actions in scheduling order, excluding the scenario's own steps. */
-  readonly steps: ScheduledStep[]
+  /** The steps in scheduling order, excluding the scenario's own. */
+  readonly steps: ScenarioStep[]
+  /** The number of steps, including those that were not retained. */
+  count: number
   private readonly retainSteps: boolean
   private unserializableReason: string | undefined
 
@@ -16,6 +18,7 @@ export class Recording {
   constructor(retainSteps: boolean, from?: Recording) {
     this.retainSteps = retainSteps
     this.steps = [...(from?.steps ?? [])]
+    this.count = from?.count ?? 0
     this.unserializableReason = from?.unserializableReason
   }
 
@@ -24,7 +27,8 @@ export class Recording {
     return this.steps.length > 0 || this.unserializableReason !== undefined
   }
 
-  add(step: ScheduledStep): void {
+  add(step: ScenarioStep): void {
+    this.count += 1
     if (this.retainSteps) this.steps.push(step)
     else this.markUnserializable('its steps were not retained (`keepSteps` is false)')
   }
@@ -58,7 +62,7 @@ export class Recording {
     const { fuzz: _, ...scenario } = withoutChecks(run.scenario)
     // A scenario's duration must be positive.
     const endsAt = Math.max(run.now, 1)
-    const external = this.steps.map(({ at, action }) => ({ at, actions: [action] }))
+    const external = this.steps.map(({ check: _, ...step }) => step)
     const named = bugNames(options).filter((name) => BUG_NAMES.includes(name))
     return {
       ...scenario,

@@ -559,6 +559,7 @@ export class Simulation {
     return {
       scenario,
       added: stepMonitor.added,
+      count: scenario.steps.length + this.parts.recording.count,
       now: timeControl.earliestTime,
       bugs: bugNames(options),
     }
@@ -635,7 +636,8 @@ export class Simulation {
    * @internal
    */
   get actions(): readonly ScheduledStep[] {
-    return this.parts.recording.steps
+    const { steps } = this.parts.recording
+    return steps.flatMap(({ at, actions }) => actions.map((action) => ({ at, action })))
   }
 
   /**

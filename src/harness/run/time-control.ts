@@ -86,15 +86,16 @@ export class TimeControl {
    * @param isImmediate If true, also runs the steps that are due, as `apply` does.
    */
   addSteps(steps: readonly ScenarioStep[], isImmediate: boolean): void {
-    const { world, stepMonitor } = this.parts
+    const { world, stepMonitor, recording } = this.parts
     for (const action of steps.flatMap(({ actions }) => actions)) world.validate(action)
     const dueAt = this.nextActionAt
     let lastDue: number | undefined
     for (const step of steps) {
       const at = Math.max(step.at, dueAt)
       stepMonitor.add({ ...step, at })
+      recording.add({ ...step, at })
       for (const action of step.actions) {
-        const stepIndex = this.add(at, action)
+        const stepIndex = world.schedule(at, action)
         if (at === dueAt) lastDue = stepIndex
       }
     }
@@ -133,7 +134,7 @@ export class TimeControl {
 
   private add(at: SimTime, action: Action): number {
     const stepIndex = this.parts.world.schedule(at, action)
-    this.parts.recording.add({ at, action })
+    this.parts.recording.add({ at, actions: [action] })
     return stepIndex
   }
 

@@ -28,7 +28,7 @@ import {
 } from './resolve/steps.ts'
 import { resolveTrigger } from './resolve/triggers.ts'
 import type { Scenario, ScenarioStep } from './scenario.ts'
-import { type StepShape, scenarioSchema } from './schema.ts'
+import { type Step, type StepShape, scenarioSchema } from './schema.ts'
 import { convertZodIssues } from './zod-issues.ts'
 
 /** The run to which steps are added. */
@@ -36,6 +36,8 @@ export interface StepScope {
   readonly scenario: Scenario
   /** The steps that were added earlier, whose names the new steps can use. Default: none. */
   readonly added?: readonly ScenarioStep[]
+  /** How many steps a recording of the run has so far. Default: the scenario's and `added`. */
+  readonly count?: number
   /** The time of a step without `at`, and the earliest time of one with it. Default: 0. */
   readonly now?: SimTime
   /** The names of custom bugs. Default: none. */
@@ -101,7 +103,7 @@ function resolveEntries(
 ): { readonly steps: readonly ScenarioStep[]; readonly errors: readonly ScenarioIssue[] } {
   const { scenario, added = [], now = 0 } = scope
   const earlier = [...scenario.steps, ...added]
-  const names = new StepNames(earlier)
+  const names = new StepNames(earlier, scope.count ?? earlier.length)
   const context = createContext(scope, earlier)
   const steps = Array.isArray(value)
     ? value.flatMap((entry, index) => resolveEntry(context, { entry, path: [index], names, now }))
@@ -114,9 +116,9 @@ class StepNames {
   readonly used: Set<string>
   private count: number
 
-  constructor(earlier: readonly ScenarioStep[]) {
+  constructor(earlier: readonly ScenarioStep[], count: number) {
     this.used = new Set(earlier.flatMap(({ actions }) => actions.flatMap(namesDefinedBy)))
-    this.count = earlier.length
+    this.count = count
   }
 
   /** Returns the default name of the next step, which a scenario would also give to that step. */
@@ -178,7 +180,7 @@ function resolveEntry(
   const shape = stepsSchema.safeParse(value)
   const issues = shape.success ? [] : [...convertZodIssues(value, shape.error.issues)]
   const steps = (shape.data?.steps ?? []).map((step) =>
-    resolveNamedStep({ ...context, errors: issues }, step, names, now),
+    resolveNamedStep({ ...context, errors: issues }, step, entry as Step, names, now),
   )
   // Strip the synthetic prefix `steps[0]` from the paths.
   context.errors.push(
@@ -190,6 +192,7 @@ function resolveEntry(
 function resolveNamedStep(
   context: ResolveContext,
   step: StepShape,
+  written: Step,
   names: StepNames,
   now: SimTime,
 ): ScenarioStep {
@@ -213,5 +216,6 @@ function resolveNamedStep(
     at,
     actions: resolveTrigger({ context, path, name: defaultName }, step, actions),
     ...(isChecked ? { check: { location: null } } : {}),
+    written: { step: written, defaultName },
   }
 }

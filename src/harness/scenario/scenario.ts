@@ -13,6 +13,7 @@ import type { InternalLimits } from '../../etcd/shared/limits.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { DiscoveryConfig, MachineConfig, NetworkConfig } from '../../world/runtime/config.ts'
 import type { EventPattern } from '../../world/runtime/pattern.ts'
+import type { Step } from './schema.ts'
 
 /** A validated scenario. It is plain data, and all times are in whole microseconds. */
 export interface Scenario {
@@ -81,6 +82,12 @@ export interface ScenarioStep {
    * fail, or was generated or recorded.
    */
   readonly check?: { readonly location: SourceLocation | null }
+  /** Set if the step was added to a run, so that a recording can show it as the user wrote it. */
+  readonly written?: {
+    readonly step: Step
+    /** The name that the step has if it has no `as`, such as `step-3`. */
+    readonly defaultName: string
+  }
 }
 
 /** A location in a scenario file. Lines and columns start at 1. */

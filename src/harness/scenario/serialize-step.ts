@@ -2,6 +2,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { canFail, isFault, isRequestAction } from '../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import { namesDefinedBy } from './parse-steps.ts'
 import { serializeTrigger } from './resolve/triggers.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
@@ -11,12 +12,20 @@ import { listStepTypes, serializeAction } from './steps/registry.ts'
 /** One item of `steps`, as written in a scenario file. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number]
 
-/** Converts a step back to one or more items of `steps`. The inverse of `resolveSteps`. */
+/**
+ * Converts a step back to one or more items of `steps`. The inverse of `resolveSteps`.
+ *
+ * @param index - The index that the first item will have in `steps`. Default: 0.
+ */
 export function serializeStep(
   context: SerializeContext,
-  { at, actions, check }: ScenarioStep,
+  step: ScenarioStep,
+  index = 0,
 ): readonly StepInput[] {
+  const { at, actions, check } = step
   const time = formatDuration(at)
+  const written = restoreWrittenStep(step, index)
+  if (written !== undefined) return [{ at: time, ...written }]
   const items = actions.map((outer) => {
     const action = withoutTrigger(outer)
     return {
@@ -31,6 +40,25 @@ export function serializeStep(
 
 /** A step without its time. */
 export type UntimedStep = Omit<StepInput, 'at'>
+
+/**
+ * Returns a step as the user wrote it, or undefined if that would resolve to other actions. The
+ * default name of a step depends on its index. `as` can restore the name of a response, but not the
+ * alias that a fault generates for a role.
+ */
+function restoreWrittenStep(
+  { actions, check, written }: ScenarioStep,
+  index: number,
+): UntimedStep | undefined {
+  if (written === undefined) return undefined
+  const { defaultName } = written
+  const { at: _, ...fields } = written.step
+  const isUnchecked = check === undefined && actions.map(withoutTrigger).some(canFail)
+  const step = isUnchecked ? { ...fields, 'allow-failure': true } : fields
+  const generated = actions.flatMap(namesDefinedBy).filter((name) => name.includes(defaultName))
+  if (generated.length === 0 || defaultName === `step-${index + 1}`) return step
+  return generated.includes(defaultName) ? { ...step, as: defaultName } : undefined
+}
 
 /** Returns the `as` and `duration` keys of an action. */
 function serializeNameAndDuration(action: Action): Pick<StepInput, 'as' | 'duration'> {

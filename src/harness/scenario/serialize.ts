@@ -18,7 +18,7 @@ import type { Scenario } from './scenario.ts'
 import type { MachineShape, ScenarioInput } from './schema.ts'
 import { serializeExpectation } from './serialize-assertions.ts'
 import { serializeHosts } from './serialize-hosts.ts'
-import { serializeStep } from './serialize-step.ts'
+import { type StepInput, serializeStep } from './serialize-step.ts'
 import { serializeFirewallRule } from './steps/firewall-rule.ts'
 
 /** The result of {@link serializeScenario}. */
@@ -61,11 +61,27 @@ const NEEDS_ESCAPE = /(?![\t\n])[\p{Cc}\p{Cs}\u2028\u2029\ufeff\ufffd]/u
 
 const hasNewline = (value: unknown): boolean => JSON.stringify(value).includes('\\n')
 
-function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): ScenarioInput {
-  const { title, source, etcdVersion, seed, startUs, network, discovery, machines } = scenario
-  const { steps, bugs, expect, narration, endsAt } = scenario
+function toStepInputs(
+  { steps, machines, etcdVersion }: Scenario,
+  companionFiles: CompanionFiles,
+): readonly StepInput[] {
   const machinesByName = new Map(machines.map((machine) => [machine.name, machine]))
   const addressChanges = findAddressChanges(steps)
+  const items: StepInput[] = []
+  for (const step of steps) {
+    const current =
+      addressChanges.length === 0
+        ? machinesByName
+        : applyAddressChanges(machinesByName, addressChanges, step.at)
+    const context = { etcdVersion, machines: [...current.values()], companionFiles }
+    items.push(...serializeStep(context, step, items.length))
+  }
+  return items
+}
+
+function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): ScenarioInput {
+  const { title, source, etcdVersion, seed, startUs, network, discovery, machines } = scenario
+  const { bugs, expect, narration, endsAt } = scenario
   const { hosts, srv } = serializeHosts({
     version: etcdVersion,
     discovery,
@@ -84,16 +100,7 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     ...unlessEmptyObject('network', toNetworkInput(network, srv)),
     ...unlessEmptyObject('limits', serializeLimits(scenario.limits ?? {})),
     ...hosts,
-    ...inlineOrStoreSteps(
-      companionFiles,
-      steps.flatMap((step) => {
-        const current =
-          addressChanges.length === 0
-            ? machinesByName
-            : applyAddressChanges(machinesByName, addressChanges, step.at)
-        return serializeStep({ etcdVersion, machines: [...current.values()], companionFiles }, step)
-      }),
-    ),
+    ...inlineOrStoreSteps(companionFiles, toStepInputs(scenario, companionFiles)),
     ...unlessEmptyList('bugs', [...bugs]),
     ...unlessEmptyList('expect', expect.map(serializeExpectation)),
     ...unlessEmptyList(
