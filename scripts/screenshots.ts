@@ -40,7 +40,11 @@ const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'playground/failure', hash: '#s=stale-token&b=assume-dead-means-new', steps: 0 },
   {
     name: 'playground/sandbox',
-    hash: '#s=sandbox&x=14999999.command.m1 etcdctl put color blue,44999999.add-member.m4~m1,74999999.crash.m2',
+    hash: `#s=sandbox&steps=${JSON.stringify([
+      { at: '15s', put: { key: 'color', value: 'blue', from: 'm1' }, as: 'write' },
+      { at: '45s', join: 'm4' },
+      { at: '75s', crash: 'm2' },
+    ])}`,
     steps: 0,
   },
   { name: 'playground/phone', steps: 4, size: PHONE },

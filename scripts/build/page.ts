@@ -10,7 +10,7 @@ import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { PACKAGE_FOLDER, packageVersion } from '../../src/package.ts'
 import { thirdPartyNotices } from './notices.ts'
 
-const FIRST_RUN = { scenarioName: 'new-cluster', faults: [], edits: {} }
+const FIRST_RUN = { scenarioName: 'new-cluster', steps: [], edits: {} }
 
 /**
  * Builds the playground as one HTML file that works offline.

@@ -66,7 +66,10 @@ test('fails to bootstrap with a stale token a week after the cluster died', asyn
   expect(node).not.toHaveProperty('nodes')
   expect(await page.getByTestId('state').textContent()).toContain('"value": "started"')
 
-  for (const name of ['m1', 'm2', 'm3']) await injectFault(page, `${name} boots with an empty disk`)
+  for (const name of ['m1', 'm2', 'm3']) {
+    await injectFault(page, `${name} loses its disk`)
+    await injectFault(page, `${name} boots`)
+  }
   const captions: (string | null)[] = []
   for (let step = 0; step < 6; step += 1) {
     captions.push(await caption(page))
@@ -205,7 +208,7 @@ test('shows partitioned and crashed peers identically, and detects the injected 
   expect(partitioned.pixels.equals(dead.pixels)).toBe(true)
 
   await page.keyboard.press('l')
-  await injectFault(page, 'bug: unreachable means dead')
+  await injectFault(page, 'bug: assume-dead-means-new')
   await page.keyboard.press('End')
   expect(await page.locator('.violation').count()).toBe(1)
   await page.getByRole('button', { name: 'The invariant one-bootstrap-' }).click()
@@ -231,7 +234,7 @@ const quizScript = (scenario: string): string => `(async () => {
   const leadersOf = ({ actors, isolatedGroups }) => Object.keys(actors).filter((name) =>
     actors[name].state === 'leader' && !isolatedGroups.flat().includes(name))
 
-  await load({ scenarioName: '${scenario}', faults: [], edits: {} })
+  await load({ scenarioName: '${scenario}', steps: [], edits: {} })
   const { frames } = currentRun.value.playback
   const led = frames.findLastIndex((frame) => leadersOf(frame).length === 1)
   // There is no quiz with fewer than three or more than six machines.

@@ -50,7 +50,9 @@ test('keeps focus visible while injecting a fault and copying the link by keyboa
   await expectVisibleFocus()
   await choose(page, 'Copy link')
   await page.getByRole('button', { name: 'Copied' }).waitFor()
-  expect(await copied(page)).toMatch(/#p=1&s=new-cluster&x=\d+\.isolate\.m2&c=\d+/)
+  expect(decodeURIComponent(String(await copied(page)))).toMatch(
+    /#p=1&s=new-cluster&steps=\[\{"at":"[\d.]+s","isolate":"m2"\}\]&c=\d+/,
+  )
 
   for (let stop = 0; stop < 60; stop += 1) {
     await page.keyboard.press('Tab')

@@ -151,6 +151,20 @@ test('shows the diagnosis of a lesson, and opens a fuzz run at its failure', asy
   expect(errors).toEqual([])
 })
 
+test.each([
+  [
+    's=sandbox&steps=[{"at":"15s","cra',
+    'The link is damaged: its steps are not a complete JSON list.',
+  ],
+  ['s=sandb', 'The link is damaged: this page has no scenario "sandb".'],
+  ['s=sandbox&steps=[{"at":"15s","crash":"m9"}]', 'Step 1 Unknown machine "m9".'],
+])('explains why the link %s cannot be opened', async (fragment, message) => {
+  const { page, errors } = await openPage(browser, `#${fragment}`)
+
+  expect(await page.getByRole('alert').textContent()).toContain(message)
+  expect(errors).toEqual([])
+})
+
 test('builds a sandbox by keyboard, shares it by link and saves it as a regression scenario', async () => {
   const { page, errors } = await openPage(browser)
   const press = async (name: string): Promise<void> => {
@@ -180,7 +194,7 @@ test('builds a sandbox by keyboard, shares it by link and saves it as a regressi
   })
   expect(saved.totals.assertions).toBeGreaterThan(8)
 
-  await page.waitForURL(/crash\.m2/)
+  await page.waitForURL(/crash%22%3A%22m2/)
   const other = await openPage(browser, page.url(), PHONE)
   await other.page.getByRole('button', { name: 'Keys, members and faults' }).click()
   expect(await shownRun(other.page)).toEqual(await shownRun(page))

@@ -1,24 +1,22 @@
+import { SimError } from '../../base/errors.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
 import { parseFuzzName } from '../../harness/fuzz/names.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { decodeDocument, encodeDocument } from '../../harness/scenario/companion-files.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { parseStepsText } from '../../harness/scenario/parse-steps.ts'
+import type { Scenario, ScenarioStep } from '../../harness/scenario/scenario.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
-import { parseShellCommand } from '../../harness/scenario/shell-command.ts'
 import { mapTimes } from '../../harness/scenario/timing.ts'
 import { findBugs } from '../../world/bugs/registry.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import { toShellCommand } from './commands.ts'
+import { ADDED_STEPS_LABEL, type AddedStep, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
 import { SCENARIO_FILE } from './documents.ts'
-import { type Fault, faultToAction, isMemberChange, WEEK_US } from './fault.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { formatSandboxScenario, sandboxOf } from './sandbox.ts'
-import { completeMemberChange } from './sandbox-members.ts'
 
-/** A run continues for at least this long after a fault, so that its effects are visible. */
-const MIN_RUN_AFTER_FAULT_US = seconds(30)
+/** A run continues for at least this long after an added step, so that its effects are visible. */
+const MIN_RUN_AFTER_STEP_US = seconds(30)
 
 /**
  * The most recently parsed trace. Every request from the page includes the text of the open trace,
@@ -46,7 +44,7 @@ export function readScenarioText(spec: RunSpec, library: ScenarioLibrary): strin
   if (edited !== undefined) return edited
   if (trace !== undefined) return readSavedRun(spec)?.replay.yaml ?? ''
   const sandbox = sandboxOf(spec)
-  if (sandbox !== undefined) return formatSandboxScenario(sandbox)
+  if (sandbox !== undefined) return formatSandboxScenario(sandbox, spec.steps)
   const generated = generateScenario(spec)
   if (generated !== undefined) return serializeScenario(generated).yaml
   return library.scenarios[scenarioName] ?? ''
@@ -58,18 +56,18 @@ function generateScenario({ scenarioName, seed = '1' }: RunSpec): Scenario | und
 }
 
 /**
- * Parses or generates the scenario, and adds the user's seed, bugs and faults to it.
+ * Parses or generates the scenario, and adds the user's seed, bugs and steps to it.
  *
- * @throws {SimError} BUG_UNKNOWN, and all codes of `parseScenario` and `parseShellCommand`.
+ * @throws {SimError} BUG_UNKNOWN, and all codes of `parseScenario` and `parseStepsText`.
  */
 export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
   const { edits, bugs = [] } = spec
   findBugs(bugs)
   const base = (SCENARIO_FILE in edits ? undefined : generateScenario(spec)) ?? parse(spec, library)
   // Only the parsed scenario itself, not a copy, has a text that a fix can edit.
-  if (spec.seed === undefined && bugs.length === 0) return withFaults(base, spec.faults)
+  if (spec.seed === undefined && bugs.length === 0) return withSteps(base, spec.steps)
   const seed = spec.seed ?? base.seed
-  return withFaults({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.faults)
+  return withSteps({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.steps)
 }
 
 function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
@@ -91,47 +89,42 @@ function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
 }
 
 /**
- * Adds steps for the faults, so that the CLI can run the result and get the same fingerprint.
+ * Adds the user's steps, so that the CLI can run the result and get the same fingerprint.
  * `skip-week` instead delays all later steps, boots and assertions by a week.
  */
-function withFaults(scenario: Scenario, faults: readonly Fault[]): Scenario {
-  if (faults.length === 0) return scenario
+function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
+  if (steps.length === 0) return scenario
   // A run that has been changed is no longer the one that the fuzzer generated.
   const { fuzz: _, ...fixed } = scenario
   let result: Scenario = fixed
-  for (const [position, fault] of faults.entries()) {
-    const command = toShellCommand(fault, position, scenario.etcdVersion)
-    const actions =
-      command === undefined ? toActions(fault, result) : parseShellCommand(command, result)
-    result =
-      fault.action === 'skip-week'
-        ? delayByWeek(result, fault.at)
-        : withStep(result, fault.at + 1, actions)
-    if (isMemberChange(fault)) result = completeMemberChange(result, fault, command?.id)
+  for (const [position, step] of steps.entries()) {
+    const at = timeOf(step)
+    result = { ...result, endsAt: Math.max(result.endsAt, at + MIN_RUN_AFTER_STEP_US) }
+    // An entry with any other key is parsed as a step, which reports the error.
+    if (isWeekSkip(step) && Object.keys(step).length === 2) result = delayByWeek(result, at)
+    else {
+      const all = [...result.steps, ...parseAddedStep(step, position, result)]
+      result = { ...result, steps: all.sort((a, b) => a.at - b.at) }
+    }
   }
   return result
 }
 
-function toActions(fault: Fault, { machines }: Scenario): readonly Action[] {
-  const action = faultToAction(
-    fault,
-    machines.map(({ name }) => name),
-  )
-  if (action === undefined) return []
-  // A replacement machine starts with an empty disk.
-  return fault.action === 'replace' ? [{ kind: 'wipe', machine: fault.target }, action] : [action]
-}
-
-function withStep(scenario: Scenario, at: SimTime, actions: readonly Action[]): Scenario {
-  const added = actions.length === 0 ? [] : [{ at, actions }]
-  return {
-    ...scenario,
-    steps: [...scenario.steps, ...added].sort((a, b) => a.at - b.at),
-    endsAt: Math.max(scenario.endsAt, at + MIN_RUN_AFTER_FAULT_US),
+/** Parses a step and allows it to fail: the user is experimenting, and the page shows the result. */
+function parseAddedStep(
+  step: AddedStep,
+  position: number,
+  scenario: Scenario,
+): readonly ScenarioStep[] {
+  try {
+    const parsed = parseStepsText(JSON.stringify(step), '', { scenario, now: timeOf(step) })
+    return parsed.map(({ check: _, ...unchecked }) => unchecked)
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    const location = { file: ADDED_STEPS_LABEL, line: position + 1 }
+    throw new SimError(thrown.issues.map((issue) => ({ ...issue, ...location })))
   }
 }
 
-function delayByWeek(scenario: Scenario, from: number): Scenario {
-  const endsAt = Math.max(scenario.endsAt, from + 1 + MIN_RUN_AFTER_FAULT_US)
-  return mapTimes({ ...scenario, endsAt }, (at) => (at > from ? at + WEEK_US : at))
-}
+const delayByWeek = (scenario: Scenario, from: SimTime): Scenario =>
+  mapTimes(scenario, (at) => (at >= from ? at + WEEK_US : at))

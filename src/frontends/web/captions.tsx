@@ -1,7 +1,7 @@
 import { findNextScenario } from '../../harness/scenario/lessons.ts'
+import { formatStep, isCommand } from './added-step.ts'
 import { FailureCaption } from './failure-view.tsx'
 import { currentFailure } from './failures.ts'
-import { formatFault } from './fault.ts'
 import { suggestFaults } from './fault-menu.ts'
 import { injectFault, load, nextStep, previousStep } from './player.ts'
 import { formatQuizResult, isQuizPending, type Quiz, quiz } from './quiz.ts'
@@ -116,7 +116,7 @@ function Caption() {
   }
   const { text: caption, note, clauses } = stop
   const clause = clauses.findLast(({ seq }) => seq <= currentFrame.value.seq)?.text
-  const isUnmodified = runSpec.value.faults.every(({ action }) => action === 'command')
+  const isUnmodified = runSpec.value.steps.every(isCommand)
   const question = quiz.value
   if (question !== null && isQuizPending.value)
     return <QuizPrompt caption={caption} quiz={question} />
@@ -199,14 +199,14 @@ function FaultMenu() {
         {choices.map((choice) => (
           <button
             type="button"
-            key={formatFault(choice)}
+            key={formatStep(choice)}
             disabled={isBusy.value}
             onPointerEnter={() => (faultPreview.value = choice)}
             onFocus={() => (faultPreview.value = choice)}
             onPointerLeave={() => (faultPreview.value = faultPreview.value && null)}
             onClick={() => void injectFault(choice)}
           >
-            {formatFault(choice)}
+            {formatStep(choice)}
           </button>
         ))}
         <button type="button" class="more" onClick={showAllFaults}>

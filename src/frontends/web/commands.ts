@@ -6,14 +6,12 @@ import {
   REQUEST_EVENT_KINDS,
   readOutput,
 } from '../../analysis/requests/outcome.ts'
-import { seconds } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import { shellQuote } from '../../base/text/shell-quote.ts'
+import type { SimTime } from '../../base/time.ts'
 import type { Run } from '../../harness/run/run.ts'
-import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { type Fault, isMemberChange } from './fault.ts'
-import { formatMemberCommand, parseMemberTarget } from './sandbox.ts'
+import { type AddedStep, timeOf } from './added-step.ts'
 
 const COMMAND_EVENT_KINDS = new Set([
   'client.requested',
@@ -24,48 +22,46 @@ const COMMAND_EVENT_KINDS = new Set([
   'etcdctl.exited',
 ])
 
-/** Returns the command that a fault runs, with a request ID. Undefined if it runs none. */
-export function toShellCommand(
-  fault: Fault,
-  position: number,
-  version: EtcdVersion,
-): ShellCommand | undefined {
-  // Include the time, so that the ID does not collide with the IDs in a saved run that has been
-  // reopened.
-  const id = `typed-${Math.ceil(fault.at / seconds(1))}s-${position + 1}`
-  if (fault.action === 'command') {
-    const [machine = '', ...words] = fault.target.split(' ')
-    return { machine, line: words.join(' '), id }
-  }
-  const line = isMemberChange(fault) ? formatMemberCommand(fault, version) : undefined
-  return line === undefined ? undefined : { machine: parseMemberTarget(fault.target).via, line, id }
-}
-
-type EventSource = Pick<Run, 'scenario' | 'trace'>
+type EventSource = Pick<Run, 'trace'>
 
 export interface CommandResult {
   readonly isOk: boolean
+  /** Null if the command is still running at the end of the run. */
+  readonly endedAt: SimTime | null
   /** The first paragraph of the output or, if the command failed, its last line. */
   readonly output: string
 }
 
-/** Returns the result of each fault's command, or null for a fault that runs none. */
+/** Returns the result of each step's request or join, or null for any other step. */
 export function collectResults(
   run: EventSource,
-  faults: readonly Fault[],
+  steps: readonly AddedStep[],
 ): readonly (CommandResult | null)[] {
-  if (faults.length === 0) return []
+  if (steps.length === 0) return []
   const outcomes = collectOutcomes(run.trace.of(REQUEST_EVENT_KINDS))
-  return faults.map((fault, position) => {
-    const outcome = outcomes.get(
-      toShellCommand(fault, position, run.scenario.etcdVersion)?.id ?? '',
-    )
+  return steps.map((step) => {
+    if (typeof step.join === 'string') return findJoinResult(run, step.join, timeOf(step))
+    const outcome = outcomes.get(String(step.as))
     if (outcome === undefined) return null
-    const { failure } = outcome
+    const { failure, endedAt } = outcome
     const output = failure === null ? readOutput(outcome).trimEnd() : formatNoResponse(failure)
     const isOk = !hasFailed(outcome)
-    return { isOk, output: (isOk ? output.split('\n\n')[0] : output.split('\n').at(-1)) ?? '' }
+    return {
+      isOk,
+      endedAt,
+      output: (isOk ? output.split('\n\n')[0] : output.split('\n').at(-1)) ?? '',
+    }
   })
+}
+
+function findJoinResult({ trace }: EventSource, joiner: string, since: SimTime): CommandResult {
+  for (const { t, machine, event } of trace.of(new Set(['join.finished', 'join.failed']))) {
+    if (machine !== joiner || t < since) continue
+    return event.kind === 'join.failed'
+      ? { isOk: false, endedAt: t, output: `Failed, because ${event.reason}.` }
+      : { isOk: true, endedAt: t, output: 'Joined.' }
+  }
+  return { isOk: false, endedAt: null, output: 'Not joined yet.' }
 }
 
 const formatNoResponse = (failure: ConnectionFailure): string =>
@@ -79,40 +75,33 @@ export interface CommandLog {
 }
 
 /** Collects the user's commands and the scenario's own etcdctl commands, with their output. */
-export function collectCommands(
-  { scenario, trace }: EventSource,
-  faults: readonly Fault[],
-): CommandLog {
-  const commands = new Map(
-    faults
-      .flatMap((fault, position) => toShellCommand(fault, position, scenario.etcdVersion) ?? [])
-      .map((command) => [command.id, command]),
-  )
+export function collectCommands({ trace }: EventSource, steps: readonly AddedStep[]): CommandLog {
+  const added = new Set(steps.map((step) => String(step.as)))
   const printed = new Map<string, string>()
   const rows: JournalRow[] = []
   const responseSeqs = new Map<string, number>()
   for (const { seq, t, machine, event } of trace.of(COMMAND_EVENT_KINDS)) {
     if (!('id' in event) || typeof event.id !== 'string') continue
-    const command = commands.get(event.id)
-    if (command === undefined && !event.kind.startsWith('etcdctl.')) continue
-    const output = formatCommandEvent(event, command?.line, printed.get(event.id) ?? '').trimEnd()
+    const isAdded = added.has(event.id)
+    if (!isAdded && !event.kind.startsWith('etcdctl.')) continue
+    const output = formatCommandEvent(event, printed.get(event.id) ?? '').trimEnd()
     if (event.kind === 'etcdctl.output') {
       printed.set(event.id, (printed.get(event.id) ?? '') + event.text)
     }
-    if (command !== undefined) responseSeqs.set(event.id, seq)
-    const at = command?.machine ?? machine
-    if (output !== '' && at !== null) rows.push({ seq, t, machine: at, text: output })
+    if (isAdded) responseSeqs.set(event.id, seq)
+    if (output !== '' && machine !== null) rows.push({ seq, t, machine, text: output })
   }
   return { rows, responseSeqs: [...responseSeqs.values()] }
 }
 
 /** Formats a command event as terminal text. `printed` is the command's output so far. */
-function formatCommandEvent(
-  event: TraceRecord['event'],
-  line: string | undefined,
-  printed: string,
-): string {
+function formatCommandEvent(event: TraceRecord['event'], printed: string): string {
   switch (event.kind) {
+    case 'client.requested': {
+      const method = event.method === 'GET' ? '' : ` -X${event.method}`
+      const data = event.body === '' ? '' : ` -d ${shellQuote(event.body)}`
+      return `$ curl ${shellQuote(event.url)}${method}${data}`
+    }
     case 'client.responded':
       return event.body || `${event.status}`
     case 'client.failed':
@@ -122,9 +111,9 @@ function formatCommandEvent(
     case 'etcdctl.exited':
       return event.output.slice(printed.length) || (event.code === 0 ? '' : `exit ${event.code}`)
     case 'etcdctl.started':
-      return `$ ${line ?? `etcdctl ${event.args.join(' ')}`}`
+      return `$ etcdctl ${event.args.map(shellQuote).join(' ')}`
     default:
-      return `$ ${line}`
+      return ''
   }
 }
 

@@ -6,6 +6,7 @@ import { evaluateRun, type Run, toVerdict } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import { isWeekSkip } from './added-step.ts'
 import { buildScenario, readSavedRun } from './build-scenario.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 
@@ -30,8 +31,8 @@ export interface Execution {
  */
 export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = false): Execution {
   enableDiagnosis()
-  const { faults, edits, seed } = spec
-  const isChanged = faults.length > 0 || seed !== undefined || Object.keys(edits).length > 0
+  const { steps, edits, seed } = spec
+  const isChanged = steps.length > 0 || seed !== undefined || Object.keys(edits).length > 0
   const saved = isChanged ? undefined : readSavedRun(spec)
   const run = (): Execution => simulate(spec, library, observesRaft)
   if (saved === undefined) return run()
@@ -72,7 +73,7 @@ function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean
     isShort ? simulation.runToEnd() : runInSlices(simulation, spec),
   )
   return {
-    run: spec.faults.length === 0 ? run : withoutBrokenNarration(run),
+    run: spec.steps.length === 0 ? run : withoutBrokenNarration(run),
     simulation,
     saved: null,
     isTruncated: !isShort && simulation.now < endsAt,
@@ -86,13 +87,12 @@ function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean
 const [SLICE_US, MAX_EVENTS] = [hours(1), 30_000]
 
 /**
- * Runs until the scenario ends or the event limit is reached. Each fault after the last `skip-week`
+ * Runs until the scenario ends or the event limit is reached. Each step after the last `skip-week`
  * raises the limit by `MAX_EVENTS`.
  */
-function runInSlices(simulation: Simulation, { faults }: RunSpec): StopReason {
+function runInSlices(simulation: Simulation, { steps }: RunSpec): StopReason {
   const { endsAt } = simulation.scenario
-  const maxEvents =
-    MAX_EVENTS * (faults.length - faults.findLastIndex(({ action }) => action === 'skip-week'))
+  const maxEvents = MAX_EVENTS * (steps.length - steps.findLastIndex(isWeekSkip))
   let end = simulation.runUntil(SLICE_US)
   while (simulation.now < endsAt && simulation.trace.length < maxEvents) {
     end = simulation.runUntil(Math.min(endsAt, simulation.now + SLICE_US))

@@ -1,9 +1,7 @@
 import type { Frame } from '../../analysis/render/playback/frames.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
-import type { Fault } from './fault.ts'
+import type { UntimedStep } from './added-step.ts'
 import type { PlaygroundRun } from './play.ts'
-
-type Choice = Pick<Fault, 'action' | 'target'>
 
 const MAX_CHOICES = 4
 
@@ -11,7 +9,7 @@ const MAX_CHOICES = 4
 export function suggestFaults(
   { machines, service }: PlaygroundRun,
   frame: Frame,
-): readonly Choice[] {
+): readonly UntimedStep[] {
   const { actors, isolatedGroups, partitions, focus } = frame
   const names = machines.map(({ name }) => name)
   const stateOf = (name: string): string => actors[name]?.state ?? 'off'
@@ -22,24 +20,16 @@ export function suggestFaults(
   )?.name
   const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
   const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
-  const choices: readonly (Choice | undefined)[] = [
-    partitions.length > 0 ? { action: 'heal', target: '' } : undefined,
-    choiceOf('crash', leader ?? running[0]),
-    choiceOf('isolate', cut ?? leader),
-    service !== null && running.length < names.length
-      ? { action: 'discovery-down', target: '' }
-      : undefined,
-    choiceOf('boot', off),
-    choiceOf('replace', off),
-    choiceOf('isolate', leader),
+  const victim = leader ?? running[0]
+  const choices: readonly (UntimedStep | false)[] = [
+    partitions.length > 0 && { heal: true },
+    victim !== undefined && { crash: victim },
+    cut !== undefined && { isolate: cut },
+    service !== null && running.length < names.length && { discovery: 'silent' },
+    off !== undefined && { boot: off },
+    off !== undefined && { wipe: off },
+    leader !== undefined && { isolate: leader },
   ]
-  const fitting = choices.filter((choice) => choice !== undefined)
-  const distinct = fitting.filter(
-    ({ action, target }, position) =>
-      fitting.findIndex((other) => other.action === action && other.target === target) === position,
-  )
-  return [...distinct.slice(0, MAX_CHOICES - 1), { action: 'skip-week', target: '' }]
+  const fitting = choices.filter((choice) => choice !== false)
+  return [...fitting.slice(0, MAX_CHOICES - 1), { 'skip-week': true }]
 }
-
-const choiceOf = (action: Choice['action'], target: string | undefined): Choice | undefined =>
-  target === undefined ? undefined : { action, target }

@@ -1,11 +1,11 @@
 import { signal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import { findVersionCounterpart } from '../../harness/scenario/lessons.ts'
+import { formatStep, isCommand, timeOf } from './added-step.ts'
 import { ExportDialog } from './export-dialog.tsx'
 import { Verdict } from './failure-view.tsx'
-import { formatFault } from './fault.ts'
 import { viewpoint } from './machine-view.ts'
-import { rerunWithSeed, switchScenario, undoCommands, undoFault } from './player.ts'
+import { rerunWithSeed, switchScenario, undoCommands, undoStep } from './player.ts'
 import { MessageInspector } from './raft/inspector.tsx'
 import { ReportLink } from './report.tsx'
 import { ScenarioMenu } from './scenario-menu.tsx'
@@ -32,12 +32,12 @@ export async function copyLink(): Promise<void> {
 
 /** Shows the scenario title, a chip for each change that the user made, and the run's actions. */
 export function Header() {
-  const { seed, faults } = runSpec.value
+  const { seed, steps } = runSpec.value
   const loading = loadingScenario.value
   // The sandbox panel already lists the history, so a sandbox gets an undo chip only for its last
-  // action.
+  // step.
   const isSandbox = sandbox.value !== undefined
-  const typed = isSandbox ? 0 : faults.filter(({ action }) => action === 'command').length
+  const typed = isSandbox ? 0 : steps.filter(isCommand).length
   return (
     <header class="header">
       <ReportLink />
@@ -56,14 +56,14 @@ export function Header() {
         {seed !== undefined && (
           <Chip label={`seed ${seed}`} isShort onUndo={() => rerunWithSeed()} />
         )}
-        {faults.map(
-          (fault, position) =>
-            (isSandbox ? position === faults.length - 1 : fault.action !== 'command') && (
+        {steps.map(
+          (step, position) =>
+            (isSandbox ? position === steps.length - 1 : !isCommand(step)) && (
               <Chip
-                key={`${fault.at} ${fault.action}`}
-                label={formatFault(fault)}
-                at={fault.at + 1}
-                onUndo={() => undoFault(position)}
+                key={JSON.stringify(step)}
+                label={formatStep(step)}
+                at={timeOf(step)}
+                onUndo={() => undoStep(position)}
               />
             ),
         )}

@@ -2,7 +2,7 @@
 // `scripts/build/page.ts`.
 //
 // The simulator runs in a web worker (`worker.ts`, `play.ts`). It turns a `RunSpec` (scenario,
-// seed, faults and edited files) into a `PlaygroundRun`, which holds every frame of the playback.
+// seed, added steps and edited files) into a `PlaygroundRun`, which holds every frame of the playback.
 // Injecting a fault reruns the scenario from the start, which determinism makes equivalent to
 // forking it.
 //
@@ -15,16 +15,16 @@
 
 import { effect } from '@preact/signals'
 import { render } from 'preact'
+import { SimError } from '../../base/errors.ts'
 import { CaptionBar } from './captions.tsx'
 import { Dock, visibleTabs } from './dock/dock.tsx'
 import { JournalText } from './dock/journal-text.tsx'
 import { SandboxOpener } from './dock/sandbox-panel.tsx'
-import { isGeneratedScenario } from './documents.ts'
 import { showInitialView } from './failures.ts'
 import { Dialogs, Header } from './header.tsx'
 import { installFocusRecovery } from './keep-focus.ts'
 import { viewpoint } from './machine-view.ts'
-import { confirmLoaded, installFileDrop } from './open-file.tsx'
+import { confirmLoaded, installFileDrop, reject } from './open-file.tsx'
 import type { PlaygroundRun } from './play.ts'
 import { load, seek, toggleViewpoint, warmUpWorker } from './player.ts'
 import { chosenView } from './raft/state.ts'
@@ -38,7 +38,6 @@ import {
   currentRun,
   cursor,
   embedded,
-  findScenario,
   focusedMachine,
   formatTimestamp,
   frameIndexOf,
@@ -93,28 +92,30 @@ function CurrentJournalLine() {
   )
 }
 
-const parseStart = (hash: string) => parseUrlState(hash.length > 1 ? hash : embedded.start)
+/** Parses a URL fragment, or the page's own start if it is empty. Reports a damaged link. */
+function parseStart(hash: string): UrlState | undefined {
+  try {
+    return parseUrlState(hash.length > 1 ? hash : embedded.start)
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    reject('the link', thrown.issues)
+    return undefined
+  }
+}
 
 /** Applies a URL fragment. Returns true if that started loading a run. */
 function open(hash: string): boolean {
   const urlState = parseStart(hash)
   isReportShown.value = urlState === undefined && embedded.report !== undefined
-  if (
-    urlState === undefined ||
-    !(
-      isGeneratedScenario(urlState.runSpec.scenarioName) ||
-      findScenario(urlState.runSpec.scenarioName) !== undefined
-    )
-  )
-    return false
-  const { scenarioName, seed, faults, file, bugs } = urlState.runSpec
+  if (urlState === undefined) return false
+  const { scenarioName, seed, steps, file, bugs } = urlState.runSpec
   const { value: now } = runSpec
   const isShown =
     scenarioName === now.scenarioName &&
     seed === now.seed &&
     file === now.file &&
     bugs === now.bugs &&
-    faults.length + now.faults.length === 0
+    steps.length + now.steps.length === 0
   const at = (loaded: PlaygroundRun): number =>
     frameIndexOf(loaded.playback.frames, urlState.seq) + urlState.offset
   if (isShown) {

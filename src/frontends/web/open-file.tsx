@@ -1,13 +1,14 @@
 import { signal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { Issue } from '../../base/errors.ts'
+import { ADDED_STEPS_LABEL } from './added-step.ts'
 import { SCENARIO_FILE, scenarioNameOf } from './documents.ts'
 import { showInitialView } from './failures.ts'
 import { load } from './player.ts'
 import type { RunSpec } from './run-spec.ts'
 import { activeTab, defaultRunSpec, issues, openDialog, runSpec } from './state.ts'
 
-type Problem = Pick<Issue, 'line' | 'message' | 'hint'>
+type Problem = Pick<Issue, 'file' | 'line' | 'message' | 'hint'>
 
 /** The last file or link that could not be opened, with its errors. */
 const rejected = signal<{ readonly name: string; readonly problems: readonly Problem[] } | null>(
@@ -27,7 +28,8 @@ export function confirmLoaded(spec: RunSpec): boolean {
   return false
 }
 
-function reject(name: string, problems: readonly Problem[]): void {
+/** Shows why a file or link cannot be opened, in the scenario menu. */
+export function reject(name: string, problems: readonly Problem[]): void {
   rejected.value = { name, problems }
   openDialog.value = 'scenarios'
 }
@@ -61,7 +63,7 @@ async function openFile(file: File): Promise<boolean> {
   }
   const isTrace = /\.ndjson(\.gz)?$/.test(name) || text.startsWith('{"kind":"etcdsim-trace"')
   const content = isTrace ? { edits: {}, trace: text } : { edits: { [SCENARIO_FILE]: text } }
-  return openRun({ scenarioName: scenarioNameOf(name), file: name, faults: [], ...content })
+  return openRun({ scenarioName: scenarioNameOf(name), file: name, steps: [], ...content })
 }
 
 /**
@@ -99,9 +101,12 @@ export function OpenFile({ onOpened }: { onOpened: () => void }) {
           <p>
             <b class="bad">Cannot open {name}.</b> The current run is unchanged.
           </p>
-          {problems.slice(0, MAX_PROBLEMS).map(({ line, message, hint }) => (
+          {problems.slice(0, MAX_PROBLEMS).map(({ file, line, message, hint }) => (
             <p key={`${line} ${message}`}>
-              {line !== undefined && <b>Line {line}</b>} {message} {hint}
+              {line !== undefined && (
+                <b>{`${file === ADDED_STEPS_LABEL ? 'Step' : 'Line'} ${line}`}</b>
+              )}{' '}
+              {message} {hint}
             </p>
           ))}
           {problems.length > MAX_PROBLEMS && <p class="quiet">There are more errors.</p>}

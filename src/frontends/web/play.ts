@@ -9,8 +9,9 @@ import type { ApplicationLogRow } from '../../harness/run/saved-run.ts'
 import { createRunPlayback } from '../../harness/run/view/playback.ts'
 import { lintDocument } from '../../harness/scenario/lint-document.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { SHELL_COMMAND_LABEL } from '../../harness/scenario/shell-command.ts'
+import { type ShellCommand, shellCommandToStep } from '../../harness/scenario/shell-command.ts'
 import { isV3Registry } from '../../world/runtime/config.ts'
+import { ADDED_STEPS_LABEL, isCommand, isWeekSkip, timeOf, type UntimedStep } from './added-step.ts'
 import { readScenarioText } from './build-scenario.ts'
 import { type CommandResult, collectCommands, collectResults, withJournalRows } from './commands.ts'
 import { SCENARIO_FILE } from './documents.ts'
@@ -19,9 +20,12 @@ import { createRunResult, type RunResult } from './result.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 
 /** A completed run, or the errors that prevented it from starting. */
-export type PlayResult =
-  | { readonly kind: 'run'; readonly run: PlaygroundRun }
-  | { readonly kind: 'invalid'; readonly issues: readonly Issue[] }
+export type PlayResult = { readonly kind: 'run'; readonly run: PlaygroundRun } | InvalidInput
+
+export interface InvalidInput {
+  readonly kind: 'invalid'
+  readonly issues: readonly Issue[]
+}
 
 /** A run's playback and the metadata that the UI shows with it. */
 export interface PlaygroundRun {
@@ -63,7 +67,7 @@ export interface PlaygroundRun {
   readonly canRerun: boolean
   /** Empty unless the run is the trace of an application test. */
   readonly applicationLog: readonly ApplicationLogRow[]
-  /** One per fault; null for a fault that is not a command. */
+  /** One per added step; null for a step that is not a command. */
   readonly commandResults: readonly (CommandResult | null)[]
   readonly endedAt: SimTime
   /** The scenario file, followed by the user-data files. */
@@ -77,15 +81,28 @@ export interface EditableFile {
   readonly machines: readonly string[]
 }
 
-/** Runs a scenario with the user's faults. Invalid input is returned as issues, not thrown. */
+/** Runs a scenario with the user's steps. Invalid input is returned as issues, not thrown. */
 export function play(spec: RunSpec, library: ScenarioLibrary): PlayResult {
   try {
     return { kind: 'run', run: toPlaygroundRun(execute(spec, library, true), spec, library) }
   } catch (thrown) {
     if (!(thrown instanceof SimError)) throw thrown
     const fileOf = ({ file }: Issue): string =>
-      file === SHELL_COMMAND_LABEL ? SHELL_COMMAND_LABEL : SCENARIO_FILE
+      file === ADDED_STEPS_LABEL ? ADDED_STEPS_LABEL : SCENARIO_FILE
     const issues = thrown.issues.map((issue) => ({ ...issue, file: fileOf(issue) }))
+    return { kind: 'invalid', issues }
+  }
+}
+
+/** Converts a line that was typed at the prompt to a step. */
+export function parseCommand(
+  command: ShellCommand,
+): { readonly kind: 'step'; readonly step: UntimedStep } | InvalidInput {
+  try {
+    return { kind: 'step', step: shellCommandToStep(command) }
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    const issues = thrown.issues.map((issue) => ({ ...issue, file: ADDED_STEPS_LABEL }))
     return { kind: 'invalid', issues }
   }
 }
@@ -96,7 +113,7 @@ function toPlaygroundRun(
   library: ScenarioLibrary,
 ): PlaygroundRun {
   const { run, simulation, saved, isTruncated } = execution
-  const { faults, edits, bugs = [] } = spec
+  const { steps, edits, bugs = [] } = spec
   const text = readScenarioText(spec, library)
   const isLesson =
     text === library.scenarios[spec.scenarioName] && spec.file === undefined && bugs.length === 0
@@ -104,13 +121,13 @@ function toPlaygroundRun(
   const isApplicationTest =
     applicationLog.length > 0 || run.failures.some(({ kind }) => kind === 'test')
   const result = createRunResult(execution, spec)
-  // Commands do not invalidate the narration, but all other faults do.
-  const change = faults.find(({ action }) => action !== 'command')
+  // Commands do not invalidate the narration, but all other steps do.
+  const change = steps.find((step) => !isCommand(step))
   // The narration does not apply if the user-data was edited and the scenario was not.
   const hasEditedUserData =
     !(SCENARIO_FILE in edits) &&
     Object.entries(edits).some(([file, text]) => text !== library.files[file])
-  const { rows, responseSeqs } = collectCommands(run, faults)
+  const { rows, responseSeqs } = collectCommands(run, steps)
   // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
   // has dropped that narration because of a fault.
   const source = { scenario: (simulation ?? run).scenario, trace: run.trace }
@@ -118,8 +135,8 @@ function toPlaygroundRun(
     { ...source, violations: run.violations, raft: simulation?.raftHistory },
     {
       frameStarts: [...responseSeqs, ...(isLesson ? [] : result.failures.map(({ seq }) => seq))],
-      changedAt: hasEditedUserData ? 0 : change === undefined ? null : change.at + 1,
-      pauses: faults.filter(({ action }) => action === 'skip-week').map(({ at }) => at),
+      changedAt: hasEditedUserData ? 0 : change === undefined ? null : timeOf(change),
+      pauses: steps.filter(isWeekSkip).map((step) => timeOf(step) - 1),
     },
   )
   const { scenario, fingerprint, seed } = run
@@ -150,7 +167,7 @@ function toPlaygroundRun(
     isLesson,
     canRerun: simulation !== null && !isApplicationTest,
     applicationLog,
-    commandResults: collectResults(run, faults),
+    commandResults: collectResults(run, steps),
     endedAt: run.end.at,
     documents:
       simulation === null

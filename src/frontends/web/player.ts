@@ -1,8 +1,15 @@
 import type { DiagnosisText } from '../../analysis/render/format-diagnosis.ts'
 import type { Issue } from '../../base/errors.ts'
+import {
+  appendStep,
+  isCommand,
+  isWeekSkip,
+  timeOf,
+  type UntimedStep,
+  WEEK_US,
+} from './added-step.ts'
 import type { RunDifference } from './difference.ts'
 import { isGeneratedScenario, SCENARIO_FILE, scenarioNameOf } from './documents.ts'
-import { type Fault, WEEK_US } from './fault.ts'
 import { viewpoint } from './machine-view.ts'
 import type { PlaygroundRun } from './play.ts'
 import { createQuiz, isQuizPending, quiz, resetQuizOnRewind } from './quiz.ts'
@@ -273,21 +280,21 @@ export async function load(
 }
 
 /**
- * Returns the run to compare with. That is the same run without its faults or, if it has none,
+ * Returns the run to compare with. That is the same run without its added steps or, if it has none,
  * without its custom seed or else its edited user-data. Returns undefined for an unmodified
  * scenario.
  */
 function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
   if (sandboxOf(spec) !== undefined) return undefined
   // A generated scenario has no baseline, because each fuzz seed generates a different scenario.
-  if (spec.faults.length === 0 && isGeneratedScenario(spec.scenarioName)) return undefined
-  if (spec.faults.length === 0 && seed === undefined) {
+  if (spec.steps.length === 0 && isGeneratedScenario(spec.scenarioName)) return undefined
+  if (spec.steps.length === 0 && seed === undefined) {
     const unmodified = defaultRunSpec(spec.scenarioName)
     const isCustom = SCENARIO_FILE in spec.edits || spec.trace !== undefined
     return isCustom || isSame(unmodified, spec) ? undefined : unmodified
   }
-  if (spec.faults.length === 0) return spec
-  return { ...spec, faults: [], ...(seed === undefined ? {} : { seed }) }
+  if (spec.steps.length === 0) return spec
+  return { ...spec, steps: [], ...(seed === undefined ? {} : { seed }) }
 }
 
 const isSame = (frame: RunSpec | undefined, other: RunSpec | undefined): boolean =>
@@ -320,26 +327,27 @@ export function rerunWithSeed(seed?: string): void {
 }
 
 /**
- * Injects a fault, discards any later faults and reruns the scenario.
+ * Injects a fault, discards any later steps and reruns the scenario.
  *
  * @param t - Default: the time of the current frame.
  */
-export async function injectFault(
-  { action, target }: Pick<Fault, 'action' | 'target'>,
-  t = injectionTime.value,
-): Promise<void> {
+export async function injectFault(step: UntimedStep, t = injectionTime.value): Promise<void> {
   isDockOpen.value = false
   const before = currentFrame.value
-  const { faults } = runSpec.value
-  const fault = { at: t, action, target }
-  const spec = { ...runSpec.value, faults: [...faults.filter(({ at }) => at <= t), fault] }
+  const spec = withStep(step, t)
   await load(spec, ({ playback: { frames } }) =>
-    action === 'skip-week'
+    isWeekSkip(step)
       ? frames.findLastIndex((frame) => frame.t <= t + WEEK_US)
       : frames.findIndex((frame) => frame.t > t),
   )
-  if (runSpec.value === spec) quiz.value = createQuiz(currentRun.value, before, { action, target })
+  if (runSpec.value === spec) quiz.value = createQuiz(currentRun.value, before, step)
 }
+
+/** Returns the current spec with one more step, which follows time `t`, and without later steps. */
+export const withStep = (step: UntimedStep, t = injectionTime.value): RunSpec => ({
+  ...runSpec.value,
+  steps: appendStep(runSpec.value.steps, t, step),
+})
 
 /** Loads another scenario, keeping the current step number and the selected machine. */
 export async function switchScenario(scenarioName: string): Promise<void> {
@@ -358,9 +366,13 @@ export async function switchScenario(scenarioName: string): Promise<void> {
  */
 export async function runCommand(machine: string, line: string): Promise<boolean> {
   const t = injectionTime.value
-  const faults = runSpec.value.faults.filter(({ at }) => at <= t)
-  const fault = { at: t, action: 'command', target: `${machine} ${line}` } as const
-  const spec = { ...runSpec.value, faults: [...faults, fault] }
+  const { etcdVersion } = currentRun.value
+  isBusy.value = true
+  const response = await callWorker({ kind: 'command', command: { line, machine, etcdVersion } })
+  isBusy.value = false
+  if (response.kind === 'invalid') issues.value = response.issues
+  if (response.kind !== 'step') return false
+  const spec = withStep(response.step, t)
   await load(spec, ({ playback: { frames }, lastResponseSeq }) =>
     frameIndexOf(frames, lastResponseSeq ?? 0),
   )
@@ -369,15 +381,16 @@ export async function runCommand(machine: string, line: string): Promise<boolean
   return true
 }
 
-/** Removes all commands and keeps the other faults. */
+/** Removes all commands and keeps the other steps. */
 export function undoCommands(): void {
-  const faults = runSpec.value.faults.filter(({ action }) => action !== 'command')
-  void load({ ...runSpec.value, faults }, positionAt(currentFrame.value.t))
+  const steps = runSpec.value.steps.filter((step) => !isCommand(step))
+  void load({ ...runSpec.value, steps }, positionAt(currentFrame.value.t))
 }
 
-/** Removes a fault and all later ones. */
-export function undoFault(position: number): void {
-  const { faults } = runSpec.value
-  const at = faults[position]?.at ?? 0
-  void load({ ...runSpec.value, faults: faults.slice(0, position) }, positionAt(at))
+/** Removes a step and all later ones. */
+export function undoStep(position: number): void {
+  const { steps } = runSpec.value
+  const step = steps[position]
+  if (step === undefined) return
+  void load({ ...runSpec.value, steps: steps.slice(0, position) }, positionAt(timeOf(step) - 1))
 }

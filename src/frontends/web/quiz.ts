@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals'
 import type { Frame } from '../../analysis/render/playback/frames.ts'
-import type { Fault } from './fault.ts'
+import type { UntimedStep } from './added-step.ts'
 import type { PlaygroundRun } from './play.ts'
 import { cursor, stepIndex, VOTER_STATES } from './state.ts'
 
@@ -38,14 +38,15 @@ const MAX_ANSWERS = 6
 export function createQuiz(
   { playback: { frames, lanes } }: PlaygroundRun,
   before: Frame,
-  { action, target }: Pick<Fault, 'action' | 'target'>,
+  step: UntimedStep,
 ): Quiz | null {
+  const target = step.crash ?? step.isolate
   const isLeader = (frame: Frame | undefined, name: string): boolean =>
     frame?.actors[name]?.state === 'leader'
   const others = Object.keys(lanes).filter(
     (name) => name !== target && lanes[name]?.some(({ state }) => VOTER_STATES.has(state)),
   )
-  const isLost = (action === 'crash' || action === 'isolate') && isLeader(before, target)
+  const isLost = typeof target === 'string' && isLeader(before, target)
   const isOver = cursor.value === frames.length - 1
   const choices = [...others, NO_OTHER_LEADER]
   if (!isLost || isOver || others.some((name) => isLeader(before, name))) return null

@@ -11,6 +11,7 @@ import { hasV3Api } from '../../base/version.ts'
 import { leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
+import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { isRequestAction } from '../../world/runtime/action-properties.ts'
@@ -38,8 +39,10 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
     previous = JSON.stringify(cluster)
   }
   const outcomes = collectOutcomes(simulation.trace.of(REQUEST_EVENT_KINDS))
-  for (const outcome of outcomes.values()) {
-    if (outcome.endedAt === null) continue
+  // A `join` also sends requests, but they have no name in the scenario.
+  for (const name of steps.flatMap((step) => responseNameOf(step) ?? [])) {
+    const outcome = outcomes.get(name)
+    if (outcome === undefined || outcome.endedAt === null) continue
     add(Math.min(endsAt, toWholeSeconds(outcome.endedAt)), [observeResponse(outcome)])
   }
   const keys = listKeys(simulation)

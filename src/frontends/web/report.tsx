@@ -12,13 +12,13 @@ export const isReportShown = signal(embedded.report !== undefined && location.ha
  * fingerprint.
  */
 export const differsFromReport = computed(() => {
-  const { scenarioName, faults } = runSpec.value
+  const { scenarioName, steps } = runSpec.value
   const { seed, fingerprint } = currentRun.value
   const reported = embedded.report?.results
     .find(({ file }) => file === scenarioName)
     ?.failures.find((failure) => failure.seed === seed)
   return (
-    faults.length === 0 && !isEdited.value && (reported?.fingerprint ?? fingerprint) !== fingerprint
+    steps.length === 0 && !isEdited.value && (reported?.fingerprint ?? fingerprint) !== fingerprint
   )
 })
 

@@ -81,11 +81,11 @@ function findLastEvent({ trace }: Run, at: SimTime): number {
 }
 
 function findReproCommand({ run, saved }: Execution, spec: RunSpec): string | null {
-  const { faults, edits, file, trace, bugs = [] } = spec
+  const { steps, edits, file, trace, bugs = [] } = spec
   if (saved !== null)
     return run.failures.some(({ kind }) => kind === 'test') ? null : saved.reproCommand
   const isOnlyInPage =
-    faults.length > 0 ||
+    steps.length > 0 ||
     trace !== undefined ||
     (file === undefined && Object.keys(edits).length > 0) ||
     sandboxOf(spec) !== undefined

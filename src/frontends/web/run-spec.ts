@@ -1,4 +1,4 @@
-import type { Fault } from './fault.ts'
+import type { AddedStep } from './added-step.ts'
 
 /** The built-in scenarios by name, and the files that they reference by path. */
 export interface ScenarioLibrary {
@@ -20,8 +20,8 @@ export interface RunSpec {
   readonly bugs?: readonly string[]
   /** Default: the scenario's seed. */
   readonly seed?: string
-  /** Sorted by time. */
-  readonly faults: readonly Fault[]
+  /** The steps that the user has added, sorted by time. */
+  readonly steps: readonly AddedStep[]
   /** Contents of edited files, keyed by `SCENARIO_FILE` or by the path of a referenced file. */
   readonly edits: Readonly<Record<string, string>>
 }

@@ -21,7 +21,7 @@ export interface ExportedRun {
 const WIDTH = 80
 
 /**
- * Serializes a run. A scenario file keeps its assertions and includes the user's faults as steps,
+ * Serializes a run. A scenario file keeps its assertions and includes the user's steps,
  * so `etcdsim run` reproduces the fingerprint and the verdict. A sandbox gets assertions that
  * describe the run.
  *

@@ -4,7 +4,6 @@ import type { ComponentChildren } from 'preact'
 import type { Frame } from '../../analysis/render/playback/frames.ts'
 import { findPartitionBetween } from '../../analysis/render/playback/partitions.ts'
 import type { Participant } from '../../analysis/render/playback/scene.ts'
-import { faultToAction } from './fault.ts'
 import type { Point } from './layout.ts'
 import { viewpoint, visibleFrame } from './machine-view.ts'
 import {
@@ -76,17 +75,10 @@ export const describeFrame = ({ actors }: Frame): string =>
     .join(', ')
 
 /** Returns the isolated groups, including the effect of the fault being previewed. */
-export function isolatedGroupsWithPreview(
-  { isolatedGroups }: Frame,
-  names: readonly string[],
-): Frame['isolatedGroups'] {
-  const fault = faultPreview.value
-  if (fault === null || fault === undefined) return isolatedGroups
-  const action = faultToAction({ ...fault, at: 0 }, names)
-  if (fault.action === 'heal') return []
-  return action?.kind === 'partition' && action.groups[0]
-    ? [...isolatedGroups, action.groups[0]]
-    : isolatedGroups
+export function isolatedGroupsWithPreview({ isolatedGroups }: Frame): Frame['isolatedGroups'] {
+  const { heal, isolate } = faultPreview.value ?? {}
+  if (heal === true) return []
+  return typeof isolate === 'string' ? [...isolatedGroups, [isolate]] : isolatedGroups
 }
 
 /** A blocked link between two machines. One-way blocks are drawn with an arrow. */
@@ -116,8 +108,7 @@ export function findBlockedLinks({ partitions, isolatedGroups }: Frame, names: r
 /** Returns a machine's state, including the effect of the fault being previewed. */
 export function participantWithPreview(name: string): Participant | undefined {
   const actor = visibleFrame.value.actors[name]
-  const fault = faultPreview.value
-  if (fault?.target !== name || fault.action !== 'crash') return actor
+  if (faultPreview.value?.crash !== name) return actor
   return { state: 'off', status: 'no power', term: null }
 }
 

@@ -71,7 +71,7 @@ function ClusterStage({ width, height }: Size) {
           service={service ?? ''}
         />
       )}
-      {isolatedGroupsWithPreview(shown, names).map((group) => (
+      {isolatedGroupsWithPreview(shown).map((group) => (
         <PartitionOutline key={group.join()} layout={layout} group={group} />
       ))}
       {findBlockedLinks(shown, names).map((link) => (

@@ -2,8 +2,8 @@ import { computed, signal } from '@preact/signals'
 import type { Frame } from '../../analysis/render/playback/frames.ts'
 import type { PlaybackStep } from '../../analysis/render/playback/steps.ts'
 import type { Issue } from '../../base/errors.ts'
+import type { UntimedStep } from './added-step.ts'
 import { EMBEDDED_ID, type EmbeddedContent } from './embedded.ts'
-import type { Fault } from './fault.ts'
 import type { Lesson } from './lesson.ts'
 import type { PlaygroundRun } from './play.ts'
 import type { RunSpec } from './run-spec.ts'
@@ -51,9 +51,9 @@ export const findScenario = (name: string | null | undefined) =>
 /** Returns the spec of an unmodified scenario. */
 export function defaultRunSpec(scenarioName: string): RunSpec {
   const custom = embedded.scenarios.find(({ name }) => name === scenarioName)
-  if (custom === undefined) return { scenarioName, faults: [], edits: {} }
+  if (custom === undefined) return { scenarioName, steps: [], edits: {} }
   const { name: _name, title: _title, ...files } = custom
-  return { scenarioName, faults: [], ...files }
+  return { scenarioName, steps: [], ...files }
 }
 
 /** Inputs of the current run. The whole UI is derived from the run and the cursor. */
@@ -81,7 +81,7 @@ export const isPlaying = signal(false)
  * The fault under the pointer in the fault menu. Null if there is none, undefined if the menu is
  * closed.
  */
-export const faultPreview = signal<Pick<Fault, 'action' | 'target'> | null | undefined>(undefined)
+export const faultPreview = signal<UntimedStep | null | undefined>(undefined)
 /** The last selected tab. It may not be available for the current run. */
 export const activeTab = signal<Tab>('journal')
 /** On narrow windows the dock is collapsed to one line until opened. */
@@ -161,7 +161,7 @@ export const frameIndexAt = (frames: readonly Frame[], t: number): number =>
   frames.findLastIndex((frame) => frame.t <= t)
 
 /**
- * The virtual time at which a new fault is injected: normally the time of the current frame. In the
+ * The virtual time after which a new step runs: normally the time of the current frame. In the
  * last frame of a sandbox it is the end of the run, so that the cluster has had time to settle
  * after the last visible change.
  */

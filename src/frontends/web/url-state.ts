@@ -1,5 +1,6 @@
 import type { StageView } from '../../analysis/render/playback/steps.ts'
-import { parseFaults, serializeFaults } from './fault.ts'
+import { parseLinkSteps, throwDamagedLink } from './added-step.ts'
+import { isGeneratedScenario } from './documents.ts'
 import { viewpoint } from './machine-view.ts'
 import { chosenView } from './raft/state.ts'
 import type { RunSpec } from './run-spec.ts'
@@ -8,6 +9,7 @@ import {
   currentFrame,
   cursor,
   defaultRunSpec,
+  findScenario,
   frameIndexOf,
   playback,
   runSpec,
@@ -32,13 +34,15 @@ export interface UrlState {
 /** Version of the fragment format. */
 const VERSION = '1'
 
-/** Serializes the scenario name, seed, bugs, faults, cursor and view. Edited files are not included. */
+const PARAMETERS = ['p', 's', 'seed', 'b', 'steps', 'c', 'f', 'w', 'v', 'm', 'l']
+
+/** Serializes the scenario name, seed, bugs, steps, cursor and view. Edited files are not included. */
 function currentHash(): string {
-  const { scenarioName, seed, faults, bugs = [] } = runSpec.value
+  const { scenarioName, seed, steps, bugs = [] } = runSpec.value
   const parts = new URLSearchParams({ p: VERSION, s: scenarioName })
   if (seed !== undefined) parts.set('seed', seed)
   for (const bug of bugs) parts.append('b', bug)
-  if (faults.length > 0) parts.set('x', serializeFaults(faults))
+  if (steps.length > 0) parts.set('steps', JSON.stringify(steps))
   if (cursor.value > 0) parts.set('c', String(currentFrame.value.seq))
   const offset = cursor.value - frameIndexOf(playback.value.frames, currentFrame.value.seq)
   if (offset > 0) parts.set('f', String(offset))
@@ -46,7 +50,8 @@ function currentHash(): string {
   if (activeTab.value !== 'journal') parts.set('v', activeTab.value)
   if (selectedMachine.value !== null) parts.set('m', selectedMachine.value)
   if (viewpoint.value !== null) parts.set('l', viewpoint.value.name)
-  return parts.toString()
+  // Not every tool that decodes URLs reads a plus as a space.
+  return parts.toString().replaceAll('+', '%20')
 }
 
 export const currentUrl = (): string => `${location.href.replace(/#.*$/, '')}#${currentHash()}`
@@ -56,18 +61,26 @@ export function updateAddressBar(): void {
   history.replaceState(null, '', `#${currentHash()}`)
 }
 
-/** Parses a URL fragment. Returns undefined if it names no scenario. */
+/**
+ * Parses a URL fragment. Returns undefined if it names no scenario.
+ *
+ * @throws {SimError} LINK_DAMAGED.
+ */
 export function parseUrlState(hash: string): UrlState | undefined {
   const parts = new URLSearchParams(hash.replace(/^#/, ''))
   const scenarioName = parts.get('s')
   if (scenarioName === null) return undefined
+  if (!isGeneratedScenario(scenarioName) && findScenario(scenarioName) === undefined)
+    throwDamagedLink(`this page has no scenario "${scenarioName}"`)
+  const unknown = [...parts.keys()].find((name) => !PARAMETERS.includes(name))
+  if (unknown !== undefined) throwDamagedLink(`it has the unknown parameter "${unknown}"`)
   const seed = parts.get('seed')
-  const faults = parseFaults(parts.get('x') ?? '')
+  const steps = parseLinkSteps(parts.get('steps') ?? '[]')
   const bugs = parts.getAll('b')
   return {
     runSpec: {
       ...defaultRunSpec(scenarioName),
-      faults,
+      steps,
       ...(seed === null ? {} : { seed }),
       ...(bugs.length === 0 ? {} : { bugs }),
     },

@@ -2,10 +2,12 @@
 
 import type { DiagnosisText } from '../../analysis/render/format-diagnosis.ts'
 import type { Issue } from '../../base/errors.ts'
+import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
+import type { UntimedStep } from './added-step.ts'
 import { type ContactIntervals, computeContactIntervals } from './contact-intervals.ts'
 import { findRunDifference, type RunDifference } from './difference.ts'
 import { execute } from './execute.ts'
-import { lintFile, type PlayResult, play } from './play.ts'
+import { lintFile, type PlayResult, parseCommand, play } from './play.ts'
 import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
 import { type ExportedRun, type ExportFormat, exportRun } from './save.ts'
 
@@ -25,11 +27,13 @@ export type WorkerRequest =
       readonly baselineSpec: RunSpec
     }
   | { readonly id: number; readonly kind: 'lint'; readonly file: string; readonly text: string }
+  | { readonly id: number; readonly kind: 'command'; readonly command: ShellCommand }
 
 export type WorkerResponse = { readonly id: number } & WorkerResult
 
 type WorkerResult =
   | PlayResult
+  | { readonly kind: 'step'; readonly step: UntimedStep }
   | { readonly kind: 'issues'; readonly issues: readonly Issue[] }
   | { readonly kind: 'contacts'; readonly contacts: ContactIntervals }
   | { readonly kind: 'difference'; readonly difference: RunDifference | null }
@@ -61,6 +65,8 @@ function handleRequest(request: WorkerRequest): WorkerResult {
       ]
       return { kind: 'difference', difference: findRunDifference(current, baseline) }
     }
+    case 'command':
+      return parseCommand(request.command)
     case 'lint':
       return { kind: 'issues', issues: lintFile(request.file, request.text, LIBRARY) }
   }

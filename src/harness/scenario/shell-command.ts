@@ -1,47 +1,36 @@
 import { throwIssue } from '../../base/errors.ts'
-import { hasV3Api } from '../../base/version.ts'
+import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import { shellSplit } from '../../etcd/etcdctl/shell-split.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import { parseStepsText } from './parse-steps.ts'
-import type { Scenario } from './scenario.ts'
+import type { Step } from './schema.ts'
 
 /** A shell command entered on a machine. */
 export interface ShellCommand {
   /** The command line. It starts with `etcdctl` (etcd 3.x) or `curl`. */
   readonly line: string
   readonly machine: string
-  /** The name of the response. */
-  readonly id: string
+  readonly etcdVersion: EtcdVersion
 }
-
-/** Label for the command line in error messages, in place of a file name. */
-export const SHELL_COMMAND_LABEL = 'command'
 
 /**
- * Parses an etcdctl or curl command line into actions.
+ * Converts an etcdctl or curl command line to a step, which has yet to be validated.
  *
- * @throws {SimError} COMMAND_UNKNOWN, COMMAND_UNKNOWN_FLAG, COMMAND_WITHOUT_URL, or the codes of
- *   `parseStepsText`.
+ * @throws {SimError} COMMAND_UNKNOWN, COMMAND_UNKNOWN_FLAG, COMMAND_WITHOUT_URL.
  */
-export function parseShellCommand(
-  { line, machine, id }: ShellCommand,
-  scenario: Scenario,
-): readonly Action[] {
+export function shellCommandToStep({
+  line,
+  machine: from,
+  etcdVersion,
+}: ShellCommand): Pick<Step, 'etcdctl' | 'curl'> {
   const args = shellSplit(line)
   const [program, ...rest] = args ?? line.split(/\s+/)
-  const from = machine
-  const action =
-    program === 'etcdctl' && rest.length > 0 && hasV3Api(scenario.etcdVersion)
-      ? { etcdctl: { run: args === undefined ? line.replace(/^\s*etcdctl/, '') : rest, from } }
-      : program === 'curl'
-        ? { curl: { ...parseCurlArgs(rest), from } }
-        : throwUnknownCommand(args ?? [], scenario)
-  const step = JSON.stringify({ ...action, as: id })
-  return parseStepsText(step, SHELL_COMMAND_LABEL, { scenario }).flatMap(({ actions }) => actions)
+  if (program === 'etcdctl' && rest.length > 0 && hasV3Api(etcdVersion))
+    return { etcdctl: { run: line.replace(/^\s*\S+\s+/, ''), from } }
+  if (program === 'curl') return { curl: { ...parseCurlArgs(rest), from } }
+  return throwUnknownCommand(args ?? [], etcdVersion)
 }
 
-function throwUnknownCommand(args: readonly string[], { etcdVersion }: Scenario): never {
+function throwUnknownCommand(args: readonly string[], etcdVersion: EtcdVersion): never {
   const [program = ''] = args
   const isEtcd04 = !hasV3Api(etcdVersion)
   // A line such as `put color blue` is a valid etcdctl command without the program name.
@@ -56,8 +45,10 @@ function throwUnknownCommand(args: readonly string[], { etcdVersion }: Scenario)
         ? 'etcdctl uses the v3 API, which etcd 0.4 does not have.'
         : 'etcdctl requires a subcommand.'
   const hint = `Type ${isSubcommand ? '' : 'a command such as '}\`${example}\`.`
-  return throwIssue({ file: SHELL_COMMAND_LABEL, code: 'COMMAND_UNKNOWN', message, hint })
+  return throwIssue({ code: 'COMMAND_UNKNOWN', message, hint })
 }
+
+type CurlInput = NonNullable<Step['curl']>
 
 /** The curl flags that take a value, mapped to the option they set. */
 const VALUE_FLAGS: ReadonlyMap<string, string> = new Map([
@@ -78,7 +69,7 @@ const MAX_REDIRECTS = 20
  * Converts curl arguments to a `curl` step without `from`. Supports the flags commonly used with
  * etcd.
  */
-function parseCurlArgs(args: readonly string[]): object {
+function parseCurlArgs(args: readonly string[]): CurlInput {
   const options = new Map<string, string[]>()
   const addOption = (name: string, value: string): void =>
     void options.set(name, [...(options.get(name) ?? []), value])
@@ -94,10 +85,12 @@ function parseCurlArgs(args: readonly string[]): object {
   const [url] = options.get('url') ?? []
   if (url === undefined) return throwIssue(NO_URL)
   const data = options.get('data')
+  const method = options.get('method')?.at(-1) ?? (data === undefined ? 'GET' : 'POST')
   const timeout = options.get('timeout')?.at(-1)
   return {
     url: /^\w+:\/\//.test(url) ? url : `http://${url}`,
-    method: options.get('method')?.at(-1) ?? (data === undefined ? 'GET' : 'POST'),
+    // The schema rejects an unknown method.
+    method: method as CurlInput['method'],
     ...(data === undefined ? {} : { body: data.join('&') }),
     ...(timeout === undefined ? {} : { timeout: `${timeout}s` }),
     redirects: options.has('follows') ? MAX_REDIRECTS : 0,
@@ -105,7 +98,6 @@ function parseCurlArgs(args: readonly string[]): object {
 }
 
 const NO_URL = {
-  file: SHELL_COMMAND_LABEL,
   code: 'COMMAND_WITHOUT_URL',
   message: 'curl requires a URL.',
   hint: 'Add a URL, such as `curl http://127.0.0.1:4001/v2/keys/`.',
@@ -113,7 +105,6 @@ const NO_URL = {
 
 const throwUnknownFlag = (flag: string): never =>
   throwIssue({
-    file: SHELL_COMMAND_LABEL,
     code: 'COMMAND_UNKNOWN_FLAG',
     message: `Unsupported curl flag "${flag}".`,
     hint: 'Use `-X`, `-d`, `-L` or `-m`, such as `-XPUT -d value=blue`.',

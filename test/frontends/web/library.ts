@@ -32,7 +32,7 @@ duration: 40s
 
 export const specOf = (spec: Partial<RunSpec>): RunSpec => ({
   scenarioName: 'c',
-  faults: [],
+  steps: [],
   edits: {},
   ...spec,
 })

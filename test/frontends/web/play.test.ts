@@ -1,9 +1,19 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import {
+  type AddedStep,
+  appendStep,
+  formatStep,
+  parseLinkSteps,
+} from '../../../src/frontends/web/added-step.ts'
 import { computeContactIntervals } from '../../../src/frontends/web/contact-intervals.ts'
 import { execute } from '../../../src/frontends/web/execute.ts'
-import { type Fault, parseFaults, serializeFaults } from '../../../src/frontends/web/fault.ts'
-import { lintFile, type PlaygroundRun, play } from '../../../src/frontends/web/play.ts'
+import {
+  lintFile,
+  type PlaygroundRun,
+  parseCommand,
+  play,
+} from '../../../src/frontends/web/play.ts'
 import type { RunSpec } from '../../../src/frontends/web/run-spec.ts'
 import { exportRun } from '../../../src/frontends/web/save.ts'
 import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
@@ -21,28 +31,28 @@ const library = {
 }
 
 function playValid(spec: Partial<RunSpec>): PlaygroundRun {
-  const result = play({ scenarioName: NAME, faults: [], edits: {}, ...spec }, library)
+  const result = play({ scenarioName: NAME, steps: [], edits: {}, ...spec }, library)
   if (result.kind !== 'run') throw new Error(JSON.stringify(result.issues))
   return result.run
 }
 
-const POWER_CUT: Fault = { at: 12_000_000, action: 'crash', target: 'm1' }
+const POWER_CUT: AddedStep = { at: '12.000001s', crash: 'm1' }
 
 longTest('exports injected faults as a scenario with the same fingerprint and trace', () => {
-  const faults: readonly Fault[] = [
+  const steps: readonly AddedStep[] = [
     POWER_CUT,
-    { at: 13_000_000, action: 'partition', target: 'm2~m3' },
-    { at: 14_000_000, action: 'heal-link', target: 'm3~m2' },
-    { at: 15_000_000, action: 'partition-oneway', target: 'm3~m2' },
+    { at: '13s', partition: [['m2'], ['m3']], as: 'm2-m3' },
+    { at: '14s', heal: 'm2-m3' },
+    { at: '15s', 'partition-oneway': { from: 'm3', to: 'm2' }, as: 'm2-m3' },
   ]
-  const spec = { scenarioName: NAME, faults, edits: {} }
+  const spec = { scenarioName: NAME, steps, edits: {} }
   const saved = exportRun(spec, library, 'yaml').text
 
   const run = runScenario(parseScenario(saved, { file: 'own.yaml', read: () => undefined }))
 
-  expect(run.fingerprint).toBe(playValid({ faults }).fingerprint)
+  expect(run.fingerprint).toBe(playValid({ steps }).fingerprint)
   expect(run.failures.map(({ received }) => received).sort()).toEqual(
-    playValid({ faults })
+    playValid({ steps })
       .result.failures.map(({ received }) => received)
       .sort(),
   )
@@ -54,7 +64,7 @@ longTest(
   'exports an asciinema recording that starts with a header and ends with the fingerprint',
   () => {
     const lines = exportRun(
-      { scenarioName: NAME, faults: [], edits: {} },
+      { scenarioName: NAME, steps: [], edits: {} },
       library,
       'cast',
     ).text.trimEnd()
@@ -66,32 +76,28 @@ longTest(
 )
 
 test('runs a typed command and shows its response in the journal', () => {
-  const typed = (target: string): Fault => ({ at: 18_000_000, action: 'command', target })
+  const typed = (line: string) => parseCommand({ line, machine: 'm2', etcdVersion: '0.4' })
   const url = 'http://127.0.0.1:4001/v2/keys/color'
 
-  const { playback, lastResponseSeq, fingerprint } = playValid({
-    faults: [typed(`m2 curl -L ${url} -XPUT -d value=blue`)],
-  })
+  const command = typed(`curl -L ${url} -XPUT -d value=blue`)
+  const steps = command.kind === 'step' ? appendStep([], 18_000_000, command.step) : []
+
+  const { playback, lastResponseSeq, fingerprint } = playValid({ steps })
 
   const rows = playback.journal.filter(({ text: line }) => /^\$|blue/.test(line))
   expect(rows.map(({ machine, text: line }) => [machine, line.slice(0, 16)])).toEqual([
-    ['m2', '$ curl -L http:/'],
+    ['m2', '$ curl http://12'],
     ['m2', '{"action":"set",'],
   ])
   expect(rows.at(-1)?.seq).toBe(lastResponseSeq)
   expect(playback.stops).toHaveLength(playValid({}).playback.stops.length)
   expect(fingerprint).not.toBe(playValid({}).fingerprint)
-  expect(
-    play({ scenarioName: NAME, faults: [typed('m2 rm -rf /')], edits: {} }, library),
-  ).toMatchObject({
-    kind: 'invalid',
-    issues: [{ file: 'command' }],
-  })
+  expect(typed('rm -rf /')).toMatchObject({ kind: 'invalid', issues: [{ file: 'steps' }] })
 })
 
 longTest('keeps the frames before a fault and generates captions after it', () => {
-  const [before, after] = [playValid({}).playback, playValid({ faults: [POWER_CUT] }).playback]
-  const upTo = ({ frames }: typeof before) => frames.filter(({ t }) => t <= POWER_CUT.at)
+  const [before, after] = [playValid({}).playback, playValid({ steps: [POWER_CUT] }).playback]
+  const upTo = ({ frames }: typeof before) => frames.filter(({ t }) => t <= 12_000_000)
 
   expect(upTo(after)).toEqual(upTo(before))
   expect(after.stops.slice(6, 8).map(({ text }) => text)).toEqual([
@@ -102,8 +108,8 @@ longTest('keeps the frames before a fault and generates captions after it', () =
 
 test('records contact with the leader until it is partitioned, and none between followers', () => {
   const at = 12_000_000
-  const cut: Fault = { at, action: 'isolate', target: 'm1' }
-  const { simulation } = execute({ scenarioName: NAME, faults: [cut], edits: {} }, library)
+  const steps = appendStep([], at, { isolate: 'm1' })
+  const { simulation } = execute({ scenarioName: NAME, steps, edits: {} }, library)
   const { m2 = [] } = simulation === null ? {} : computeContactIntervals(simulation)
 
   const lastOf = (name: string) => m2.filter(({ peer, from }) => peer === name && from <= at).at(-1)
@@ -119,24 +125,34 @@ test('reports a scenario error with its line number and does not run the scenari
   const issue = { line, message: 'Unknown machine "m9".', severity: 'error' }
 
   expect(lintFile('scenario', scenario, library)).toMatchObject([issue])
-  expect(play({ scenarioName: NAME, faults: [], edits: { scenario } }, library)).toMatchObject({
+  expect(play({ scenarioName: NAME, steps: [], edits: { scenario } }, library)).toMatchObject({
     kind: 'invalid',
     issues: [issue],
   })
 })
 
-test('round-trips faults through the URL and skips invalid entries', () => {
-  const faults: readonly Fault[] = [
-    POWER_CUT,
-    { at: 13_000_001, action: 'partition', target: 'm2~m3' },
-    { at: 13_000_002, action: 'heal-link', target: 'm3~m2' },
-    { at: 14_000_000, action: 'skip-week', target: '' },
-    { at: 15_000_000, action: 'command', target: 'm1 curl a.b, -d "100%"' },
-  ]
+test.each([
+  ['[{"at":"15s","cra', 'its steps are not a complete JSON list'],
+  ['{"at":"15s","crash":"m1"}', 'its steps are not a complete JSON list'],
+  ['[{"at":"15s","crash":"m1"},null]', 'step 2 has no time'],
+  ['[{"at":15,"crash":"m1"}]', 'step 1 has no time'],
+])('reports the damaged link %s', (json, reason) => {
+  expect(() => parseLinkSteps(json)).toThrow(`The link is damaged: ${reason}`)
+})
 
-  expect(parseFaults(serializeFaults(faults))).toEqual(faults)
-  expect(parseFaults('')).toEqual([])
-  expect(parseFaults('x.crash.m1,5.explode.m1,5.crash.m1')).toEqual([
-    { at: 5, action: 'crash', target: 'm1' },
-  ])
+test.each([
+  ['"crash":"m9"', 'Unknown machine "m9".'],
+  ['"explode":"m1"', '"explode" is neither a step type nor an option of a step.'],
+  ['"skip-week":true,"crash":"m1"', '"skip-week" is neither a step type nor an option of a step.'],
+])('reports the number of a step that is invalid in a scenario: %s', (fields, message) => {
+  const steps = parseLinkSteps(`[{"at":"15s","crash":"m1"},{"at":"16s",${fields}}]`)
+
+  expect(play({ scenarioName: NAME, steps, edits: {} }, library)).toMatchObject({
+    kind: 'invalid',
+    issues: [{ file: 'steps', line: 2, message }],
+  })
+})
+
+test('labels a step that no button creates with its own text', () => {
+  expect(formatStep({ crash: ['m1', 'm2'], duration: '5s' })).toBe('crash: [m1, m2], duration: 5s')
 })

@@ -1,33 +1,40 @@
 import { expect, test } from 'vitest'
-import type { EtcdVersion } from '../../../src/base/version.ts'
-import type { Fault } from '../../../src/frontends/web/fault.ts'
-import { formatKeyCommand, parseSandboxName } from '../../../src/frontends/web/sandbox.ts'
-import { runScenario, seconds } from '../../../src/index.ts'
+import { seconds } from '../../../src/base/time.ts'
+import {
+  type AddedStep,
+  appendStep,
+  type UntimedStep,
+} from '../../../src/frontends/web/added-step.ts'
+import {
+  createRemovalStep,
+  formatSandboxScenario,
+  parseSandboxName,
+} from '../../../src/frontends/web/sandbox.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../src/index.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { playValid, saveScenario } from './library.ts'
 
-/** Times the actions as the page does when each follows the end of the run. */
-const session = (...actions: readonly (readonly [Fault['action'], string])[]): readonly Fault[] =>
-  actions.map(([action, target], position) => ({
-    at: seconds(15 + 30 * position) - 1,
-    action,
-    target,
-  }))
+/** Times the steps as the page does when each follows the end of the run. */
+const session = (...steps: readonly UntimedStep[]): readonly AddedStep[] =>
+  steps.reduce<readonly AddedStep[]>(
+    (earlier, step, position) => appendStep(earlier, seconds(15 + 30 * position) - 1, step),
+    [],
+  )
 
 const VALUE = `-it's "é" & $`
 
-function checkRegression(version: EtcdVersion): void {
-  const faults = session(
-    [
-      'command',
-      `m2 ${formatKeyCommand({ operation: 'put', key: '/a b', value: VALUE }, 'm2', version)}`,
-    ],
-    ['add-member', 'm4~m1'],
-    ['remove-member', 'm1~m2'],
-    ['add-member', 'm5~m4'],
-    ['crash', 'm2'],
+function checkRegression(scenarioName: string): void {
+  const version = parseSandboxName(scenarioName)?.version ?? '3.6'
+  const steps = session(
+    { put: { key: '/a b', value: VALUE, from: 'm2' } },
+    { join: 'm4' },
+    { stop: 'm1' },
+    createRemovalStep('m1', { name: 'm2', ip: '10.10.10.2' }, version),
+    { join: 'm5' },
+    { crash: 'm2' },
   )
-  const spec = { scenarioName: `sandbox:${version}:3`, faults }
+  const spec = { scenarioName, steps }
   const saved = saveScenario(spec)
   const run = runScenario(saved)
 
@@ -39,39 +46,42 @@ function checkRegression(version: EtcdVersion): void {
       { kind: 'store', on: 'm5', key: '/a b', value: VALUE },
     ]),
   )
-  const withoutJoiner = {
-    ...saved,
-    machines: saved.machines.map((machine) =>
-      machine.name === 'm5' ? { ...machine, bootAt: null } : machine,
-    ),
-  }
+  const withoutJoiner = { ...saved, steps: saved.steps.toSpliced(4, 1) }
   expect(runScenario(withoutJoiner).verdict.kind).toBe('failed')
 }
 
 longTest(
   'saves a session as a scenario that passes, and fails if the cluster behaves differently',
   () => {
-    // One version for each way to change the membership.
-    for (const version of ['0.4', '3.6'] as const) checkRegression(version)
+    // One sandbox for each way to change the membership.
+    for (const name of ['0.4:3', '0.4:3:discovery', '3.6:3', '3.5:3:discovery'])
+      checkRegression(`sandbox:${name}`)
   },
 )
 
-longTest('boots no machine if etcd refuses the new member, and asserts the refusal', () => {
-  const spec = {
-    scenarioName: 'sandbox',
-    faults: session(['crash', 'm3'], ['add-member', 'm4~m1']),
-  }
-  const { machines, commandResults } = playValid(spec)
+test('the steps of a link give the same run when they are pasted into a scenario', () => {
+  const steps = session({ put: { key: 'a', value: 'b', from: 'm1' } }, { isolate: 'leader' })
+  const sandbox = formatSandboxScenario({ version: '3.6', size: 3, bootstrap: 'static' }, [])
+  const text = `${sandbox.replace('15s', '75s')}steps: ${JSON.stringify(steps)}`
 
-  expect(machines).toHaveLength(3)
-  expect(commandResults).toEqual([
+  const run = runScenario(parseScenario(text, { file: 'pasted.yaml', read: () => undefined }))
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
+  expect(run.fingerprint).toBe(playValid({ scenarioName: 'sandbox', steps }).fingerprint)
+})
+
+longTest('shows why etcd refuses a new member', () => {
+  const spec = { scenarioName: 'sandbox', steps: session({ crash: 'm3' }, { join: 'm4' }) }
+  const { commandResults } = playValid(spec)
+
+  expect(commandResults).toMatchObject([
     null,
-    { isOk: false, output: 'Error: etcdserver: unhealthy cluster' },
+    { isOk: false, output: expect.stringContaining('unhealthy cluster') },
   ])
   expect(runScenario(saveScenario(spec)).verdict).toEqual({ kind: 'passed' })
 })
 
-test.each(['sandbox:3.6:0', 'sandbox:3.6:8', 'sandbox:2.0:3', 'sandbox:3.6'])(
+test.each(['sandbox:3.6:0', 'sandbox:3.6:8', 'sandbox:2.0:3', 'sandbox:3.6', 'sandbox:3.6:3:x'])(
   '%s is not a sandbox',
   (name) => {
     expect(parseSandboxName(name)).toBeUndefined()

@@ -93,8 +93,8 @@ test('shows a failed assertion at the response that it is about', () => {
 
 longTest('saves the assertions, and delays those that follow a skipped week', () => {
   const scenario = `${IDLE_MACHINE}expect: [{ at: 1ms, leader: none }, { at: 1s, leader: any }]`
-  const faults = [{ at: 2000, action: 'skip-week', target: '' }] as const
-  const { expectations } = runScenario(saveScenario({ edits: { scenario }, faults }))
+  const steps = [{ at: '2ms', 'skip-week': true }] as const
+  const { expectations } = runScenario(saveScenario({ edits: { scenario }, steps }))
 
   expect(expectations.map(({ at, holds }) => [at, holds])).toEqual([
     [1000, true],
@@ -111,11 +111,11 @@ describe('a trace', () => {
 
   longTest('opens on its own, with the original source line, and can be changed and saved', () => {
     const { result, canRerun } = playValid({ trace })
-    const faults = [{ at: 35_000_000, action: 'heal', target: '' }] as const
+    const steps = [{ at: '35s', heal: true }] as const
 
     expect([canRerun, result.outcome]).toEqual([true, 'failed'])
     expect(result.failures).toMatchObject(run.failures)
-    expect(playValid({ trace, faults }).result.outcome).toBe('failed')
+    expect(playValid({ trace, steps }).result.outcome).toBe('failed')
     expect(runScenario(saveScenario({ trace }))).toMatchObject({
       fingerprint: run.fingerprint,
       verdict: { kind: 'failed' },

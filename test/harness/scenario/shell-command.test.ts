@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { parseShellCommand } from '../../../src/harness/scenario/shell-command.ts'
+import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
+import { shellCommandToStep } from '../../../src/harness/scenario/shell-command.ts'
 import { loadScenario } from '../../../src/node.ts'
 
-const read = (scenarioName: string, line: string) =>
-  parseShellCommand(
-    { line, machine: 'm1', id: 'typed' },
-    loadScenario(`scenarios/${scenarioName}.yaml`),
-  )
+function read(scenarioName: string, line: string) {
+  const scenario = loadScenario(`scenarios/${scenarioName}.yaml`)
+  const step = shellCommandToStep({ line, machine: 'm1', etcdVersion: scenario.etcdVersion })
+  return parseSteps({ ...step, as: 'typed' }, { scenario }).flatMap(({ actions }) => actions)
+}
 
 function getErrorCode(scenarioName: string, line: string): string | undefined {
   try {

@@ -1,29 +1,29 @@
 import { hasV3Api } from '../../../base/version.ts'
-import { type Fault, formatFault } from '../fault.ts'
+import { formatStep, type UntimedStep } from '../added-step.ts'
 import { injectFault } from '../player.ts'
 import { currentFrame, currentRun, isBusy } from '../state.ts'
 
-/** Buttons to crash or boot each machine and, for etcd 0.4, to inject the split-brain bug. */
+/** Buttons to crash, boot or wipe each machine and, for etcd 0.4, to inject the split-brain bug. */
 export function MachineActions() {
   const { machines, etcdVersion } = currentRun.value
-  const fitting = (target: string): readonly Fault['action'][] =>
-    currentFrame.value.actors[target]?.status === 'off' ? ['boot', 'replace'] : ['crash']
-  const faults: readonly Pick<Fault, 'action' | 'target'>[] = [
-    ...machines.flatMap(({ name: target }) =>
-      fitting(target).map((action) => ({ action, target })),
-    ),
-    ...(!hasV3Api(etcdVersion) ? [{ action: 'inject-bug', target: '' } as const] : []),
+  const fitting = ({ name }: { name: string }): readonly UntimedStep[] =>
+    currentFrame.value.actors[name]?.status === 'off'
+      ? [{ boot: name }, { wipe: name }]
+      : [{ crash: name }]
+  const faults: readonly UntimedStep[] = [
+    ...machines.flatMap(fitting),
+    ...(hasV3Api(etcdVersion) ? [] : [{ bug: 'assume-dead-means-new' }]),
   ]
   return (
     <p class="faults">
       {faults.map((fault) => (
         <button
           type="button"
-          key={formatFault(fault)}
+          key={formatStep(fault)}
           disabled={isBusy.value}
           onClick={() => void injectFault(fault)}
         >
-          {formatFault(fault)}
+          {formatStep(fault)}
         </button>
       ))}
     </p>

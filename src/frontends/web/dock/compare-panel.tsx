@@ -2,6 +2,7 @@ import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { Frame } from '../../../analysis/render/playback/frames.ts'
 import type { Participant } from '../../../analysis/render/playback/scene.ts'
+import { timeOf } from '../added-step.ts'
 import type { RunDifference } from '../difference.ts'
 import type { PlaygroundRun } from '../play.ts'
 import { findFirstDifference, seek } from '../player.ts'
@@ -22,7 +23,8 @@ export function ComparePanel() {
   const { t, actors } = currentFrame.value
   const then = frameAt(other, t)
   const { frames } = playback.value
-  const changedAt = runSpec.value.faults[0]?.at ?? 0
+  const [firstStep] = runSpec.value.steps
+  const changedAt = firstStep === undefined ? 0 : timeOf(firstStep) - 1
   // Compare only the last frame of each instant, because the two runs may split an instant
   // differently.
   const first = frames.findIndex(

@@ -56,7 +56,7 @@ function Editor({ file, text }: { file: string; text: string }) {
   const isChanged = written !== text
   const boot = (): void => {
     const edits = { ...runSpec.value.edits, [file]: written }
-    void load({ ...runSpec.value, edits, faults: [] })
+    void load({ ...runSpec.value, edits, steps: [] })
   }
   return (
     <>

@@ -1,5 +1,5 @@
 import { findPartitionBetween } from '../../../analysis/render/playback/partitions.ts'
-import { linkPartitionId } from '../fault.ts'
+import { linkFaultName } from '../added-step.ts'
 import { injectFault, rerunWithSeed } from '../player.ts'
 import { currentFrame, currentRun, formatQuorum, isVoter } from '../state.ts'
 import { MachineActions } from './actions-panel.tsx'
@@ -79,13 +79,12 @@ interface LinkProps {
 
 function Link({ from, to, isFirst }: LinkProps) {
   const cut = findPartitionBetween(currentFrame.value.partitions, from, to)
-  const target = `${from}~${to}`
+  const as = linkFaultName(from, to)
   const press = ({ shiftKey }: MouseEvent): void => {
-    if (cut === undefined)
-      void injectFault({ action: shiftKey ? 'partition-oneway' : 'partition', target })
-    // The scenario's own partitions have other IDs or none, so they can only be healed all at once.
-    else if (cut.id === linkPartitionId(target)) void injectFault({ action: 'heal-link', target })
-    else void injectFault({ action: 'heal', target: '' })
+    // A partition without a name ends only together with all other faults.
+    if (cut !== undefined) void injectFault({ heal: cut.id ?? true })
+    else if (shiftKey) void injectFault({ 'partition-oneway': { from, to }, as })
+    else void injectFault({ partition: [[from], [to]], as })
   }
   return (
     <button

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals'
 import { hasV3Api } from '../../../base/version.ts'
-import { SHELL_COMMAND_LABEL } from '../../../harness/scenario/shell-command.ts'
+import { ADDED_STEPS_LABEL } from '../added-step.ts'
 import { runCommand } from '../player.ts'
 import { currentFrame, currentRun, focusedMachine, isBusy, issues } from '../state.ts'
 
@@ -21,7 +21,7 @@ export function CommandPrompt() {
   const { state } = currentFrame.value.actors[name] ?? { state: 'off' }
   if (state === 'off' || !currentRun.value.canRerun) return null
   const examples = hasV3Api(currentRun.value.etcdVersion) ? EXAMPLES.v3 : EXAMPLES.v2
-  const issue = issues.value.find(({ file }) => file === SHELL_COMMAND_LABEL)
+  const issue = issues.value.find(({ file }) => file === ADDED_STEPS_LABEL)
   const run = async (event: Event): Promise<void> => {
     event.preventDefault()
     const command = line.value.trim()

@@ -1,13 +1,14 @@
 import { signal } from '@preact/signals'
+import { seconds } from '../../../base/time.ts'
 import { ETCD_VERSIONS, parseEtcdVersion } from '../../../base/version.ts'
+import { formatStep, stepsUpTo, timeOf, type UntimedStep } from '../added-step.ts'
 import { lastFrameOf } from '../failures.ts'
-import { type Fault, formatFault } from '../fault.ts'
-import { load, saveRun } from '../player.ts'
+import { load, saveRun, withStep } from '../player.ts'
 import {
-  formatKeyCommand,
+  createRemovalStep,
   formatSandboxName,
-  type KeyRequest,
-  parseMemberTarget,
+  MAX_SANDBOX_MACHINES,
+  SANDBOX_BOOTSTRAPS,
   SANDBOX_SIZES,
   type Sandbox,
 } from '../sandbox.ts'
@@ -25,38 +26,44 @@ import {
   sandbox,
 } from '../state.ts'
 
-/** The maximum number of machines that fit on the stage. */
-const MAX_MACHINES = 12
-
 // The form's state is at module level, so that it survives a switch to another tab.
 const key = signal('color')
 const value = signal('blue')
 const chosenMember = signal('')
 
-/** Returns the faults up to the injection time. Injecting a new fault discards all later ones. */
-const pastFaults = (): readonly Fault[] =>
-  runSpec.value.faults.filter(({ at }) => at <= injectionTime.value)
-
 /**
- * Adds a fault and seeks to the end of the run, where its result is visible. The controls stay
+ * Adds a step and seeks to the end of the run, where its result is visible. The controls stay
  * enabled while the run loads, because a disabled control loses the keyboard focus.
+ *
+ * @param t - The time that the step follows.
  */
-function act(action: Fault['action'], target: string): void {
-  if (isBusy.value) return
-  const faults = [...pastFaults(), { at: injectionTime.value, action, target }]
-  void load({ ...runSpec.value, faults }, lastFrameOf)
+async function act(step: UntimedStep, t = injectionTime.value): Promise<void> {
+  if (!isBusy.value) await load(withStep(step, t), lastFrameOf)
 }
 
 /**
- * Returns the machines that the successful `add-member` or `remove-member` faults so far have added
- * or removed.
+ * Removes a member and, if etcd accepts that, shuts its machine down. Otherwise an etcd 0.4 member
+ * would join again.
  */
-const changedMembers = (action: Fault['action']): readonly string[] =>
-  pastFaults().flatMap((fault, position) =>
-    fault.action === action && currentRun.value.commandResults[position]?.isOk !== false
-      ? parseMemberTarget(fault.target).member
-      : [],
-  )
+async function removeMember(name: string, via: string): Promise<void> {
+  const { machines, etcdVersion } = currentRun.value
+  const receiver = machines.find((machine) => machine.name === via)
+  if (receiver === undefined || isBusy.value) return
+  await act(createRemovalStep(name, receiver, etcdVersion))
+  const { isOk = false, endedAt = null } = currentRun.value.commandResults.at(-1) ?? {}
+  if (isOk && endedAt !== null && issues.value.length === 0)
+    await act({ stop: name }, seconds(Math.ceil(endedAt / seconds(1)) + 1) - 1)
+}
+
+/** Lists the initial members and the spares that have joined so far. */
+function listJoinedMachines({ size }: Sandbox): readonly string[] {
+  const { machines, commandResults } = currentRun.value
+  const hasJoined = (name: string): boolean =>
+    pastSteps().some(({ join }, position) => join === name && commandResults[position]?.isOk)
+  return machines.map(({ name }) => name).filter((name, index) => index < size || hasJoined(name))
+}
+
+const pastSteps = () => stepsUpTo(runSpec.value.steps, injectionTime.value)
 
 const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status === 'off'
 
@@ -64,12 +71,9 @@ const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status
 export function SandboxPanel() {
   const options = sandbox.value
   if (options === undefined) return <p class="quiet">This run is not a sandbox.</p>
-  const count = options.size + changedMembers('add-member').length
-  const removed = changedMembers('remove-member')
-  const members = currentRun.value.machines
-    .slice(0, count)
-    .map(({ name }) => name)
-    .filter((name) => !removed.includes(name))
+  const joined = listJoinedMachines(options)
+  const count = joined.length
+  const members = joined.filter((name) => !pastSteps().some(({ stop }) => stop === name))
   const running = members.filter((name) => !isOff(name))
   const via = running.find((name) => name === chosenMember.value) ?? running[0]
   return (
@@ -84,21 +88,21 @@ export function SandboxPanel() {
       <p class="buttons">
         <button
           type="button"
-          disabled={via === undefined || count >= MAX_MACHINES}
-          onClick={() => act('add-member', `m${count + 1}~${via}`)}
+          disabled={via === undefined || count >= MAX_SANDBOX_MACHINES}
+          onClick={() => void act({ join: `m${count + 1}` })}
         >
           Add a member
         </button>
         <button
           type="button"
           disabled={currentFrame.value.partitions.length === 0}
-          onClick={() => act('heal', '')}
+          onClick={() => void act({ heal: true })}
         >
-          Heal the network
+          End all faults
         </button>
       </p>
       <h2>Keys</h2>
-      <KeyForm options={options} running={running} via={via} />
+      <KeyForm running={running} via={via} />
       {issues.value.map(({ message, hint }) => (
         <p key={message} class="problem" role="alert">
           {message} {hint}
@@ -155,8 +159,21 @@ function ClusterOptions({ options }: { options: Sandbox }) {
             ))}
           </select>
         </label>
+        <label>
+          <span>Bootstrap</span>
+          <select
+            value={options.bootstrap}
+            onChange={({ currentTarget }) =>
+              restart({ bootstrap: SANDBOX_BOOTSTRAPS[currentTarget.selectedIndex] ?? 'static' })
+            }
+          >
+            {SANDBOX_BOOTSTRAPS.map((bootstrap) => (
+              <option key={bootstrap}>{bootstrap}</option>
+            ))}
+          </select>
+        </label>
       </div>
-      {runSpec.value.faults.length > 0 && <p class="hint">Changing these starts a new sandbox.</p>}
+      {runSpec.value.steps.length > 0 && <p class="hint">Changing these starts a new sandbox.</p>}
     </>
   )
 }
@@ -173,7 +190,7 @@ function Member({ name, via }: { name: string; via: string | undefined }) {
       <button
         type="button"
         aria-label={`${power} ${name}`}
-        onClick={() => act(isOff(name) ? 'boot' : 'crash', name)}
+        onClick={() => void act(isOff(name) ? { boot: name } : { crash: name })}
       >
         {power}
       </button>
@@ -181,7 +198,7 @@ function Member({ name, via }: { name: string; via: string | undefined }) {
         type="button"
         aria-label={`Isolate ${name}`}
         disabled={isIsolated}
-        onClick={() => act('isolate', name)}
+        onClick={() => void act({ isolate: name })}
       >
         Isolate
       </button>
@@ -189,7 +206,7 @@ function Member({ name, via }: { name: string; via: string | undefined }) {
         type="button"
         aria-label={`Remove ${name}`}
         disabled={via === undefined}
-        onClick={() => act('remove-member', `${name}~${via}`)}
+        onClick={() => via !== undefined && void removeMember(name, via)}
       >
         Remove
       </button>
@@ -198,18 +215,17 @@ function Member({ name, via }: { name: string; via: string | undefined }) {
 }
 
 interface KeyFormProps {
-  readonly options: Sandbox
   readonly running: readonly string[]
   /** The member that receives the requests. Undefined if none is running. */
   readonly via: string | undefined
 }
 
-function KeyForm({ options, running, via }: KeyFormProps) {
+function KeyForm({ running, via }: KeyFormProps) {
   const isReady = via !== undefined && key.value !== ''
-  const send = (operation: KeyRequest['operation']): void => {
+  const send = (type: 'put' | 'get' | 'delete'): void => {
     if (!isReady) return
-    const request = { operation, key: key.value, value: value.value }
-    act('command', `${via} ${formatKeyCommand(request, via, options.version)}`)
+    const fields = { key: key.value, ...(type === 'put' && { value: value.value }), from: via }
+    void act({ [type]: fields })
   }
   const submit = (event: Event): void => {
     event.preventDefault()
@@ -249,7 +265,7 @@ function KeyForm({ options, running, via }: KeyFormProps) {
         <button type="button" disabled={!isReady} onClick={() => send('get')}>
           Get
         </button>
-        <button type="button" disabled={!isReady} onClick={() => send('del')}>
+        <button type="button" disabled={!isReady} onClick={() => send('delete')}>
           Delete
         </button>
       </p>
@@ -257,20 +273,23 @@ function KeyForm({ options, running, via }: KeyFormProps) {
   )
 }
 
+/** Copies the steps as the `steps` key of a scenario file. */
+function copySteps(): void {
+  const lines = runSpec.value.steps.map((step) => `  - ${JSON.stringify(step)}\n`)
+  void navigator.clipboard.writeText(`steps:\n${lines.join('')}`)
+}
+
 /** Lists what the user has done, latest first, with the output of each command. */
 function History() {
-  const { faults } = runSpec.value
+  const { steps } = runSpec.value
   const { commandResults } = currentRun.value
-  const items = faults.map((fault, position) => {
+  const items = steps.map((step, position) => {
     const result = commandResults[position]
     return (
-      <li
-        key={`${fault.at} ${fault.action} ${fault.target}`}
-        class={fault.at > injectionTime.value ? 'later' : ''}
-      >
-        <time>{formatTimestamp(fault.at + 1)}</time>
+      <li key={JSON.stringify(step)} class={timeOf(step) > injectionTime.value + 1 ? 'later' : ''}>
+        <time>{formatTimestamp(timeOf(step))}</time>
         <span>
-          {formatFault(fault)}
+          {formatStep(step)}
           {result && (
             <samp class={result.isOk ? 'quiet' : 'bad'}>{result.output || '(no output)'}</samp>
           )}
@@ -280,9 +299,12 @@ function History() {
   })
   return (
     <>
-      {faults.length > 0 && (
+      {steps.length > 0 && (
         <div class="history-heading">
           <h2>History</h2>
+          <button type="button" class="link" onClick={copySteps}>
+            Copy steps
+          </button>
           <button type="button" class="link" onClick={() => void saveRun('yaml')}>
             Save as a regression scenario
           </button>

@@ -52,7 +52,7 @@ export function MessageInspector() {
     openDialog.value = null
     // Inject the fault 1 µs before the message arrives, because a fault takes effect at the start
     // of the next microsecond.
-    void injectFault({ action: 'drop-message', target: `${from}~${to}~${nth}` }, arrivesAt - 1)
+    void injectFault({ 'drop-message': { from, to, nth } }, arrivesAt - 1)
   }
   return (
     <div class="inspector">

@@ -24,7 +24,7 @@ export function RaftStage({ width, height }: Size) {
   const layout = layoutRaft({ width, height, machines: names, hasClients })
   const frame = currentFrame.value
   const columns = chooseColumns([...members.value.values()], layout.columns)
-  const groups = isolatedGroupsWithPreview(frame, names)
+  const groups = isolatedGroupsWithPreview(frame)
   return (
     <svg
       class={layout.isPhone ? 'raft narrow' : 'raft'}

@@ -43,7 +43,7 @@ test('serves the built page at a URL that selects the scenario', async () => {
 })
 
 test('accepts a playground link and keeps its fragment', async () => {
-  const link = '#p=1&s=split-brain&x=5.crash.m1&c=12'
+  const link = '#p=1&s=split-brain&seed=5&c=12'
 
   const { address } = await fetchPlayground(`file:///tmp/playground.html${link}`)
 

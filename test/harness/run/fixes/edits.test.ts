@@ -163,7 +163,7 @@ test('the playground shows a diff of the scenario, unless the run differs from i
   const spec = {
     scenarioName: 'a',
     edits: { [SCENARIO_FILE]: fixture('units-under-etcd.yaml') },
-    faults: [],
+    steps: [],
   }
   const fixOf = (own: RunSpec) =>
     execute(own, { scenarios: {}, files: {}, version: '' }).run.verifyFixes()[0]?.fix?.kind
