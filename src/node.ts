@@ -11,4 +11,5 @@ export type {
   ServeOptions,
   TlsOptions,
 } from './frontends/gateway/served-cluster.ts'
+export type { ScenarioArgument } from './harness/scenario/build.ts'
 export { loadScenario } from './load-scenario.ts'

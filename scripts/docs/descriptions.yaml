@@ -306,6 +306,7 @@ diagnoses:
 
 # Only the codes whose message is computed. The others are listed with their messages.
 errors:
+  CONTROL_STEP_FAILED: A step that was sent to the control API failed or had no effect, and has no `allow-failure`. The steps have been applied.
   BAD_DURATION: An argument is not a duration. Write a string with a unit, such as '500ms'.
   COMMAND_UNKNOWN: The playground's shell does not have this command.
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.

@@ -19,7 +19,7 @@ beforeAll(async () => {
   const ip = '127.77.22.11'
   real = new RealMember({ name: 'm1', ip, flags: [`--initial-cluster=m1=http://${ip}:2380`] })
   const oneMember = scenario({ 'etcd-version': '3.4', cluster: 1, duration: '10s' })
-  simulated = await serve({ scenario: oneMember, speed: 'manual' })
+  simulated = await serve(oneMember, { speed: 'manual' })
   await real.ready()
   sessions = [real.client, simulated.endpoints[0] ?? ''].map((url) => connect(url))
 })

@@ -1,6 +1,9 @@
 import type { Server } from 'node:http'
+import type { RequestResult } from '../../analysis/requests/result.ts'
+import { throwIssue } from '../../base/errors.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { captureState, captureTime } from '../../harness/run/view/state.ts'
+import { parseStepsText } from '../../harness/scenario/parse-steps.ts'
 import { parseAdvanceRequest } from './control/advance.ts'
 import { parseJsonFields } from './control/body.ts'
 import { type ControlResponse, jsonResponse } from './control/response.ts'
@@ -41,7 +44,6 @@ function createRoutes(controller: Controller): readonly Route[] {
       method: 'POST',
       path: '/_sim/advance',
       async handle({ body, isDisconnected }) {
-        controller.requireManualSpeed()
         await controller.advance(parseAdvanceRequest(body), isDisconnected)
         return jsonResponse(captureTime(session.run))
       },
@@ -50,8 +52,8 @@ function createRoutes(controller: Controller): readonly Route[] {
       method: 'POST',
       path: '/_sim/faults',
       async handle({ body }) {
-        const steps = await controller.applySteps(body, 'body')
-        return jsonResponse({ ...captureTime(session.run), steps })
+        const result = await applyBody(controller, body)
+        return jsonResponse({ ...captureTime(session.run), result })
       },
     },
     {
@@ -70,6 +72,21 @@ function createRoutes(controller: Controller): readonly Route[] {
   ]
 }
 
+/** @throws {SimError} CONTROL_STEP_FAILED, or the codes of `parseStepsText`. */
+async function applyBody(controller: Controller, body: string): Promise<RequestResult | undefined> {
+  const failure = new Error()
+  try {
+    return await controller.apply((scope) => parseStepsText(body, 'body', scope), failure)
+  } catch (thrown) {
+    if (thrown !== failure) throw thrown
+    return throwIssue({
+      code: 'CONTROL_STEP_FAILED',
+      message: failure.message,
+      hint: 'The steps have been applied, so do not send them again.',
+    })
+  }
+}
+
 /** Handles `GET /_sim/`: lists the routes as curl commands. */
 function handleHelp({ origin }: ControlRequest): ControlResponse {
   const body = `This is the control API of an etcdsim simulation.
@@ -82,11 +99,12 @@ Stream the trace, one event per line (from, only and follow are optional):
 
 Apply a scenario step or a list of steps, in JSON or YAML:
   curl -d '{"partition": [["m1"], ["m2", "m3"]]}' ${origin}/_sim/faults
+  curl -d '{"get": {"key": "colour"}}' ${origin}/_sim/faults
   curl -d 'heal: true' ${origin}/_sim/faults
   curl --data-binary @steps.yaml ${origin}/_sim/faults
 
-Advance virtual time (requires --speed manual):
-  curl -d '{"ms": 1000}' ${origin}/_sim/advance
+Advance virtual time:
+  curl -d '{"by": "5s"}' ${origin}/_sim/advance
   curl -d '{"until": "2014-08-10T00:01:00Z"}' ${origin}/_sim/advance
 
 Fork the simulation, restore a fork, or restart the scenario:

@@ -1,13 +1,12 @@
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import type { RequestResult } from '../../analysis/requests/result.ts'
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
-import type { Micros, SimTime } from '../../base/time.ts'
-import { namesDefinedBy, parseStepsText } from '../../harness/scenario/parse-steps.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import {
-  type AdvanceRequest,
-  advanceInSlices,
-  advanceTargetTime,
-  validateDuration,
-} from './control/advance.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import { type StepClock, StepRunner } from '../../harness/run/step-runner.ts'
+import { namesDefinedBy, type StepScope } from '../../harness/scenario/parse-steps.ts'
+import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
+import { type AdvanceRequest, advanceInSlices, advanceTargetTime } from './control/advance.ts'
 import type { Session } from './session.ts'
 import type { Speed } from './speed.ts'
 
@@ -19,7 +18,7 @@ export interface ControlTarget {
   readonly portsInUse: ReadonlySet<string>
   /**
    * Advances virtual time. Resolves when all due events have run and their responses have been
-   * sent. Called only at manual speed.
+   * sent.
    */
   advance(toUs: SimTime): Promise<void>
   /**
@@ -27,46 +26,40 @@ export interface ControlTarget {
    * the fork does not exist.
    */
   reset(forkId?: number): Promise<boolean>
-  /** Runs the actions scheduled by `session.apply`. Resolves when the real ports reflect them. */
+  /** Runs the steps that are due. Resolves when the real ports reflect them. */
   settle(): Promise<void>
 }
 
 /** A fork of a simulation with 30 machines takes about 0.5 MB. */
 const MAX_FORKS = 1000
+/** Events to process for a pending request before yielding to the event loop. */
+const MAX_EVENTS_PER_TURN = 50_000
+/** Unless the speed is manual, the real time between two checks of a pending request. */
+const POLL_INTERVAL_MS = 2
 
 /**
  * Implements the commands of both `ServedCluster` and the control API. Commands run in the order in
- * which they are called, except that a reset aborts all earlier advances.
+ * which they are called, but later commands do not wait for the response to a request. A reset
+ * aborts all earlier advances and requests.
  */
 export class Controller {
   readonly gateway: ControlTarget
   private readonly queue = new SerialQueue()
-  private readonly forks = new Set<number>()
+  private steps: StepRunner
+  /** The state of `steps` at each fork. */
+  private readonly forks = new Map<number, StepRunner>()
+  /** The condition and the deadline of each pending call of `runUntil`. */
+  private readonly waits = new Map<() => boolean, SimTime>()
   /** Incremented by `reset` and `close`, to abort the pending advances. */
   private aborts = 0
   private isClosed = false
 
   constructor(gateway: ControlTarget) {
     this.gateway = gateway
+    this.steps = this.createStepRunner()
   }
 
-  /** @throws {SimError} CONTROL_SPEED_NOT_MANUAL. */
-  requireManualSpeed(): void {
-    if (this.gateway.speed.kind === 'manual') return
-    throwIssue({
-      code: 'CONTROL_SPEED_NOT_MANUAL',
-      message: 'Time can be advanced only at manual speed.',
-      hint: 'Wait for it to pass, or restart the server with `--speed manual`.',
-    })
-  }
-
-  async advanceBy(duration: Micros): Promise<void> {
-    this.requireManualSpeed()
-    validateDuration(duration)
-    await this.advance({ kind: 'by', us: Math.round(duration) }, () => false)
-  }
-
-  /** @throws {SimError} CONTROL_TIME_IN_PAST, CONTROL_ADVANCE_ABORTED. */
+  /** @throws {SimError} CONTROL_TIME_IN_PAST, CONTROL_ABORTED. */
   advance(request: AdvanceRequest, isCancelled: () => boolean): Promise<void> {
     const { aborts, gateway } = this
     const shouldContinue = (): boolean => aborts === this.aborts && !isCancelled()
@@ -78,12 +71,7 @@ export class Controller {
           advanceTo: (to) => gateway.advance(to),
           shouldContinue,
         }))
-      if (isReached) return
-      throwIssue({
-        code: 'CONTROL_ADVANCE_ABORTED',
-        message: 'The simulation was reset or closed before the advance completed.',
-        hint: 'Send the request again.',
-      })
+      if (!isReached) throwAborted()
     })
   }
 
@@ -94,19 +82,36 @@ export class Controller {
   }
 
   /**
-   * Applies the steps in a JSON or YAML text. If any step is invalid, none is applied.
-   * @param file The file name to use in error messages.
+   * Applies steps as `World.apply` does. If any step is invalid, none is applied.
+   * @param parse Called once the earlier commands have run, because steps can use their names.
+   * @param error See `StepRunner.apply`.
    */
-  applySteps(text: string, file: string): Promise<readonly Action[]> {
-    return this.enqueue(async () => {
-      const { run } = this.gateway.session
-      const steps = parseStepsText(text, file, run.stepScope)
-      const actions = steps.flatMap((step) => step.actions)
-      for (const name of actions.flatMap(namesDefinedBy)) validateRequestName(name)
-      run.scheduleSteps(steps)
-      await this.gateway.settle()
-      return actions
+  async apply(
+    parse: (scope: StepScope) => readonly ScenarioStep[],
+    error: Error,
+  ): Promise<RequestResult | undefined> {
+    // The promise is wrapped, so that the queue does not wait for it.
+    const { result } = await this.enqueue(() => {
+      const steps = parse(this.gateway.session.run.stepScope)
+      const names = steps.flatMap(({ actions }) => actions.flatMap(namesDefinedBy))
+      for (const name of names) validateRequestName(name)
+      return { result: this.steps.apply(steps, error) }
     })
+    return result
+  }
+
+  /**
+   * Runs a copy of the simulation to the end of its scenario, and checks it as `simulate` does.
+   * @throws {Error} With the failed expectations, and the failed steps that `apply` has not reported.
+   */
+  async requireSuccess(): Promise<void> {
+    const run = this.gateway.session.run.fork()
+    const clock = createClock(run, async (by, isDone) =>
+      isDone === undefined ? run.runUntil(by) : run.runUntil(isDone, { by }),
+    )
+    const steps = new StepRunner(clock, this.steps)
+    await steps.runToEnd()
+    steps.requireSuccess(true)
   }
 
   /** @throws {SimError} CONTROL_TOO_MANY_FORKS. */
@@ -120,7 +125,7 @@ export class Controller {
         })
       }
       const forkId = this.gateway.session.fork()
-      this.forks.add(forkId)
+      this.forks.set(forkId, this.createStepRunner(this.steps))
       return forkId
     })
   }
@@ -134,7 +139,46 @@ export class Controller {
     this.aborts += 1
     await this.enqueue(async () => {
       if (!(await this.gateway.reset(forkId))) this.throwUnknownFork(to)
+      this.steps = this.createStepRunner(forkId === undefined ? undefined : this.forks.get(forkId))
     })
+  }
+
+  private createStepRunner(from?: StepRunner): StepRunner {
+    const { run } = this.gateway.session
+    const clock = createClock(run, (by, isDone) => this.runUntil(run, by, isDone))
+    return new StepRunner(clock, from)
+  }
+
+  /** Waits until a time or a condition, and until the real ports reflect the simulation. */
+  private async runUntil(run: Simulation, by: SimTime, isDone?: () => boolean): Promise<void> {
+    const { gateway, waits } = this
+    const isManual = gateway.speed.kind === 'manual'
+    const isOver = (): boolean => run.now >= by || isDone?.() === true
+    waits.set(isOver, by)
+    try {
+      while (!isOver()) {
+        await (isManual ? nextTurn() : sleep(POLL_INTERVAL_MS))
+        if (this.isClosed || gateway.session.run !== run) throwAborted()
+        if (isManual) this.runToFirstResult()
+        else await gateway.settle()
+      }
+      await gateway.settle()
+    } finally {
+      waits.delete(isOver)
+    }
+  }
+
+  /**
+   * At manual speed, advances time until any wait is over. Time stands still while a command runs or
+   * a result has yet to be returned, so that a pending `watch` sees the caller's next step.
+   */
+  private runToFirstResult(): void {
+    const { session } = this.gateway
+    const conditions = [...this.waits.keys()]
+    const isAnyOver = (): boolean => conditions.some((isOver) => isOver())
+    if (!this.queue.isIdle || isAnyOver()) return
+    const limits = { by: Math.min(...this.waits.values()), maxEvents: MAX_EVENTS_PER_TURN }
+    session.runGuarded(() => session.run.runUntil(isAnyOver, limits))
   }
 
   private enqueue<T>(command: () => T | Promise<T>): Promise<T> {
@@ -163,6 +207,22 @@ export class Controller {
   }
 }
 
+const createClock = (run: Simulation, runUntil: StepClock['runUntil']): StepClock => ({
+  get now() {
+    return run.now
+  },
+  simulation: run,
+  lagging: run,
+  runUntil,
+})
+
+const throwAborted = (): never =>
+  throwIssue({
+    code: 'CONTROL_ABORTED',
+    message: 'The simulation was reset or closed before the command completed.',
+    hint: 'Wait for each command before you reset or close the simulation.',
+  })
+
 /**
  * Rejects names of the form `outside-N`, which are reserved for the requests of external clients.
  */
@@ -178,10 +238,18 @@ function validateRequestName(name: string): void {
 /** Runs asynchronous tasks one at a time, in FIFO order. */
 class SerialQueue {
   private last: Promise<unknown> = Promise.resolve()
+  private pending = 0
+
+  get isIdle(): boolean {
+    return this.pending === 0
+  }
 
   /** Runs a task once all earlier ones have settled, whether or not they succeeded. */
   enqueue<T>(task: () => T | Promise<T>): Promise<T> {
-    const done = this.last.then(task)
+    this.pending += 1
+    const done = this.last.then(task).finally(() => {
+      this.pending -= 1
+    })
     this.last = done.catch(() => undefined)
     return done
   }

@@ -149,6 +149,7 @@ export class Gateway {
     const { run } = this.session
     while (run.now < toUs && this.session.run === run) {
       this.session.runGuarded(() => run.runUntil(toUs, { maxEvents: MAX_EVENTS_PER_TURN }))
+      this.ticker.anchor()
       await this.syncListeners()
       await nextTurn()
     }

@@ -1,5 +1,7 @@
+import { namesDefinedBy } from '../../harness/scenario/parse-steps.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
+import type { Action } from '../../world/runtime/action.ts'
 import type { Session } from './session.ts'
 
 /**
@@ -9,7 +11,17 @@ import type { Session } from './session.ts'
 export function serializeSession({ run }: Session): SerializedScenario {
   // Serving a request can stop between two events with the same timestamp, but a scenario ends
   // after all of them.
-  run.runUntil(Math.max(run.now, ...run.actions.slice(-1).map(({ at }) => at)))
+  run.runUntil(run.actions.reduce((latest, { at }) => Math.max(latest, at), run.now))
   const scenario = run.toScenario()
-  return serializeScenario({ ...scenario, title: `Recorded session: ${scenario.title}` })
+  const failed = new Set(run.stepFailures([]).map(({ name }) => name))
+  const hasFailed = (action: Action): boolean =>
+    action.kind === 'trigger' ||
+    [action.kind, ...namesDefinedBy(action)].some((name) => failed.has(name))
+  // A step of the user that succeeded needs no `allow-failure`.
+  const steps = scenario.steps.map((step) =>
+    step.written === undefined || step.actions.some(hasFailed)
+      ? step
+      : { ...step, check: { location: null } },
+  )
+  return serializeScenario({ ...scenario, steps, title: `Recorded session: ${scenario.title}` })
 }

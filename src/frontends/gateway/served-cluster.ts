@@ -1,28 +1,24 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
-import type { Micros, SimTime } from '../../base/time.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import type { RequestResult } from '../../analysis/requests/result.ts'
+import type { Duration } from '../../base/text/duration.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { ScenarioInput } from '../../harness/scenario/schema.ts'
+import type { RequestStep } from '../../harness/run/step-runner.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
 
 /** Options for {@link serve}. */
 export interface ServeOptions {
-  /** The scenario to serve. Default: a healthy cluster of three members, m1 to m3. */
-  readonly scenario?: Scenario | undefined
   /**
-   * The etcd version of the default cluster. Cannot be combined with `scenario`, which sets its own
-   * version. Default: 3.6.
-   */
-  readonly etcdVersion?: EtcdVersion | undefined
-  /**
-   * Virtual seconds per real second, or `manual`: time then advances only to serve a request and
+   * Virtual seconds per real second, or `manual`: time then advances only to serve a request or a step, and
    * through {@link ServedCluster.advance}. Default: 1.
    */
   readonly speed?: number | 'manual' | undefined
-  /** Virtual time at which serving starts. Default: shortly after the last machine has booted. */
-  readonly at?: SimTime | undefined
+  /**
+   * The time since power-on at which serving starts, such as `'20s'`. Default: 15 s after the last
+   * machine has booted, or the scenario's `duration` if that is earlier.
+   */
+  readonly at?: Duration | undefined
   /**
    * The first machine's port. Each following machine's port is 10 higher. Default: 0, for any free
    * ports.
@@ -50,7 +46,7 @@ export interface ServeOptions {
    * https URL.
    */
   readonly tls?: TlsOptions | undefined
-  /** Retains every request and fault for {@link ServedCluster.recording}. Default: false. */
+  /** Retains every request and step for {@link ServedCluster.recording}. Default: false. */
   readonly record?: boolean | undefined
   /**
    * Called for each error after startup, such as a defect in the simulation. By default, `close`
@@ -81,21 +77,10 @@ export interface ServedMachine {
   readonly isListening: boolean
 }
 
-/** A scenario step without its time, such as `{ kill: 'leader' }`. */
-export type StepInput = Omit<NonNullable<ScenarioInput['steps']>[number], 'at'>
-
-/** Options for {@link ServedCluster.apply}. */
-export interface StepOptions {
-  /** How long a fault lasts, such as "5s". Default: until it is healed. */
-  readonly duration?: string
-  /** A name by which `heal` can end the fault. */
-  readonly as?: string
-}
-
 /** A simulated cluster on real ports. Close it, or declare it with `await using`. */
 export interface ServedCluster extends AsyncDisposable {
   /** The client URLs of the machines that were listening when serving started. */
-  readonly endpoints: readonly string[]
+  readonly endpoints: string[]
   /** All machines, in scenario order. */
   readonly machines: readonly ServedMachine[]
   /** The base URL of the control API, through which other processes can inject faults. */
@@ -107,16 +92,30 @@ export interface ServedCluster extends AsyncDisposable {
   /** The current simulation, for inspection. A reset replaces it. */
   readonly simulation: Simulation
   /**
-   * Injects a fault or applies any other scenario step. Resolves once it has taken effect.
-   * @throws {SimError} if the step is invalid. An invalid step has no effect.
+   * Applies a step or a list of steps, written as in a scenario, exactly as `World.apply` does.
+   *
+   * Resolves once the step has taken effect. A request resolves with its result when it has ended,
+   * but after five minutes of virtual time at the latest. A step with `when`, or with an `at`
+   * (counted from power-on), is only scheduled, and is checked by `close`.
+   * @throws {SimError} A `SCENARIO_*` code if a step is invalid; no step is then applied.
+   *   CONTROL_ABORTED if the cluster is reset or closed first.
+   * @throws {Error} If a request fails or a step has no effect, unless it has `allow-failure`.
+   * @example
+   * ```ts
+   * await etcd.apply({ crash: 'follower', duration: '10s' })
+   * const { value } = await etcd.apply({ get: { key: '/job' } })
+   * ```
    */
-  apply(step: StepInput, options?: StepOptions): Promise<void>
+  apply(step: Step & RequestStep): Promise<RequestResult>
+  /** Applies a step that sends no request, or a list of steps. */
+  apply(step: Step | readonly Step[]): Promise<RequestResult | undefined>
   /**
-   * Advances virtual time by a number of microseconds, such as `seconds(5)`.
-   * @throws {SimError} CONTROL_SPEED_NOT_MANUAL, CONTROL_BAD_DURATION, or CONTROL_ADVANCE_ABORTED
-   *   if the cluster is reset or closed first.
+   * Lets virtual time pass, as fast as it can be simulated. The timers of real clients do not
+   * advance with it.
+   * @param duration Such as `'250ms'` or `'30s'`.
+   * @throws {SimError} BAD_DURATION, or CONTROL_ABORTED if the cluster is reset or closed first.
    */
-  advance(duration: Micros): Promise<void>
+  advance(duration: Duration): Promise<void>
   /**
    * Saves the current state and returns its ID, for `reset`.
    * @throws {SimError} CONTROL_TOO_MANY_FORKS.
@@ -129,13 +128,17 @@ export interface ServedCluster extends AsyncDisposable {
    */
   reset(fork?: number): Promise<void>
   /**
-   * Returns the session so far as a scenario that replays it. Also works after `close`.
+   * Returns the session so far as a scenario that replays it, with the steps as they were written.
+   * Also works after `close`.
    * @throws {SimError} RUN_NOT_SERIALIZABLE without the option `record`.
    */
   recording(): SerializedScenario
   /**
    * Closes all ports and connections. Can be called more than once. Afterwards `apply`, `advance`,
    * `fork` and `reset` reject with GATEWAY_CLOSED.
+   *
+   * The first call also simulates the rest of the scenario, without clients, and checks it.
+   * @throws {Error} If an expectation fails, or a step that `apply` has not already rejected for.
    */
   close(): Promise<void>
 }

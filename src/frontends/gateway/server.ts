@@ -1,45 +1,65 @@
 import { inspect } from 'node:util'
 import { isIpAddress, isWildcardHost, joinHostPort } from '../../base/address.ts'
+import {
+  BOOLEAN,
+  CHECKED_LATER,
+  either,
+  FUNCTION,
+  NUMBER,
+  OBJECT,
+  type OptionRules,
+  oneOf,
+  STRING,
+  validateOptions,
+} from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
+import { requireDuration } from '../../base/text/duration.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
+import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { createControlServer } from './control.ts'
 import { Controller } from './controller.ts'
-import { createDefaultScenario } from './default-scenario.ts'
 import { Gateway, type GatewayOptions } from './gateway.ts'
 import { listen } from './listeners.ts'
 import { relocateToLoopback } from './loopback-addresses.ts'
 import { serializeSession } from './recording.ts'
-import type { ServedCluster, ServeOptions } from './served-cluster.ts'
+import type { ServedCluster, ServeOptions, TlsOptions } from './served-cluster.ts'
 import { MAX_SPEED_FACTOR, type Speed } from './speed.ts'
 
 const LOOPBACK = '127.0.0.1'
 /** Time allowed after the last boot for the cluster to bootstrap. */
 const BOOTSTRAP_US = seconds(15)
 
-const OPTIONS: Record<keyof ServeOptions, true> = {
-  scenario: true,
-  etcdVersion: true,
-  speed: true,
-  at: true,
-  port: true,
-  listenHost: true,
-  advertiseHost: true,
-  ipPrefix: true,
-  controlPort: true,
-  controlHost: true,
-  tls: true,
-  record: true,
-  onError: true,
+const OPTIONS: OptionRules<ServeOptions> = {
+  speed: either(NUMBER, oneOf('manual')),
+  at: CHECKED_LATER,
+  port: NUMBER,
+  listenHost: STRING,
+  advertiseHost: STRING,
+  ipPrefix: STRING,
+  controlPort: NUMBER,
+  controlHost: STRING,
+  tls: OBJECT,
+  record: BOOLEAN,
+  onError: FUNCTION,
 }
 
-/** Starts a simulated cluster on real ports, with its control API. This implements `serve`. */
-export async function startServer(options: ServeOptions): Promise<ServedCluster> {
-  validateOptionNames(options)
+const TLS_OPTIONS: OptionRules<TlsOptions> = { cert: STRING, key: STRING, trustedCa: STRING }
+
+/**
+ * Starts a simulated cluster on real ports, with its control API. This implements `serve`.
+ * @param isChecked Whether `close` checks the steps and expectations.
+ */
+export async function startServer(
+  original: Scenario,
+  options: ServeOptions,
+  isChecked: boolean,
+): Promise<ServedCluster> {
+  validateOptions('serve', options, OPTIONS)
+  validateOptions('tls', options.tls ?? {}, TLS_OPTIONS)
   const { ipPrefix, controlHost = LOOPBACK, controlPort = 0, advertiseHost } = options
-  const original = chooseScenario(options)
   const scenario = ipPrefix === undefined ? original : relocateToLoopback(original, ipPrefix)
   validatePort('control port', controlPort)
   let firstError: Error | undefined
@@ -48,7 +68,7 @@ export async function startServer(options: ServeOptions): Promise<ServedCluster>
   }
   const gateway = await Gateway.open(scenario, {
     speed: toSpeed(options.speed ?? 1),
-    from: options.at ?? defaultReadyTime(scenario),
+    from: options.at === undefined ? defaultReadyTime(scenario) : requireDuration(options.at, 'at'),
     isRecording: options.record ?? false,
     binding: toBinding(options),
     tls: options.tls,
@@ -63,13 +83,18 @@ export async function startServer(options: ServeOptions): Promise<ServedCluster>
       throw thrown
     },
   )
+  let needsCheck = isChecked
   const close = async (): Promise<void> => {
     controller.close()
     server.close()
     server.closeAllConnections()
     await gateway.close()
     if (firstError !== undefined) throw firstError
+    if (!needsCheck) return
+    needsCheck = false
+    await controller.requireSuccess()
   }
+  const apply = (step: unknown) => controller.apply((scope) => parseSteps(step, scope), new Error())
   const controlName = isWildcardHost(controlHost) ? (advertiseHost ?? LOOPBACK) : controlHost
   return {
     ...describeEndpoints(gateway),
@@ -77,10 +102,13 @@ export async function startServer(options: ServeOptions): Promise<ServedCluster>
     get simulation() {
       return gateway.session.run
     },
-    async apply(step, stepOptions) {
-      await controller.applySteps(JSON.stringify({ ...step, ...stepOptions }), 'step')
+    apply: apply as ServedCluster['apply'],
+    async advance(duration) {
+      await controller.advance(
+        { kind: 'by', us: requireDuration(duration, 'duration') },
+        () => false,
+      )
     },
-    advance: (duration) => controller.advanceBy(duration),
     fork: () => controller.fork(),
     reset: (fork) => controller.reset(fork),
     recording() {
@@ -88,36 +116,12 @@ export async function startServer(options: ServeOptions): Promise<ServedCluster>
       return throwIssue({
         code: 'RUN_NOT_SERIALIZABLE',
         message: 'This session is not being recorded.',
-        hint: 'Start it with `serve({ record: true })`.',
+        hint: 'Start it with `serve(3, { record: true })`.',
       })
     },
     close,
     [Symbol.asyncDispose]: close,
   }
-}
-
-function validateOptionNames(options: ServeOptions): void {
-  const known = Object.keys(OPTIONS)
-  const unknown = Object.keys(options).find((name) => !known.includes(name))
-  if (unknown === undefined) return
-  throwBadOption(`Unknown option "${unknown}".`, `Use one of ${known.join(', ')}.`)
-}
-
-function chooseScenario({ scenario, etcdVersion }: ServeOptions): Scenario {
-  if (scenario === undefined) return createDefaultScenario(etcdVersion)
-  if (typeof scenario.endsAt !== 'number') {
-    throwBadOption(
-      'The option "scenario" is not a parsed scenario.',
-      "Pass the result of `loadScenario('my.yaml')` or `scenario({ cluster: 5, duration: '10s' })`.",
-    )
-  }
-  if (etcdVersion !== undefined) {
-    throwBadOption(
-      'The option "etcdVersion" cannot be combined with a scenario, which names its own version.',
-      'Set etcd-version in the scenario.',
-    )
-  }
-  return scenario
 }
 
 function defaultReadyTime({ machines, endsAt }: Scenario): SimTime {

@@ -1,3 +1,4 @@
+import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
@@ -35,11 +36,9 @@ interface SavedFork {
 
 /** Trace events to retain: hours of a small cluster, in some tens of megabytes. */
 const RETAINED_EVENTS = 100_000
-/** A served scenario runs until the server stops. */
-const NEVER_ENDS = Number.MAX_SAFE_INTEGER
 
 /**
- * Owns the simulation behind the real ports. All external input goes through `apply`, so a
+ * Owns the simulation behind the real ports. All external input becomes a step, so a
  * recording replays the session exactly.
  */
 export class Session {
@@ -60,8 +59,7 @@ export class Session {
   }
 
   /**
-   * The current simulation. Callers may inspect and advance it, but must apply actions through
-   * `apply`.
+   * The current simulation. A reset replaces it.
    */
   get run(): Simulation {
     return this.current
@@ -140,7 +138,8 @@ export class Session {
 
   private startSimulation(): Simulation {
     enableDiagnosis()
-    const endless = { ...this.scenario, endsAt: NEVER_ENDS }
+    // A served scenario runs until the server stops.
+    const endless = { ...this.scenario, endsAt: MAX_DURATION_US }
     const { isRecording } = this.options
     return Simulation.start(endless, { retainEvents: RETAINED_EVENTS, keepSteps: isRecording })
   }

@@ -5,7 +5,7 @@ import type { Session } from './session.ts'
 export type Speed =
   /** `factor` virtual seconds pass per real second. */
   | { readonly kind: 'scaled'; readonly factor: number }
-  /** Time advances only to serve an external request, or through `POST /_sim/advance`. */
+  /** Time advances only to serve a request or a step, or through `POST /_sim/advance`. */
   | { readonly kind: 'manual' }
 
 /** The simulation cannot keep up with higher speeds. */

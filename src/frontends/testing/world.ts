@@ -4,6 +4,7 @@ import {
   type LinearizabilityResult,
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
+import { requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import {
   BOOLEAN,
@@ -19,6 +20,7 @@ import { type Micros, minutes, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import { parseSteps } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -39,15 +41,22 @@ import { PendingCalls } from './pending-calls.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
 import { currentProcess, outsideApps, type Runtime, throwOutsideApp } from './runtime/process.ts'
 import type { Scheduler } from './runtime/scheduler.ts'
-import { TestSteps } from './steps.ts'
 import { V3Client, type V3Options } from './v3.ts'
 
-type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'etcdctl' | 'etcdutl'
-
-/** A step that sends a request at once, so that `World.apply` resolves with its result. */
-type RequestStep = {
-  [K in RequestKey]: Required<Pick<Step, K>>
-}[RequestKey] & { at?: never; when?: never }
+/** Creates the runner of a test's steps, and wakes it when a request or join that it awaits has a result. */
+function createStepRunner(scheduler: Scheduler): StepRunner {
+  const runner = new StepRunner(scheduler)
+  const kinds = ['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const
+  for (const kind of kinds) {
+    scheduler.on(kind, (record) => {
+      // The scheduler tests the condition of a `runUntil` only after a task.
+      if (runner.isAwaiting(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
+    })
+  }
+  for (const kind of ['join.finished', 'join.failed'] as const)
+    scheduler.on(kind, () => scheduler.after(0, () => undefined))
+  return runner
+}
 
 /** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
@@ -93,7 +102,7 @@ export class World {
   readonly endpoints: string[]
   private readonly parts: WorldParts
   private readonly scheduler: Scheduler
-  private readonly steps: TestSteps
+  private readonly steps: StepRunner
   private readonly calls = new PendingCalls()
   /** The services that have not run yet, because no virtual time has passed since `start`. */
   private waitingServices: RunningApp[] = []
@@ -102,7 +111,7 @@ export class World {
   constructor(parts: WorldParts) {
     this.parts = parts
     this.scheduler = parts.runtime.scheduler
-    this.steps = new TestSteps(this.scheduler)
+    this.steps = createStepRunner(this.scheduler)
     this.machines = parts.machines
     this.endpoints = parts.machines.map((machine) => this.url(machine))
   }

@@ -36,7 +36,7 @@ export class ServedMember implements TargetMember {
   }
 
   async wait(us: number): Promise<void> {
-    await this.control('advance', { ms: us / 1000 })
+    await this.control('advance', { by: `${us}us` })
   }
 
   async request(request: Request): Promise<WireCall> {

@@ -49,9 +49,7 @@ export class ManualGateway implements ControlTarget {
     return this.session.reset(forkId)
   }
 
-  async settle(): Promise<void> {
-    this.session.run.runUntil(this.session.run.now + 1)
-  }
+  async settle(): Promise<void> {}
 }
 
 /** A running control server. */

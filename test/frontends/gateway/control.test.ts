@@ -19,7 +19,7 @@ afterEach(async () => {
   }
 })
 
-const seconds = (count: number): string => `{"ms": ${count * 1000}}`
+const seconds = (count: number): string => `{"by": "${count}s"}`
 const at = (second: number): object => ({
   time: second * 1_000_000,
   date: `2014-08-10T00:00:${String(second).padStart(2, '0')}Z`,
@@ -41,7 +41,7 @@ describe('advance', () => {
     const { gateway, post } = await start()
     const reference = new ManualGateway().session.run
 
-    await post('/_sim/advance', '{"ms": 5000000}')
+    await post('/_sim/advance', '{"by": "5000s"}')
     reference.runUntil(5_000_000_000)
 
     expect(gateway.session.run.fingerprint).toBe(reference.fingerprint)
@@ -58,12 +58,12 @@ describe('advance', () => {
 
   test.each([
     '',
-    '{"ms": 5, "until": "2014-08-10T00:01:00Z"}',
-    '{"ms": "5"}',
-    '{"ms": -1}',
-    '{"ms": 1e300}',
-    '{"sm": 5}',
-    '{ms: 5}',
+    '{"by": "5s", "until": "2014-08-10T00:01:00Z"}',
+    '{"by": "5"}',
+    '{"by": 5}',
+    '{"by": "99999d"}',
+    '{"ms": 5}',
+    '{by: 5s}',
     '[5]',
     '{"until": "tomorrow"}',
     '{"until": "2014-08-09T00:00:00Z"}',
@@ -73,13 +73,6 @@ describe('advance', () => {
     const response = await post('/_sim/advance', body)
 
     expect(response).toMatchSnapshot()
-    expect(gateway.session.run.now).toBe(0)
-  })
-
-  test('responds with 409 unless the speed is manual', async () => {
-    const { gateway, post } = await start(new ManualGateway({ kind: 'scaled', factor: 1 }))
-
-    expect(await post('/_sim/advance', seconds(1))).toMatchSnapshot()
     expect(gateway.session.run.now).toBe(0)
   })
 })
@@ -102,21 +95,29 @@ describe('faults', () => {
   test('applies scenario steps immediately, given as JSON or YAML', async () => {
     const { gateway, post } = await start()
 
-    const steps = [{ kind: 'partition', groups: [['m1'], ['m2', 'm3']] }]
     expect(await post('/_sim/faults', '{"partition": [["m1"], ["m2", "m3"]]}')).toEqual({
       status: 200,
-      body: { time: 1, date: '2014-08-10T00:00:00.000001Z', steps },
+      body: { time: 1, date: '2014-08-10T00:00:00.000001Z' },
     })
-    const yaml = '- heal: true\n- get: { key: /a, from: m1 }\n  as: first-read\n'
+    const yaml = '- heal: true\n- get: { key: /a, from: m1 }\n  allow-failure: true\n'
     expect(await post('/_sim/faults', yaml)).toMatchObject({
       status: 200,
-      body: { time: 2, steps: [{ kind: 'heal' }, { kind: 'request', id: 'first-read' }] },
+      body: { result: { ok: false } },
     })
     expect(gateway.session.run.actions.map(({ at, action }) => [at, action.kind])).toEqual([
-      [1, 'partition'],
+      [0, 'partition'],
       [2, 'heal'],
       [2, 'request'],
     ])
+  })
+
+  test('responds with 409 if a step has no effect', async () => {
+    const { post } = await start()
+
+    expect(await post('/_sim/faults', 'heal: true')).toMatchObject({
+      status: 409,
+      body: { issues: [{ code: 'CONTROL_STEP_FAILED' }] },
+    })
   })
 
   test('reports all errors in a list of steps and applies none', async () => {
@@ -154,7 +155,7 @@ describe('faults', () => {
 describe('fork and reset', () => {
   test('repeats the same history after restoring a fork or restarting', async () => {
     const { gateway, post } = await start()
-    const getStep = '{"get": {"key": "/", "from": "m1"}}'
+    const getStep = '{"at": "15s", "get": {"key": "/", "from": "m1"}}'
     const history = async (): Promise<string> => {
       await post('/_sim/faults', getStep)
       await post('/_sim/advance', seconds(10))
@@ -211,7 +212,7 @@ describe('fork and reset', () => {
     await disconnected
     gateway.release()
 
-    const { body } = await post('/_sim/advance', '{"ms": 0}')
+    const { body } = await post('/_sim/advance', '{"by": "0s"}')
     expect((body as { time: number }).time).toBe(1_000_000)
   })
 })

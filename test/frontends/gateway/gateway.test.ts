@@ -1,7 +1,7 @@
 import { request } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, describe, expect } from 'vitest'
-import { seconds } from '../../../src/index.ts'
+import { withoutChecks } from '../../../src/harness/run/recording.ts'
 import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../src/node.ts'
 import { loopbackRangeTest as test } from '../../support/platform.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'
@@ -10,7 +10,7 @@ import { allocateIpPrefix } from './ip-prefix.ts'
 let ipPrefix = ''
 let [M1, M2] = ['', '']
 const FORM = { 'Content-Type': 'application/x-www-form-urlencoded' }
-const scenario = loadScenario('scenarios/new-cluster-v2-discovery.yaml')
+const scenario = withoutChecks(loadScenario('scenarios/new-cluster-v2-discovery.yaml'))
 
 let cluster: ServedCluster | undefined
 afterEach(() => cluster?.close())
@@ -19,7 +19,7 @@ async function start(options: ServeOptions = {}): Promise<ServedCluster> {
   ipPrefix = allocateIpPrefix()
   M1 = `http://${ipPrefix}.11:2379`
   M2 = `http://${ipPrefix}.12:2379`
-  cluster = await serve({ scenario, speed: 'manual', ipPrefix, ...options })
+  cluster = await serve(scenario, { speed: 'manual', ipPrefix, ...options })
   return cluster
 }
 
@@ -55,9 +55,9 @@ test('a key expires when time is advanced past its TTL', async () => {
   const etcd = await start()
   await fetch(`${M1}/v2/keys/short`, { method: 'PUT', body: 'value=1&ttl=5', headers: FORM })
 
-  await etcd.advance(seconds(4))
+  await etcd.advance('4s')
   const before = await fetch(`${M1}/v2/keys/short`)
-  await etcd.advance(seconds(3))
+  await etcd.advance('3s')
   const after = await fetch(`${M1}/v2/keys/short`)
 
   expect([before.status, after.status]).toEqual([200, 404])
@@ -68,7 +68,7 @@ test('refuses connections while etcd is down and accepts them after it restarts'
 
   await etcd.apply({ kill: 'm1' })
   const refused = await fetch(`${M1}/health`).catch((error: Error) => error.cause)
-  await etcd.advance(seconds(30))
+  await etcd.advance('30s')
   const again = await fetch(`${M1}/health`)
 
   expect(refused).toMatchObject({ code: 'ECONNREFUSED' })
@@ -130,9 +130,9 @@ test('real clients and the control API act on the same simulation', async () => 
     fetch(`${control}/_sim/${path}`, { method: 'POST', body })
 
   await post('faults', 'put: { key: /b, value: y, ttl: 10, from: m1, api: v2 }')
-  await post('advance', '{"ms": 1000}')
+  await post('advance', '{"by": "1s"}')
   const expiry = await fetch(`${M1}/v2/keys/b?wait=true`)
-  await post('advance', '{"ms": 11000}')
+  await post('advance', '{"by": "11s"}')
 
   expect(await expiry.json()).toMatchObject({ action: 'expire', prevNode: { value: 'y' } })
 })
@@ -142,5 +142,5 @@ test('holds its IP prefix even while all of its hosts are down', async () => {
   for (const { name } of etcd.machines) await etcd.apply({ crash: name })
   await etcd.apply({ discovery: 'refusing' })
 
-  await expect(serve({ scenario, ipPrefix })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
+  await expect(serve(scenario, { ipPrefix })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
 })

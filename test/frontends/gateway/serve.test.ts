@@ -6,8 +6,15 @@ import { text } from 'node:stream/consumers'
 import { Etcd3 } from 'etcd3'
 import { afterEach, describe, expect, test } from 'vitest'
 import { createSelfSignedCertificate } from '../../../src/frontends/gateway/certificate.ts'
-import { scenario, seconds } from '../../../src/index.ts'
-import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../src/node.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../src/index.ts'
+import {
+  loadScenario,
+  type ScenarioArgument,
+  type ServedCluster,
+  type ServeOptions,
+  serve,
+} from '../../../src/node.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { loopbackRangeTest } from '../../support/platform.ts'
 import { allocateIpPrefix } from './ip-prefix.ts'
@@ -15,8 +22,11 @@ import { allocateIpPrefix } from './ip-prefix.ts'
 const clusters: ServedCluster[] = []
 afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.close())))
 
-async function start(options: ServeOptions = {}): Promise<ServedCluster> {
-  const cluster = await serve({ speed: 'manual', ...options })
+async function start(
+  options: ServeOptions = {},
+  served: ScenarioArgument = 3,
+): Promise<ServedCluster> {
+  const cluster = await serve(served, { speed: 'manual', ...options })
   clusters.push(cluster)
   return cluster
 }
@@ -69,9 +79,7 @@ describe('ports', () => {
   })
 
   test('a stored value that looks like a member URL is returned unchanged', async () => {
-    const { endpoints, machines } = await start({
-      scenario: loadScenario('scenarios/new-cluster.yaml'),
-    })
+    const { endpoints, machines } = await start({}, loadScenario('scenarios/new-cluster.yaml'))
     const value = `http://${machines[0]?.ip}:4001`
 
     // etcd 0.4 redirects a write to the leader, so this also needs a real URL in the redirect.
@@ -84,9 +92,7 @@ describe('ports', () => {
   })
 
   test('the discovery service issues URLs that lead back to it', async () => {
-    const { discovery } = await start({
-      scenario: loadScenario('scenarios/new-cluster-v2-discovery.yaml'),
-    })
+    const { discovery } = await start({}, loadScenario('scenarios/new-cluster-v2-discovery.yaml'))
     const { origin } = new URL(discovery ?? '')
 
     const [, issued] = await get(`${origin}/new?size=3`)
@@ -102,7 +108,7 @@ describe('ports', () => {
       const other = createServer().listen(2399, listenHost)
       await once(other, 'listening')
 
-      await expect(serve({ listenHost, port: 2379 })).rejects.toThrow(
+      await expect(serve(3, { listenHost, port: 2379 })).rejects.toThrow(
         `${listenHost}:2399 is already in use`,
       )
       await once(other.close(), 'close')
@@ -121,9 +127,9 @@ describe('ports', () => {
     await expect(get(url)).rejects.toMatchObject({
       code: expect.stringMatching(/ECONNRESET|EPIPE/),
     })
-    await expect(serve({ port: portOf(url) })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
+    await expect(serve(3, { port: portOf(url) })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
     await etcd.apply({ boot: 'm2' })
-    await etcd.advance(seconds(30))
+    await etcd.advance('30s')
 
     expect((await get(url))[0]).toBe(200)
   })
@@ -170,19 +176,17 @@ describe('ports', () => {
     [{ tls: { cert: 'x', key: 'y' } }, 'GATEWAY_BAD_TLS'],
     [{ tls: { trustedCa: 'x' } }, 'GATEWAY_BAD_TLS'],
   ])('rejects %j', async (options, code) => {
-    await expect(serve(options)).rejects.toThrow(code)
+    await expect(serve(3, options)).rejects.toThrow(code)
   })
 
-  test.each<[object, string]>([
-    [{ members: 5 }, 'Unknown option "members"'],
-    [{ scenario: 'new-cluster' }, 'not a parsed scenario'],
-    [{ scenario: { cluster: 5 } }, 'not a parsed scenario'],
-    [
-      { scenario: scenario({ cluster: 1, duration: '1s' }), etcdVersion: '3.5' },
-      'cannot be combined',
-    ],
-  ])('does not ignore a misused option (%#)', async (options, message) => {
-    await expect(start(options)).rejects.toThrow(message)
+  test.each<[unknown, unknown, string]>([
+    [3, { members: 5 }, 'Unknown option "members"'],
+    [3, null, 'not an object'],
+    [3, { at: 5 }, 'BAD_DURATION'],
+    ['new-cluster', {}, 'SCENARIO_BAD_ARGUMENT'],
+    [{ speed: 'manual' }, {}, 'Unknown key "speed"'],
+  ])('does not ignore a misused argument (%#)', async (served, options, message) => {
+    await expect(serve(served as number, options as object)).rejects.toThrow(message)
   })
 })
 
@@ -193,13 +197,14 @@ describe('TLS', () => {
       '--advertise-client-urls=https://10.0.0.1:2379',
     ]
     const args = [...urls, ...flags]
-    return start({
-      scenario: scenario({
+    return start(
+      {},
+      {
         'etcd-version': '3.4',
         machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { flags: args } }],
         duration: '10s',
-      }),
-    })
+      },
+    )
   }
 
   test('a member with an https URL gets TLS, and refuses plain HTTP', async () => {
@@ -256,23 +261,84 @@ describe('control', () => {
     const etcd = await start({ speed: 100 })
     const isolated = () => etcd.simulation.machines()[0]?.partitionedFrom
 
-    await etcd.apply({ partition: [['m1'], ['m2']] }, { duration: '20s' })
+    await etcd.apply({ partition: [['m1'], ['m2']], duration: '20s' })
 
     expect(isolated()).toEqual(['m2'])
     await expect.poll(isolated, { timeout: 20_000 }).toEqual([])
   })
 
-  test('rejects a step that names an unknown machine, and an advance in real time', async () => {
-    const etcd = await start({ speed: 1 })
+  test.each(['manual', 1] as const)('apply and advance work at speed %s', async (speed) => {
+    const etcd = await start({ speed })
 
-    await expect(etcd.apply({ kill: 'm9' })).rejects.toThrow('m9')
-    await expect(etcd.advance(seconds(1))).rejects.toThrow('CONTROL_SPEED_NOT_MANUAL')
+    const watched = etcd.apply({ watch: { key: 'a' } })
+    await etcd.advance('10s')
+    await etcd.apply({ put: { key: 'a', value: 'green', ttl: 60 } })
+
+    expect(await watched).toMatchObject({ ok: true, value: 'green' })
+    expect(await etcd.apply({ get: { key: 'a' } })).toMatchObject({ value: 'green' })
+    await etcd.advance('2m')
+    expect(await etcd.apply({ get: { key: 'a' } })).toMatchObject({ value: null })
+  })
+
+  test('rejects a step that is invalid, fails or has no effect', async () => {
+    const etcd = await start()
+    const failing = { put: { key: 'a', 'prev-exist': true } }
+
+    await expect(etcd.apply({ kill: 'm9' })).rejects.toThrow('step.kill: Unknown machine "m9"')
+    await expect(etcd.apply({ resume: 'm1' })).rejects.toThrow('m1 was not paused')
+    await expect(etcd.apply(failing)).rejects.toThrow('A step failed')
+    expect(await etcd.apply({ ...failing, 'allow-failure': true })).toMatchObject({ ok: false })
+  })
+
+  test('a reset aborts a pending request', async () => {
+    const etcd = await start({ speed: 1 })
+    const watched = expect(etcd.apply({ watch: { key: 'a' } })).rejects.toThrow('CONTROL_ABORTED')
+
+    await etcd.advance('1s')
+    await etcd.reset()
+
+    await watched
+  })
+
+  test('close checks the expectations of the scenario, even those that are not due', async () => {
+    const served = { cluster: 3, expect: [{ at: '40s', store: { a: 'green' }, on: 'm1' }] }
+    const [written, unwritten] = [await start({}, served), await start({}, served)]
+
+    await written.apply({ put: { key: 'a', value: 'green' } })
+
+    await written.close()
+    await expect(unwritten.close()).rejects.toThrow(/Expected: .*green/)
+    await expect(get(unwritten.control)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
+  })
+
+  test('a recording has the steps as they were written, and replays the session', async () => {
+    const etcd = await start({ record: true })
+    await post(etcd.endpoints[0], 'kv/put', { key: KEY })
+    await etcd.apply({ isolate: 'follower', duration: '2s' })
+    await etcd.apply({ at: '30s', pause: 'follower', duration: '1s' })
+    await etcd.apply({ get: { key: 'key', to: 'leader' } })
+    await expect(etcd.apply({ resume: 'm1' })).rejects.toThrow()
+    await etcd.advance('20s')
+
+    const { yaml } = etcd.recording()
+    const run = runScenario(parseScenario(yaml, { file: 'session.yaml', read: () => undefined }))
+
+    const steps = [...yaml.matchAll(/^ {2}- \{ at: \S+ (.*) \}$/gm)].map(([, step]) => step)
+    expect(steps.slice(1, 4)).toEqual([
+      'isolate: follower, duration: 2s',
+      'get: { key: key, to: leader }, as: step-4',
+      'resume: m1, allow-failure: true',
+    ])
+    expect(run).toMatchObject({
+      verdict: { kind: 'passed' },
+      fingerprint: etcd.simulation.fingerprint,
+    })
   })
 
   test('errors speak of the arguments and options of the library', async () => {
     const etcd = await start()
 
-    await expect(etcd.advance(-1)).rejects.toThrow(/Invalid duration -1\. .* microseconds/)
+    await expect(etcd.advance(5 as never)).rejects.toThrow(/Invalid duration: 5\. .* with a unit/)
     expect(() => etcd.recording()).toThrow('record: true')
   })
 
@@ -283,7 +349,7 @@ describe('control', () => {
 
     for (const command of [
       () => etcd.apply({ heal: true }),
-      () => etcd.advance(1),
+      () => etcd.advance('1s'),
       etcd.fork,
       etcd.reset,
     ])

@@ -9,7 +9,7 @@ let serving: ServedCluster | undefined
 
 beforeAll(async () => {
   const scenario = loadScenario('scenarios/one-member.yaml')
-  serving = await serve({ scenario, speed: 'manual' })
+  serving = await serve(scenario, { speed: 'manual' })
 })
 afterAll(() => serving?.close())
 

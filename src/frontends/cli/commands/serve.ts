@@ -2,12 +2,13 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { hasV3Api } from '../../../base/version.ts'
+import type { SimTime } from '../../../base/time.ts'
+import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { quotePath } from '../../../platform.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { createDefaultScenario } from '../../gateway/default-scenario.ts'
-import { serve } from '../../gateway/serve.ts'
 import type { ServedCluster, ServeOptions, TlsOptions } from '../../gateway/served-cluster.ts'
+import { startServer } from '../../gateway/server.ts'
 import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -17,15 +18,10 @@ import { checkWritable, writeOutputFile } from '../write-file.ts'
 export interface ServeCommandOptions
   extends Pick<
     ServeOptions,
-    | 'etcdVersion'
-    | 'speed'
-    | 'at'
-    | 'port'
-    | 'listenHost'
-    | 'advertiseHost'
-    | 'ipPrefix'
-    | 'controlHost'
+    'speed' | 'port' | 'listenHost' | 'advertiseHost' | 'ipPrefix' | 'controlHost'
   > {
+  readonly etcdVersion?: EtcdVersion | undefined
+  readonly at?: SimTime | undefined
   readonly control?: number
   readonly certFile?: string
   readonly keyFile?: string
@@ -71,10 +67,9 @@ export async function serveCommand(
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
   const interrupted = terminal.interrupted?.()
   const { speed, at, listenHost, advertiseHost, ipPrefix, controlHost } = options
-  const cluster = await serve({
-    scenario,
+  const serveOptions: ServeOptions = {
     speed,
-    at,
+    at: at === undefined ? undefined : `${at}us`,
     listenHost,
     advertiseHost,
     ipPrefix,
@@ -84,7 +79,9 @@ export async function serveCommand(
     tls: readTlsOptions(options),
     record: record !== undefined,
     onError: (error) => void handleCommandError(error, terminal),
-  })
+  }
+  // The expectations describe the scenario without the clients and faults of this session.
+  const cluster = await startServer(scenario, serveOptions, false)
   tuneV8ForServer()
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted

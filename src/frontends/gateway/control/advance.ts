@@ -1,14 +1,12 @@
-import { inspect } from 'node:util'
 import { parseRfc3339 } from '../../../base/date.ts'
 import { throwIssue } from '../../../base/errors.ts'
-import { days, ms, type SimTime } from '../../../base/time.ts'
+import { type Duration, requireDuration } from '../../../base/text/duration.ts'
+import { ms, type SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import { captureTime } from '../../../harness/run/view/state.ts'
 import { parseJsonFields } from './body.ts'
 
-const EXAMPLE = '{"ms": 1000}'
-/** The maximum duration of a scenario. */
-const MAX_MS = days(36_500) / 1000
+const EXAMPLE = '{"by": "5s"}'
 
 /**
  * The body of `POST /_sim/advance`. A duration counts from when the advance starts to run, not from
@@ -19,43 +17,20 @@ export type AdvanceRequest =
   | { readonly kind: 'until'; readonly text: string; readonly unixUs: number }
 
 /**
- * Parses `{ "ms": 1000 }` or `{ "until": "2014-08-10T00:01:00Z" }`.
- * @throws {SimError} CONTROL_BAD_DURATION, CONTROL_BAD_DATE, or an error of `parseJsonFields`.
+ * Parses `{ "by": "5s" }` or `{ "until": "2014-08-10T00:01:00Z" }`.
+ * @throws {SimError} CONTROL_BAD_DURATION, BAD_DURATION, CONTROL_BAD_DATE, or an error of `parseJsonFields`.
  */
 export function parseAdvanceRequest(body: string): AdvanceRequest {
-  const { ms: durationMs, until } = parseJsonFields(body, ['ms', 'until'], EXAMPLE)
-  if ((durationMs === undefined) === (until === undefined)) {
+  const { by, until } = parseJsonFields(body, ['by', 'until'], EXAMPLE)
+  if ((by === undefined) === (until === undefined)) {
     throwIssue({
       code: 'CONTROL_BAD_DURATION',
-      message: `The body has ${durationMs === undefined ? 'neither "ms" nor "until"' : 'both "ms" and "until"'}.`,
+      message: `The body has ${by === undefined ? 'neither "by" nor "until"' : 'both "by" and "until"'}.`,
       hint: `Send exactly one of them, such as '${EXAMPLE}'.`,
     })
   }
-  return until === undefined ? toAdvanceRequest(durationMs) : parseUntil(String(until))
-}
-
-/**
- * Checks the argument of `ServedCluster.advance`.
- * @throws {SimError} CONTROL_BAD_DURATION.
- */
-export function validateDuration(durationUs: unknown): void {
-  if (typeof durationUs === 'number' && durationUs >= 0 && durationUs <= ms(MAX_MS)) return
-  throwIssue({
-    code: 'CONTROL_BAD_DURATION',
-    message: `Invalid duration ${inspect(durationUs)}.`,
-    hint: 'Pass a number of microseconds, up to 100 years, such as `seconds(5)` from etcdsim/node.',
-  })
-}
-
-function toAdvanceRequest(durationMs: unknown): AdvanceRequest {
-  if (typeof durationMs === 'number' && durationMs >= 0 && durationMs <= MAX_MS) {
-    return { kind: 'by', us: Math.round(ms(durationMs)) }
-  }
-  return throwIssue({
-    code: 'CONTROL_BAD_DURATION',
-    message: `Invalid number of milliseconds: ${JSON.stringify(durationMs).slice(0, 60)}.`,
-    hint: `Use a number from 0 to ${MAX_MS} (100 years), such as '${EXAMPLE}'.`,
-  })
+  if (until !== undefined) return parseUntil(String(until))
+  return { kind: 'by', us: requireDuration(by as Duration, 'duration') }
 }
 
 function parseUntil(text: string): AdvanceRequest {

@@ -23,7 +23,7 @@ export function errorResponse(status: number, issues: readonly Issue[]): Control
 }
 
 /** The codes of errors that mean a valid request conflicts with the server's state (HTTP 409). */
-const CONFLICTS = ['CONTROL_SPEED_NOT_MANUAL', 'CONTROL_ADVANCE_ABORTED']
+const CONFLICTS = ['CONTROL_STEP_FAILED', 'CONTROL_ABORTED']
 
 /**
  * Converts an exception to a response: 400 or 409 for a client error, and 500 for an internal

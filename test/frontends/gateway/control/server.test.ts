@@ -63,7 +63,7 @@ describe('origin checks', () => {
   ])('rejects %s and applies no action', async (_, headers) => {
     const control = await start()
 
-    const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"heal": true}' }
+    const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"crash": "m1"}' }
     const response = await sendRequest(control, sent)
 
     expect([response.status, response.headers['access-control-allow-origin']]).toEqual([
@@ -98,7 +98,7 @@ describe('origin checks', () => {
   ])('accepts %s', async (_, headers) => {
     const control = await start()
 
-    const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"heal": true}' }
+    const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"crash": "m1"}' }
     expect((await sendRequest(control, sent)).status).toBe(200)
   })
 
@@ -167,7 +167,7 @@ describe('request bodies', () => {
   test('accepts a body of exactly 1 MiB', async () => {
     const { post } = await start()
 
-    const body = '{"heal": true}'.padEnd(1_048_576)
+    const body = '{"crash": "m1"}'.padEnd(1_048_576)
     expect((await post('/_sim/faults', body)).status).toBe(200)
   })
 
@@ -200,9 +200,9 @@ test('responds with 500 to an internal error and keeps serving', async () => {
   gateway.advance = () => Promise.reject(new TypeError('nothing there'))
   const control = await start(gateway)
 
-  const { status, body } = await control.post('/_sim/advance', '{"ms": 1}')
+  const { status, body } = await control.post('/_sim/advance', '{"by": "1ms"}')
 
   expect(status).toBe(500)
   expect(body).toMatchSnapshot()
-  expect((await control.post('/_sim/faults', 'heal: true')).status).toBe(200)
+  expect((await control.post('/_sim/faults', 'crash: m1')).status).toBe(200)
 })

@@ -10,7 +10,7 @@ const opened: ControlHarness[] = []
 const start = async (): Promise<ControlHarness> => {
   const control = await startControlServer()
   opened.push(control)
-  await control.post('/_sim/advance', '{"ms": 10000}')
+  await control.post('/_sim/advance', '{"by": "10s"}')
   return control
 }
 

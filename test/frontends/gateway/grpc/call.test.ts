@@ -8,8 +8,14 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterEach, describe, expect, test } from 'vitest'
 import type { MethodName } from '../../../../src/etcd/api/methods.ts'
-import { runScenario, scenario } from '../../../../src/index.ts'
-import { loadScenario, type ServedCluster, type ServeOptions, serve } from '../../../../src/node.ts'
+import { runScenario } from '../../../../src/index.ts'
+import {
+  loadScenario,
+  type ScenarioArgument,
+  type ServedCluster,
+  type ServeOptions,
+  serve,
+} from '../../../../src/node.ts'
 import { isFlowControl } from '../../../../src/sim/network/http.ts'
 import { GrpcCall } from '../../../support/grpc-client.ts'
 import { longTest } from '../../../support/long-suite.ts'
@@ -23,8 +29,8 @@ afterEach(() => {
 })
 
 /** Serves three members at manual speed and connects to the first. Returns its port. */
-async function open(options: ServeOptions = {}): Promise<number> {
-  serving = await serve({ speed: 'manual', record: true, ...options })
+async function open(options: ServeOptions = {}, cluster: ScenarioArgument = 3): Promise<number> {
+  serving = await serve(cluster, { speed: 'manual', record: true, ...options })
   const url = new URL(serving.endpoints[0] ?? '')
   session = connect(url)
   session.on('error', () => {})
@@ -132,7 +138,7 @@ longTest('rejects a transaction with 200,000 empty comparisons as etcd does', as
 
 longTest('the size limit of a message follows --max-request-bytes', async () => {
   const cluster = { size: 1, flags: ['--max-request-bytes=2200000'] }
-  await open({ scenario: scenario({ cluster, duration: '10s' }), record: false })
+  await open({ record: false }, { cluster })
   const put = (size: number) => call(PUT).finish({ ...A, value: 'v'.repeat(size) })
 
   expect([await put(2_150_000), await put(2_800_000)]).toMatchObject([
@@ -167,7 +173,7 @@ test('restoring a fork closes the streams that were open in it', async () => {
   const before = await countWatchers()
 
   await serving?.reset(await serving.fork())
-  await serving?.advance(100_000)
+  await serving?.advance('100ms')
 
   expect([before, await countWatchers()]).toEqual(['1', '0'])
   expectReplay()

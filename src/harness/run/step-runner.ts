@@ -1,38 +1,57 @@
-// Applies the steps of a test, and reports those of the test or its scenario that fail.
+// Applies the steps of a test, and reports those of the test or its scenario that fail. `World` and
+// `serve` share this class, and each gives it its own clock.
 
-import { getLifetime, type RequestOutcome, requestIdOf } from '../../analysis/requests/outcome.ts'
+import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcome.ts'
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
-import { type FailureFacts, formatFailureDetails, formatReason } from '../../harness/run/failure.ts'
-import { evaluateRun } from '../../harness/run/run.ts'
-import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
-import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
-import { deadlineOf } from '../../harness/scenario/timing.ts'
-import type { Scheduler } from './runtime/scheduler.ts'
+import { responseNameOf } from '../scenario/parse-steps.ts'
+import type { ScenarioStep } from '../scenario/scenario.ts'
+import type { Step } from '../scenario/schema.ts'
+import { deadlineOf } from '../scenario/timing.ts'
+import { type FailureFacts, formatFailureDetails, formatReason } from './failure.ts'
+import { evaluateRun } from './run.ts'
+import type { Simulation } from './simulation.ts'
 
 /** The longest time to wait for a request. */
 const REQUEST_TIMEOUT_US = minutes(5)
 
-export class TestSteps {
-  private readonly scheduler: Scheduler
-  private readonly steps: ScenarioStep[] = []
+type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'etcdctl' | 'etcdutl'
+
+/** A step that sends a request at once, so that `apply` resolves with its result. */
+export type RequestStep = {
+  [K in RequestKey]: Required<Pick<Step, K>>
+}[RequestKey] & { at?: never; when?: never }
+
+/** Advances the virtual time of a simulation. */
+export interface StepClock {
+  readonly now: SimTime
+  /** The simulation at `now`. */
+  readonly simulation: Simulation
+  /** The same simulation, which may be behind `now` if no event is due in between. */
+  readonly lagging: Simulation
+  /** Resolves at a time, or earlier once `isDone` holds. */
+  runUntil(time: SimTime, isDone?: () => boolean): Promise<unknown>
+}
+
+export class StepRunner {
+  private readonly clock: StepClock
+  private readonly steps: ScenarioStep[]
   /** The names of the requests that are being waited for. */
   private readonly awaited = new Set<string>()
   /** The names of the requests, and the messages of the other steps, that `apply` has rejected for. */
-  private readonly reported = new Set<string>()
+  private readonly reported: Set<string>
 
-  constructor(scheduler: Scheduler) {
-    this.scheduler = scheduler
-    const kinds = ['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const
-    for (const kind of kinds) {
-      scheduler.on(kind, (record) => {
-        // The scheduler tests the condition of a `runUntil` only after a task.
-        if (this.awaited.has(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
-      })
-    }
-    for (const kind of ['join.finished', 'join.failed'] as const)
-      scheduler.on(kind, () => scheduler.after(0, () => undefined))
+  /** @param from The runner to copy, if the clock's simulation is a fork. */
+  constructor(clock: StepClock, from?: StepRunner) {
+    this.clock = clock
+    this.steps = [...(from?.steps ?? [])]
+    this.reported = new Set(from?.reported)
+  }
+
+  /** Returns true if `apply` or `runToEnd` is waiting for the named request. */
+  isAwaiting(name: string): boolean {
+    return this.awaited.has(name)
   }
 
   /**
@@ -42,15 +61,15 @@ export class TestSteps {
    * @param error Thrown, with another message, if one of those steps fails. Its stack shows the call.
    */
   async apply(steps: readonly ScenarioStep[], error: Error): Promise<RequestResult | undefined> {
-    const { scheduler } = this
-    const { simulation } = scheduler
+    const { clock } = this
+    const { simulation } = clock
     const dueAt = simulation.now + 1
     const before = simulation.ineffectiveSteps.length
     simulation.scheduleSteps(steps)
     this.steps.push(...steps)
-    await scheduler.runUntil(dueAt)
+    await clock.runUntil(dueAt)
     if (steps.some((step) => step.at <= dueAt && isJoin(step))) await this.waitForJoins()
-    const ineffective = scheduler.simulation.ineffectiveSteps.slice(before)
+    const ineffective = clock.simulation.ineffectiveSteps.slice(before)
     const names = steps
       .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
       .flatMap((step) => responseNameOf(step) ?? [])
@@ -68,12 +87,12 @@ export class TestSteps {
    * scenario ends after its last deadline, step and request.
    */
   async runToEnd(): Promise<void> {
-    const { scheduler, reported } = this
-    const { steps, expect, endsAt } = scheduler.lagging.scenario
+    const { clock, reported } = this
+    const { steps, expect, endsAt } = clock.lagging.scenario
     const allSteps = [...steps, ...this.steps]
     const deadlines = [endsAt, ...expect.map(({ timing }) => deadlineOf(timing))]
     const end = [...deadlines, ...allSteps.map(({ at }) => at)].reduce(laterIfFinite, 0)
-    if (end > scheduler.now) await scheduler.runUntil(end)
+    if (end > clock.now) await clock.runUntil(end)
     if (endsAt < MAX_DURATION_US) return
     if (allSteps.some(isJoin)) await this.waitForJoins()
     const checked = allSteps.filter(({ check }) => check !== undefined)
@@ -90,7 +109,7 @@ export class TestSteps {
    */
   requireSuccess(checksTriggers: boolean): void {
     const { reported } = this
-    const { simulation } = this.scheduler
+    const { simulation } = this.clock
     const { steps, expect } = simulation.scenario
     if (steps.length + expect.length + this.steps.length === 0) return
     simulation.decideExpectations()
@@ -110,22 +129,22 @@ export class TestSteps {
   }
 
   private isListening(name: string): boolean {
-    const outcome = this.scheduler.lagging.outcomeOf(name)
+    const outcome = this.clock.lagging.outcomeOf(name)
     return outcome != null && getLifetime(outcome.action) === 'listening'
   }
 
   private async waitForJoins(): Promise<void> {
-    const { scheduler } = this
-    const isDone = () => scheduler.lagging.pendingJoins.every(({ kind }) => kind !== 'join')
-    if (!isDone()) await scheduler.runUntil(scheduler.now + REQUEST_TIMEOUT_US, isDone)
+    const { clock } = this
+    const isDone = () => clock.lagging.pendingJoins.every(({ kind }) => kind !== 'join')
+    if (!isDone()) await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
   }
 
   private async waitForRequests(names: readonly string[]): Promise<void> {
-    const { scheduler, awaited } = this
-    const isDone = () => names.every((name) => hasResult(scheduler.lagging.outcomeOf(name) ?? null))
+    const { clock, awaited } = this
+    const isDone = () => names.every((name) => hasResult(clock.lagging.outcomeOf(name) ?? null))
     if (isDone()) return
     for (const name of names) awaited.add(name)
-    await scheduler.runUntil(scheduler.now + REQUEST_TIMEOUT_US, isDone)
+    await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
     for (const name of names) awaited.delete(name)
   }
 }
