@@ -98,7 +98,14 @@ export class Calls {
     const matches = (pattern: EventPattern, call: Call) =>
       isAppCall(pattern) &&
       matchesPattern(pattern, { machine: call.caller, event: toEvent(pattern.kind, call) })
-    const unused = this.required.find((pattern) => !this.all.some((call) => matches(pattern, call)))
+    // An `app-call` step stands for a call, as in the recording of a test.
+    const matchesStep = (pattern: EventPattern) =>
+      [...this.scheduler.lagging.eventsOfKind(new Set([pattern.kind]))].some((record) =>
+        matchesPattern(pattern, record),
+      )
+    const unused = this.required.find(
+      (pattern) => !this.all.some((call) => matches(pattern, call)) && !matchesStep(pattern),
+    )
     if (unused === undefined) return
     const paths = [...new Set(this.all.map(({ path }) => path))].slice(0, MAX_LISTED_PATHS)
     throwIssue({
