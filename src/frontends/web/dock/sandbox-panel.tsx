@@ -65,6 +65,15 @@ function listJoinedMachines({ size }: Sandbox): readonly string[] {
 
 const pastSteps = () => stepsUpTo(runSpec.value.steps, injectionTime.value)
 
+/**
+ * Heals the partitions by their name, so that machines that are off stay off. If they have several
+ * names or none, ends every fault.
+ */
+function healNetwork(): Promise<void> {
+  const [name, ...others] = new Set(currentFrame.value.partitions.map(({ id }) => id))
+  return act({ heal: others.length === 0 ? (name ?? true) : true })
+}
+
 const isOff = (name: string): boolean => currentFrame.value.actors[name]?.status === 'off'
 
 /** The controls of the sandbox. */
@@ -96,9 +105,9 @@ export function SandboxPanel() {
         <button
           type="button"
           disabled={currentFrame.value.partitions.length === 0}
-          onClick={() => void act({ heal: true })}
+          onClick={() => void healNetwork()}
         >
-          End all faults
+          Heal the network
         </button>
       </p>
       <h2>Keys</h2>
@@ -198,7 +207,7 @@ function Member({ name, via }: { name: string; via: string | undefined }) {
         type="button"
         aria-label={`Isolate ${name}`}
         disabled={isIsolated}
-        onClick={() => void act({ isolate: name })}
+        onClick={() => void act({ isolate: name, as: 'network' })}
       >
         Isolate
       </button>
