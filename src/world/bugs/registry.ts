@@ -197,7 +197,7 @@ export const BUGS: readonly InjectedBug[] = [
       'The quorum is half of the voters instead of a majority, so both sides of a partition can ' +
       'elect a leader and commit entries.',
   },
-  // Treats unreachable peers as dead, which can create a second cluster under one token.
+  // This bug treats unreachable peers as dead, which can create a second cluster under one token.
   {
     name: 'assume-dead-means-new',
     replaces: 'discovery.mayBootstrap',

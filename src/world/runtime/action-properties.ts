@@ -24,9 +24,14 @@ export type ActionProperty =
   | 'request'
   /** Ordinary client traffic, as opposed to a fault or a change of the cluster. */
   | 'traffic'
-  /** Can have no effect, as a `resume` has on a machine that is not paused. */
+  /**
+   * The action may have no effect. For example, `resume` does nothing if the machine is not paused.
+   */
   | 'conditional'
-  /** Leads to other actions, or to their targets, depending on the course of the run. */
+  /**
+   * What the action does is decided during the run: it causes further actions, or selects the
+   * machines that they target.
+   */
   | 'reactive'
 
 type Timing<K> = K extends Fault['kind'] ? 'fault' : 'instant'
@@ -109,7 +114,7 @@ export function hasProperty<P extends ActionProperty>(
   return properties.includes(property)
 }
 
-/** Returns false for an action from untyped code whose kind does not exist. */
+/** Returns true if the action's kind exists. Untyped callers can pass any kind. */
 export const isKnownAction = ({ kind }: Action): boolean => Object.hasOwn(PROPERTIES, kind)
 
 export const isFault = (action: Action): action is Fault => hasProperty(action, 'fault')
@@ -121,7 +126,10 @@ export const isRequestAction = (action: Action): action is RequestAction =>
 export const canFail = (action: Action): boolean =>
   hasProperty(action, 'request') || hasProperty(action, 'conditional')
 
-/** Returns true if the action harms the cluster. A fault that restores a service does not. */
+/**
+ * Returns true if the action harms the cluster. A fault action that restores a service is not
+ * disruptive.
+ */
 export function isDisruptive(action: Action): boolean {
   if (action.kind === 'host' || action.kind === 'discovery') return action.state !== 'up'
   if (action.kind === 'firewall') return action.action !== 'accept'

@@ -42,7 +42,7 @@ export type Fault = (
   | {
       readonly kind: 'tamper-response'
       readonly from: string
-      /** Default: any method. */
+      /** The HTTP method to match. Default: any method. */
       readonly method?: Method
       /**
        * Matched without the query string and repeated slashes. A leading `*` matches any prefix.
@@ -72,7 +72,10 @@ export type Fault = (
    * the server's end of each is closed silently.
    */
   | { readonly kind: 'idle-drop'; readonly host: string }
-  /** Freezes the applications that a test runs on a machine. The test library gives it its effect. */
+  /**
+   * Freezes the applications that a test runs on a machine. The world only records this fault; the
+   * test library does the freezing.
+   */
   | { readonly kind: 'pause-program'; readonly machine: string; readonly program: 'app' }
   /** Sets the state of the discovery service. */
   | {
@@ -200,7 +203,9 @@ export type InstantAction =
       readonly kind: 'join'
       readonly machine: string
       readonly isLearner: boolean
-      /** Counts from the end of the earlier joins. */
+      /**
+       * How long the join may take, counted from the time at which all earlier joins have finished.
+       */
       readonly timeoutUs: Micros
     }
   /** Takes a backup of a machine's disk, replacing the previous backup. */
@@ -214,7 +219,7 @@ export type InstantAction =
   | { readonly kind: 'wipe'; readonly machine: string }
   /** Corrupts the last record of each log file. A running process notices at its next start. */
   | { readonly kind: 'corrupt-disk'; readonly machine: string }
-  /** Renames or copies a directory. Has no effect if it does not exist. */
+  /** Renames or copies a directory. Has no effect if the directory does not exist. */
   | {
       readonly kind: 'move-dir'
       readonly machine: string
@@ -326,8 +331,8 @@ export type InstantAction =
       /** Timeout of each RPC that has one. Null selects etcdctl's default. */
       readonly limitUs: Micros | null
       /**
-       * The request of a `put`, `get`, `delete` or `watch` step. If it is set, `args` and `input`
-       * only describe it, and have no variables.
+       * The request of a `put`, `get`, `delete` or `watch` step. If it is set, this request is what
+       * is sent: `args` and `input` are only descriptive, and variables in them are not expanded.
        */
       readonly keyRequest?: KeyRequest
     }

@@ -149,7 +149,10 @@ export interface MachineConfig {
    * on from the start.
    */
   readonly bootAt: Micros | null
-  /** The first boot is later than `bootAt` by a random time up to this one. Default: 0. */
+  /**
+   * The first boot is delayed after `bootAt` by a random time of at most this many microseconds.
+   * Default: 0.
+   */
   readonly bootSpreadUs?: Micros
   /** If true, the machine is not provisioned and runs only programs launched by `start` actions. */
   readonly bare: boolean
@@ -170,7 +173,10 @@ export interface MachineConfig {
 export const latestBootOf = ({ bootAt, bootSpreadUs = 0 }: MachineConfig): Micros =>
   bootAt === null ? 0 : bootAt + bootSpreadUs
 
-/** Returns the machine with the boot time that a seed draws from its range. */
+/**
+ * Returns a copy of the machine's configuration with a fixed boot time, which `seed` selects from
+ * the range given by `bootAt` and `bootSpreadUs`.
+ */
 export function drawBootTime(machine: MachineConfig, seed: string): MachineConfig {
   const { bootSpreadUs, ...fixed } = machine
   if (bootSpreadUs === undefined || fixed.bootAt === null) return fixed

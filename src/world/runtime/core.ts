@@ -143,7 +143,7 @@ export class Core implements NetworkEnv {
   messageDrops: readonly MessageDrop[] = []
   /** A fork does not inherit the observer. */
   observer: CoreObserver | null = null
-  /** Called for each recorded event. Unlike the sink, it may schedule steps. */
+  /** Called for each recorded event. Unlike a `WorldSink`, this callback may schedule steps. */
   observe: (record: TraceRecord<DomainEvent>) => void = () => undefined
   /** Cache of contexts for live processes only, because a run can spawn millions of clients. */
   private contexts = new InFlightMap<ProcessContext>()

@@ -85,7 +85,10 @@ function createV3Token({ keys }: Backend, { size }: DiscoveryConfig, token: stri
   endWriteTxn(txn)
 }
 
-/** Writes the token's `_config/size` key as `/new` would, or only its directory without a size. */
+/**
+ * Writes the token's `_config/size` key, as the discovery service's `/new` endpoint would. If no
+ * size is configured, creates only the token's directory.
+ */
 function createV2Token(store: Store, discovery: DiscoveryConfig, token: string): void {
   const { size } = discovery
   const namespace = store.etcdVersion === '0.4' ? '' : KEYS_NAMESPACE

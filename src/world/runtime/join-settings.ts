@@ -21,7 +21,8 @@ export function withJoinSettings(
   etcdVersion: EtcdVersion,
 ): StartOptions {
   if (!hasV3Api(etcdVersion)) {
-    // etcd 0.4 tries its discovery URL first, if it has one, and then its peers.
+    // Only `-peers` has to change: etcd 0.4 tries its discovery URL first, if it has one, and then
+    // falls back to its peers.
     const peers = cluster.map(({ peerUrl }) => hostPortOf(peerUrl))
     const args = options.args.filter((arg) => !/^--?peers=/.test(arg))
     return { ...options, args: [...args, `-peers=${peers.join()}`] }
@@ -37,13 +38,18 @@ export function withJoinSettings(
 const flagOfVariable = (name: string): string =>
   name.startsWith('ETCD_') ? name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-') : ''
 
-/** Returns the path of the configuration file, which makes etcd ignore its flags, or ''. */
+/**
+ * Returns the path of etcd's configuration file, or '' if there is none. With such a file, etcd
+ * ignores its flags.
+ */
 function findConfigFile({ args, env }: StartOptions): string {
   const flag = /(?:^|\n)--?config-file[=\n](.*)/.exec(args.join('\n'))
   return flag?.[1] ?? env.get('ETCD_CONFIG_FILE') ?? ''
 }
 
-/** Replaces the bootstrap keys of a configuration file in block style. */
+/**
+ * Replaces the bootstrap keys in the text of a configuration file, which must be block-style YAML.
+ */
 function withJoinKeys(text: string, cluster: readonly InitialMember[]): string {
   const entries = text.split(/^(?=[\w-]+:)/m)
   const kept = entries.filter((entry) => !isBootstrapSetting(entry.split(':')[0] ?? ''))

@@ -1,6 +1,6 @@
-// The `join` and `replace-member` actions: an operator who changes the membership in the order that
-// etcd documents. That order keeps committed data on a quorum: remove the member, erase its disk,
-// add it, and start it with the new member list.
+// Implements the `join` and `replace-member` actions by simulating an operator who changes the
+// membership in the order that etcd documents. That order keeps committed data on a quorum: remove
+// the member, erase its disk, add it, and start it with the new member list.
 //
 // The operator polls the members and repeats each request until the member list shows its effect.
 // The name and peer URLs of a joiner can depend on its user-data, so the machine boots first, and
@@ -58,20 +58,26 @@ export function isPartOfJoin(action: Action, joining: ReadonlySet<string | null>
 export interface PendingJoin {
   readonly kind: JoinAction['kind']
   readonly machine: string
-  /** Why it has not finished, as a clause. */
+  /** Why the action has not finished, as a clause for use in a message. */
   readonly reason: string
 }
 
 interface Task {
   readonly action: JoinAction
-  /** The number of the `replace-member` fault. The machine stays out while the fault is active. */
+  /**
+   * The number of the `replace-member` fault. The machine does not rejoin while that fault is
+   * active.
+   */
   readonly fault: number
-  /** A `join` begins with `erase`. In `start`, the member list has the machine. */
+  /**
+   * The current phase. A `join` action skips the first two. In the `start` phase, the machine is
+   * already on the member list.
+   */
   phase: 'remove' | 'stay-out' | 'erase' | 'add' | 'start'
   reason: string
   /** The time at which a `join` fails. It is set once the earlier joins have finished. */
   deadline: SimTime | null
-  /** The earliest time of the next request or start. */
+  /** The earliest time at which to send the next request or to try again to start etcd. */
   retryAt: SimTime
   /** The number of attempts to run etcdctl. */
   attempts: number
@@ -109,7 +115,10 @@ export class Joins {
     this.isWakeScheduled = from?.isWakeScheduled ?? false
   }
 
-  /** Excludes the machines that are meant to stay out for now. */
+  /**
+   * The unfinished actions, except for `replace-member` faults that are still keeping their machine
+   * out of the cluster on purpose.
+   */
   get pending(): readonly PendingJoin[] {
     return this.tasks
       .filter((task) => !this.staysOut(task))
@@ -134,7 +143,10 @@ export class Joins {
     else this.advanceAll()
   }
 
-  /** Notes why a request was refused, and wakes up when a fault may have ended. */
+  /**
+   * Handles a recorded event: saves the error of a failed etcdctl command as the task's `reason`,
+   * and schedules a call of `wake` when a fault may have ended.
+   */
   observe(recorded: DomainEvent): void {
     if (this.tasks.length === 0) return
     const event = recorded as WorldEvent
@@ -176,7 +188,8 @@ export class Joins {
       this.tasks.find(({ phase }) => phase === 'add' || phase === 'start') ??
       this.tasks.find(({ phase }) => phase === 'erase')
     if (current !== undefined) this.join(current, status)
-    // There is no polling while all machines stay out, so that such a period can be fast-forwarded.
+    // Do not poll while every task is only waiting for its fault to end, so that this period can be
+    // fast-forwarded.
     if (this.pending.length > 0) this.scheduleWake(POLL_INTERVAL_US)
   }
 
@@ -216,7 +229,8 @@ export class Joins {
       this.fail(task, `${machine.name} is already a member`)
     } else {
       this.erase(machine)
-      // Like `boot`, this ends an earlier crash. Later ones are waited out.
+      // Like a `boot` action, this ends a crash that is already in effect. If the machine crashes
+      // later, the join waits for it to come back.
       this.boot(machine)
       task.phase = 'add'
       task.attempts = 0
@@ -225,8 +239,9 @@ export class Joins {
   }
 
   /**
-   * A member that has been added but not started may be needed for the quorum, so that there is no
-   * leader until it starts. Another member then has to supply the member list.
+   * Finds a running member whose member list already includes `machine`. A member that has been
+   * added but not started may be needed for the quorum. There is then no leader until it starts, so
+   * another member has to supply the member list.
    */
   private findMemberAwaiting(machine: Machine): RunningMember | undefined {
     const newest = findNewestMember(listRunningMembers(this.core))
@@ -275,7 +290,10 @@ export class Joins {
     }
   }
 
-  /** Asks the leader to add a member. Returns its `--initial-cluster` once it is on the list. */
+  /**
+   * Asks the leader to add a member. Returns the new member's `--initial-cluster` once the leader's
+   * member list includes it, and undefined until then.
+   */
   private add(
     task: Task,
     leader: RunningMember,

@@ -27,8 +27,9 @@ export interface Machine {
   /** The latest `start` action, which `respawn` repeats. */
   lastStart: Extract<Action, { readonly kind: 'start' }> | null
   /**
-   * How a `join` action affects the etcd of the machine's units: `held` keeps it from starting, and a
-   * member list replaces its bootstrap settings. A boot with other settings resets this to null.
+   * How a `join` action affects the etcd that the machine's systemd units start. `held` keeps that
+   * etcd from starting, and a member list replaces its bootstrap settings. A boot that changes the
+   * machine's settings resets this to null.
    */
   join: 'held' | readonly InitialMember[] | null
   /** The latest disk backup, keyed like `disks`. Its content is never modified. */

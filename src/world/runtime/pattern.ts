@@ -46,7 +46,10 @@ export function matchesPattern(pattern: EventPattern, record: ObservedEvent): bo
   return true
 }
 
-/** Returns the names in the `machine` of a pattern. A condition such as `contains` has none. */
+/**
+ * Returns the names in a pattern's `machine` field. Returns none if the field holds a condition
+ * such as `contains`.
+ */
 export const listMachines = ({
   machine,
 }: {

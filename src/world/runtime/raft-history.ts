@@ -20,7 +20,7 @@ export interface LogItem extends RaftEntryView {
   readonly last: number
 }
 
-/** The state of a member from a given moment on. */
+/** The state of a member from time `t` until its next recorded state. */
 export interface ObservedMember extends RaftStatus {
   readonly t: SimTime
   /** The sequence number of the last trace event at time `t`. */

@@ -95,8 +95,8 @@ export class RaftObserver implements CoreObserver {
     if (core.now > this.until) return
     const isStep = eventClassOf(rank) === STEP_EVENT
     const host = isStep ? undefined : (packet?.to ?? core.processes.get(entityOf(rank))?.machine)
-    // Observe all machines after a step, the end of a fault or a fast-forward, since those can
-    // change any member.
+    // Observe all machines after a scenario step, the end of a fault or a fast-forward, since those
+    // can change any member.
     if (host === undefined || core.skipped !== this.skipped) {
       for (const machine of core.machines) this.observe(machine)
     } else this.observe(core.machine(host))

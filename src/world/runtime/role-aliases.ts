@@ -12,7 +12,7 @@ type SelectAction = Extract<Action, { readonly kind: 'select' }>
 
 /** A `select` action that found no machine with the requested role. */
 export interface UnresolvedRole {
-  /** Virtual time of the action, in microseconds. */
+  /** Virtual time of the `select` action, in microseconds. */
   readonly at: SimTime
   /** The role that no machine had. */
   readonly role: SelectAction['role']

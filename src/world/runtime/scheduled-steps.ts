@@ -2,7 +2,7 @@ import { NEVER, type SimTime } from '../../base/time.ts'
 import { InFlightMap } from '../../sim/network/in-flight.ts'
 import type { Action } from './action.ts'
 
-/** An action to apply, or the part of the world whose `wake` method to call. */
+/** What a scheduled step does: apply an action, or call `Workloads.wake` or `Joins.wake`. */
 export type StepWork = Action | 'workloads' | 'joins'
 
 interface PendingStep {

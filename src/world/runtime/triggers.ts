@@ -95,7 +95,8 @@ const nextPattern = ({ trigger: { when }, matched }: ArmedTrigger) => when[match
 
 /**
  * Replaces `event-machine` and `event-peer` in an action. Returns undefined if the action cannot be
- * applied: the peer is not a host, or the action needs a machine and the host is the operator's.
+ * applied: `peer` is not a known host, or the action needs a configured machine and the event
+ * occurred on the operator's host.
  */
 export function bindEventHosts(
   core: Core,

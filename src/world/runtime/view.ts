@@ -20,7 +20,10 @@ export interface MachineView {
   readonly paused: boolean
   /** The number of times that the machine has been powered on. */
   readonly boot: number
-  /** The private IPv4 address, or the public one if there is none or the machine is behind NAT. */
+  /**
+   * The private IPv4 address. It is the public address instead if the machine has no private one or
+   * is behind NAT.
+   */
   readonly ip: string
   /** The program name of each running process, such as "etcd". */
   readonly programs: readonly string[]
@@ -152,7 +155,7 @@ export function listRunningMembers(core: Core): readonly RunningMember[] {
     )
 }
 
-/** Returns the entry of a member's member list whose peer URL is on a machine. */
+/** Returns the entry for a machine in a running member's member list, matched by peer URL. */
 export function findEntry({ config }: Machine, { view }: RunningMember): ListedMember | undefined {
   const hosts = [config?.privateIpv4, config?.publicIpv4, ...(config?.names ?? [])]
   return view.members.find(({ peerUrl }) => hosts.includes(hostOf(peerUrl)))

@@ -53,7 +53,7 @@ const PEER = { peerMachine: 'text', peerName: 'text', peerId: 'text' } as const
 
 /**
  * The fields of every event kind. A field name has the same meaning in every kind. Machine events
- * come first, because messages list the first kinds.
+ * come first, because error messages list only the first few kinds.
  */
 const TABLE: FieldTable = {
   'machine.powered-on': { boot: 'number', machineId: 'text' },

@@ -33,7 +33,10 @@ export function sendHttpRequest(core: Core, action: Of<'request'>): void {
   runClient(core, from, 'curl', { id, request })
 }
 
-/** An unlisted machine keeps its name in place of an ID, so that etcd reports the error. */
+/**
+ * Returns the ID of a machine's member. If the machine is not on the member list, returns its name
+ * instead, so that etcd reports the error.
+ */
 function expandMemberId(core: Core, name: string): string {
   const machine = core.machines.find((one) => one.name === name && one.config !== null)
   const newest = findNewestMember(listRunningMembers(core))

@@ -105,7 +105,10 @@ export function endSkew(core: Core, action: Of<'clock-skew'>): void {
   adjustClock(core, core.machineByName(action.machine))
 }
 
-/** Undoes the skews that have neither a name nor a duration, and so are not in `core.faults`. */
+/**
+ * Undoes the clock skews that have neither a name nor a duration. Those are not in `core.faults`,
+ * so healing the active faults does not end them.
+ */
 export function resetClocks(core: Core): void {
   for (const machine of core.machines) {
     if (machine.baseClock === TRUE_CLOCK) continue
@@ -173,7 +176,8 @@ export function killProgram(core: Core, { machine, program, signal }: Of<'kill'>
 
 /**
  * Copies a directory, and removes the original for `move-dir`. A process that is using a moved
- * directory keeps its open files. Departure: its later writes do not reach the new directory.
+ * directory keeps its open files. Departure: that process's later writes do not reach the new
+ * directory.
  */
 export function copyDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): void {
   const machine = core.machineByName(action.machine)
