@@ -1,15 +1,14 @@
 // `etcdsim diagnose`: boots the cluster that deployment files describe, and explains what is wrong.
 //
 // 1. `formats.ts` recognizes each file, and `import.ts` passes it to an importer in `importers/`.
-//    An importer is a pure function from text to `Member`s. It interprets no template, and only
-//    the simplest shell commands.
-// 2. `topology.ts` adds the members that the files only mention, and gives every member an address.
-// 3. `to-scenario.ts` turns them into a scenario, without passwords (`base/text/redact.ts`).
-// 4. `diagnose.ts` runs it and maps each cause and fix back to a file and line. For a healthy
-//    cluster, `restarts.ts` tries restarts.
+// An importer is a pure function from text to `Member`s. It interprets no template, and only the
+// simplest shell commands. 2. `topology.ts` adds the members that the files only mention, and gives
+// every member an address. 3. `to-scenario.ts` turns them into a scenario, without passwords
+// (`base/text/redact.ts`). 4. `diagnose.ts` runs it and maps each cause and fix back to a file and
+// line. For a healthy cluster, `restarts.ts` tries restarts.
 //
-// Whatever the files do not say is an assumption. Whatever they say that is not simulated is a
-// limit of the verdict (`limits.ts`). Both are reported.
+// The report lists the assumptions that were made where the files say nothing, and the limits of
+// the verdict: the parts of the files that are not simulated (`limits.ts`).
 
 import type { ConfigChange } from '../../analysis/diagnosis/fixes/fix.ts'
 import { type Issue, SimError } from '../../base/errors.ts'
@@ -38,7 +37,10 @@ export interface Word {
 
 /** One etcd server, as a file describes it. */
 export interface Member {
-  /** The name of its service or pod. Null if the member has only etcd's `--name`. */
+  /**
+   * The name of the member's Compose service or Kubernetes pod. Null if its only name is etcd's
+   * `--name`.
+   */
   readonly name: string | null
   readonly at: Position
   readonly platform: Platform
@@ -58,7 +60,10 @@ export interface Member {
   readonly isHeldBack?: boolean
 }
 
-/** The system that starts a member. An `assumed` member is in no file. */
+/**
+ * The system that starts a member. The kind `assumed` marks a member that no file describes, and
+ * that was added to complete the cluster.
+ */
 export interface Platform {
   readonly kind: 'compose' | 'kubernetes' | 'static-pod' | 'systemd' | 'user-data' | 'assumed'
 }
@@ -73,7 +78,10 @@ export interface Container {
   readonly ports: ReadonlyMap<string, string>
 }
 
-/** The names of the obstacles. `docs/reference/diagnoses.md` lists them with those of the rules. */
+/**
+ * The names of the obstacles. `docs/reference/diagnoses.md` lists them together with the names of
+ * the diagnosis rules.
+ */
 export const OBSTACLE_NAMES = [
   'address-not-local',
   'host-port-conflict',
@@ -95,29 +103,37 @@ export interface Obstacle {
   readonly name: (typeof OBSTACLE_NAMES)[number]
   readonly at: Position
   readonly cause: string
-  /** One sentence. */
+  /** How to remove the obstacle, in one sentence. */
   readonly fix: string
-  /** The edit that `fix` describes, if it needs nothing that the files do not say. */
+  /**
+   * The edit that `fix` describes. Absent if the edit needs information that is not in the files.
+   */
   readonly changes?: readonly ConfigChange[]
-  /** True if the deployment is not healthy even though its members serve. */
+  /** True if the obstacle makes the deployment unhealthy even when its members serve requests. */
   readonly isFatal?: boolean
 }
 
 /** A part of the files that is not simulated. */
 export interface Limit {
   readonly at: Position
-  /** A noun phrase, such as "the preStop hook". It quotes no command, which may hold a password. */
+  /**
+   * What is not simulated, as a noun phrase such as "the preStop hook". It never quotes a command,
+   * because a command may contain a password.
+   */
   readonly subject: string
-  /** True if it could change what happens when a member restarts. */
+  /** True if the part that is not simulated could change what happens when a member restarts. */
   readonly affectsRestarts: boolean
-  /** The names of the diagnoses that could be false alarms because it is not simulated. */
+  /**
+   * The names of the diagnoses that could be false alarms, because the part that is not simulated
+   * might prevent those failures in reality.
+   */
   readonly mayPrevent: readonly string[]
 }
 
 /** The members that an importer finds, with the assumptions, obstacles and limits of their files. */
 export interface Deployment {
   readonly members: readonly Member[]
-  /** Complete sentences. */
+  /** What the importer assumed where the files say nothing, as complete sentences. */
   readonly assumptions: readonly string[]
   readonly obstacles: readonly Obstacle[]
   readonly limits: readonly Limit[]
@@ -145,7 +161,10 @@ export function throwNotUnderstood(
   throw new SimError([redactIssue(issueAt(source, { line, column: 1 }, issue), source)])
 }
 
-/** Removes passwords from an issue's message, and its excerpt if the file may have any. */
+/**
+ * Removes passwords from an issue's message. Also removes the issue's source excerpt if the file
+ * may contain a password.
+ */
 export function redactIssue(issue: Issue, { text }: SourceText): Issue {
   const { excerpt: _, ...withoutExcerpt } = issue
   return mayHaveSecret(text) ? { ...withoutExcerpt, message: redactText(issue.message) } : issue

@@ -27,7 +27,10 @@ import { restoreAddresses } from './topology.ts'
 
 /** One cause, and its fix. */
 export interface Finding extends Pick<Diagnosis, 'name' | 'cause' | 'effects' | 'fix'> {
-  /** The line to look at. Null in a scenario file. */
+  /**
+   * The line of the deployment files that the finding is about. Null if the input was a scenario
+   * file.
+   */
   readonly at: Position | null
 }
 
@@ -210,7 +213,10 @@ function toValidScenario({ input, members }: DeploymentScenario): Scenario {
 
 type ProposedFinding = Omit<Finding, 'fix'> & Proposal
 
-/** What etcd does behind an obstacle is only a consequence, so obstacles are reported alone. */
+/**
+ * Returns the causes with their proposed fixes. If there are obstacles, only they are returned,
+ * because etcd's own failures are then merely their consequences.
+ */
 function listProposals(cluster: BootedCluster): readonly ProposedFinding[] {
   if (cluster.obstacles.length === 0) return findCauses(cluster)
   return cluster.obstacles.map(({ name, at, cause, fix, changes = [] }) => ({
@@ -239,7 +245,7 @@ function findCauses({ simulation, layout, members }: BootedCluster): readonly Pr
     })
 }
 
-/** For a flag that a fix adds, the flag that made it necessary. */
+/** Maps a flag that a fix may add to the existing flag that makes it necessary. */
 const REQUIRED_BY: Readonly<Record<string, string>> = {
   'election-timeout': 'heartbeat-interval',
   'listen-peer-urls': 'initial-advertise-peer-urls',
@@ -248,8 +254,9 @@ const REQUIRED_BY: Readonly<Record<string, string>> = {
 }
 
 /**
- * Returns the first line that the fix changes or, if it only adds settings, a line that they belong
- * to. Otherwise returns the first setting that the cause names, or where the member is described.
+ * Returns the line to report for a problem: the first line that the fix changes or, if the fix only
+ * adds settings, the line of a related setting. Otherwise returns the line of the first setting
+ * that the cause names, or the line that declares the member.
  */
 function locate(
   { cause: { fix, machines, causeText, flag: culprit, userDataLine } }: Problem,

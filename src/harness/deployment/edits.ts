@@ -35,7 +35,10 @@ export function locateInDeployment(
   }
 }
 
-/** A position may refer to an excerpt of a file, so only its file name and line number are used. */
+/**
+ * Returns the parts of the files that configure a member. A `Position` may refer to an excerpt of a
+ * file, so only its file name and line number are used.
+ */
 function listSections(member: PlacedMember, read: ClusterText['read']): readonly Section[] {
   const toSection = ({ file }: SourceText, first: number, last: number): Section => {
     const { text, lineStarts } = createSourceText(file, read(file))

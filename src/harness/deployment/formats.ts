@@ -22,7 +22,10 @@ const CONFIG_KEYS =
 const LOG_LINE =
   /^[^#\n]{0,200}?(?:"level\\?":\\?"\w+\\?",\\?"ts|\dZ?\t(?:info|warn|error|fatal|panic)\t|:\d\d\.\d+ [CEWNID] \| |\[etcd\] \w{3} +\d|:\d\d\S* \S+ [\w.-]+\[\d+\]: )/m
 
-/** The first match wins. YAML formats come first, because they may embed any of the others. */
+/**
+ * The test that recognizes each format. The first match wins. YAML formats come first, because they
+ * may embed any of the others.
+ */
 const SIGNATURES: readonly (readonly [FileFormat, (text: string) => boolean])[] = [
   ['user-data', (text) => /^\ufeff?#cloud-config/.test(text) || looksLikeIgnition(text)],
   ['shell script', (text) => text.startsWith('#!')],
@@ -46,7 +49,7 @@ const SIGNATURES: readonly (readonly [FileFormat, (text: string) => boolean])[] 
   ['systemd unit', (text) => /^\s*\[(Service|Container)\]/m.test(text)],
   ['environment file', (text) => /^\s*(export\s+)?ETCD_\w+\s*=/m.test(text)],
   ['etcd configuration', (text) => CONFIG_KEYS.test(text)],
-  // An excerpt, or an error that etcd prints before it has a logger.
+  // An excerpt of a log, or an error that etcd prints before it has a logger.
   ['log', (text) => findKnownMessages(text).length > 0],
 ]
 

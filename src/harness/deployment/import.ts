@@ -35,7 +35,8 @@ export function importDeployment(
     sources.filter(
       ({ file, text }) => formats.includes(detectFormat(text)) && !referenced.has(file),
     )
-  // Compose comes first: the files that it refers to are not members of their own.
+  // Import Compose files first, so that the files they refer to are not imported as separate
+  // members.
   const composed = ofFormat('compose').map((source) =>
     importCompose(source, { ...options, readRelative }),
   )
@@ -61,7 +62,10 @@ export function importDeployment(
   })
 }
 
-/** Simulated machines have no IPv6 address, apart from the wildcard and loopback. */
+/**
+ * Rejects a member that uses an IPv6 address other than the wildcard or loopback, because simulated
+ * machines have none.
+ */
 function rejectIpv6(member: Member): void {
   for (const flag of [
     'listen-peer-urls',
@@ -94,7 +98,8 @@ function validateFormat(source: SourceText): void {
       'Pass logs to `etcdsim diagnose` without other files.',
     )
   const tag = findLine(source, (line) => TEMPLATE_TAG.test(line))
-  // Helm's output names the source of each object. Any braces in it are for another program.
+  // Helm's rendered output has a `# Source:` comment for each object. Braces that remain in such a
+  // file are not Helm tags, but are meant for another program.
   if (tag !== undefined && !/^# Source: /m.test(source.text)) {
     throwNotUnderstood(
       tag,

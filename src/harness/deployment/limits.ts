@@ -5,7 +5,7 @@ import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
 import type { Deployment, Limit, Member, Position, Word } from './deployment.ts'
 import { getSetting, keepsData } from './settings.ts'
 
-/** Returns a limit that can change neither the first start nor a restart. */
+/** Returns a limit for a setting that can affect neither the first start nor a restart. */
 export const createLimit = (at: Position, subject: string): Limit => ({
   at,
   subject,
@@ -40,7 +40,9 @@ export const createSetupLimit = (at: Position, subject: string): Limit => ({
   ],
 })
 
-/** The mistakes that no additional variable can correct. */
+/**
+ * The diagnoses of command-line mistakes, which no additional environment variable could prevent.
+ */
 const COMMAND_LINE_ERRORS: readonly string[] = [
   'flag-env-conflict',
   'flag-of-another-version',
@@ -49,7 +51,10 @@ const COMMAND_LINE_ERRORS: readonly string[] = [
   'unknown-flag',
 ]
 
-/** Returns the limit for variables that were not seen, and may therefore hold any of etcd's settings. */
+/**
+ * Returns the limit for environment variables whose source is not among the given files, and which
+ * may therefore hold any of etcd's settings.
+ */
 export const createVariablesLimit = (at: Position, subject: string): Limit => ({
   ...createRestartLimit(at, subject),
   mayPrevent: [...DIAGNOSIS_NAMES, 'no-root-password', 'probe-port-closed'].filter(
@@ -64,7 +69,10 @@ const HARMLESS_COMMAND =
 export const isHarmlessCommand = (command: string): boolean =>
   HARMLESS_COMMAND.test(command) && !command.includes('$(')
 
-/** Returns the limit for a hook or an init container. An empty `command` is an image's entrypoint. */
+/**
+ * Returns the limit for a hook or an init container. An empty `command` means that the image's
+ * entrypoint runs.
+ */
 export function createCommandLimit(at: Position, subject: string, command: readonly Word[]): Limit {
   const isHarmless = command
     .map(({ text }) => text)

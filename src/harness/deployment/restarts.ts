@@ -16,9 +16,12 @@ export interface RestartWarning {
 }
 
 export interface RestartReport {
-  /** Null if restarts were not tried, because something that could affect them is not simulated. */
+  /**
+   * Whether the cluster survives all restarts. Null if restarts were not tried, because something
+   * that could affect them is not simulated.
+   */
   readonly survives: boolean | null
-  /** One for each cause. */
+  /** One warning for each cause of a failed restart. */
   readonly warnings: readonly RestartWarning[]
 }
 
@@ -90,7 +93,10 @@ function writeKey(simulation: Simulation, [first]: readonly PlacedMember[]): voi
 const getsNewAddress = ({ platform, container }: PlacedMember): boolean =>
   platform.kind === 'kubernetes' && container !== null
 
-/** Returns what the files themselves show to be lost when a member's container is recreated. */
+/**
+ * Returns warnings about what a member loses when its container is recreated, as far as the files
+ * show this without a simulation.
+ */
 function findRestartHazards(member: PlacedMember): readonly RestartWarning[] {
   if (keepsData(member) === false) {
     const { at } = getSetting(member, 'data-dir') ?? member

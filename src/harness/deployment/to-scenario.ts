@@ -19,7 +19,10 @@ type Steps = NonNullable<ScenarioInput['steps']>
 /** A deployment as a scenario that passes if all members form one cluster. */
 export interface DeploymentScenario extends Topology {
   readonly input: ScenarioInput
-  /** Steps that fail unless every member serves. Diagnosis has a health check of its own. */
+  /**
+   * Steps that fail unless every member serves requests. Diagnosis does not need them, because it
+   * has its own health check.
+   */
   readonly checks: Steps
   readonly limits: readonly Limit[]
 }
@@ -27,10 +30,13 @@ export interface DeploymentScenario extends Topology {
 /** In seconds: the time for a bootstrap, and for each member that joins later. */
 const BOOTSTRAP_SECONDS = 30
 const JOIN_SECONDS = 15
-/** Longer than etcdctl's timeout. */
+/** The time allowed for the steps in `checks`, which must be longer than etcdctl's timeout. */
 const CHECK_SECONDS = 6
 
-/** @param forced Overrides the versions that the files name. */
+/**
+ * Converts a deployment to a scenario.
+ * @param forced Overrides the etcd versions that the files name.
+ */
 export function toScenario(
   deployment: Deployment,
   title: string,
@@ -212,7 +218,10 @@ function toSrvRecords(members: readonly PlacedMember[]): BootstrapSetup | undefi
   }
 }
 
-/** Stands in for a URL whose token is a placeholder, so that there is a service to reject it. */
+/**
+ * Replaces a discovery URL whose token is a placeholder, so that the scenario still has a discovery
+ * service, which then rejects the placeholder.
+ */
 const PUBLIC_DISCOVERY_URL = 'https://discovery.etcd.io/6a28e078895c5ec737174db2419bb2f3'
 
 function toUrlDiscovery(

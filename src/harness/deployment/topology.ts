@@ -14,7 +14,7 @@ export interface PlacedMember extends Member {
   /** False if the address was chosen for the simulation. */
   readonly isAddressGiven: boolean
   readonly hostnames: readonly string[]
-  /** True if it joins a running cluster, after `member add`. */
+  /** True if the member joins a running cluster, after `member add`. */
   readonly joinsLater: boolean
 }
 
@@ -121,7 +121,7 @@ function assumeListedMembers(given: readonly Member[]): readonly Member[] {
       (entry) => !given.some((member) => isJoiner(member) && isEntryOf(member, entry)),
     )
     for (const entry of entries) {
-      // No host has an invalid IP address.
+      // Skip an entry with an invalid IP address, because no host can have that address.
       if (/^[\d.]+$/.test(hostOf(entry.url)) && !isIpv4(hostOf(entry.url))) continue
       if (assumed.has(entry.name) || given.some((member) => isEntryOf(member, entry))) continue
       const urls = entries.filter(({ name }) => name === entry.name).map(({ url }) => url)
@@ -140,7 +140,10 @@ function assumeListedMembers(given: readonly Member[]): readonly Member[] {
   return [...assumed.values()]
 }
 
-/** Whether a member's file covers only its own host. A StatefulSet, or a Compose file with several members, covers the cluster. */
+/**
+ * Whether a member's file covers only its own host. A StatefulSet, or a Compose file with several
+ * members, describes the whole cluster.
+ */
 function describesOneHost(member: Member, given: readonly Member[]): boolean {
   if (member.container === null) return true
   const isAlone = given.every(
@@ -243,7 +246,7 @@ export function listPublishedUrls(
   flags: readonly string[] = ADVERTISE_FLAGS,
 ): readonly string[] {
   const { container } = member
-  // A name without a dot is meant to be another container.
+  // A host name without a dot is assumed to refer to another container.
   const isOutside = (host: string) =>
     isRoutable(host) &&
     host.includes('.') &&

@@ -11,7 +11,10 @@ import { getSetting } from './settings.ts'
 
 export interface VersionChoice {
   readonly version: EtcdVersion
-  /** Null if the file names exactly the release that is simulated. */
+  /**
+   * A note on which version was assumed, and why. Null if the files name exactly the release that
+   * is simulated.
+   */
   readonly assumption: string | null
 }
 
@@ -42,7 +45,10 @@ export function chooseVersion({ imageTag }: Member, members: readonly Member[]):
   }
 }
 
-/** Returns the default version, unless only others have all the flags that the files use. */
+/**
+ * Returns the default version if it has all the flags that the files use. Otherwise returns the
+ * newest version that has them, or the default if none does.
+ */
 function guessVersion(members: readonly Member[]): EtcdVersion {
   const used = [...ALL_FLAGS.keys()].filter((flag) =>
     members.some((member) => getSetting(member, flag) !== undefined),

@@ -33,7 +33,7 @@ export interface ScenarioSearchOptions
   /** How long each fault lasts, in microseconds. Default: 10 s. */
   readonly durationUs?: Micros | undefined
   /**
-   * The earliest virtual time of a step at which a first or second fault is injected, in
+   * The earliest virtual time at which a fault (the first or the second) is injected, in
    * microseconds. Default: 0.
    */
   readonly from?: SimTime | undefined
@@ -112,15 +112,19 @@ export class ScenarioSearch {
     })
   }
 
-  /** The number of faults, or 1 if the scenario fails without any: `try` then reports that. */
+  /**
+   * The number of faults to try. If the scenario already fails without faults, the count is 1, and
+   * `try` reports that failure.
+   */
   get count(): number {
     return this.baseline.outcome.kind === 'passed' ? this.faults.length : 1
   }
 
   /**
-   * Injects one fault and, with `maxFaults: 2`, every second fault after it. Returns the first run
-   * that fails, or else the first that is stuck, or else the first.
-   * @param index From 0. It must increase with each call, because a run cannot be rewound.
+   * Injects the fault with this index. With `maxFaults: 2`, also tries each possible second fault
+   * after it. Returns the first run that fails, or else the first run that is stuck, or else the
+   * first run.
+   * @param index Counted from 0. It must increase with each call, because a run cannot be rewound.
    */
   async try(index: number): Promise<FaultRun> {
     const { outcome } = this.baseline
@@ -135,8 +139,8 @@ export class ScenarioSearch {
   }
 
   /**
-   * Returns a scenario that contains the given faults and expects a linearizable history. It cannot
-   * follow a call of `try`.
+   * Returns a scenario that contains the given faults and expects a linearizable history. Do not
+   * call this method after `try`, because a run cannot be rewound.
    */
   toScenario(faults: readonly InjectedFault[]): Scenario {
     const scenario = this.subject.runUntilRecovered(faults).run.toScenario()
@@ -198,7 +202,9 @@ class ScenarioSubject implements EnumerationSubject {
     }
   }
 
-  /** Runs until the faults have ended and the cluster has recovered, or has had the time to. */
+  /**
+   * Runs until the faults have ended and the cluster has either recovered or used up `RECOVERY_US`.
+   */
   runUntilRecovered(faults: readonly InjectedFault[]) {
     const run = this.forkWith(faults)
     if (this.goal === undefined) {
@@ -232,7 +238,9 @@ class ScenarioSubject implements EnumerationSubject {
   }
 }
 
-/** Returns the steps of a run from the time `from` to the time `to`. */
+/**
+ * Returns the `RunStep`s, after which faults can be injected, between the times `from` and `to`.
+ */
 export function listRunSteps(run: Simulation, from: SimTime, to: SimTime): readonly RunStep[] {
   const { machines } = run.scenario
   const powered = new Set(machines.flatMap(({ name, bare }) => (bare ? name : [])))

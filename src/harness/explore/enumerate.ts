@@ -123,8 +123,9 @@ export async function* runWithFaults<F>(
 }
 
 /**
- * Injects every fault at every step of a subject, unless it does not pass even without faults.
- * Returns the number of runs with faults. Exceptions from the subject are passed on.
+ * Injects every fault at every step of a subject. Injects nothing if the subject's run without
+ * faults does not pass. Returns the number of runs with faults. Exceptions from the subject are
+ * passed on.
  */
 export async function enumerateFaults<F = StepFault>(
   subject: EnumerationSubject<F>,
@@ -145,7 +146,7 @@ export interface StepFaultOptions {
   readonly kinds?: readonly StepFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. */
   readonly durationUs: Micros
-  /** The time from which the `at` of the faults counts. Default: 0. */
+  /** The time that the `at` of the generated scenario steps is relative to. Default: 0. */
   readonly origin?: SimTime
 }
 

@@ -62,7 +62,8 @@ const RULES: readonly Rule[] = [
     matches: hasMemberWithoutLog,
   },
   {
-    // Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member of two.
+    // Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member from a cluster of
+    // two.
     name: 'removed-before-commit-spread',
     description:
       'a removed member stops before the others learn that its removal is committed, and they still need its vote',
@@ -223,8 +224,8 @@ export function explainStuckCluster(
 }
 
 // Source: etcd-io/raft v3.6.0, raft.go, stepLeader, which answers a ReadIndex at once if the
-// configuration has one voter, without asking whether that is the leader. Not compared with a run of
-// real etcd.
+// configuration has one voter, without asking whether that voter is the leader. Not compared with a
+// run of real etcd.
 const READ_FROM_REMOVED_LEADER: KnownUpstreamBug = {
   name: 'read-from-removed-leader',
   description:

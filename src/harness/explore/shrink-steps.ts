@@ -28,7 +28,7 @@ export function withFixedSteps(
   for (const { t, machine, event } of trace) {
     if (event.kind === 'join.finished' || event.kind === 'join.failed') joining.delete(machine)
     if (event.kind !== 'action.applied' || isReactive(event.action)) continue
-    // A join stays one step, and sends its own requests again.
+    // Keep a join as one step, and omit the actions that it caused: it will apply them again.
     if (isJoinAction(event.action)) joining.add(event.action.machine)
     else if (isPartOfJoin(event.action, joining)) continue
     if (t === 0 && event.action.kind === 'boot' && bootsAtStart.has(event.action.machine)) continue
@@ -122,7 +122,7 @@ function withoutInitialMember(arg: string, name: string): string {
   return `${prefix}${members.filter((member) => !member.startsWith(`${name}=`)).join(',')}`
 }
 
-/** Moves all steps, boots and expectations from `from` on earlier by `byUs`. */
+/** Subtracts `byUs` from the time of every step, boot and expectation at or after `from`. */
 export function shiftEarlier(scenario: Scenario, from: number, byUs: number): Scenario {
   return mapTimes(scenario, (at) => (at < from ? at : at - byUs))
 }

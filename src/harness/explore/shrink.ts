@@ -38,7 +38,7 @@ export interface ShrinkResult {
 
 /**
  * Removes everything that a failing scenario does not need to fail the same check: time after the
- * failure, machines, faults, requests and etcd flags. Then it shortens waits and rounds times. The
+ * failure, machines, faults, requests and etcd flags. Then shortens waits and rounds times. The
  * result may have a different seed. It is always a valid scenario, and an expectation fails in it
  * with the same actual value.
  *

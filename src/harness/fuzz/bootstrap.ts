@@ -32,7 +32,8 @@ export function generateBootstrapPlan(random: Random, etcdVersion: EtcdVersion):
   const spreadUs = random.pick([0, ms(500), seconds(4)])
   const bootTimes = names.map(() => `${random.between(0, spreadUs / 1000)}ms`)
   const cluster = { size: names.length, 'boot-at': bootTimes, ...method }
-  // v2 and v3 discovery admit only the first `size` machines. Otherwise all become members.
+  // v2 and v3 discovery admit only the first `size` machines. With other methods, all machines
+  // become members.
   const hasSize = usesDiscovery(cluster)
   const { machines, network, discovery } = resolveHosts(etcdVersion, {
     cluster,

@@ -116,7 +116,10 @@ function split(context: FaultContext, isBridge: boolean): Action {
     : { kind: 'partition', groups: [names.slice(0, half), names.slice(half)], durationUs }
 }
 
-/** The generators of single faults. Users see only the steps that they generate, not these keys. */
+/**
+ * The generators of single faults. Users see only the steps that they generate, not the keys of
+ * this table.
+ */
 export const FAULT_KINDS = {
   isolate: single('disconnects', (context) => isolate(context)),
   partition: single('disconnects', (context) => split(context, false)),

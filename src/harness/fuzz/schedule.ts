@@ -23,7 +23,7 @@ import {
 
 export interface FaultScheduleOptions {
   readonly cluster: FaultContext['cluster']
-  /** Faults start between these times, and may end later. */
+  /** Faults start between `from` and `until`, and may end later. */
   readonly from: Micros
   readonly until: Micros
   /** Whether single faults may make a majority of the members unavailable at once. */
@@ -149,8 +149,8 @@ function generateSequences(
 ): readonly ScheduledStep[] {
   // A single member can only be crashed. All other sequences need followers.
   const kinds = cluster.members.length + cluster.spares.length === 1 ? [crashAllMembers] : SEQUENCES
-  // With only one kind of sequence, a stuck leader may never be deposed, so that the final audit
-  // detects it.
+  // A run that has only one kind of sequence may never depose a stuck leader, which lets the final
+  // audit detect that leader.
   const mix = cluster.hasShortLogs
     ? SNAPSHOT_SEQUENCES
     : Array.from({ length: random.between(1, 2) }, () => random.pick(kinds))

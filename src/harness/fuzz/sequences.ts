@@ -300,7 +300,10 @@ export const interruptReconfiguration: Sequence = (context) => {
   )
 }
 
-/** The sequences for clusters whose members restart at once. */
+/**
+ * The sequences for clusters of bare machines, on which etcd can be restarted without systemd's
+ * delay.
+ */
 export const SEQUENCES: readonly Sequence[] = [
   deposeLeaders,
   deposeLeaders,

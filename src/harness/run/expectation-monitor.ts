@@ -61,7 +61,10 @@ interface TrackedExpectation {
   readonly expectation: Expectation
   /** One history for each assertion. The history of a state assertion stays empty. */
   readonly histories: History[]
-  /** True once all events at the start of the window have been handled. */
+  /**
+   * True once the expectation's time window has begun, and all events of its first microsecond have
+   * been handled.
+   */
   isOpen: boolean
   /** True if the members that the assertions inspect have been running during the window. */
   wasObservable: boolean
@@ -84,8 +87,8 @@ const STORE_KINDS = new Set<string>(['api.applied', 'raft.restored'])
 /**
  * Evaluates a scenario's expectations during a run.
  *
- * As a sink it only records matching events. `evaluate` is called between two world events, so an
- * assertion never sees a partly updated state.
+ * As a `WorldSink`, the monitor only records matching events. `evaluate` is called between two
+ * world events, so an assertion never sees a partly updated state.
  */
 export class ExpectationMonitor implements WorldSink {
   /** True if an event since the last evaluation may affect a pending expectation. */

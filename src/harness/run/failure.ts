@@ -13,8 +13,9 @@ import type { RunView } from './run-view.ts'
 /** One reason why a run failed. Plain JSON data. */
 export interface RunFailure {
   /**
-   * `limit`: the run could not be checked to its end, because of `maxEvents` or `retainEvents`.
-   * `test`: an application test threw an error; only in the traces that `etcdsim/testing` saves.
+   * What failed. `limit` means that the run could not be checked to its end, because of `maxEvents`
+   * or `retainEvents`. `test` means that an application test threw an error, and occurs only in the
+   * traces that `etcdsim/testing` saves.
    */
   readonly kind: 'expectation' | 'step' | 'invariant' | 'narration' | 'limit' | 'test'
   /** The text of the expectation, or the name of the step, the invariant or the limit. */
@@ -38,7 +39,7 @@ export interface RunFailure {
   readonly events: readonly TimelineEvent[]
 }
 
-/** A failure before its leading events have been selected. */
+/** A `RunFailure` before the events that led to it have been selected. */
 export interface FailureFacts extends Omit<RunFailure, 'events'> {
   readonly data?: ViolationData | undefined
   /** Sequence numbers of the events that demonstrate the failure. */
@@ -59,7 +60,10 @@ export function addLeadingEvents(
   })
 }
 
-/** @param endedAt The end of the run, for an expectation that was still pending. */
+/**
+ * Converts the result of a failed expectation to a failure.
+ * @param endedAt The end of the run, which is used if the expectation was still pending.
+ */
 export function describeExpectationFailure(
   { expectation, actual, expected, received, hint, at, data }: ExpectationResult,
   endedAt: SimTime,

@@ -13,7 +13,7 @@ import { isEtcd } from '../../world/runtime/is-etcd.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
 import type { RunView } from './run-view.ts'
 
-/** The furthest that the latest etcd on a machine got. */
+/** How far the most recent etcd process on a machine got towards being a member. */
 type Progress =
   /** The machine is configured to run etcd, but has not started it. */
   | { readonly kind: 'expected' }
@@ -82,7 +82,10 @@ export class IntendedMembers implements WorldSink {
       this.progress.set(action.machine, { kind: 'expected' })
   }
 
-  /** Ignored, like transient events and packets: an idle cluster gains and loses no member. */
+  /**
+   * Fast-forwarded events are ignored, like transient events and packets, because the membership of
+   * an idle cluster does not change.
+   */
   repeat(): void {}
 
   emitTransient(): void {}
@@ -93,7 +96,10 @@ export class IntendedMembers implements WorldSink {
     return new IntendedMembers(this.machines, this)
   }
 
-  /** Returns what keeps the intended members from being healthy, or null if there are none. */
+  /**
+   * Returns the problems that keep the intended members from being healthy. Returns null if no
+   * machine is meant to be a member.
+   */
   findProblems(view: RunView): readonly HealthProblem[] | null {
     const states = new Map(view.machines().map((machine) => [machine.name, machine]))
     const all = view.members()
@@ -112,7 +118,8 @@ export class IntendedMembers implements WorldSink {
       members: running.filter(({ machine }) => machines.includes(machine)),
       reachability: (from, target) => view.reachability(from, target),
       hasMachine: (entry) => {
-        // A machine whose etcd has another entry cannot stand for this one as well.
+        // A machine whose etcd matches another entry of the member list cannot match this entry as
+        // well.
         const machine = machineOf(entry)
         const own = running.find((member) => member.machine === machine)?.view
         return machine !== undefined && (own === undefined || own.leader === '')

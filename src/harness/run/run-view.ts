@@ -26,7 +26,10 @@ export interface RunView {
   machineOf(member: string): string
   /** Returns the outcome that a dial from a host would have now. */
   reachability(from: string, target: Endpoint): Reachability
-  /** Returns why the cluster is not healthy: nothing if it is, and null if it has no members. */
+  /**
+   * Returns the reasons why the cluster is not healthy: an empty list if it is healthy, and null if
+   * it has no members.
+   */
   healthProblems(): readonly HealthProblem[] | null
   /** The `join` and `replace-member` steps that are in progress. */
   readonly pendingJoins: readonly PendingJoin[]

@@ -6,9 +6,9 @@
 // time-control.ts advances virtual time, and recording.ts turns external actions back into a
 // scenario. failure.ts describes why a run failed, and totals.ts how much it checked.
 //
-// assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file.
-// Two folders build on the engine: view/ renders runs, and fixes/ checks health and verifies fixes
-// on forks of a run. The engine reaches the latter only through `Diagnoser`.
+// assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file. Two
+// folders build on the engine: view/ renders runs, and fixes/ checks health and verifies fixes on
+// forks of a run. The engine calls fixes/ only through `Diagnoser`.
 
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
@@ -79,10 +79,10 @@ export interface Run {
    */
   readonly diagnoses: readonly Diagnosis[] | null
   /**
-   * Checks the cluster's health and returns all diagnoses, which can be more than `diagnoses` has.
-   * If a fix is an edit and the scenario was parsed from text, the edited text is simulated too. If
-   * that cluster is healthy, the fix includes the diff.
-   * Empty if nothing is wrong. Takes up to three times as long as the run.
+   * Checks the cluster's health and returns all diagnoses, including some that `diagnoses` may
+   * lack. If a fix is an edit and the scenario was parsed from text, the edited text is simulated
+   * too. If that cluster is healthy, the fix includes the diff. Empty if nothing is wrong. Takes up
+   * to three times as long as the run.
    */
   readonly verifyFixes: () => readonly Diagnosis[]
   /**

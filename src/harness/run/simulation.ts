@@ -238,7 +238,8 @@ export class Simulation {
   }
 
   /**
-   * Keeps a step that affects only a test's applications from being reported as having no effect.
+   * Registers a predicate that tells whether an action affects a test's applications, so that such
+   * a step is not reported as having no effect.
    *
    * @internal
    */

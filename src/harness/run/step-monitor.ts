@@ -63,8 +63,8 @@ export class StepMonitor implements WorldSink {
   /** The `join` and `replace-member` actions that have not ended. */
   private readonly joins: AppliedAction[]
   /**
-   * The IDs of the faults injected so far. Contains undefined once there has been any fault,
-   * which a `heal` without an ID ends.
+   * The IDs of the faults injected so far, which a `heal` can name. After the first fault the set
+   * also contains undefined, which stands for a `heal` without an ID.
    */
   private readonly healable: Set<string | undefined>
   /** The program of each machine's last `start` action. */
@@ -147,7 +147,10 @@ export class StepMonitor implements WorldSink {
     return [...this.ineffective, ...unmatched, ...requests, ...joins].sort((a, b) => a.at - b.at)
   }
 
-  /** If two joins of one machine are pending, the later one is rejected first. */
+  /**
+   * Handles the end of a join. If two joins of one machine are pending, the later one is rejected
+   * as a duplicate before the earlier one ends.
+   */
   private checkJoin({ event, machine, t }: TraceRecord): void {
     if (event.kind !== 'join.finished' && event.kind !== 'join.failed') return
     const index = this.joins.findLastIndex(({ action }) => isOn(action, machine))
@@ -171,7 +174,10 @@ export class StepMonitor implements WorldSink {
     }))
   }
 
-  /** An action is recorded before it takes effect, so the view still shows the state before it. */
+  /**
+   * Checks whether an action will have an effect. An action is recorded before it takes effect, so
+   * the view still shows the previous state.
+   */
   private checkEffect(action: Action, at: SimTime): void {
     if (isFault(action)) this.healable.add(action.id).add(undefined)
     if (action.kind === 'start') this.startedPrograms.set(action.machine, action.program)
@@ -185,7 +191,10 @@ export class StepMonitor implements WorldSink {
       this.ineffective.push(...this.describeNoEffect({ action, at }, reason))
   }
 
-  /** Returns an empty list if the action is not from a step, or its step is allowed to fail. */
+  /**
+   * Returns the failure for an action that had no effect. Returns an empty list if the action is
+   * not from a step, or its step is allowed to fail.
+   */
   private describeNoEffect({ action, at }: AppliedAction, reason: string): readonly FailureFacts[] {
     const check = this.findStep(action, at)?.check
     if (check === undefined) return []

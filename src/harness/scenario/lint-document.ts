@@ -51,7 +51,8 @@ export function lintDocument(
   }
   try {
     const { warnings } = parseScenarioWithWarnings(raw, { file, read: read ?? (() => undefined) })
-    // A file that is checked on its own has no test that could add a program.
+    // An unknown program is an error here: a file that is validated on its own has no test that
+    // could supply a custom program.
     return warnings.map((issue) =>
       issue.code === 'SCENARIO_UNSTARTABLE_PROGRAM' ? { ...issue, severity: 'error' } : issue,
     )

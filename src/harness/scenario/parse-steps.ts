@@ -121,7 +121,10 @@ class StepNames {
     this.count = count
   }
 
-  /** Returns the default name of the next step, which a scenario would also give to that step. */
+  /**
+   * Returns the default name of the next step, which is the name that it would have in a scenario
+   * file.
+   */
   next(): string {
     do this.count += 1
     while (this.used.has(`step-${this.count}`))

@@ -47,8 +47,8 @@ export function findStartablePrograms(
 const COMMAND_LINE_PROGRAMS = ['etcd', 'etcd2']
 
 /**
- * Warns of each `start` or `kill` step that names an unknown program. That is no error yet, because
- * a test may pass the program to the simulation.
+ * Warns about each `start` or `kill` step that names an unknown program. This is not an error,
+ * because a test may still pass the program to the simulation.
  */
 export function warnOfUnknownPrograms(
   { warnings }: ResolveContext,

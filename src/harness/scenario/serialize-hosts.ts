@@ -47,7 +47,8 @@ export function serializeHosts(explicit: ExplicitHosts): {
     Object.entries(srv).filter(([name, targets]) => !isSame(targets, implied[name])),
   )
   if (full === undefined) return { hosts: declared, srv: otherRecords }
-  // Without an address in the machines, the resolver might take one from steps or from files.
+  // If no machine is configured with the service's address, a short form is unsafe: the resolver
+  // might infer another address from steps or from files.
   const hosts =
     address === undefined
       ? { discovery: full, ...declared }
@@ -59,7 +60,10 @@ const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.s
 
 const countMachines = ({ size, spares = 0 }: ClusterOptions): number => size + spares
 
-/** Returns the `cluster` that stands for the most leading machines, if any does. */
+/**
+ * Returns the `cluster` value that expands to the longest prefix of the machine list, or undefined
+ * if there is none.
+ */
 function findCluster(
   explicit: ExplicitHosts,
   address: DiscoveryAddress | undefined,
@@ -67,7 +71,8 @@ function findCluster(
   const { version, discovery, srv } = explicit
   const machines = explicit.machines.slice(0, MAX_CLUSTER_SIZE)
   const bootTimes = machines.map((machine) => machine['boot-at'] ?? 'never')
-  // Machines that stay off can be members or spares. The token tells which, if it has a size.
+  // A machine that never boots can be a member or a spare. The size of the discovery token, if it
+  // has one, tells how many are members.
   const booted = bootTimes.findLastIndex((time) => time !== 'never') + 1
   const sizes = [Math.max(booted, discovery?.size ?? 0), ...machines.map((_, index) => index + 1)]
   let best: ClusterOptions | undefined
@@ -97,7 +102,8 @@ function listSettings(
 ): readonly Omit<ClusterOptions, 'size'>[] {
   const { 'user-data': userData, etcd } = machines[0] ?? {}
   if (userData !== undefined) {
-    // `cluster.user-data` adds the service that it names, so it cannot describe a missing service.
+    // `cluster.user-data` implies the discovery service that the user-data refers to, so it cannot
+    // be used if the scenario lacks that service.
     const isServiceMissing = discovery === null && findDiscoveryAddress(userData) !== undefined
     return isServiceMissing || !userData.includes('\n') ? [] : [{ 'user-data': userData }]
   }
@@ -107,7 +113,9 @@ function listSettings(
     if (bootstrap === 'discovery' && hasV3Discovery && address?.url !== undefined) return []
     const cluster = { size: 1, bootstrap }
     if (usesDiscovery(cluster) && address === undefined) return []
-    const flags = etcd?.flags?.slice(expandCluster(cluster, version, address)[0]?.etcd?.flags?.length)
+    const flags = etcd?.flags?.slice(
+      expandCluster(cluster, version, address)[0]?.etcd?.flags?.length,
+    )
     return [{ bootstrap, ...(flags === undefined || flags.length === 0 ? {} : { flags }) }]
   })
 }
@@ -139,7 +147,10 @@ function resolveService(hosts: Hosts, etcdVersion: EtcdVersion) {
   return errors.length === 0 ? resolved : undefined
 }
 
-/** Returns the address with which the machines are configured, if it is that of the service. */
+/**
+ * Returns the discovery address that the machines are configured with, if it is the address of the
+ * scenario's discovery service.
+ */
 function findAddressOfService(
   { machines, version }: ExplicitHosts,
   full: DiscoveryShape | undefined,
@@ -159,7 +170,10 @@ function withAddress(full: DiscoveryShape, address: DiscoveryAddress): Discovery
   return { ...rest, ...address, ...(otherNames.length === 0 ? {} : { names: otherNames }) }
 }
 
-/** Adds `discovery` without the keys that have their default, unless nothing needs to be written. */
+/**
+ * Adds the `discovery` key, omitting the fields that have their default values. Adds nothing if the
+ * key is not needed.
+ */
 function withShortDiscovery(declared: Hosts, full: DiscoveryShape, version: EtcdVersion): Hosts {
   const expected = resolveService({ ...declared, discovery: full }, version)
   const isEquivalent = (hosts: Hosts) =>

@@ -17,8 +17,8 @@ export interface UnknownKey {
 export const isStepPath = (path: DocumentPath): boolean => path.length === 2 && path[0] === 'steps'
 
 /**
- * Keys whose right spelling no edit distance finds. An entry applies to the mappings that allow the
- * key `beside`.
+ * Common wrong keys that are too different from the right one for a spelling suggestion. An entry
+ * applies only to mappings that allow the key `beside`.
  */
 const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: string])[] = [
   [
@@ -52,7 +52,10 @@ export function createUnknownKeyIssue({ path, name, value, known }: UnknownKey):
   return createIssue('SCENARIO_UNKNOWN_STEP_KEY', at, { name, suggestions }, 'key')
 }
 
-/** Formats the value of a `do` key, which etcdsim 0.3 required, as the key that replaces it. */
+/**
+ * Formats the value of a `do` key (the notation of etcdsim 0.3) in the current notation, for the
+ * error's hint.
+ */
 function formatFlatStep(nested: unknown): string {
   if (nested === 'heal') return 'heal: true'
   const [entry] = typeof nested === 'object' && nested !== null ? Object.entries(nested) : []

@@ -62,7 +62,8 @@ export function runsEtcd(command: readonly Word[], image: string): boolean {
 /**
  * Returns the arguments and variables that etcd gets from a command for which `runsEtcd` is true.
  *
- * @throws {SimError} DEPLOYMENT_NOT_UNDERSTOOD if they depend on a script that is not interpreted.
+ * @throws {SimError} DEPLOYMENT_NOT_UNDERSTOOD if the arguments depend on a script that is too
+ * complex to interpret.
  */
 export function readLaunch(
   command: readonly Word[],
@@ -154,7 +155,10 @@ export function findImageObstacles(
 const PLAIN_IMAGE =
   /(?:^|coreos\/|etcd-development\/|k8s(?:\.gcr)?\.io\/|google.containers\/)etcd\b/
 
-/** Adds the variables that the image's start script sets, if it has a known one and it runs. */
+/**
+ * Adds the variables that the image's start script sets, if the script is a known one and the
+ * command runs it.
+ */
 export function applyImageDefaults(
   image: Word,
   command: readonly Word[],
@@ -175,7 +179,7 @@ export function applyImageDefaults(
 
 /**
  * Returns the working directory of one of the etcd project's images, or undefined if it is not
- * known. It changed somewhere between 3.5.0 and 3.5.9, and after 3.4.23.
+ * known. The directory changed somewhere between 3.5.0 and 3.5.9, and after 3.4.23.
  *
  * Source: etcd v3.5.0, v3.5.9 and v3.6.0, Dockerfile.
  */

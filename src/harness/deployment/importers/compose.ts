@@ -50,7 +50,7 @@ interface ComposeFile extends ImportOptions {
   readonly source: SourceText
   /** The variables of `.env`. */
   readonly variables: ReadonlyMap<string, Word>
-  /** One for each variable whose default has been used. */
+  /** One assumption for each variable whose default value was used. */
   readonly assumptions: string[]
   readonly holds: Hold[]
   readonly limits: Limit[]
@@ -237,7 +237,10 @@ function interpolate(file: ComposeFile, { text, at }: Word): string {
   })
 }
 
-/** By default, expands only the variables that etcd or its start script reads: others may be unset. */
+/**
+ * Returns the environment variables of a service. By default, only those that etcd or its start
+ * script reads are expanded, because the others may refer to unset variables.
+ */
 function readEnvironment(
   file: ComposeFile,
   service: Field,
@@ -352,8 +355,9 @@ function findMountedConfig(
 type Hold = Obstacle & { readonly waiter: string }
 
 /**
- * Finds a container that listens on an address of its host. The simulation cannot show that error,
- * because one machine stands for both the container and the host.
+ * Finds a container that is configured to listen on an address of its host, which fails in reality.
+ * The simulation cannot reproduce that error, because one machine stands for both the container and
+ * the host.
  */
 function findHostListeners(member: Member): readonly Hold[] {
   const published = listPublishedUrls(member).map(hostOf)
@@ -401,7 +405,10 @@ function findDeadlocks(
   })
 }
 
-/** Finds members that share no network with an earlier peer. The simulation has only one network, so they are not started. */
+/**
+ * Finds members that share no network with an earlier peer. The simulation has only one network, so
+ * it represents this mistake by not starting those members.
+ */
 function findSeparateNetworks(
   members: readonly Member[],
   services: ReadonlyMap<string, Field>,
@@ -464,7 +471,10 @@ function listClaims(file: ComposeFile, member: Member, service: Field): readonly
   return [...ports, { name: 'shared-data-dir', resource: `data directory ${path}`, at: volume.at }]
 }
 
-/** Finds members that share a port or directory of the host. The simulation gives each its own machine. */
+/**
+ * Finds members that share a port or directory of the host. The simulation would not show the
+ * conflict, because it gives each member its own machine.
+ */
 function findConflicts(
   file: ComposeFile,
   members: readonly Member[],

@@ -31,7 +31,10 @@ export interface HostFiles {
   readonly configs: readonly SourceText[]
 }
 
-/** An environment or configuration file that no unit refers to is a member of its own. */
+/**
+ * Imports the files of one or more hosts. An environment or configuration file that no unit refers
+ * to counts as a separate member.
+ */
 export function importHostFiles(files: HostFiles): Deployment {
   const used = new Set<SourceText>()
   const findFiles: FindFiles = (kind, path, from) => {
@@ -115,7 +118,10 @@ function throwMissingFile(at: Position, path: string): never {
 /** The end of a line that lacks a backslash, although the next line begins with a flag. */
 const BROKEN_COMMAND = /(?<=^[ \t]*(?:ExecStart=|-).*[^\\\s])[ \t\r]*(?=\n[ \t]*--?[a-z])/gm
 
-/** Finds missing backslashes. systemd starts etcd with the flags before one, and only warns about the rest. */
+/**
+ * Finds missing backslashes in a multi-line `ExecStart=`. systemd starts etcd with the flags up to
+ * the missing backslash, and only warns about the remaining lines.
+ */
 export const findBrokenCommands = (source: SourceText): readonly Obstacle[] =>
   [...source.text.matchAll(BROKEN_COMMAND)].map(({ index }) => ({
     name: 'missing-backslash',
@@ -138,7 +144,10 @@ function groupDropIns(sources: readonly SourceText[]): readonly UnitFiles[] {
   return [...groups.values()]
 }
 
-/** Stands for `%H` until the member list shows what the host is called. */
+/**
+ * The placeholder for systemd's `%H` (the host name), until `--initial-cluster` shows what the host
+ * is called.
+ */
 const UNKNOWN_HOSTNAME = 'unknown-hostname'
 
 function importUnit(sources: UnitFiles, findFiles: FindFiles): Deployment {
@@ -168,7 +177,9 @@ function importUnit(sources: UnitFiles, findFiles: FindFiles): Deployment {
 /** A setting of a unit, in a unit file, in YAML or in a JSON string. */
 const UNIT_SETTING = /(?:^[ \t]*|\\n)([A-Z]\w+)=[-@+!:]*((?:\\\n|\\[^n]|[^\\\n])+)/gm
 
-/** Returns the limits of the systemd units in a unit file or in user-data. */
+/**
+ * Returns a `Limit` for each systemd setting that is not simulated, in a unit file or in user-data.
+ */
 export const findUnitLimits = (source: SourceText): readonly Limit[] =>
   [...source.text.matchAll(UNIT_SETTING)].flatMap(({ 1: key = '', 2: text = '', index }) => {
     const at = { source, line: locationAt(source, index).line }
@@ -224,7 +235,8 @@ function buildUnitMembers(sources: UnitFiles, findFiles: FindFiles, hostname: st
   const environments = [...new Set(paths.flatMap((path) => findFiles('environments', path, first)))]
   const isNamed = (source: SourceText) =>
     paths.filter((path) => baseName(path) === baseName(source.file)).length > 0
-  // Files that the unit names apply together. Any others are alternatives, one for each member.
+  // Environment files that the unit names all apply to one member. Otherwise the given files are
+  // taken to be alternatives, one for each member.
   const areAllNamed =
     environments.every(isNamed) &&
     new Set(environments.map(({ file }) => baseName(file))).size === environments.length

@@ -379,7 +379,10 @@ function findShellVariables(words: readonly Word[], variables: Variables): reado
   }))
 }
 
-/** The container has `HOSTNAME`, but Kubernetes expands only the variables of the manifest. */
+/**
+ * Finds references to `HOSTNAME` that stay unexpanded. The container has that variable, but
+ * Kubernetes expands only the variables that the manifest defines.
+ */
 const findUndefinedHostname = (words: readonly Word[]): readonly Obstacle[] =>
   words
     .filter(({ text }) => /\$[({]?HOSTNAME\b/.test(text))
@@ -416,8 +419,8 @@ function listServices({ objects, pod }: Workload): readonly Field[] {
 }
 
 /**
- * Returns the namespace of a workload. A manifest without one can be applied to any, so the namespace
- * on which its URLs agree is assumed, or else the default.
+ * Returns the namespace of a workload. A manifest that declares none can be applied to any
+ * namespace, so this assumes the one that all its URLs use, or else `default`.
  */
 function findNamespace(object: Field, container: Field): string {
   const service = object.get('spec', 'serviceName').text
@@ -434,7 +437,10 @@ function findNamespace(object: Field, container: Field): string {
 
 const DEFAULT_CLUSTER_DOMAIN = 'cluster.local'
 
-/** Returns the DNS domain on which the URLs agree, or else the default. No manifest declares the domain. */
+/**
+ * Returns the cluster's DNS domain, which no manifest declares: the one that all the URLs use, or
+ * else the default.
+ */
 function findClusterDomain(settings: readonly Word[]): string {
   const [domain, ...others] = new Set(
     settings.flatMap(({ text }) => text.match(/(?<=\.svc\.)[\w.-]+(?=:\d)/g) ?? []),
@@ -486,7 +492,10 @@ function findProbePort(container: Field, probe: Field): string | undefined {
   return port === undefined ? undefined : (named?.get('containerPort').text ?? port)
 }
 
-/** Whether readiness needs a response that etcd gives only once it has had a quorum. */
+/**
+ * Whether the readiness probe needs a response that etcd gives only after it has first had a
+ * quorum.
+ */
 const hasServingProbe = ({ container }: Workload, member: Member): boolean =>
   ['readinessProbe', 'startupProbe'].some((key) => {
     const probe = container.get(key)

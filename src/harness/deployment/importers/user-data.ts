@@ -30,7 +30,10 @@ const TOPOLOGY_FLAGS = [
   'discovery-endpoints',
 ]
 
-/** The size of the cluster that one user-data file with a discovery URL is tried with. */
+/**
+ * The number of machines to simulate when the only input is one user-data file with a discovery
+ * URL.
+ */
 const DISCOVERY_SIZE = 3
 
 /**
@@ -98,7 +101,8 @@ function findExternalContent(source: SourceText): readonly Limit[] {
 /** Finds `--flag=value`, `--flag value`, `ETCD_FLAG=value` or, under `coreos.etcd`, `flag: value`. */
 function findSetting(source: SourceText, flag: string) {
   const variable = variableOf(flag)
-  // `name:` is also a key of every unit, where it ends in a unit type.
+  // Every unit in user-data also has a `name:` key. Skip values that end in a unit type, such as
+  // `.service`.
   const key = `^ +${flag.replaceAll('-', '[-_]')}: +(?!\\S+\\.[a-z]+["']?\\s*$(?<=^ +name:.*))`
   const pattern = new RegExp(
     `(?:\\s--?${flag}[= ]|\\b${variable}=|${key})\\\\?["']?([^\\s"'\\\\]+)`,
@@ -112,7 +116,7 @@ function findSetting(source: SourceText, flag: string) {
 function findVersion(text: string): string | null {
   const tag = /(?:\/etcd:|ETCD_IMAGE_TAG=["']?)(v?\d[\w.-]*)/.exec(text)?.[1]
   if (tag !== undefined) return tag
-  // The etcd that Flatcar ships.
+  // Assume the etcd version that Flatcar ships.
   if (isButane(text) || looksLikeIgnition(text) || text.includes('etcd-member')) return '3.5'
   return /^\s+etcd2\b|etcd2\.service/m.test(text) ? '2' : '0.4'
 }

@@ -40,7 +40,7 @@ export class Field {
     return { text: this.text ?? '', at: this.at }
   }
 
-  /** The items of a list. A scalar counts as a list of itself. */
+  /** The items of a list. A scalar is treated as a list with one item. */
   get items(): readonly Field[] {
     if (this.node?.kind === 'scalar') return [this]
     const items = this.node?.kind === 'list' ? this.node.items : []
@@ -84,7 +84,8 @@ export function parseDocuments(source: SourceText): readonly Field[] {
     linesBefore += part.split('\n').length - 1
     if (!/^\s*[^#\s]/m.test(part)) return []
     const { document, issues } = parseYaml(padded)
-    // An excerpt may show the end of a password without the name that marks it as one.
+    // Drop the source excerpts: one might show the end of a password without the key by which it
+    // would be recognized and redacted.
     const errors = issues.map(({ excerpt: _, ...issue }) => ({
       ...issue,
       message: redactText(issue.message),

@@ -6,7 +6,7 @@ import type { Aliases, RunView } from '../run-view.ts'
 import { followersOf, leaderOf } from './state.ts'
 
 /**
- * Resolves an alias or a role to the machines that it currently stands for. A machine name, or a
+ * Resolves an alias or a role to the machines that it currently refers to. A machine name, or a
  * role that no machine has, is returned unchanged.
  */
 function machinesOf(name: string, aliases: Aliases, view: RunView): readonly string[] {
@@ -42,8 +42,8 @@ export function bindMachines(
 }
 
 /**
- * Replaces the alias in a history assertion with the machine of an event, if that machine is one of
- * those that the alias stands for.
+ * If an alias in a history assertion includes the machine on which an event occurred, returns the
+ * assertion with the alias replaced by that machine.
  */
 export function bindAlias(
   assertion: HistoryAssertion,

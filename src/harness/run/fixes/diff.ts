@@ -43,7 +43,8 @@ export function formatDiff(
   const diffs = changes.map(({ file, before, after }) => {
     const path = file.slice(directory.length)
     const context = mayHaveSecret(before) ? 0 : CONTEXT_LINES
-    // patch reads a name up to the first space, unless a tab and a label follow it.
+    // `patch` reads a file name only up to the first space, unless a tab and a label follow the
+    // name.
     const [oldLabel, newLabel] = path.includes(' ') ? ['original', 'edited'] : []
     return createTwoFilesPatch(path, path, before, after, oldLabel, newLabel, {
       context,
@@ -56,7 +57,10 @@ export function formatDiff(
   return { diff, directory: directory === '' ? '.' : directory }
 }
 
-/** A value that was redacted for the simulation must not be written into the file either. */
+/**
+ * Returns true if a changed line has a secret. A value that was redacted for the simulation must
+ * not be written into the file in its redacted form.
+ */
 function changesSecret({ before, after }: FileChange): boolean {
   const listSecretLines = (text: string) => {
     const redacted = redactText(text).split('\n')
@@ -72,8 +76,9 @@ function changesSecret({ before, after }: FileChange): boolean {
 }
 
 /**
- * patch refuses absolute paths and `..`. If there are any, returns the common directory of the files
- * with a final slash, and otherwise an empty string.
+ * Returns the directory that the paths in the diff are relative to. `patch` refuses absolute paths
+ * and `..`, so if a path has either, this is the files' common directory with a final slash.
+ * Otherwise it is an empty string.
  */
 function chooseDirectory(files: readonly string[]): string {
   if (!files.some((file) => /^(\/|[A-Za-z]:)|(^|\/)\.\.\//.test(file))) return ''

@@ -1,4 +1,4 @@
-// Makes the changes that a rule proposes in the text of the user's files.
+// Edits the text of the user's files to make the changes that a diagnosis rule proposes.
 //
 // Each machine's changes become replacements in the original text. Machines that share a template
 // must arrive at the same replacement, which is then made once; otherwise there is no edit.
@@ -33,7 +33,9 @@ export interface UserDataSection extends Section {
 
 /** Where a machine is configured. */
 export interface MachineText {
-  /** Ignored if the machine has user-data. */
+  /**
+   * The parts of the files that hold the machine's settings. Ignored if the machine has user-data.
+   */
   readonly sections: readonly Section[]
   readonly userData?: UserDataSection | undefined
   /** Returns the value that etcd gets for a setting, after variable expansion. */
@@ -91,7 +93,10 @@ export function editFiles(
   return files.size === 0 ? undefined : files
 }
 
-/** Applies equal replacements once. Returns undefined if two others contradict each other. */
+/**
+ * Applies replacements to a text, and identical ones only once. Returns undefined if two different
+ * replacements overlap, or add the same setting in the same place.
+ */
 function applyReplacements(text: string, all: readonly FileReplacement[]): string | undefined {
   const unique = [...new Map(all.map((own) => [`${own.from} ${own.to} ${own.text}`, own])).values()]
   const isConflict = (a: FileReplacement, b: FileReplacement) =>
@@ -188,7 +193,8 @@ function toFlags(
     if (change.kind !== 'url') continue
     const { flag, from, to } = change
     const written = settings.findLast((setting) => setting.flag === flag)?.value
-    // A default value follows the setting that it is derived from.
+    // A setting that is not written needs no edit: its default is derived from another setting, and
+    // changes with it.
     if (written === undefined) continue
     flags[flag] = (flags[flag] ?? expand(flag, written)).replace(/https?:\/\/[^,\s]+/g, (url) =>
       restoreAddresses(url) === restoreAddresses(from) ? to : url,
@@ -225,9 +231,11 @@ function editSettings(
     })
     if (wanted === null)
       return isRename ? [] : existing.length === 0 ? undefined : existing.map(remove)
-    // Every member has the same --initial-cluster, so no variable of one member belongs in it.
+    // Every member must have the same --initial-cluster, so its new value must not use the
+    // variables of other settings, which may differ between members.
     const examples = flag === 'initial-cluster' ? existing : settings
-    // An address that no variable holds becomes a host name, which may itself contain a variable.
+    // Replace the remaining simulated addresses with the files' host names, and then substitute
+    // variables again, because such a host name may contain a variable's value.
     const restored = cluster.restoreAddresses(withVariables(wanted, machine, examples))
     const value = withVariables(restored, machine, examples)
     const rewrite = (setting: FileSetting) => ({
@@ -263,8 +271,9 @@ const VARIABLE_REFERENCE = /\$\(\w+\)|\$\{[^}]+\}|\$\w+|%[a-zA-Z]/g
 const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 
 /**
- * Writes a value with the variables that the machine's other settings use, so that a template stays
- * one. Each variable's value is found by comparing a setting with its expansion.
+ * Rewrites a value in terms of the variables that the machine's other settings use, so that a
+ * template shared by several machines remains a template. Each variable's value is found by
+ * comparing a setting with its expansion.
  */
 function withVariables(
   value: string,

@@ -1,8 +1,9 @@
 // The health check of diagnosis.
 //
-// It applies the definition in analysis/health.ts, with what only diagnosis can afford: it runs a
-// fork until the cluster has settled, confirms the result with a real write, compares the members'
-// data, and reads the whole trace for settings that work only by accident.
+// It applies the definition in analysis/health.ts, and adds checks that are too expensive for the
+// `healthy` expectation: it runs a fork until the cluster has settled, confirms the result with a
+// real write, compares the members' data, and reads the whole trace for settings that work only by
+// accident.
 
 import type { EtcdStart, Health, RunFacts } from '../../../analysis/diagnosis/facts/facts.ts'
 import { flagValue } from '../../../analysis/diagnosis/facts/flags.ts'
@@ -99,7 +100,9 @@ function settleTime({ starts, userData, services }: RunFacts): number {
 const hasUnit = ({ userData, services }: RunFacts, machine: string): boolean =>
   userData.has(machine) || services.has(machine)
 
-/** Longer than systemd waits before it restarts etcd. */
+/**
+ * How long to wait for another attempt to start etcd. It is longer than systemd's restart delay.
+ */
 const IDLE_US = seconds(12)
 
 /** Whether a unit is still trying to start etcd, and has not failed repeatedly since `begin`. */
@@ -213,7 +216,7 @@ function classifyAbsence(
     (disk) => disk.machine === machine && disk.at >= (start?.at ?? 0),
   )
   if (isLost && isListed && hasV3Api(facts.etcdVersion)) return 'disk-lost'
-  // A unit that is still to start after a boot is not stopped.
+  // A machine that has booted but whose unit has yet to start etcd does not count as stopped.
   return hasUnit(facts, machine) && !facts.down.has(machine) ? 'not-running' : 'stopped'
 }
 
@@ -230,7 +233,10 @@ function findWrongUrls(
   return servesAdvertisedUrl(start) ? [] : [{ kind: 'client-unreachable', machine }]
 }
 
-/** With the wrong scheme, a member works only through the connections that it opens itself. */
+/**
+ * Whether a member serves the scheme (http or https) of its listed peer URL. With the wrong scheme,
+ * a member works only through the connections that it opens itself.
+ */
 function servesPeerScheme(start: EtcdStart, leader: MemberView): boolean {
   const { peerUrl = '' } = leader.members.find(({ name }) => name === start.config.name) ?? {}
   const urls = (start.startAction && flagValue(start.startAction, 'listen-peer-urls'))?.split(',')

@@ -71,7 +71,10 @@ const entriesOf = (node: YamlNode | undefined): readonly YamlNode[] =>
 
 const scalarOf = (node: YamlNode | undefined) => (node?.kind === 'scalar' ? node.value : undefined)
 
-/** The span of an alias is that of `*name`. Returns the user-data that the alias refers to. */
+/**
+ * Resolves a YAML alias to the user-data that it refers to. The position of the alias node itself
+ * covers only `*name`.
+ */
 function resolveAlias(document: YamlNode, text: string, node: YamlScalar): YamlScalar {
   if (text[node.at.from] !== '*') return node
   const anchor = text.lastIndexOf(`&${text.slice(node.at.from + 1, node.at.to)}`, node.at.from)
@@ -89,7 +92,10 @@ export function toFileSection(file: string, read: ClusterText['read']): UserData
   return { file, from: 0, to: text.length, text, embed: (userData) => userData }
 }
 
-/** A literal block keeps its header and indentation. Any other scalar becomes a JSON string. */
+/**
+ * Returns the section for user-data that is written inline in the scenario. After an edit, a
+ * literal block keeps its header and indentation, and any other scalar becomes a JSON string.
+ */
 function toInlineSection(file: string, text: string, { at, value }: YamlScalar): UserDataSection {
   const userData = String(value)
   if (text[at.from] !== '|')

@@ -29,7 +29,7 @@ interface DataDir {
   /** Null for etcd 0.4. */
   readonly state: StoredState | null
   readonly history: readonly KeyRevision[]
-  /** Excludes keys that expire. */
+  /** The keys in the directory, except for those that expire. */
   readonly keys: readonly StoredKey[]
 }
 
@@ -81,7 +81,9 @@ function isolate(simulation: Simulation): Simulation {
   return fork
 }
 
-/** Starts etcd on a directory, and returns what it has once it has replayed its log. */
+/**
+ * Starts etcd on a data directory, and returns the state of that etcd once it has replayed its log.
+ */
 function replay(fork: Simulation, facts: RunFacts, { machine, program, path }: StoredFileName) {
   const own = () => fork.machines().find(({ name }) => name === machine)
   fork.applyAction({ kind: 'boot', machine })
@@ -125,7 +127,8 @@ function readIdleDirs(
   return places.flatMap((place): readonly DataDir[] => {
     const { machine, path } = place
     const log = replay(fork, facts, place)
-    // The database can be ahead of the commit index in the log, and outlives a damaged log.
+    // Also read the database file, which can be ahead of the log's commit index, and stays readable
+    // if the log is damaged.
     const database = restore(fork, facts, machine, `${path}${DATABASE}`)
     if (database?.state == null) return log === undefined ? [] : [log]
     if (log?.state == null) {
@@ -142,7 +145,8 @@ function readIdleDirs(
 
 /**
  * etcd 0.4 applies the end of its log only once it has a leader, so its directory cannot be read in
- * isolation. It is taken to hold every key that was written while it served.
+ * isolation. The directory is assumed to hold every key that was written while that etcd was
+ * serving.
  */
 function inferDir04(facts: RunFacts, { machine, path }: StoredFileName): DataDir {
   const lostAt = facts.lostDisks.findLast((disk) => disk.machine === machine)?.at ?? 0
@@ -218,7 +222,10 @@ function toDataDir(
 /** The key that health checks write. */
 export const PROBE_KEY = '/etcdsim-probe'
 
-/** Whether `other` has applied a directory's value of a key, and overwritten or deleted it since. */
+/**
+ * Returns true if `other` once had `dir`'s version of the key and has since overwritten or deleted
+ * it.
+ */
 function hasSuperseded(other: DataDir, dir: DataDir, stored: StoredKey): boolean {
   if (stored.api === 'v2' || holds(other, stored)) return false
   const { key, value } = stored
@@ -229,7 +236,10 @@ function hasSuperseded(other: DataDir, dir: DataDir, stored: StoredKey): boolean
   )
 }
 
-/** If diverged histories disagree about a key, the value that was acknowledged last wins. */
+/**
+ * Returns the latest value of each key on the disks that was not deleted later. If diverged
+ * histories disagree about a key, the value that was acknowledged last wins.
+ */
 function findSurvivingKeys(
   { writtenKeys }: RunFacts,
   dirs: readonly DataDir[],
@@ -249,7 +259,7 @@ function findSurvivingKeys(
   return [...surviving.values()]
 }
 
-/** Returns the keys that no member with a leader has. */
+/** Returns the keys that clients cannot read, because they are on no member that has a leader. */
 export function findUnreadableKeys(
   simulation: Simulation,
   keys: readonly StoredKey[],

@@ -26,7 +26,10 @@ export function diagnoseAndVerify(simulation: Simulation): readonly Diagnosis[] 
   return problems.map((problem, index) => ({ ...toDiagnosis(problem), fix: fixes[index] ?? null }))
 }
 
-/** Only the edit of an open problem is tried: a rerun would be healthy without any other. */
+/**
+ * Verify only the edits for open problems. For a problem that is already resolved, a rerun would be
+ * healthy with or without the edit.
+ */
 export const toProposal = (problem: Problem): Proposal => ({
   name: problem.cause.name,
   fix: isOpen(problem) ? problem.cause.fix : withoutEdit(problem),
@@ -54,9 +57,9 @@ function openScenarioFiles({ scenario, options }: Simulation): EditableFiles | u
 export type Problem = Omit<Incident, 'first'>
 
 /**
- * Returns the problems that the trace shows and those that only a health check does, open ones
- * first. A cluster that is not healthy always has one, if only `unexplained`, unless the scenario
- * itself has stopped the missing members.
+ * Returns the problems that the trace shows and those that only a health check finds, with open
+ * problems first. An unhealthy cluster always has at least one problem (`unexplained` if no rule
+ * applies), unless the scenario itself has stopped the missing members.
  */
 export function findProblems(simulation: Simulation, options: HealthOptions): readonly Problem[] {
   const context = { ...createDiagnosisContext(simulation), members: options.members ?? [] }

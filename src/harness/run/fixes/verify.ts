@@ -37,7 +37,10 @@ export interface EditableFiles extends ClusterText {
 
 export interface Rerun {
   readonly simulation: Simulation
-  /** The names of the diagnoses that are left. Null if the cluster is healthy and none is. */
+  /**
+   * The names of the diagnoses that remain after the edits. Null if the cluster is healthy and has
+   * no diagnosis.
+   */
   readonly remaining: readonly string[] | null
 }
 
@@ -49,7 +52,7 @@ export interface Proposal {
 
 /**
  * Returns the fix to report for each proposal. The edits were verified together, so they share one
- * diff, which comes with the last of them.
+ * diff, which is attached to the fix of the last edit.
  *
  * @param files - Undefined if the simulation was not made from files.
  */

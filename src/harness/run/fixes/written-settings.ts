@@ -19,7 +19,10 @@ export interface Replacement extends Span {
 
 /** A setting as the file spells it: `head`, the name, `separator`, the quoted value and `tail`. */
 export interface WrittenSetting extends Span {
-  /** Without dashes, such as `data-dir`, in every form. */
+  /**
+   * The setting's flag name without leading dashes, such as `data-dir`, whichever `form` it is
+   * written in.
+   */
   readonly flag: string
   /** `--data-dir`, `ETCD_DATA_DIR` or, in a configuration file, `data-dir`. */
   readonly form: 'flag' | 'variable' | 'key'
@@ -27,7 +30,9 @@ export interface WrittenSetting extends Span {
   readonly separator: string
   /** The quote around the value, with its backslash if it is escaped, or empty. */
   readonly quote: string
-  /** With variables unexpanded. Undefined for a boolean flag without a value. */
+  /**
+   * The value as written, with variables unexpanded. Undefined for a boolean flag without a value.
+   */
   readonly value: string | undefined
   readonly tail: string
 }
@@ -44,8 +49,9 @@ const FLAG = String.raw`(?<name>[a-z][\w-]*)`
 /** ETCD_OPTS and ETCD_ARGS hold flags, which are found on their own. */
 const VARIABLE = String.raw`(?<name>ETCD_(?!OPTS\b|ARGS\b)\w+)`
 /**
- * Between a flag and its value, on one line or as items of a YAML or JSON list. A quoted command,
- * as after `sh -c`, is not a value, because it has flags of its own.
+ * Matches the separator between a flag and its value, which are either on one line or consecutive
+ * items of a YAML or JSON list. A quoted command, as after `sh -c`, is not a value, because it has
+ * flags of its own.
  */
 const NEXT_ARGUMENT = String.raw`(?: +|, *|,?\n\s*(?:- +|(?=["'])))(?!["']?-|["'][^"'\n]* -)`
 
@@ -54,7 +60,9 @@ const spelling = (form: WrittenSetting['form'], pattern: string) => ({
   pattern: new RegExp(String.raw`(?<![\w$/.=-])${pattern}`, 'g'),
 })
 
-/** If two patterns match at the same place, the first one counts. */
+/**
+ * The patterns for the ways to write a setting. If two match at the same place, the first one wins.
+ */
 const SPELLINGS = [
   // ETCD_NAME=a, "ETCD_NAME=a", -e ETCD_NAME=a
   spelling(
@@ -114,7 +122,10 @@ function surroundingsOf(text: string, { from, to }: Span) {
     after,
     isAlone: /^\s*(- +|export +)?$/.test(before) && /^(,| *\\)?( +#.*)? *$/.test(after),
     isInFlowCollection: /[[{,] *$/.test(before) || /^(,| *[\]}])/.test(after),
-    /** The comma or backslash that joins this line to the next one, and the previous one to this. */
+    /**
+     * The comma or backslash that joins this line to the next one, and the one that joins the
+     * previous line to this one.
+     */
     joinToNext: /^(,| *\\)/.exec(after)?.[0],
     joinToPrevious: /(,| *\\)\n$/.exec(text.slice(0, lineStart))?.[1],
   }
@@ -133,7 +144,8 @@ function formatLike(text: string, model: WrittenSetting, flag: string, value: st
       const quote = model.quote || (wouldSplit ? '"' : '')
       return `${head}${name}${open}${separator}${quote}${value}${quote}`
     }
-    // Quotes around a value that needs no other change are the mistake: etcd received them.
+    // If the value is unchanged, the mistake was the quotes, which etcd received as part of the
+    // value. Omit them in that case.
     const quote = separator === '=' && model.value !== value ? model.quote : ''
     const word = `${head}${name}=${quote}${value}${quote}${open}`
     return wouldSplit && open === '' ? `"${word}"` : word
@@ -191,7 +203,7 @@ export function removeSetting(text: string, setting: WrittenSetting): Replacemen
       ? { from: lineStart - joinToPrevious.length - 1, to, text: '' }
       : { from: lineStart, to: Math.min(text.length, to + after.length + 1), text: '' }
   }
-  // The other variables on the line still need the directive.
+  // Keep `Environment=`, because the other variables on the line still need it.
   if (setting.head.startsWith('Environment='))
     return { from, to: to + (/^ */.exec(after)?.[0].length ?? 0), text: 'Environment=' }
   const gapBefore = /(?<=[^\s[{]),? +$/.exec(before)?.[0]

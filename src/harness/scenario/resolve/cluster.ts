@@ -23,7 +23,10 @@ const DOMAIN = 'example.com'
 export const toClusterOptions = (shape: ClusterShape): ClusterOptions =>
   typeof shape === 'number' ? { size: shape } : shape
 
-/** Adds a spare for each next machine name, such as m4 after m3, that only a `join` step names. */
+/**
+ * Adds a spare machine for each name that continues the cluster's numbering (such as m4 after m3)
+ * and that occurs only in a `join` step.
+ */
 export function withSparesForJoins(
   cluster: ClusterOptions,
   declared: readonly MachineShape[],

@@ -92,7 +92,10 @@ function validateBootstrap(
 const V2_KEYS = ['url', 'service', 'public-url'] as const
 const V3_KEYS = ['token', 'endpoint'] as const
 
-/** Returns true if the service is for v3 discovery. The most explicit setting decides. */
+/**
+ * Returns true if the service is for v3 discovery. If several settings bear on this, the most
+ * explicit one wins.
+ */
 function selectsV3(
   { etcdVersion }: DiscoveryContext,
   written: DiscoveryShape,
@@ -100,7 +103,7 @@ function selectsV3(
   configured: DiscoveryAddress | undefined,
 ): boolean {
   const { hasV2Discovery, hasV3Discovery } = capabilitiesOf(etcdVersion)
-  // `cluster` must generate flags that its version has.
+  // The flags that `cluster` generates must exist in the scenario's etcd version.
   const generatesFlags = cluster !== undefined && cluster['user-data'] === undefined
   if (generatesFlags && !(hasV2Discovery && hasV3Discovery)) return hasV3Discovery
   if (generatesFlags && cluster.bootstrap !== 'discovery')
@@ -114,7 +117,8 @@ function chooseV3Address(
   { token, endpoint, ip = DEFAULT_DISCOVERY_IP }: DiscoveryShape,
   configured: DiscoveryAddress | undefined,
 ): DiscoveryAddress {
-  // A scenario that names its token describes the service itself, whatever the machines expect.
+  // If the scenario gives the token explicitly, the service is as the scenario describes it, even
+  // if the machines are configured for a different one.
   const fallback =
     token === undefined && configured !== undefined && configured.url === undefined
       ? configured
@@ -133,7 +137,8 @@ function chooseUrl(
   }
   const path = pathOf(configured.url)
   if (/^\/v2\/keys\/.|\/[0-9a-f]{32}\/?$/.test(path)) return configured
-  // The public service never issued a token such as `<token>`, so the machines get its real answer.
+  // The public service never issued a placeholder such as `<token>`. Do not create that token, so
+  // that the machines get the real service's response to it.
   return { url: `${configured.url.slice(0, configured.url.length - path.length)}/${DEFAULT_TOKEN}` }
 }
 
@@ -179,7 +184,8 @@ function validateProtocol(
 
 /**
  * Reports a discovery service that no machine is configured for and no request goes to. A machine
- * whose configuration cannot be searched, or is still open, counts as a user.
+ * is assumed to use the service if its configuration cannot be searched (because it is encoded, for
+ * example) or is not given yet.
  */
 export function validateDiscoveryUse(
   { discovery, machines, errors }: ResolveContext,

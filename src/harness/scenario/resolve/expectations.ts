@@ -52,7 +52,8 @@ function splitByMachine(shape: ExpectationShape): readonly SingleExpectation[] {
   const inner = shape[key]
   const shapes =
     typeof inner === 'object' ? split(inner).map((one) => ({ ...shape, [key]: one })) : split(shape)
-  // The cast is safe: an `on` that was not split is beside `always` or `never`, and only reported.
+  // The cast is safe: `on` stays unsplit only if it is next to `always` or `never`, where it is
+  // reported as an error and not otherwise used.
   return shapes as readonly SingleExpectation[]
 }
 

@@ -157,12 +157,18 @@ export function resolveScenario(
   return { scenario, errors: withoutRepeats(errors), warnings }
 }
 
-/** The machines of `cluster` share their settings, so each of them reports the same errors. */
+/**
+ * Removes duplicate issues. The machines of `cluster` share their settings, so each of them reports
+ * the same errors.
+ */
 const withoutRepeats = (issues: readonly ScenarioIssue[]): readonly ScenarioIssue[] => [
   ...new Map(issues.map((issue) => [`${issue.path.join()} ${issue.message}`, issue])).values(),
 ]
 
-/** Reads user-data without reporting errors, which the machine that has it reports. */
+/**
+ * Reads user-data and ignores errors. They are reported later, when the machine with that user-data
+ * is resolved.
+ */
 const peekUserData = (read: ResolveContext['read'], text: string): string =>
   resolveUserData({ read, errors: [] }, [], text).userData ?? ''
 

@@ -275,7 +275,7 @@ function validateSingleRequest(
 
 /**
  * Prepends a `select` action for each role that the step uses. The step's `as` becomes an alias for
- * the selected machine, unless the step is a request, whose response `as` names.
+ * the selected machine, unless the step is a request, in which case `as` names the response.
  */
 function withRoleSelection(
   { roles }: ResolveContext,

@@ -63,7 +63,8 @@ export function resolveCurl(step: StepContext, input: z.output<typeof curl>): Ac
     validateMachineName(context, [...path, 'url'], machine)
     return machine
   })
-  // A role can be the host of the URL. This call records its use, so that it is selected first.
+  // The host of the URL may be a role such as `leader`. `isRoleOrAlias` records that use, so that
+  // the role is selected before the step runs.
   if (parsed.kind === 'url') isRoleOrAlias(context, parsed.url.host)
   const connectTimeout = input['connect-timeout']
   const request = curlRequest({

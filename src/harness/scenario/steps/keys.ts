@@ -235,8 +235,8 @@ const V2_OPERATIONS: Readonly<Record<string, KeyOperation>> = {
 const V2_KEY_URL = /^(http:\/\/[^/]+)\/v2\/keys(\/[^?]*)(?:\?(.*))?$/
 
 /**
- * Reads the step back from the URL and body of a request. The request may also come from a `curl`
- * step, so the step is returned only if it gives exactly the same request.
+ * Reconstructs a v2 key step from the URL and body of a request. The request may have come from a
+ * `curl` step instead, so the key step is returned only if it resolves to exactly the same request.
  */
 function serializeV2(
   action: ActionOfKind<'request'>,

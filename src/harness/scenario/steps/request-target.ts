@@ -10,8 +10,8 @@ interface RequestTargetShape {
 }
 
 /**
- * Returns the host that sends the request and the client URL of its target. Each defaults to the
- * other, and both to the leader.
+ * Returns the host that sends the request and the client URL of its target. If the step gives only
+ * one of `from` and `to`, the other is the same machine. If it gives neither, both are the leader.
  */
 export function resolveRequestTarget(
   { context, path }: StepContext,
