@@ -80,7 +80,10 @@ export class Triggers {
         'peerMachine' in event ? event.peerMachine : 'to' in event ? event.to : '',
       )
       const bound = bindEventHosts(core, action, machine ?? 'operator', peer)
-      if (bound !== undefined) steps.push({ at, action: bound })
+      if (bound === undefined) return []
+      // A test's own clients run on the operator's host, which is not a machine to pause or crash.
+      const isSpared = isAppCall(event) && 'machine' in bound && bound.machine === 'operator'
+      if (!isSpared) steps.push({ at, action: bound })
       return []
     })
     return steps
@@ -94,9 +97,8 @@ const expiryOf = ({ since, trigger }: ArmedTrigger): SimTime => since + (trigger
 const nextPattern = ({ trigger: { when }, matched }: ArmedTrigger) => when[matched % when.length]
 
 /**
- * Replaces `event-machine` and `event-peer` in an action. Returns undefined if the action cannot be
- * applied: `peer` is not a known host, or the action needs a configured machine and the event
- * occurred on the operator's host.
+ * Replaces `event-machine` and `event-peer` in an action. Returns undefined if the action uses
+ * `event-peer` and `peer` is not a known host.
  */
 export function bindEventHosts(
   core: Core,
@@ -105,12 +107,11 @@ export function bindEventHosts(
   peer: string,
 ): Action | undefined {
   if (!core.hostNumbers.has(peer) && listHosts(action).includes(EVENT_PEER)) return undefined
-  const bound = renameHosts(action, (alias) => {
+  return renameHosts(action, (alias) => {
     if (alias !== EVENT_MACHINE && alias !== EVENT_PEER) return undefined
     const { name, config } = core.machineByName(alias === EVENT_MACHINE ? machine : peer)
     return { name, ip: config === null ? name : addressOf(config) }
   })
-  return 'machine' in bound && bound.machine === 'operator' ? undefined : bound
 }
 
 /** Returns the action that a trigger applies, or the action itself if it is not a trigger. */

@@ -219,6 +219,13 @@ duration: 1m
       },
     ))
 
+  test("a step that waits for a call spares the operator's host", () =>
+    simulate(
+      1,
+      { faults: [{ when: { kind: 'app.requested' }, crash: 'event-machine' }] },
+      (world) => world.runApp(() => world.v3('m1').put('a', '1'), { on: ['operator'] }),
+    ))
+
   test('reports a test that is not deterministic, and does not shrink it', async () => {
     let runs = 0
     const body = async (world: World) => {
