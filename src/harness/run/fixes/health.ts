@@ -1,6 +1,6 @@
 // The health check of diagnosis.
 //
-// It applies the definition in analysis/health.ts, and adds checks that are too expensive for the
+// It applies the definition in analysis/health/, and adds checks that are too expensive for the
 // `healthy` expectation: it runs a fork until the cluster has settled, confirms the result with a
 // real write, compares the members' data, and reads the whole trace for settings that work only by
 // accident.
