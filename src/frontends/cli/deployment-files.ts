@@ -15,7 +15,10 @@ const toSource = (file: string, text: string): SourceText =>
 
 export const readSource = (file: string): SourceText => toSource(file, readDocument(file))
 
-/** In bytes. A log can be much larger than any other input. */
+/**
+ * The maximum size of an input, in bytes. It is this high because a log can be much larger than any
+ * other input.
+ */
 const MAX_INPUT_SIZE = 128 * 1_048_576
 
 /**

@@ -134,7 +134,10 @@ export function parseReporter(
   )
 }
 
-/** Parses one `--reporter` of `merge-reports`, whose standard output is the summary. */
+/**
+ * Parses one `--reporter` value of `merge-reports`. The report must go to a file, because that
+ * command prints its summary to standard output.
+ */
 export function parseMergeReporter(
   text: string,
   previous: readonly ReporterSpec[] = [],

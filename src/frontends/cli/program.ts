@@ -43,7 +43,8 @@ function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void
     })
     .showHelpAfterError(`Run \`${terminal.name} --help\` to list the commands and options.`)
     .addHelpText('after', HELP_FOOTER)
-  // Without `passThroughOptions`, an unknown command would be reported by its first option.
+  // Without `passThroughOptions`, a mistyped command that is followed by options would be reported
+  // as an unknown option instead of an unknown command.
   program
     .option('--version', 'print the version and exit')
     .allowExcessArguments()

@@ -50,7 +50,8 @@ export type ScenarioSource = (seed: string) => Scenario
  * whereas the fuzzer generates a different scenario for each seed.
  */
 export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSource> {
-  // A worker process receives its scenarios already parsed.
+  // Load the diagnosis rules here too, because a worker process receives its scenarios already
+  // parsed and does not go through the loading code.
   await loadDiagnosisIfAsserted(scenario)
   return scenario.fuzz === undefined ? () => scenario : await loadFuzzer(scenario.fuzz)
 }

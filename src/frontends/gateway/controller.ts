@@ -46,7 +46,7 @@ export class Controller {
   readonly gateway: ControlTarget
   private readonly queue = new SerialQueue()
   private steps: StepRunner
-  /** The state of `steps` at each fork. */
+  /** For each fork ID, a copy of `steps` as it was when the fork was made. */
   private readonly forks = new Map<number, StepRunner>()
   /** The condition and the deadline of each pending call of `runUntil`. */
   private readonly waits = new Map<() => boolean, SimTime>()
@@ -90,7 +90,8 @@ export class Controller {
     parse: (scope: StepScope) => readonly ScenarioStep[],
     error: Error,
   ): Promise<RequestResult | undefined> {
-    // The promise is wrapped, so that the queue does not wait for it.
+    // Wrap the promise in an object, so that the command queue does not wait for the request's
+    // result.
     const { result } = await this.enqueue(() => {
       const steps = parse(this.gateway.session.run.stepScope)
       const names = steps.flatMap(({ actions }) => actions.flatMap(namesDefinedBy))
@@ -169,8 +170,9 @@ export class Controller {
   }
 
   /**
-   * At manual speed, advances time until any wait is over. Time stands still while a command runs or
-   * a result has yet to be returned, so that a pending `watch` sees the caller's next step.
+   * At manual speed, advances time until one of the pending `runUntil` calls can return. Time does
+   * not advance while a command runs or a result has yet to be returned, so that a pending `watch`
+   * sees the caller's next step.
    */
   private runToFirstResult(): void {
     const { session } = this.gateway

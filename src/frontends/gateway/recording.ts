@@ -17,7 +17,8 @@ export function serializeSession({ run }: Session): SerializedScenario {
   const hasFailed = (action: Action): boolean =>
     action.kind === 'trigger' ||
     [action.kind, ...namesDefinedBy(action)].some((name) => failed.has(name))
-  // A step of the user that succeeded needs no `allow-failure`.
+  // Mark the user's steps that succeeded as checked, so that they are written without
+  // `allow-failure`.
   const steps = scenario.steps.map((step) =>
     step.written === undefined || step.actions.some(hasFailed)
       ? step

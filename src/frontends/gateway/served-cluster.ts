@@ -138,7 +138,8 @@ export interface ServedCluster extends AsyncDisposable {
    * `fork` and `reset` reject with GATEWAY_CLOSED.
    *
    * The first call also simulates the rest of the scenario, without clients, and checks it.
-   * @throws {Error} If an expectation fails, or a step that `apply` has not already rejected for.
+   * @throws {Error} If an expectation fails, or if a step fails and `apply` has not already
+   * reported that failure.
    */
   close(): Promise<void>
 }

@@ -84,7 +84,7 @@ export interface ServiceOptions extends AppOptions {
 
 const APP: Rule = {
   expected: 'a function, or the path or file URL of an entry module',
-  // `instanceof` would not do: under Jest, URLs come from two realms.
+  // Test for `href` instead of using `instanceof`, because under Jest URLs come from two realms.
   accepts: either(FUNCTION, STRING, objectWith({ href: STRING })).accepts,
 }
 const ENV: Rule = {

@@ -293,7 +293,10 @@ async function tryEveryStep(
   })
 }
 
-/** A step of a test's run, with the faults to try there, each as its scenario steps. */
+/**
+ * A point in a test's run at which faults can be injected, with the faults to try there. Each fault
+ * is a list of scenario steps.
+ */
 interface TestStep extends RunStep {
   readonly faults: readonly (readonly Step[])[]
 }

@@ -12,7 +12,7 @@ import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/runtime/host-roles.
 import { machineIdOf } from '../../world/runtime/machine-id.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../world/runtime/triggers.ts'
 
-/** A machine that has not started a member this long after its boot is taken to have none. */
+/** If a machine has not started a member this long after booting, it is assumed not to run one. */
 const START_TIME_US = seconds(10)
 const MAX_APP_HOSTS = 254
 const RESERVED_NAMES = [

@@ -205,8 +205,8 @@ export async function runWorld<T>(
     timeline.start()
     parts.faults.start(faults)
     value = await enterTest(runtime, () => body(world))
-    // Generated faults may wait for events that never come, and may prevent those that the test's
-    // own steps wait for.
+    // Check that triggers have fired only in runs without generated faults. Those faults may wait
+    // for events that never come, and may prevent the events that the test's own steps wait for.
     await world.finish(faults.length === 0)
     checkInvariants(scheduler.simulation, options)
   } catch (thrown) {

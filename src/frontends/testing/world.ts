@@ -49,7 +49,8 @@ function createStepRunner(scheduler: Scheduler): StepRunner {
   const kinds = ['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const
   for (const kind of kinds) {
     scheduler.on(kind, (record) => {
-      // The scheduler tests the condition of a `runUntil` only after a task.
+      // Schedule an empty task, because the scheduler tests the condition of a `runUntil` only
+      // after a task.
       if (runner.isAwaiting(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
     })
   }
@@ -219,8 +220,8 @@ export class World {
     const { scheduler } = this
     return this.track('advance', async () => {
       const by = scheduler.now + requireDuration(duration, 'duration')
-      // Invariants are checked between slices. The slices grow quickly, because fast-forwarding has
-      // to start over in each one.
+      // Advance in slices of time, and check the invariants between them. The slices grow quickly,
+      // because fast-forwarding has to start over in each one.
       let slice = seconds(1)
       do {
         await scheduler.runUntil(Math.min(by, scheduler.now + slice))

@@ -9,7 +9,10 @@ import type { Step } from '../../harness/scenario/schema.ts'
 
 /** What a button does: a step without its time. */
 export type UntimedStep = Omit<Step, 'at'> & {
-  /** Delays the rest of the scenario by a week. This is the only entry that a scenario lacks. */
+  /**
+   * Delays the rest of the scenario by a week. This is the only key that is not valid in a
+   * scenario's steps.
+   */
   readonly 'skip-week'?: true
 }
 

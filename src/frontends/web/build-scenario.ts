@@ -64,7 +64,8 @@ export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario
   const { edits, bugs = [] } = spec
   findBugs(bugs)
   const base = (SCENARIO_FILE in edits ? undefined : generateScenario(spec)) ?? parse(spec, library)
-  // Only the parsed scenario itself, not a copy, has a text that a fix can edit.
+  // Avoid copying the scenario if nothing changes: only the object that was parsed has source text
+  // that a fix can edit.
   if (spec.seed === undefined && bugs.length === 0) return withSteps(base, spec.steps)
   const seed = spec.seed ?? base.seed
   return withSteps({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.steps)
@@ -100,7 +101,8 @@ function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
   for (const [position, step] of steps.entries()) {
     const at = timeOf(step)
     result = { ...result, endsAt: Math.max(result.endsAt, at + MIN_RUN_AFTER_STEP_US) }
-    // An entry with any other key is parsed as a step, which reports the error.
+    // An entry that has other keys besides `at` and `skip-week` is parsed as an ordinary step, so
+    // that the parser reports the error.
     if (isWeekSkip(step) && Object.keys(step).length === 2) result = delayByWeek(result, at)
     else {
       const all = [...result.steps, ...parseAddedStep(step, position, result)]

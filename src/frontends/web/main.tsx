@@ -92,7 +92,10 @@ function CurrentJournalLine() {
   )
 }
 
-/** Parses a URL fragment, or the page's own start if it is empty. Reports a damaged link. */
+/**
+ * Parses a URL fragment or, if it is empty, the initial fragment embedded in the page. Reports a
+ * damaged link.
+ */
 function parseStart(hash: string): UrlState | undefined {
   try {
     return parseUrlState(hash.length > 1 ? hash : embedded.start)

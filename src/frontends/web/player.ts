@@ -43,7 +43,10 @@ import {
 } from './state.ts'
 import type { WorkerRequest, WorkerResponse } from './worker.ts'
 
-/** At normal speed: the time per frame, the maximum per step, and the pause after a step. */
+/**
+ * Durations at normal speed: the time per frame, the maximum time per narration step, and the pause
+ * after a narration step.
+ */
 const [FRAME_MS, MAX_STEP_MS, REST_MS] = [450, 8000, 2500]
 
 let timer = 0

@@ -52,7 +52,8 @@ export function createQuiz(
   if (!isLost || isOver || others.some((name) => isLeader(before, name))) return null
   if (others.length < 2 || choices.length > MAX_ANSWERS) return null
   const correct = others.filter((name) => isLeader(frames.at(-1), name))
-  // Every other machine leads its own cluster, so there is nothing to predict.
+  // Offer no quiz if every other machine leads its own cluster, because there is then nothing to
+  // predict.
   if (correct.length === others.length) return null
   return {
     choices,

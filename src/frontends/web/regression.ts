@@ -39,7 +39,8 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
     previous = JSON.stringify(cluster)
   }
   const outcomes = collectOutcomes(simulation.trace.of(REQUEST_EVENT_KINDS))
-  // A `join` also sends requests, but they have no name in the scenario.
+  // Assert only the requests of request steps. A `join` also sends requests, but they have no name
+  // in the scenario.
   for (const name of steps.flatMap((step) => responseNameOf(step) ?? [])) {
     const outcome = outcomes.get(name)
     if (outcome === undefined || outcome.endedAt === null) continue
@@ -56,7 +57,7 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
   }
   return {
     ...scenario,
-    // The assertions name leaders, which differ between seeds.
+    // Fix the seed, because the assertions name leaders, which differ between seeds.
     fixedSeed: true,
     // A request whose result is asserted needs no `allow-failure`.
     steps: steps.map((step) =>

@@ -50,9 +50,9 @@ export const sandboxOf = ({ scenarioName, file }: RunSpec): Sandbox | undefined 
   file === undefined ? parseSandboxName(scenarioName) : undefined
 
 /**
- * Returns the sandbox's scenario file. It has only the spares that `steps` join, so that no unused
- * machine is on the stage. It runs until etcd accepts membership changes, which is five seconds
- * after the members have connected.
+ * Returns the sandbox's scenario file. The scenario has only the spares that `steps` join, so that
+ * no unused machine is on the stage, and runs until etcd accepts membership changes, which is five
+ * seconds after the members have connected.
  */
 export function formatSandboxScenario(
   { version, size, bootstrap }: Sandbox,

@@ -50,7 +50,7 @@ function currentHash(): string {
   if (activeTab.value !== 'journal') parts.set('v', activeTab.value)
   if (selectedMachine.value !== null) parts.set('m', selectedMachine.value)
   if (viewpoint.value !== null) parts.set('l', viewpoint.value.name)
-  // Not every tool that decodes URLs reads a plus as a space.
+  // Encode spaces as `%20`, because not every tool that decodes URLs reads a plus as a space.
   return parts.toString().replaceAll('+', '%20')
 }
 

@@ -10,7 +10,10 @@ import type { ResponseProgress, Upstream } from './upstream.ts'
  * Source: Go 1.19, net/http/request.go, parsePostForm.
  */
 const MAX_BODY_BYTES = 10 * 1024 * 1024 + 1
-/** The v2 API has no flow control. Like etcd, we drop a watcher that falls too far behind. */
+/**
+ * The amount of v2 output to buffer for a slow client. The v2 API has no flow control, so a watcher
+ * that falls further behind is dropped, as in etcd.
+ */
 const MAX_BUFFERED_V2_BYTES = 16 * 1024 * 1024
 
 type HeaderList = readonly (readonly [name: string, value: string])[]

@@ -94,9 +94,9 @@ export interface ScenarioStep {
 export interface SourceLocation {
   /** The file as the user named it. */
   readonly file: string
-  /** Counted from 1. */
+  /** The line number, counted from 1. */
   readonly line: number
-  /** Counted from 1. */
+  /** The column number, counted from 1. */
   readonly column: number
   /** A printable code frame: the line, the line before it and a caret. */
   readonly excerpt: string
@@ -201,7 +201,10 @@ export interface CommandAssertion {
   readonly exit: number | null
   /** Standard output and standard error, ignoring one final newline. */
   readonly output: TextMatcher | null
-  /** The value in the result of a key request. Null: the key has none. Not checked if absent. */
+  /**
+   * The expected value in the result of a `put`, `get`, `delete` or `watch` step. Null asserts that
+   * the key has no value. Not checked if absent.
+   */
   readonly value?: TextMatcher | null
 }
 
@@ -219,7 +222,10 @@ export interface ResponseAssertion {
   readonly body: TextMatcher | null
   /** The connection failure that ends the request instead of a response. */
   readonly failure: string | null
-  /** The value in the result of a key request. Null: the key has none. Not checked if absent. */
+  /**
+   * The expected value in the result of a `put`, `get`, `delete` or `watch` step. Null asserts that
+   * the key has no value. Not checked if absent.
+   */
   readonly value?: TextMatcher | null
 }
 

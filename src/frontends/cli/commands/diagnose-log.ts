@@ -6,8 +6,9 @@ import { resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 /**
- * Prints the possible causes of the known messages in logs, and returns 1. A log cannot show that
- * a cluster is healthy, so the result is never 0. No line of a log is quoted: it may hold a password.
+ * Prints the possible causes of the known messages in logs, and returns exit code 1. A log cannot
+ * show that a cluster is healthy, so the code is never 0. The output quotes no log lines, because
+ * they may contain a password.
  *
  * @throws {SimError} LOG_NO_KNOWN_MESSAGE.
  */

@@ -90,7 +90,7 @@ async function createReport(
     )
   }
   const { sources, skipped } = readDeploymentFiles(paths, inputs)
-  // A pipe cannot be read a second time.
+  // Reuse the text of piped input, because a pipe cannot be read a second time.
   const readOriginal = (file: string): string => {
     const isRegular = statSync(file, { throwIfNoEntry: false })?.isFile() === true
     const piped = isRegular ? undefined : inputs.find((input) => input?.file === file)
@@ -103,7 +103,9 @@ async function createReport(
   return { ...report, assumptions: [...notes, ...report.assumptions] }
 }
 
-/** Loads a scenario. Its errors do not quote a file that may have a password. */
+/**
+ * Loads a scenario. If that fails, the error does not quote any file that may contain a password.
+ */
 async function loadWithoutSecrets(path: string, input: SourceText | undefined) {
   try {
     return await loadResolvedFile(resolveScenarioFile(path))

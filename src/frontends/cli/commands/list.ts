@@ -17,7 +17,8 @@ interface Entry {
 
 /**
  * Implements `etcdsim list`: prints one line for each built-in scenario, by lesson, and for each
- * injected bug. Returns 1 if none contains the text.
+ * injected bug. With `text`, prints only the entries that contain it, and returns 1 if there are
+ * none.
  */
 export function listCommand(text: string | undefined, terminal: Terminal): ExitCode {
   const wanted = text?.toLowerCase() ?? ''

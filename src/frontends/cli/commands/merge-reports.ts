@@ -65,7 +65,8 @@ export function mergeReportsCommand(
   const invalid = invalidFiles.map((file) => `${file} is not a valid scenario.`)
   const versions = { etcdsim: packageVersion(), node: process.versions.node }
   for (const spec of reporters) {
-    // A problem fails a JUnit report, whereas the HTML report only lists it.
+    // In a JUnit report every entry of `problems` is an error, so omit the missing runs if they are
+    // allowed. The HTML report only lists its problems.
     const problems = isComplete && spec.name === 'junit' ? invalid : [...invalid, ...gaps]
     const job = { count: all.length, invalidFiles: [], versions, bugs: [], problems }
     const reporter = openReporter(spec, terminal, job)
@@ -112,7 +113,8 @@ const isInBatch = ({ input, seeds, faults }: PlannedBatch, run: RunRecord): bool
 
 /** Describes the runs of a job that have no result. Returns no lines if the job is complete. */
 function formatMissingRuns({ plan, shards, runs }: MergedJob): readonly string[] {
-  // A scenario that was named twice has two batches, but one result for each seed.
+  // Remove duplicate batches. A scenario that was named twice on the command line has two batches,
+  // but only one result for each seed.
   const batches = [...new Map(plan.batches.map((batch) => [JSON.stringify(batch), batch])).values()]
   const planned = batches.reduce((sum, batch) => sum + countRuns(batch), 0)
   if (runs.length >= planned) return []

@@ -80,7 +80,8 @@ export async function serveCommand(
     record: record !== undefined,
     onError: (error) => void handleCommandError(error, terminal),
   }
-  // The expectations describe the scenario without the clients and faults of this session.
+  // Do not check the scenario's expectations: they describe a run without the clients and faults of
+  // this session.
   const cluster = await startServer(scenario, serveOptions, false)
   tuneV8ForServer()
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))

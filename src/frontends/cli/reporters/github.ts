@@ -74,7 +74,7 @@ interface JobSummary {
   readonly job: JobInfo
   readonly end: JobResult
   readonly count: Readonly<Record<'passed' | 'failed' | 'expected-failure', number>>
-  /** Null if nothing ran. */
+  /** The counts of what the runs checked. Null if nothing ran. */
   readonly checked: RunTotals | null
   readonly lines: readonly FailedLine[]
 }

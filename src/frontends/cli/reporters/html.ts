@@ -63,13 +63,17 @@ class HtmlReport {
       failureCount: failures.length,
       reproCommand,
       fingerprint: stats?.fingerprint ?? '',
-      // The page reruns the file as it is, so it cannot show a run with another version.
+      // The page reruns the scenario file unchanged, so a run whose version was overridden with
+      // `--etcd-version` gets no link.
       link:
         failures.length === 0 || report.etcdVersion !== undefined ? null : this.createLink(report),
     })
   }
 
-  /** @param problems Full sentences about invalid files and missing runs. */
+  /**
+   * Returns the HTML of the report.
+   * @param problems Full sentences about invalid files and missing runs.
+   */
   render(subtitle: string, problems: readonly string[]): string {
     const results = [...this.results]
       .map(([file, counts]): ReportedScenario => ({ file, ...counts }))

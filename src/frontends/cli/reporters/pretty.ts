@@ -50,7 +50,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       if (!hasExpectedOutcome(report)) failed.push(runLabel(report))
       const cause = describeKnownCause(report)
-      // The first run that is stuck for each cause shows the steps that lead there.
+      // For each cause of a stuck cluster, show the first such run in detail, so that the user sees
+      // the steps that lead to it.
       const isFirstStuck =
         cause !== undefined &&
         report.problem !== undefined &&

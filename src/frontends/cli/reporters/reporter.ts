@@ -15,7 +15,7 @@ export interface RunGroup {
   readonly file: string
   /** Null for a single run. */
   readonly range: SeedRange | null
-  /** What the numbers in `range` are. */
+  /** Whether `range` holds seeds or fault numbers. */
   readonly unit: 'seed' | 'fault'
   /** Number of runs. */
   readonly count: number

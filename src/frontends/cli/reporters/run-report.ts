@@ -30,8 +30,9 @@ export interface RunReport {
   /** For `fuzz FILE`, the name of the check that failed, or of the cause of a stuck cluster. */
   readonly problem?: string
   /**
-   * `expected-failure`: the run failed, and the scenario or a known upstream bug says that it
-   * should, or the faults of `fuzz FILE` left the cluster stuck. `crashed`: the worker process exited before reporting the run.
+   * `expected-failure`: either the run failed and the scenario or a known upstream bug predicts
+   * that failure, or the faults of `fuzz FILE` left the cluster stuck. `crashed`: the worker
+   * process exited before reporting the run.
    */
   readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
   /** The name of the known upstream bug that explains an expected failure, if one does. */
@@ -44,7 +45,7 @@ export interface RunReport {
    */
   readonly reasons: readonly string[]
   readonly failures: readonly RunFailure[]
-  /** Null if `stats` is. */
+  /** The counts of what the run checked. Null whenever `stats` is null. */
   readonly totals: RunTotals | null
   /** See `Run.warnings`. */
   readonly warnings: readonly string[]
@@ -173,7 +174,7 @@ export class CheckTally {
     this.idle = idleInvariants.filter((idle) => this.idle?.includes(idle) ?? true)
   }
 
-  /** Null before the first run. */
+  /** The counts of what all runs so far have checked. Null before the first run. */
   get totals(): RunTotals | null {
     const { assertions, operations, idle: idleInvariants, invariantCount } = this
     if (idleInvariants === null) return null
@@ -222,8 +223,9 @@ export const runUnit = ({ fault }: RunReport): 'seed' | 'fault' =>
   fault === undefined ? 'seed' : 'fault'
 
 /**
- * Returns a key that runs share if they fail in the same way: in the same scenario, by the same
- * check, or else for a first reason that differs only in numbers.
+ * Returns a key that is equal for runs that fail in the same way: they have the same scenario and
+ * fail the same check. If no check is named, their first failure reasons must differ only in
+ * numbers.
  */
 export function failureKey({ file, problem, failures: [first], reasons }: RunReport): string {
   const check = first && `${first.kind} ${first.name} ${first.location?.line}`
@@ -250,7 +252,10 @@ export function describeKnownCause({ verdict, knownBug, problem }: RunReport): s
   return verdict === 'expected-failure' && problem !== undefined ? `stuck (${problem})` : undefined
 }
 
-/** Returns one line for each cause of `describeKnownCause`, with the runs that it affected. */
+/**
+ * Returns one line for each distinct result of `describeKnownCause`, listing the runs with that
+ * cause.
+ */
 export function formatKnownCauses(reports: readonly RunReport[]): readonly string[] {
   const causes = [...new Set(reports.flatMap((report) => describeKnownCause(report) ?? []))].sort()
   return causes.map((cause) => {

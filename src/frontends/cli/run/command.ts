@@ -63,7 +63,7 @@ export interface RunCommandOptions extends ShrinkOptions {
   readonly shrink?: boolean
   /** The faults that `fuzz FILE` adds. */
   readonly addedFaults?: FaultSettings
-  /** Try each of `addedFaults`, instead of one for each seed. */
+  /** Try every possible fault of `addedFaults`, instead of one fault for each seed. */
   readonly everyStep?: boolean
 }
 

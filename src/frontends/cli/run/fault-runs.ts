@@ -17,7 +17,10 @@ import type { RunTask, ScenarioRequest } from './plan.ts'
 
 export interface FaultSettings {
   readonly search: ScenarioSearchOptions
-  /** The command-line options that gave `search`, for the command that reproduces a run. */
+  /**
+   * The command-line options from which `search` was parsed. They are repeated in the command that
+   * reproduces a run.
+   */
   readonly args: readonly string[]
 }
 

@@ -72,7 +72,7 @@ export interface Batch {
 
 type BatchRuns = Pick<Batch, 'seeds' | 'faults'>
 
-/** Returns the seeds or faults that a batch goes through, or null if it is a single run. */
+/** Returns the range of seeds or fault numbers of a batch, or null if the batch is a single run. */
 const rangeOf = ({ seeds, faults }: BatchRuns): SeedRange | null =>
   faults ?? (typeof seeds === 'string' ? null : seeds)
 

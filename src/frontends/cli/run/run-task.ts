@@ -16,7 +16,7 @@ import { TraceFolder } from './trace-folder.ts'
 export interface RunSettings {
   readonly scenarios: readonly Scenario[]
   readonly bugs: readonly string[]
-  /** The value of `--etcd-version`, which the scenarios already have. */
+  /** The value of `--etcd-version`. It has already been applied to `scenarios`. */
   readonly etcdVersion: EtcdVersion | undefined
   /** The faults that `fuzz FILE` adds. Undefined if the scenarios run as they are. */
   readonly faults: FaultSettings | undefined
@@ -39,7 +39,10 @@ export const toTask = (
   scenario: scenarios.indexOf(scenario),
 })
 
-/** Returns the report of a run as if it had passed, without anything that the run itself gives. */
+/**
+ * Returns the fields of a report that are known before the run, with the verdict `passed` and empty
+ * results.
+ */
 export function createBareReport(
   { scenario, seed, fault }: Omit<PlannedRun, 'group'>,
   { bugs, etcdVersion, faults }: RunSettings,
@@ -47,7 +50,8 @@ export function createBareReport(
   const args = [
     ...(etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]),
     ...(faults?.args ?? []),
-    // With more shards than faults, a shard consists of the one fault that has its number.
+    // Select the single fault with `--shard`: if there are more shards than faults, shard N
+    // consists of fault N alone.
     ...(fault === undefined ? [] : ['--every-step', '--shard', `${fault}/${MAX_SHARDS}`]),
   ]
   const command = formatReproCommand(scenario, seed, bugs, faults === undefined ? 'run' : 'fuzz')

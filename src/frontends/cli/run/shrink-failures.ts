@@ -1,7 +1,7 @@
-// `run --shrink`, which `fuzz` always does. Shrinking starts when the reports are complete, takes
-// one run of each kind of failure, and has one time limit for all of them, so that its cost does
-// not depend on the number of failed runs. It writes to stderr, because its result depends on the
-// speed of the computer and stdout may be a report.
+// Implements `run --shrink`, which `fuzz` always enables. Shrinking starts when the reports are
+// complete, takes one run of each kind of failure, and has one time limit for all of them, so that
+// its cost does not depend on the number of failed runs. It writes to stderr, because its result
+// depends on the speed of the computer and stdout may be a report.
 
 import { basename, dirname, join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
@@ -31,7 +31,10 @@ export interface ShrinkOptions {
 /** Long enough to shrink a typical fuzz run. */
 const DEFAULT_SHRINK_TIME_US = 30_000_000
 
-/** More failures than this would each get too little of the time. */
+/**
+ * The maximum number of distinct failures to shrink. With more, each would get too small a share of
+ * the time limit.
+ */
 const MAX_FAILURES = 3
 
 interface ShrinkTask extends RunTask {
@@ -42,14 +45,17 @@ interface ShrinkTask extends RunTask {
   readonly timeoutMs: number
 }
 
-/** Each task shrinks one run and writes the scenario. Its result and its progress are phrases. */
+/**
+ * Each task shrinks one run and writes the resulting scenario. The task's result and progress
+ * reports are short texts to print.
+ */
 export const SHRINK_TASKS: TaskKind<RunSettings, ShrinkTask, string, string> = {
   name: 'shrink',
   createHandler(settings) {
     const { bugs, faults } = settings
     const findScenario = createScenarioLookup(settings)
     return async (task, onProgress) => {
-      // The shrinker loads the fuzzer, which most jobs do not need.
+      // Import the shrinker on demand, because it loads the fuzzer, which most jobs do not need.
       const { labelShrunkScenario, shrink } = await import('../../../harness/explore/shrink.ts')
       const deadline = Date.now() + task.timeoutMs
       const original = await findScenario(task)
@@ -93,7 +99,8 @@ export class FailureShrinker {
 
   add(finished: FinishedRun): void {
     const { verdict, failures } = finished.report
-    // A user who runs only an expected failure, such as a known upstream bug, wants that one.
+    // Expected failures, such as known upstream bugs, are shrunk only if the job is that single
+    // run: the user then evidently wants it shrunk.
     const isChosen = this.plan.count === 1 && failures.length > 0
     if (verdict !== 'failed' && !isChosen) return
     const key = failureKey(finished.report)
@@ -121,7 +128,8 @@ export class FailureShrinker {
     const timeoutMs = shrinkTime / 1000 / Math.ceil(chosen.length / jobs)
     const folders = new Set<string>()
     const tasks = chosen.map(({ run, report }, index): ShrinkTask => {
-      // Scenarios in different directories, and the faults of one seed, have the same name.
+      // Number the directory if its name is taken. Scenarios in different directories, and
+      // different faults with one seed, can produce the same name.
       const name = toFileName(run.scenario, run.seed)
       const folder = folders.has(name) ? `${name}-${index + 1}` : name
       folders.add(folder)

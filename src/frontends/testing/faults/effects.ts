@@ -1,7 +1,7 @@
 // The effects of steps on applications. Every step runs in the simulation, whatever its source. The
 // applications and their connections are outside the simulation, so this file watches the actions
-// that it applies and repeats them there. Power, clocks and links need nothing here: hosts.ts and
-// network.ts read them from the simulation.
+// that the simulation applies, and applies their effects to the applications. Power, clocks and
+// links need nothing here: hosts.ts and network.ts read them from the simulation.
 
 import { formatAction, formatHealedFault } from '../../../analysis/render/format-action.ts'
 import { MIN_IDLE_US } from '../../../sim/network/connection-faults.ts'
@@ -73,7 +73,10 @@ function applyInstantly({ network }: Runtime, apps: Apps, action: Action): void 
   }
 }
 
-/** Returns a function that undoes the fault, or undefined if it needs no effect here. */
+/**
+ * Applies a fault to the applications. Returns a function that undoes it, or undefined if the fault
+ * does not affect applications directly.
+ */
 function startFault(runtime: Runtime, apps: Apps, fault: Fault): (() => void) | undefined {
   switch (fault.kind) {
     case 'idle-drop':

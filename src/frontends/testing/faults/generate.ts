@@ -177,7 +177,8 @@ export function createFaultArbitrary(
       const choice = choices[fault.choice]
       return choice === undefined ? [] : [{ ...fault, ...choice }]
     })
-    // An operator replaces one member at a time.
+    // Keep only the first `replace-member` fault, because an operator replaces one
+    // member at a time.
     const replacement = chosen.find(({ spec }) => spec.kind === 'replace-member')
     const allowed = chosen.filter(
       (fault) => fault.spec !== replacement?.spec || fault === replacement,
@@ -192,7 +193,8 @@ export function createFaultArbitrary(
 }
 
 /**
- * Returns the faults that can be injected at the last of a run's calls so far, each as its steps.
+ * Returns the faults that can be injected at the last call in `calls`. Each fault is a list of
+ * scenario steps.
  */
 export function listFaultsAtCall(
   calls: readonly Call[],
@@ -270,10 +272,12 @@ function decode(
   // The time of a triggered fault is unknown, so it could overlap any other fault and break quorum.
   const when = keepQuorum && !spec.keepsQuorum ? undefined : TRIGGERS[fault.trigger]
   const count = nth === 1 ? {} : { nth }
-  // `drop-response` counts calls itself. With `when`, it would start too late for the call.
+  // `drop-response` selects the nth call by itself. With `when`, the fault would start only after
+  // that call, too late to drop its response.
   if (when !== undefined && spec.kind === 'drop-response')
     return [{ at, 'drop-response': { from: fault.host, ...count } }]
-  // The server of a call may be an application, whose host must not be made a member.
+  // `replace-member` always names its machine instead of targeting the server of the triggering
+  // call. That server may be an application, whose host must not become a member.
   const isNamed = when === undefined || spec.kind === 'replace-member'
   const host = isNamed ? fault.host : targetAtCall(spec)
   const peers = machines.filter((machine) => machine !== host)

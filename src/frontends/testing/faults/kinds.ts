@@ -1,5 +1,6 @@
-// The faults that `check` and `faults` generate. Each is a step, named by its type. generate.ts
-// draws and arbitrary.ts shrinks lists of them, and schedule.ts applies a list to a world.
+// The faults that `check` and `faults` generate. Each kind of fault is named after the type of step
+// that it generates. generate.ts draws lists of faults, arbitrary.ts shrinks them, and schedule.ts
+// applies a list to a world.
 
 import { formatDuration } from '../../../base/text/duration.ts'
 import { ms, seconds } from '../../../base/time.ts'
@@ -44,7 +45,10 @@ export interface FaultParameters {
   readonly duration: string
 }
 
-/** Describes how one fault is generated. A kind can have one for etcd and one for applications. */
+/**
+ * Describes how one fault is generated. A kind of fault can have two specs, one for etcd and one
+ * for applications.
+ */
 export interface FaultSpec {
   readonly kind: FaultKind
   /**

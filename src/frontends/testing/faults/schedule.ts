@@ -47,14 +47,17 @@ export class FaultSchedule {
   }
 
   /**
-   * The time by which faults may slow an application down: twice the time until the last fault of
-   * the schedule or the scenario ends.
+   * The extra time that applications get because faults may slow them down: twice the time until
+   * the last fault of the schedule or the scenario ends.
    */
   get extraTimeUs(): Micros {
     return this.extraUs
   }
 
-  /** Cancels the steps that have not started, so that a test can rely on its `heal: true`. */
+  /**
+   * Cancels the steps that have not started, so that no new fault begins after a test has applied
+   * `heal: true`.
+   */
   cancel(): void {
     this.isCancelled = true
   }

@@ -39,7 +39,10 @@ export class Calls {
   private readonly responseEffects = new WeakMap<Call, Tampering['effect']>()
   private readonly triggered = new WeakSet<Tampering>()
   private readonly responded = new WeakSet<Call>()
-  /** The patterns of calls for which a step without `within` has waited. */
+  /**
+   * The `when` patterns of the steps that wait for a call and have no `within`. Each must match
+   * some call of the run.
+   */
   private readonly required: EventPattern[] = []
 
   constructor(scheduler: Scheduler) {
@@ -98,7 +101,8 @@ export class Calls {
     const matches = (pattern: EventPattern, call: Call) =>
       isAppCall(pattern) &&
       matchesPattern(pattern, { machine: call.caller, event: toEvent(pattern.kind, call) })
-    // An `app-call` step stands for a call, as in the recording of a test.
+    // Also accept the event of an `app-call` step, which takes the place of a real call in the
+    // recording of a test.
     const matchesStep = (pattern: EventPattern) =>
       [...this.scheduler.lagging.eventsOfKind(new Set([pattern.kind]))].some((record) =>
         matchesPattern(pattern, record),
@@ -115,7 +119,10 @@ export class Calls {
     })
   }
 
-  /** Records an event in the simulation, but only if a step waits for one, since that takes time. */
+  /**
+   * Records a call's event in the simulation. Recording is slow, so it is skipped unless a step is
+   * waiting for such an event.
+   */
   private report(kind: AppCallEvent['kind'], call: Call): void {
     const { armedTriggers } = this.scheduler.lagging
     if (!armedTriggers.some(({ trigger }) => trigger.when.some((one) => one.kind === kind))) return

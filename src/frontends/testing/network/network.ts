@@ -167,8 +167,9 @@ export class AppNetwork {
   }
 
   /**
-   * Lets an application reach the member on its own machine at localhost, which is the default of
-   * most clients, even if etcd listens only on the machine's address, as that of `cluster` does.
+   * Returns the address that a connection actually goes to. Most clients default to localhost, so a
+   * connection to etcd's client port there is redirected to the machine's own address if etcd
+   * listens only on that address, as the members that `cluster` creates do.
    */
   private serverAddressFor(wanted: TcpAddress): string {
     const { host, address, port } = wanted

@@ -1,7 +1,10 @@
 import { seconds } from '../../../base/time.ts'
 import { AppProcess, type Exit, type Runtime } from './process.ts'
 
-/** An application on one host. Each time the application starts, it gets a new process. */
+/**
+ * The specification of an application on one host. Each time the application starts, it gets a new
+ * process.
+ */
 export interface AppSpec {
   readonly host: string
   /** The application's code. It is called once in each new process. */
@@ -145,7 +148,7 @@ export class Apps {
     process.schedule(0, () => void run())
   }
 
-  /** Makes each process exit that has no referenced timer or socket left, as Node does. */
+  /** Ends each process that has no referenced timer or socket left, as Node does. */
   private reapIdleProcesses(): void {
     if (this.runtime.scheduler.eventLoop.busyUs > 0) return
     for (const { process, returned } of this.apps) {

@@ -34,7 +34,8 @@ interface Waiter {
 }
 
 /**
- * The scheduler looks ahead only after the applications have not used the simulation for this long.
+ * The scheduler looks ahead (see `lookAhead`) only after the applications have not used the
+ * simulation for this long.
  */
 const MIN_QUIET_US = minutes(1)
 /** Looking ahead by less than this costs more than it saves. */
@@ -56,11 +57,12 @@ export class Scheduler {
    */
   aroundTask: (owner: TaskOwner) => () => void = () => () => undefined
   /**
-   * The simulation without catching up, so its time may be earlier than `now`. Read from it only
-   * state that cannot change without an event that `on` has subscribed to.
+   * The same object as `simulation`, but not advanced to the scheduler's time first, so its clock
+   * may be earlier than `now`. Read from it only state that cannot change without an event that
+   * `on` has subscribed to.
    */
   readonly lagging: Simulation
-  /** Sorted by time, then by insertion. */
+  /** The pending tasks, sorted by time and then by order of insertion. */
   private readonly tasks: Task[] = []
   /** Tasks that became due while their owner could not run. */
   private held: Task[] = []

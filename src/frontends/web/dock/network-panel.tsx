@@ -81,7 +81,8 @@ function Link({ from, to, isFirst }: LinkProps) {
   const cut = findPartitionBetween(currentFrame.value.partitions, from, to)
   const as = linkFaultName(from, to)
   const press = ({ shiftKey }: MouseEvent): void => {
-    // A partition without a name ends only together with all other faults.
+    // A partition without a name can be healed only by `heal: true`, which also ends all other
+    // faults.
     if (cut !== undefined) void injectFault({ heal: cut.id ?? true })
     else if (shiftKey) void injectFault({ 'partition-oneway': { from, to }, as })
     else void injectFault({ partition: [[from], [to]], as })

@@ -66,8 +66,8 @@ function listJoinedMachines({ size }: Sandbox): readonly string[] {
 const pastSteps = () => stepsUpTo(runSpec.value.steps, injectionTime.value)
 
 /**
- * Heals the partitions by their name, so that machines that are off stay off. If they have several
- * names or none, ends every fault.
+ * Heals the partitions by their name, so that machines that are off stay off. If the partitions
+ * have different names or no name, heals every fault instead.
  */
 function healNetwork(): Promise<void> {
   const [name, ...others] = new Set(currentFrame.value.partitions.map(({ id }) => id))

@@ -7,7 +7,7 @@ import { PHONE_WIDTH, type Point } from '../layout.ts'
  */
 export interface RaftLayout {
   readonly width: number
-  /** Exceeds the height of the stage if the rows do not fit. */
+  /** The height of the drawing. It exceeds the height of the stage if the rows do not fit. */
   readonly height: number
   readonly isPhone: boolean
   readonly margin: number
