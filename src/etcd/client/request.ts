@@ -66,7 +66,7 @@ export const curl: Program<Curl, CurlOptions> = {
   },
 }
 
-export function emitClientRequested(
+function emitClientRequested(
   id: string,
   { method, url, body }: ClientRequest,
   system: System,
@@ -77,11 +77,7 @@ export function emitClientRequested(
 /**
  * Emits the outcome of a request and exits. Does nothing if `outcome` is undefined (still pending).
  */
-export function exitWithOutcome(
-  id: string,
-  outcome: HttpCallOutcome | undefined,
-  system: System,
-): void {
+function exitWithOutcome(id: string, outcome: HttpCallOutcome | undefined, system: System): void {
   if (outcome === undefined) return
   if (outcome.kind === 'response') {
     const { status, headers, body } = outcome

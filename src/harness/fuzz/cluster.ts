@@ -95,7 +95,7 @@ const createMachine = (name: string): MachineConfig => ({
   userDataFile: null,
 })
 
-export const initialClusterOf = (names: readonly string[]): string =>
+const initialClusterOf = (names: readonly string[]): string =>
   initialClusterFlag(names.map((name) => ({ name, peerUrl: peerUrlOf(name) })))
 
 /** Returns the name and address flags of a member of etcd 3.x. */

@@ -76,7 +76,7 @@ export const ETCDCTL_STEPS = {
   }),
 }
 
-export function resolveEtcdctl(
+function resolveEtcdctl(
   step: StepContext,
   value: z.output<typeof etcdctl>,
   tool?: 'etcdutl',
