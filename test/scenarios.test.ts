@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { evaluateRun, type Run } from '../src/harness/run/run.ts'
 import { renderWalkthrough } from '../src/harness/run/view/walk.ts'
-import { QUICK_TOUR } from '../src/harness/scenario/lessons.ts'
 import { runScenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { builtinScenarios } from '../src/package.ts'
@@ -13,8 +12,19 @@ function comparableParts(run: Run) {
   return { fingerprint, end, expectations, violations, registry, events: [...run.trace] }
 }
 
-/** `npm test` runs the tour and a sample of the others. The long suite and `npm run golden` run all. */
-const SCENARIOS = [...new Set([...QUICK_TOUR, ...sampleCases(builtinScenarios())])]
+const CORE_SCENARIOS = [
+  'new-cluster',
+  'stale-token',
+  'split-brain',
+  'leader-partition',
+  'ttl-expiry',
+  'one-write',
+  'add-a-member',
+  'new-cluster-v2-discovery',
+]
+
+/** `npm test` runs the core scenarios and a sample of the others. The long suite and `npm run golden` run all. */
+const SCENARIOS = [...new Set([...CORE_SCENARIOS, ...sampleCases(builtinScenarios())])]
 const FORKED_SCENARIOS = sampleCases(SCENARIOS)
 
 describe.each(SCENARIOS)('%s', (name) => {

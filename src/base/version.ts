@@ -35,8 +35,6 @@ export interface EtcdCapabilities {
   readonly hasV3Discovery: boolean
   /** Whether each log line is a JSON object. */
   readonly hasJsonLogs: boolean
-  /** Whether `snapshot restore` belongs to etcdutl instead of etcdctl. */
-  readonly hasEtcdutl: boolean
   /**
    * Whether SRV discovery uses the plain-text `_etcd-server` records in addition to
    * `_etcd-server-ssl`.
@@ -59,7 +57,6 @@ const V0_4: EtcdCapabilities = {
   hasV2Discovery: false,
   hasV3Discovery: false,
   hasJsonLogs: false,
-  hasEtcdutl: false,
   usesPlainSrvRecords: false,
   memberAddNeeds: 'all',
 }
@@ -76,7 +73,6 @@ const V3_5: EtcdCapabilities = {
   ...V3_4,
   release: '3.5.30',
   hasJsonLogs: true,
-  hasEtcdutl: true,
   usesPlainSrvRecords: true,
   memberAddNeeds: 'quorum',
 }

@@ -21,8 +21,6 @@ export interface YamlEntry {
   /** Always a string; a numeric or boolean key is its source text. */
   readonly key: string
   readonly keyAt: YamlSpan
-  /** Present if the entry comes from a merge key (`<<: *name`). */
-  readonly isMerged?: true
   readonly value: YamlNode
 }
 

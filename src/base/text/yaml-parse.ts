@@ -186,7 +186,7 @@ function expandMergeKey(entries: ReadonlyMap<string, YamlEntry>): YamlEntry[] {
   const all = new Map(entries)
   all.delete('<<')
   for (const entry of maps.flatMap((map) => (map.kind === 'map' ? map.entries : []))) {
-    if (!all.has(entry.key)) all.set(entry.key, { ...entry, isMerged: true })
+    if (!all.has(entry.key)) all.set(entry.key, entry)
   }
   return [...all.values()]
 }

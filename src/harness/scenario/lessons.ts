@@ -118,18 +118,6 @@ export const LESSONS: readonly Lesson[] = [
   },
 ]
 
-/** A selection of scenarios that takes about half an hour to read. */
-export const QUICK_TOUR: readonly string[] = [
-  'new-cluster',
-  'stale-token',
-  'split-brain',
-  'leader-partition',
-  'ttl-expiry',
-  'one-write',
-  'add-a-member',
-  'new-cluster-v2-discovery',
-]
-
 /** Maps scenarios that are mainly tests to the lesson scenario on the same topic. */
 const RELATED_LESSON_SCENARIOS: ReadonlyMap<string, string> = new Map([
   ['thirty-machines-v2-discovery', 'fourth-machine-becomes-proxy'],

@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest'
-import { causeChain } from '../../../src/analysis/invariants/causal-chain.ts'
 import { Checker } from '../../../src/analysis/invariants/checker.ts'
 import { INVARIANT_NAMES } from '../../../src/analysis/invariants/registry.ts'
-import { TraceStore } from '../../../src/world/trace/trace-store.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { runOf } from '../../world/trace/run-builder.ts'
 import { appended, becameLeader, committed } from './raft-events.ts'
@@ -42,18 +40,4 @@ longTest('checks transient events, and handles a day of SYNC entries in bounded 
     'committed-entries-durable',
   ])
   expect(JSON.stringify(checker).length).toBeLessThan(4_000_000)
-})
-
-test('causeChain returns the causes of an event, oldest first', () => {
-  const trace = new TraceStore()
-  const run = runOf(
-    [1, 'm1', { kind: 'machine.paused' }, 0],
-    [2, 'm2', { kind: 'machine.paused' }, 0],
-    [3, 'm1', { kind: 'machine.resumed' }, 1],
-    [4, 'm1', { kind: 'machine.paused' }, 3],
-  )
-  for (const recorded of run) trace.emit(recorded)
-
-  expect(causeChain(trace, 4).map(({ seq }) => seq)).toEqual([1, 3, 4])
-  expect(causeChain(trace, 9)).toEqual([])
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
-import { findNextScenario, LESSONS, QUICK_TOUR } from '../../../src/harness/scenario/lessons.ts'
+import { findNextScenario, LESSONS } from '../../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { builtinScenarios } from '../../../src/package.ts'
 
@@ -12,7 +12,6 @@ const OUTSIDE_LESSONS = ['one-member', 'vote-lost-on-restart']
 test('the lessons contain only built-in scenarios, each once', () => {
   expect(lessonScenarios.filter((name) => !builtinScenarios().includes(name))).toEqual([])
   expect(new Set(lessonScenarios).size).toBe(lessonScenarios.length)
-  expect(QUICK_TOUR.filter((name) => !lessonScenarios.includes(name))).toEqual([])
 })
 
 test('every other built-in scenario, except two, links to a lesson scenario', () => {

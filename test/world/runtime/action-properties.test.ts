@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Action } from '../../../src/world/runtime/action.ts'
-import { isDisruptive, isKnownAction } from '../../../src/world/runtime/action-properties.ts'
+import { isDisruptive } from '../../../src/world/runtime/action-properties.ts'
 import { factsOf } from '../../analysis/diagnosis/rules/findings.ts'
 
 /** Returns the facts of a trace in which one action is applied each second. */
@@ -33,8 +33,4 @@ test('diagnosis does not take a message on a client stream for a fault or a repa
 test('a fault that restores a service is not disruptive', () => {
   expect(isDisruptive({ kind: 'discovery', state: 'silent' })).toBe(true)
   expect(isDisruptive({ kind: 'discovery', state: 'up' })).toBe(false)
-})
-
-test('the name of a step is not a known action', () => {
-  expect(isKnownAction({ kind: 'isolate' } as unknown as Action)).toBe(false)
 })

@@ -52,9 +52,11 @@ const serializeResponseSelector = ({
   return { from, ...(method === undefined ? {} : { method: serializeMethod(method) }), path, nth }
 }
 
-function requireDiscovery(step: StepContext, key: string): void {
+function requireDiscovery(step: StepContext): void {
   if (step.context.discovery !== null) return
-  step.context.errors.push(createIssue('SCENARIO_NO_DISCOVERY', step.path, { key }, 'key'))
+  step.context.errors.push(
+    createIssue('SCENARIO_NO_DISCOVERY', step.path, { key: 'discovery' }, 'key'),
+  )
 }
 
 /** Faults of the discovery service and of single responses. */
@@ -66,7 +68,7 @@ export const DISCOVERY_STEPS = {
         'Sets the state of the discovery service. `refusing` resets connections, `silent` drops packets, `hanging` never responds, `storage-down` has lost its own etcd, and `unknown-host` has no DNS record. `new-token` is not a fault: it requests /new.',
       ),
     resolve(step, state) {
-      requireDiscovery(step, 'discovery')
+      requireDiscovery(step)
       if (state !== 'new-token') return { kind: 'discovery', state }
       const { discovery } = step.context
       if (discovery !== null && isV3Registry(discovery)) {
