@@ -6,14 +6,19 @@ export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null
 }
 
-/** Parses a JSON object or array. Returns undefined for any other value and for invalid JSON. */
-export function parseJsonObject(text: string): JsonObject | undefined {
+/** Parses JSON. Returns undefined if the text is invalid. */
+export function tryParseJson(text: string): unknown {
   try {
-    const value: unknown = JSON.parse(text)
-    return isJsonObject(value) ? value : undefined
+    return JSON.parse(text)
   } catch {
     return undefined
   }
+}
+
+/** Parses a JSON object or array. Returns undefined for any other value and for invalid JSON. */
+export function parseJsonObject(text: string): JsonObject | undefined {
+  const value = tryParseJson(text)
+  return isJsonObject(value) ? value : undefined
 }
 
 /** Returns a string property; empty if it is missing or has another type. */

@@ -3,6 +3,7 @@
 // The worker validates them (`build-scenario.ts`), because the schema is not part of the UI's bundle.
 
 import { throwIssue } from '../../base/errors.ts'
+import { tryParseJson } from '../../base/json.ts'
 import { formatDuration, parseDuration } from '../../base/text/duration.ts'
 import { days, type SimTime } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -107,14 +108,6 @@ export function parseLinkSteps(json: string): readonly AddedStep[] {
   )
   if (untimed >= 0) throwDamagedLink(`step ${untimed + 1} has no time, such as "at": "20s"`)
   return steps.toSorted((a, b) => timeOf(a) - timeOf(b))
-}
-
-function tryParseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 export const throwDamagedLink = (reason: string): never =>

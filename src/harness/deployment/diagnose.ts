@@ -1,7 +1,7 @@
 import { type Diagnosis, toDiagnosis } from '../../analysis/diagnosis/diagnosis.ts'
-import { flagOfVariable } from '../../analysis/diagnosis/facts/flags.ts'
 import { edit } from '../../analysis/diagnosis/fixes/fix.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
+import { flagOfVariable } from '../../base/text/flag-variable.ts'
 import { redactText } from '../../base/text/redact.ts'
 import { createSourceText, type SourceText } from '../../base/text/source.ts'
 import type { EtcdVersion } from '../../base/version.ts'

@@ -1,7 +1,8 @@
 // Reads a member's settings, to lay out the cluster and to find their lines. Invalid values are
 // passed on, because the simulated etcd validates them.
 
-import { fileKeyOf, listFileSettings, variableOf } from '../../analysis/diagnosis/facts/flags.ts'
+import { fileKeyOf, listFileSettings } from '../../analysis/diagnosis/facts/flags.ts'
+import { variableOf } from '../../base/text/flag-variable.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
 import type { Member, Word } from './deployment.ts'
 import { findLine } from './importers/environment.ts'

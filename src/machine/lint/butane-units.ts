@@ -1,3 +1,4 @@
+import { variableOf } from '../../base/text/flag-variable.ts'
 import type { Datasource } from '../cloudinit/datasource.ts'
 import {
   boolField,
@@ -199,7 +200,7 @@ function lintMergedUnit(definition: UnitDefinition, path: ButanePath): readonly 
   const words = commands.flatMap((command) => command.words)
   const flags = words.flatMap((word) => /^--?([a-z][a-z-]*)/.exec(word)?.[1] ?? [])
   return flags.flatMap((flag): UnitIssue[] => {
-    const variable = `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
+    const variable = variableOf(flag)
     // etcd-wrapper unsets ETCD_NAME if --name is given.
     if (flag === 'name' || !environment.has(variable)) return []
     return [

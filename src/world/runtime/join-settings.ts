@@ -3,6 +3,7 @@
 // they came from flags, variables, a configuration file or user-data.
 
 import { hostPortOf } from '../../base/address.ts'
+import { flagOfVariable } from '../../base/text/flag-variable.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import {
   type InitialMember,
@@ -27,16 +28,15 @@ export function withJoinSettings(
     const args = options.args.filter((arg) => !/^--?peers=/.test(arg))
     return { ...options, args: [...args, `-peers=${peers.join()}`] }
   }
-  const env = [...options.env].filter(([name]) => !isBootstrapSetting(flagOfVariable(name)))
+  const env = [...options.env].filter(
+    ([name]) => !(name.startsWith('ETCD_') && isBootstrapSetting(flagOfVariable(name))),
+  )
   const rewritten = { ...options, args: withJoinFlags(options.args, cluster), env: new Map(env) }
   const path = findConfigFile(options)
   const text = options.files?.get(path)
   if (text === undefined) return rewritten
   return { ...rewritten, files: new Map(options.files).set(path, withJoinKeys(text, cluster)) }
 }
-
-const flagOfVariable = (name: string): string =>
-  name.startsWith('ETCD_') ? name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-') : ''
 
 /**
  * Returns the path of etcd's configuration file, or '' if there is none. With such a file, etcd

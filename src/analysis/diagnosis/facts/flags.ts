@@ -1,3 +1,4 @@
+import { variableOf } from '../../../base/text/flag-variable.ts'
 import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { StartAction } from './facts.ts'
 
@@ -5,15 +6,6 @@ import type { StartAction } from './facts.ts'
 export type EtcdFlags = Readonly<Record<string, string | null>>
 
 type CommandLine = Pick<StartAction, 'env' | 'args'>
-
-export const variableOf = (flag: string): string =>
-  `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`
-
-export const flagOfVariable = (variable: string): string =>
-  variable
-    .replace(/^ETCD_/, '')
-    .toLowerCase()
-    .replaceAll('_', '-')
 
 /** Returns the value of `--flag=value`, `--flag value` or `--flag`, ignoring the environment. */
 export function argumentValue({ args }: CommandLine, flag: string): string | undefined {

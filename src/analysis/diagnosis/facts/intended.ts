@@ -1,7 +1,8 @@
 import { schemeOf } from '../../../base/address.ts'
+import { flagOfVariable } from '../../../base/text/flag-variable.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts, StartAction } from './facts.ts'
-import { flagOfVariable, flagValue, parseInitialCluster } from './flags.ts'
+import { flagValue, parseInitialCluster } from './flags.ts'
 import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
 
 /**

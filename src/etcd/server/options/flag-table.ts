@@ -1,3 +1,4 @@
+import { variableOf } from '../../../base/text/flag-variable.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { capabilitiesOf, type EtcdVersion, V3_VERSIONS } from '../../../base/version.ts'
 
@@ -162,7 +163,7 @@ const IGNORED = [
 
 /** Derives the environment variable's name like etcd v3.4.23, pkg/flags/flag.go, FlagToEnv. */
 function createSpec(name: string, type: FlagType, defaultValue: string): FlagSpec {
-  return { name, type, defaultValue, variable: `ETCD_${name.toUpperCase().replaceAll('-', '_')}` }
+  return { name, type, defaultValue, variable: variableOf(name) }
 }
 
 function createSpecs(flags: Readonly<Record<string, string>>, type: FlagType): readonly FlagSpec[] {

@@ -1,4 +1,4 @@
-import { variableOf } from '../../../analysis/diagnosis/facts/flags.ts'
+import { variableOf } from '../../../base/text/flag-variable.ts'
 import type { SourceText } from '../../../base/text/source.ts'
 import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
 import { lintButane } from '../../../machine/lint/butane.ts'

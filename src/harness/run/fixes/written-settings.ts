@@ -1,10 +1,10 @@
+import { flagOfVariable, variableOf } from '../../../base/text/flag-variable.ts'
+
 // Finds and rewrites etcd's settings in the text of a file, without parsing the file's format.
 //
 // A shell command, a systemd unit, YAML and JSON spell a setting in a few ways that one set of
 // patterns can recognize. A rewritten or added setting imitates the text around it. That is a
 // heuristic, which is acceptable only because the patched text is imported again before it is shown.
-
-import { flagOfVariable, variableOf } from '../../../analysis/diagnosis/facts/flags.ts'
 
 /** A part of a text, as offsets. `to` is exclusive. */
 export interface Span {

@@ -8,6 +8,7 @@
 
 import type { NarrationClause } from '../../../analysis/render/narration.ts'
 import { parseRfc3339 } from '../../../base/date.ts'
+import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { DEFAULT_ETCD_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
@@ -367,13 +368,4 @@ function readStepsFile(context: ResolveContext, file: string | undefined): reado
     steps.push(step.data)
   }
   return steps
-}
-
-/** Returns undefined for invalid JSON. */
-function tryParseJson(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
-  }
 }

@@ -1,5 +1,5 @@
+import { variableOf } from '../../../../base/text/flag-variable.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { variableOf } from '../../facts/flags.ts'
 import { membersOf, runningEtcdOn } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, oncePerMachine } from '../../rule.ts'

@@ -5,10 +5,11 @@
 // works out the corrected values.
 
 import { hostOf, hostPortOf, portOf } from '../../../../../base/address.ts'
+import { flagOfVariable } from '../../../../../base/text/flag-variable.ts'
 import { formatNameList } from '../../../../../base/text/name-list.ts'
 import { findClosestName } from '../../../../../base/text/suggest.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
-import { argumentValue, flagOfVariable } from '../../../facts/flags.ts'
+import { argumentValue } from '../../../facts/flags.ts'
 import { addressOf } from '../../../facts/members.ts'
 import { edit, editFlags, userDataChange } from '../../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
