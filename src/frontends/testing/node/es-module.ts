@@ -102,7 +102,7 @@ function editImport(item: Import): Edit {
 }
 
 /**
- * Returns the local name of an export, if it has one. The lexer mistakes `extends` in `export
+ * Returns the local name of an export, if it has one. The lexer takes `extends` in `export
  * default class extends Base` for a name.
  */
 const localNameOf = (item: Export): string | undefined =>

@@ -107,12 +107,12 @@ export function listWrittenSettings(text: string): readonly WrittenSetting[] {
     if (setting.form !== 'key' && setting.from >= (options.at(-1)?.to ?? 0)) options.push(setting)
   }
   return [...options, ...keys]
-    .filter((setting) => !/(^|\s)#/.test(surroundingsOf(text, setting).before))
+    .filter((setting) => !/(^|\s)#/.test(layoutAround(text, setting).before))
     .sort((a, b) => a.from - b.from)
 }
 
 /** The rest of a setting's first and last lines, and how the setting is separated from others. */
-function surroundingsOf(text: string, { from, to }: Span) {
+function layoutAround(text: string, { from, to }: Span) {
   const lineStart = from === 0 ? 0 : text.lastIndexOf('\n', from - 1) + 1
   const before = text.slice(lineStart, from)
   const after = /.*/.exec(text.slice(to))?.[0] ?? ''
@@ -136,8 +136,7 @@ function formatLike(text: string, model: WrittenSetting, flag: string, value: st
   const { form, head, separator, tail } = model
   const name = form === 'variable' ? variableOf(flag) : flag
   const wouldSplit =
-    (head.startsWith('{') || surroundingsOf(text, model).isInFlowCollection) &&
-    /[,[\]{}]/.test(value)
+    (head.startsWith('{') || layoutAround(text, model).isInFlowCollection) && /[,[\]{}]/.test(value)
   if (form === 'flag' || separator === '=') {
     const open = /["']/.exec(head)?.[0] ?? ''
     if (flag === model.flag && separator !== '=' && separator !== '') {
@@ -176,7 +175,7 @@ export function addSetting(
   flag: string,
   value: string,
 ): Replacement {
-  const { before, isAlone, isInFlowCollection, joinToNext, joinToPrevious } = surroundingsOf(
+  const { before, isAlone, isInFlowCollection, joinToNext, joinToPrevious } = layoutAround(
     text,
     model,
   )
@@ -193,7 +192,7 @@ export function addSetting(
 /** Removes a setting together with its line, or with the separator on one side. */
 export function removeSetting(text: string, setting: WrittenSetting): Replacement {
   const { from, to } = setting
-  const { lineStart, before, after, isAlone, joinToNext, joinToPrevious } = surroundingsOf(
+  const { lineStart, before, after, isAlone, joinToNext, joinToPrevious } = layoutAround(
     text,
     setting,
   )
