@@ -114,9 +114,6 @@ export function hasProperty<P extends ActionProperty>(
   return properties.includes(property)
 }
 
-/** Returns true if the action's kind exists. Untyped callers can pass any kind. */
-export const isKnownAction = ({ kind }: Action): boolean => Object.hasOwn(PROPERTIES, kind)
-
 export const isFault = (action: Action): action is Fault => hasProperty(action, 'fault')
 
 export const isRequestAction = (action: Action): action is RequestAction =>

@@ -154,11 +154,6 @@ export interface MachineChange {
   readonly userData?: string
   /** The configuration of the machine's etcd service from this boot on. */
   readonly etcd?: EtcdService
-  /**
-   * If true, provisions the machine's files and units again, which Ignition otherwise does only on
-   * the first boot. Data directories are kept. Applies to this boot only. Default: false.
-   */
-  readonly rerunsIgnition?: boolean
 }
 
 /**

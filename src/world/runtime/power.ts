@@ -25,8 +25,7 @@ import { createUserDataSources } from './user-data-sources.ts'
 export function powerOn(core: Core, machine: Machine): void {
   if (machine.power !== 'off' || machine.config === null) return
   deactivateFaults(core, (fault) => keepsPoweredOff(fault, machine.name))
-  const { rerunsIgnition = false, ...settings } = machine.change ?? {}
-  if (rerunsIgnition) machine.disks.delete('init')
+  const settings = machine.change ?? {}
   const hasNewSettings = settings.etcd !== undefined || settings.userData !== undefined
   if (hasNewSettings && machine.join !== 'held') machine.join = null
   const config = { ...machine.config, ...settings }
