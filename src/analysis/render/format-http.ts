@@ -1,4 +1,5 @@
 import { hostOf, pathOf } from '../../base/address.ts'
+import { tryParseJson } from '../../base/json.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { truncate } from '../../base/text/truncate.ts'
@@ -101,7 +102,7 @@ export function createResponseLabel(request: HttpRequested, response: HttpRespon
 }
 
 function createValueLabel(body: string, prefix: string): Label {
-  const value = getField(getField(parse(body), 'node'), 'value')
+  const value = getField(getField(tryParseJson(body), 'node'), 'value')
   const shown = typeof value === 'string' ? hostOf(value.replace(/^[^=]*=/, '')) : ''
   return [`${prefix} ${shown}`, abbreviateHost(shown) || prefix]
 }
@@ -122,7 +123,7 @@ export function abbreviateHost(host: string): string {
  * cannot be parsed.
  */
 function extractPeerHosts(body: string): readonly string[] {
-  const nodes = getField(getField(parse(body), 'node'), 'nodes')
+  const nodes = getField(getField(tryParseJson(body), 'node'), 'nodes')
   if (!Array.isArray(nodes)) return []
   return nodes.flatMap((node: unknown) => {
     const value = getField(node, 'value')
@@ -131,7 +132,7 @@ function extractPeerHosts(body: string): readonly string[] {
 }
 
 function createErrorLabel(status: number, body: string): Label {
-  const message = getField(parse(body), 'message')
+  const message = getField(tryParseJson(body), 'message')
   if (status < 400) return ['redirect']
   const code = `error ${status}`
   return typeof message === 'string'
@@ -195,7 +196,7 @@ export function formatCompletedCall(call: ClientCall, response: CallResponse): s
     return result === '' ? call.description : `${call.description}: ${result}`
   }
   if (status >= 400) {
-    const isMissing = status === 404 && getField(parse(body), 'errorCode') === 100
+    const isMissing = status === 404 && getField(tryParseJson(body), 'errorCode') === 100
     return formatFailedCall(call, isMissing ? 'key not found' : `error ${status}`)
   }
   if (status >= 300) {
@@ -225,7 +226,7 @@ const shortText = (body: string): string => {
  * is no value.
  */
 function extractValue(body: string): string {
-  const node = getField(parse(body), 'node')
+  const node = getField(tryParseJson(body), 'node')
   const value = getField(node, 'value')
   if (typeof value !== 'string') return ''
   const text = truncate(value, MAX_VALUE_LENGTH)
@@ -249,14 +250,6 @@ const isKey = (path: string): boolean => /^\/v2\/keys(\/|$)/.test(routeOf(path))
 function verbOf({ method, path }: { readonly method: string; readonly path: string }): string {
   if (method === 'GET') return /[?&]wait=true/.test(path) ? 'watches' : 'reads'
   return method === 'DELETE' ? 'deletes' : 'writes'
-}
-
-function parse(body: string): unknown {
-  try {
-    return JSON.parse(body)
-  } catch {
-    return undefined
-  }
 }
 
 function getField(value: unknown, name: string): unknown {

@@ -6,11 +6,11 @@ import { goQuote } from '../../base/go/quote.ts'
 import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
 import type { KeyRequest, KeyResult } from '../client/key-request.ts'
+import { type KeyRange, prefixRange } from '../mvcc/key-range.ts'
 import { exitWithError, streamRpc, type Task, unaryRpc } from './command-step.ts'
 import { deriveLeaseId } from './id-variables.ts'
 import { COMPACTED } from './keys.ts'
 import { formatRangeResponse, formatWatchEvent } from './printer.ts'
-import { type KeyRangeArgs, prefixRange } from './ranges.ts'
 
 const NO_FLAGS = { flags: new Map<string, string>() }
 const COMPARE_TARGETS = { version: 0, mod: 2, value: 3 } as const
@@ -41,7 +41,7 @@ export function runKeyRequest(request: KeyRequest, leaseId: string): Task {
 
 const finish = (out: string, result: KeyResult): Task => ({ kind: 'end', code: 0, out, result })
 
-const rangeOf = ({ key, recursive }: KeyRequest): KeyRangeArgs =>
+const rangeOf = ({ key, recursive }: KeyRequest): KeyRange =>
   recursive === true ? prefixRange(encodeUtf8(key)) : { key: encodeUtf8(key), rangeEnd: '' }
 
 function get(request: KeyRequest): Task {

@@ -1,4 +1,5 @@
 import { gunzip, isGzip } from '../../base/go/gunzip.ts'
+import { tryParseJson } from '../../base/json.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 
 export type UserDataFormat = 'empty' | 'script' | 'ignition' | 'cloud-config' | 'unknown'
@@ -64,20 +65,11 @@ export function looksLikeIgnition(text: string): boolean {
 }
 
 function isIgnition(text: string): boolean {
-  const value = parseJson(text)
+  const value = tryParseJson(text)
   if (!isObject(value)) return false
   if (Number.isInteger(value.ignitionVersion)) return true
   const { ignition } = value
   return isObject(ignition) && typeof ignition.version === 'string' && ignition.version !== ''
-}
-
-function parseJson(text: string): unknown {
-  if (!/^\s*\{/.test(text)) return undefined
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
