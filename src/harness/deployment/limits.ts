@@ -41,7 +41,7 @@ export const createSetupLimit = (at: Position, subject: string): Limit => ({
 })
 
 /**
- * The diagnoses of command-line mistakes, which no additional environment variable could prevent.
+ * The diagnoses of command-line errors, which no additional environment variable could prevent.
  */
 const COMMAND_LINE_ERRORS: readonly string[] = [
   'flag-env-conflict',

@@ -28,7 +28,7 @@ export interface StepClock {
   readonly now: SimTime
   /** The simulation at `now`. */
   readonly simulation: Simulation
-  /** The same simulation, which may be behind `now` if no event is due in between. */
+  /** `simulation`, except that it may be behind `now` if no event is due in between. */
   readonly lagging: Simulation
   /** Resolves at a time, or earlier once `isDone` holds. */
   runUntil(time: SimTime, isDone?: () => boolean): Promise<unknown>
