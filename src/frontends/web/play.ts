@@ -176,9 +176,12 @@ function toPlaygroundRun(
   }
 }
 
-function findRegistryDirectory({ registry, trace }: Run): PlaygroundRun['directory'] {
-  const key = registry?.directory
-  if (key === undefined) return null
+function findRegistryDirectory({ registry, trace, scenario }: Run): PlaygroundRun['directory'] {
+  if (!registry) return null
+  const { directory: key, token } = registry
+  // The service's initial tokens are stored before the run starts, with one write each.
+  const position = scenario.discovery?.tokens.indexOf(token) ?? -1
+  if (position >= 0) return { key, index: position + 1 }
   for (const { event } of trace.of(new Set(['store.changed']))) {
     if (event.kind === 'store.changed' && event.key.startsWith(key))
       return { key, index: event.storeIndex }
