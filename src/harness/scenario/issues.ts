@@ -322,7 +322,7 @@ const ISSUES = {
     hint: (d) => `Set \`duration: ${d.at}\` or more, or use an earlier time.`,
   }),
   SCENARIO_EMPTY_STEP: defineIssue<object>({
-    message: () => 'This step has no action.',
+    message: () => 'This step has no type.',
     hint: () => `Add a step type, such as \`crash: m1\`. ${STEP_REFERENCE}`,
   }),
   SCENARIO_UNKNOWN_STEP_KEY: defineIssue<{ name: string; suggestions: readonly string[] }>({
@@ -345,8 +345,8 @@ const ISSUES = {
     hint: () => 'Count "at" from the start of the run, or remove it to apply the step now.',
   }),
   SCENARIO_MULTIPLE_ACTIONS: defineIssue<{ keys: readonly string[] }>({
-    message: (d) => `This step has more than one action: ${formatList(d.keys)}.`,
-    hint: () => 'Write one step per action. Steps may share the same time.',
+    message: (d) => `This step has more than one type: ${formatList(d.keys)}.`,
+    hint: () => 'Write a separate step for each. Steps may share the same time.',
   }),
   SCENARIO_BAD_KEY: defineIssue<{ key: string }>({
     message: (d) => `Invalid etcd key "${d.key}".`,

@@ -1,7 +1,7 @@
 // Parses steps that are added to a run in progress, from JavaScript values or from text. They have
 // the schema of a scenario's steps, except that `at` is optional.
 
-import { type Issue, SimError } from '../../base/errors.ts'
+import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
@@ -62,6 +62,21 @@ export function parseSteps(value: unknown, scope: StepScope): readonly ScenarioS
 }
 
 /**
+ * Rejects the arguments that follow the first one of an `apply` method. A second step or a duration
+ * would otherwise be ignored.
+ *
+ * @throws {SimError} BAD_ARGUMENT.
+ */
+export function rejectExtraArguments(extra: readonly unknown[]): void {
+  if (extra.every((argument) => argument === undefined)) return
+  throwIssue({
+    code: 'BAD_ARGUMENT',
+    message: 'apply takes one argument.',
+    hint: "Pass several steps as an array, and write options in the step: { crash: 'm1', duration: '5s' }.",
+  })
+}
+
+/**
  * Parses one step or a list of steps, in YAML or JSON.
  *
  * @param file The label of the text in error messages, such as "body".
@@ -80,9 +95,11 @@ export function parseStepsText(
   throw new SimError(locateIssues(source, document, errors))
 }
 
-/** Replaces the default hint for empty input, which suggests starting a scenario file. */
+/** Replaces the default wording for empty input, which is about a scenario file. */
 const withStepHint = (issue: Issue): Issue =>
-  issue.code === 'TEXT_EMPTY' ? { ...issue, hint: 'Write a step, such as `crash: leader`.' } : issue
+  issue.code === 'TEXT_EMPTY'
+    ? { ...issue, message: 'There is no step.', hint: 'Write a step, such as `crash: leader`.' }
+    : issue
 
 /**
  * Returns the name that an action defines for its response, its fault or the machine it selects.

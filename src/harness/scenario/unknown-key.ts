@@ -11,6 +11,10 @@ export interface UnknownKey {
   readonly value: unknown
   /** The keys that the mapping allows. */
   readonly known: readonly string[]
+  /** The keys that the enclosing mapping allows. Empty for the root and for an item of a list. */
+  readonly knownOutside: readonly string[]
+  /** The keys of this mapping whose own mappings allow `name`. */
+  readonly owners: readonly string[]
 }
 
 /** Returns true for the location of an item of `steps`. */
@@ -32,13 +36,18 @@ const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: 
   ['create-token', 'etcdctl', 'Use "etcdctl" to put the size of the token, or `discovery.tokens`.'],
   ['args', 'flags', 'Use "flags".'],
   ['version', 'flags', 'Use "etcd-version". For a cluster, it is a key at the top level.'],
+  ['version', 'etcd-version', 'Use "etcd-version".'],
+  ['discovery', 'bootstrap', 'Write `bootstrap: discovery`.'],
+  ['kind', 'crash', 'The type of a step is its key, as in `kill: m1`.'],
+  ['for', 'crash', 'Use "duration".'],
   ['from', 'since', 'Use "since" for the start of the window, or "on" for a machine.'],
 ]
 
 /** Describes an unknown key. The issue for a step lists no keys, because a step has too many. */
-export function createUnknownKeyIssue({ path, name, value, known }: UnknownKey): ScenarioIssue {
+export function createUnknownKeyIssue(unknown: UnknownKey): ScenarioIssue {
+  const { path, name, value, known } = unknown
   const at = [...path, name]
-  const [, , instead] =
+  const [, , instead = describeMove(unknown)] =
     MISTAKEN_KEYS.find(([mistaken, beside]) => mistaken === name && known.includes(beside)) ?? []
   if (instead !== undefined) {
     return createIssue('SCENARIO_MISTAKEN_KEY', at, { name, instead }, 'key')
@@ -50,6 +59,16 @@ export function createUnknownKeyIssue({ path, name, value, known }: UnknownKey):
   const options = known.filter((key) => !Object.hasOwn(STEP_TYPES, key))
   const suggestions = suggestNames(name, [...DOCUMENTED_STEP_TYPES, ...options])
   return createIssue('SCENARIO_UNKNOWN_STEP_KEY', at, { name, suggestions }, 'key')
+}
+
+/** Returns the hint for a key that belongs one level further in or out, or else undefined. */
+function describeMove({ path, name, knownOutside, owners }: UnknownKey): string | undefined {
+  const [owner] = owners
+  if (owner !== undefined) return `Move it into "${owner}", as in \`${owner}: { ${name}: ... }\`.`
+  // A step cannot have a second type.
+  const isSecondType = isStepPath(path.slice(0, -1)) && Object.hasOwn(STEP_TYPES, name)
+  if (isSecondType || !knownOutside.includes(name)) return undefined
+  return `Move it out of "${path.at(-1)}", and write it beside that key.`
 }
 
 /**

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { truncate } from '../../base/text/truncate.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './issues.ts'
 import { scenarioSchema } from './schema.ts'
+import { DOCUMENTED_STEP_TYPES } from './steps/registry.ts'
 import { createUnknownKeyIssue, isStepPath } from './unknown-key.ts'
 
 type ZodIssue = z.core.$ZodIssue
@@ -32,6 +33,8 @@ function convertIssue(
           name,
           value: valueAt(value, [...path, name]),
           known: allowedKeysAt(path),
+          knownOutside: typeof path.at(-1) === 'string' ? allowedKeysAt(path.slice(0, -1)) : [],
+          owners: findOwners(value, path, name),
         }),
       )
     case 'invalid_union':
@@ -47,6 +50,16 @@ function convertIssue(
     default:
       return [invalidTypeIssue(path, value, 'a different value')]
   }
+}
+
+/**
+ * Returns the keys of the mapping at `path` whose own mappings allow `name`. Only the keys that are
+ * written count, and at the top level also `cluster`, which nearly every scenario needs.
+ */
+function findOwners(value: unknown, path: DocumentPath, name: string): readonly string[] {
+  const written = Object.keys(valueAt(value, path) ?? {})
+  const keys = path.length === 0 ? ['cluster', ...written] : written
+  return keys.filter((key) => allowedKeysAt([...path, key]).includes(name))
 }
 
 const toPathKey = (key: PropertyKey): string | number =>
@@ -119,14 +132,22 @@ function invalidValueIssue(
 function invalidTypeIssue(path: DocumentPath, value: unknown, expected: string): ScenarioIssue {
   const found = valueAt(value, path)
   if (found === undefined) return missingKeyIssue(path)
-  const key = String(path.at(-1) ?? 'title')
-  const example = findExample(path)
-  const fallback = isStepPath(path) ? 'a step type and its value, such as `heal: true`' : expected
   return createIssue('SCENARIO_WRONG_TYPE', path, {
     found: describeValue(found),
     expected,
-    example: example === undefined ? fallback : `\`${key}: ${example}\``,
+    example: describeRightValue(path) ?? expected,
   })
+}
+
+/** Completes the hint "Write ...". An item of a list gets the example of the whole list. */
+function describeRightValue(path: DocumentPath): string | undefined {
+  if (isStepPath(path)) return 'a step type and its value, such as `heal: true`'
+  const keyPath = path.slice(0, path.findLastIndex((key) => typeof key === 'string') + 1)
+  const example = findExample(keyPath)
+  if (example !== undefined) return `\`${keyPath.at(-1) ?? 'title'}: ${example}\``
+  const type = DOCUMENTED_STEP_TYPES.find((candidate) => candidate === path[2])
+  if (type === undefined || !isStepPath(path.slice(0, 2))) return undefined
+  return `it as in the example at docs/reference/steps.md#${type}`
 }
 
 function missingKeyIssue(path: DocumentPath): ScenarioIssue {
@@ -154,6 +175,8 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['discovery', '{ url: https://discovery.etcd.io/506f6c1bc729377252232a0121247119 }'],
   ['url', 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'],
   ['machines', '[{ name: m1, private-ipv4: 10.10.10.1, boot-at: 0s }]'],
+  ['cluster', '3'],
+  ['flags', '[--snapshot-count=100]'],
   ['machine', 'm1'],
   ['name', 'm1'],
   ['private-ipv4', '10.10.10.1'],

@@ -345,7 +345,7 @@ test('errors in a scenario built in TypeScript include their path', () => {
 
   expect(build).toThrowErrorMatchingInlineSnapshot(`
     [SimError: duration: Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
-    steps[0].stop: Unknown machine "m9". Did you mean "m1"? Use one of m1, m2, or declare "m9" under "machines". [SCENARIO_UNKNOWN_MACHINE]
+    steps[0].stop: Unknown machine "m9". Did you mean "m1"? Use one of m1, m2, leader, follower, followers, or declare "m9" under "machines". [SCENARIO_UNKNOWN_MACHINE]
     expect[0]: Missing key "on". Add it, for example \`on: m1\`. [SCENARIO_MISSING_KEY]
     expect[0].store.a: Invalid etcd key "a". Start it with a slash, such as /message. [SCENARIO_BAD_KEY]]
   `)

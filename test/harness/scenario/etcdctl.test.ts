@@ -46,7 +46,7 @@ test('reports each invalid command with its location and a hint', () => {
       "a.yaml:10:24: Unknown or unsupported flag --prefx for "etcdctl put". Use one of --ignore-lease, --ignore-value, --lease, --prev-kv, --cacert, --cert, --command-timeout, --endpoints, --hex, --insecure-skip-tls-verify, --insecure-transport, --key, --password, --user, --write-out. Put \`--\` before a value that starts with a dash. [SCENARIO_UNKNOWN_FLAG]",
       "a.yaml:11:24: Unsupported etcdctl output format "json". Remove -w to use the simple format. [SCENARIO_UNSUPPORTED_FORMAT]",
       "a.yaml:12:24: Unclosed quote in "put /a 'b". Close it, or write the arguments as a list: \`[put, /a, "it's 1"]\`. [SCENARIO_UNCLOSED_QUOTE]",
-      "a.yaml:13:24: "$worker" refers to neither a machine nor an etcdctl step. Use one of m1, step-2, step-3, step-4, step-5, step-7, step-8. A machine name expands to its member ID, and a step name to its lease ID. [SCENARIO_UNKNOWN_ID]",
+      "a.yaml:13:24: "$worker" refers to neither a machine nor an etcdctl step. Use one of m1, leader, follower. A machine name expands to its member ID, and a step name to its lease ID. [SCENARIO_UNKNOWN_ID]",
       "a.yaml:14:24: The flag --limit requires a value. Write \`--limit=...\`. [SCENARIO_EMPTY_FLAG]",
     ]
   `)

@@ -220,3 +220,33 @@ duration: 9s
     '11 SCENARIO_UNKNOWN_KEY',
   ])
 })
+
+describe('the hint', () => {
+  const withStepOf = (step: string) => `cluster: 3\nsteps: [${step}]\nduration: 9s\n`
+
+  test.each([
+    ['{ at: 1s, crash: { machine: m1, duration: 3s } }', 'Move it out of "crash"'],
+    ['{ at: 1s, crash: m1, disk: wiped }', 'Move it into "crash", as in `crash: { disk: ... }`'],
+    ['{ at: 1s, crash: { machine: m1, pause: m2 } }', 'Use one of machine, disk.'],
+    ['{ at: 1s, crash: m1, for: 3s }', 'Use "duration".'],
+    ['{ at: 1s, kind: kill }', 'as in `kill: m1`'],
+    ['{ at: 1s, crash: null }', 'docs/reference/steps.md#crash'],
+    ['{ at: 1s, partition: [m1, m2] }', 'Write `partition: [['],
+    ['{ at: 1s, crash: leadr }', 'Did you mean "leader"?'],
+    ['{ at: 1s, crash: leader, as: old }, { at: 2s, boot: olt }', 'Did you mean "old"?'],
+    ['{ at: 1s, etcdctl: member remove $x }', 'Use one of m1, m2, m3, leader, follower.'],
+  ])('for the step %s', (step, hint) => {
+    expect(formatParseErrors(withStepOf(step))).toContain(hint)
+  })
+
+  test.each([
+    ['cluster: 3\nbootstrap: dns', 'Move it into "cluster"'],
+    ['size: 3', 'Move it into "cluster"'],
+    ['cluster: { size: 3, etcd-version: "3.5" }', 'Move it out of "cluster"'],
+    ['cluster: 3\nversion: "3.5"', 'Use "etcd-version".'],
+    ['cluster: { size: 3, discovery: true }', 'Write `bootstrap: discovery`.'],
+    ['cluster: { size: 3, flags: --pre-vote }', 'Write `flags: [--'],
+  ])('for %j', (text, hint) => {
+    expect(formatParseErrors(`${text}\nduration: 9s\n`)).toContain(hint)
+  })
+})

@@ -177,7 +177,16 @@ function reportUnknownMachine(
   name: string,
   known: readonly string[],
 ): void {
-  context.errors.push(createIssue('SCENARIO_UNKNOWN_MACHINE', path, { name, known }))
+  const roles = path[0] === 'steps' ? listRolesAndAliases(context) : []
+  const data = { name, known: [...known, ...roles] }
+  context.errors.push(createIssue('SCENARIO_UNKNOWN_MACHINE', path, data))
+}
+
+/** Returns the roles and aliases in scope, without the aliases that are generated for roles. */
+export function listRolesAndAliases({ roles }: ResolveContext): readonly string[] {
+  if (roles === null) return []
+  const isGenerated = (alias: string) => MACHINE_ROLES.some((role) => alias.startsWith(`${role}-`))
+  return [...MACHINE_ROLES, ...[...roles.aliases].filter((alias) => !isGenerated(alias))]
 }
 
 /** Warns if `text` names a patch release, such as 3.5.16, other than the one that is simulated. */

@@ -16,6 +16,7 @@ import { listStepTypes, STEP_TYPES } from '../steps/registry.ts'
 import {
   declareAlias,
   isMachineGroup,
+  listRolesAndAliases,
   type MachineRole,
   type ResolveContext,
   resolveDuration,
@@ -184,7 +185,10 @@ export function validateIdVariables(
       if (name === REVISION_VARIABLE) continue
       if (context.machines.has(name) || context.roles?.aliases.has(name) || known.has(name))
         continue
-      const data = { name, known: [...context.machines.keys(), ...known] }
+      const named = [...known].filter((step) => !/^step-\d+$/.test(step))
+      const names = new Set([...context.machines.keys(), ...listRolesAndAliases(context), ...named])
+      names.delete('followers')
+      const data = { name, known: [...names] }
       context.errors.push(createIssue('SCENARIO_UNKNOWN_ID', [...path, 'etcdctl'], data))
     }
   }
