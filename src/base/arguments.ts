@@ -98,6 +98,13 @@ export function validateOptions<Options extends object>(
 ): void {
   const known = new Map(Object.entries<Rule>(rules))
   const names = [...known.keys()]
+  if (typeof options === 'function') {
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: `Found a function in place of the options of ${callee}.`,
+      hint: 'Check the order of the arguments. Pass {} if you need no options.',
+    })
+  }
   if (!OBJECT.accepts(options)) {
     throwIssue({
       code: 'BAD_ARGUMENT',

@@ -28,8 +28,8 @@ export async function serve(
   cluster: ScenarioArgument = 3,
   options: ServeOptions = {},
 ): Promise<ServedCluster> {
-  const scenario = loadScenarioArgument(cluster)
   // Loaded on demand, so that other users of `etcdsim/node` do not pay for HTTP/2 and TLS.
-  const { startServer } = await import('./server.ts')
-  return startServer(scenario, options, true)
+  const { rejectOptionsInScenario, startServer } = await import('./server.ts')
+  rejectOptionsInScenario(cluster)
+  return startServer(loadScenarioArgument(cluster), options, true)
 }

@@ -15,7 +15,7 @@ import {
 import { throwIssue } from '../../base/errors.ts'
 import { requireDuration } from '../../base/text/duration.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
-import { parseSteps } from '../../harness/scenario/parse-steps.ts'
+import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
@@ -47,6 +47,17 @@ const OPTIONS: OptionRules<ServeOptions> = {
 }
 
 const TLS_OPTIONS: OptionRules<TlsOptions> = { cert: STRING, key: STRING, trustedCa: STRING }
+
+/** @throws {SimError} BAD_ARGUMENT if the first argument of `serve` has one of its options. */
+export function rejectOptionsInScenario(cluster: unknown): void {
+  const name = Object.keys(Object(cluster)).find((key) => Object.hasOwn(OPTIONS, key))
+  if (name === undefined) return
+  throwIssue({
+    code: 'BAD_ARGUMENT',
+    message: `"${name}" is an option of serve, but its first argument is the scenario.`,
+    hint: `Pass the options second: serve(3, { ${name}: ... }).`,
+  })
+}
 
 /**
  * Starts a simulated cluster on real ports, with its control API. This implements `serve`.
@@ -94,7 +105,11 @@ export async function startServer(
     needsCheck = false
     await controller.requireSuccess()
   }
-  const apply = (step: unknown) => controller.apply((scope) => parseSteps(step, scope), new Error())
+  const apply = async (step: unknown, ...extra: unknown[]) => {
+    rejectExtraArguments(extra)
+    // Awaited here, so that the stack of an error includes the caller.
+    return await controller.apply((scope) => parseSteps(step, scope), new Error())
+  }
   const controlName = isWildcardHost(controlHost) ? (advertiseHost ?? LOOPBACK) : controlHost
   return {
     ...describeEndpoints(gateway),

@@ -67,7 +67,10 @@ export interface AppOptions {
 
 /** Options of `World.runApp`. */
 export interface RunAppOptions extends AppOptions {
-  /** The hosts to run on. `operator` is a host without etcd. Default: the cluster's machines. */
+  /**
+   * The hosts to run on: names, roles such as `leader` or `followers`, or aliases. `operator` is a
+   * host without etcd. Default: the cluster's machines.
+   */
   readonly on?: readonly string[]
   /** The time within which the application must finish. Default: 1 minute. */
   readonly duration?: Duration

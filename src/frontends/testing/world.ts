@@ -21,7 +21,7 @@ import { hasV3Api } from '../../base/version.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
-import { parseSteps } from '../../harness/scenario/parse-steps.ts'
+import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
@@ -152,7 +152,7 @@ export class World {
    * ```
    */
   url(machine: string): string {
-    return clientUrl(this.scheduler.lagging.scenario, this.resolveRole(machine))
+    return clientUrl(this.scheduler.lagging.scenario, this.resolveRole(machine)[0])
   }
 
   /**
@@ -195,9 +195,10 @@ export class World {
   apply(step: Step & RequestStep): Promise<RequestResult>
   /** Applies a step that sends no request, or a list of steps. */
   apply(step: Step | readonly Step[]): Promise<RequestResult | undefined>
-  apply(step: Step | readonly Step[]): Promise<RequestResult | undefined> {
+  apply(step: Step | readonly Step[], ...extra: unknown[]): Promise<RequestResult | undefined> {
     const error = new Error()
     return this.track('apply', () => {
+      rejectExtraArguments(extra)
       const steps = parseSteps(step, this.simulation.stepScope)
       return this.steps.apply(
         steps.map((parsed) => this.extendHealToGeneratedFaults(parsed)),
@@ -263,11 +264,12 @@ export class World {
       })
     }
     const finishes = typeof app === 'function' ? 'on-return' : 'on-exit'
-    const specs = on.map((host) => this.createSpec(host, app, options, finishes))
+    const hosts = on.flatMap((host) => this.resolveRole(host))
+    const specs = hosts.map((host) => this.createSpec(host, app, options, finishes))
     return this.runClients(specs, limitUs, (unfinished) => {
-      const hosts = unfinished.map(({ spec }) => spec.host).join(', ')
+      const names = unfinished.map(({ spec }) => spec.host).join(', ')
       return withMessage(error, [
-        `The application on ${hosts} did not finish within ${formatDuration(limitUs)}. Pending:`,
+        `The application on ${names} did not finish within ${formatDuration(limitUs)}. Pending:`,
         ...listPendingCalls(unfinished),
         'Give runApp a longer duration if it needs one, or use world.start() for code that never finishes.',
       ])
@@ -277,7 +279,8 @@ export class World {
   /**
    * Starts an application that keeps running, such as a server. The application runs whenever the
    * test lets virtual time pass, and restarts after a fault has killed it.
-   * @throws {SimError} TESTING_UNKNOWN_MACHINE, TESTING_ENTRY_NOT_FOUND.
+   * @param host A host's name, or a role or an alias as for `url`. It is resolved once, by this call.
+   * @throws {SimError} The codes of `url`; TESTING_ENTRY_NOT_FOUND.
    * @example
    * ```ts
    * const server = world.start('m1', './src/server.js', { env: { PORT: '8080' } })
@@ -291,7 +294,7 @@ export class World {
   ): Service<Exports> {
     validateOptions('start', options, SERVICE_OPTIONS)
     const { apps } = this.parts
-    const running = apps.start(this.createSpec(host, app, options, 'never'))
+    const running = apps.start(this.createSpec(this.resolveRole(host)[0], app, options, 'never'))
     if (!this.calls.isAnyRunning) this.waitingServices.push(running)
     return createService(apps, running)
   }
@@ -484,10 +487,12 @@ export class World {
     return { at, actions }
   }
 
-  private resolveRole(name: string): string {
+  /** Returns the machines that a role or an alias stands for. Any other name stands for itself. */
+  private resolveRole(name: string): readonly [string, ...string[]] {
     const selected = this.select(name)
-    if (selected === undefined) return name
-    if (selected[0] !== undefined) return selected[0]
+    if (selected === undefined) return [name]
+    const [first, ...others] = selected
+    if (first !== undefined) return [first, ...others]
     return throwIssue({
       code: 'TESTING_NO_SUCH_ROLE',
       message: `No machine is "${name}" at ${formatDuration(this.scheduler.now)}.`,
@@ -498,9 +503,9 @@ export class World {
   /** Returns the machines that have a role or an alias, or undefined for any other name. */
   private select(name: string): readonly string[] | undefined {
     if (name === 'leader') return [this.leader ?? []].flat()
-    return name === 'follower'
-      ? followersOf(this.simulation)
-      : this.scheduler.lagging.machinesOf(name)
+    if (name === 'follower') return followersOf(this.simulation).slice(0, 1)
+    if (name === 'followers') return followersOf(this.simulation)
+    return this.scheduler.lagging.machinesOf(name)
   }
 
   private requireV3Api(): void {

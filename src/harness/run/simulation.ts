@@ -50,7 +50,7 @@ import { FanOut } from '../../world/trace/fan-out.ts'
 import { PacketLog } from '../../world/trace/packets.ts'
 import { type Trace, TraceStore } from '../../world/trace/trace-store.ts'
 import { isScenario } from '../scenario/build.ts'
-import { parseSteps, type StepScope } from '../scenario/parse-steps.ts'
+import { parseSteps, rejectExtraArguments, type StepScope } from '../scenario/parse-steps.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
@@ -542,7 +542,8 @@ export class Simulation {
    * run.apply([{ crash: 'leader', as: 'old' }, { at: '20s', boot: 'old' }])
    * ```
    */
-  apply(step: Step | readonly Step[]): void {
+  apply(step: Step | readonly Step[], ...extra: never[]): void {
+    rejectExtraArguments(extra)
     const { ineffective } = this.stepMonitor
     const before = ineffective.length
     this.timeControl.addSteps(parseSteps(step, this.stepScope), true)

@@ -184,7 +184,7 @@ describe('ports', () => {
     [3, null, 'not an object'],
     [3, { at: 5 }, 'BAD_DURATION'],
     ['new-cluster', {}, 'SCENARIO_BAD_ARGUMENT'],
-    [{ speed: 'manual' }, {}, 'Unknown key "speed"'],
+    [{ speed: 'manual' }, {}, 'serve(3, { speed: ... })'],
   ])('does not ignore a misused argument (%#)', async (served, options, message) => {
     await expect(serve(served as number, options as object)).rejects.toThrow(message)
   })

@@ -131,7 +131,7 @@ test('reports API misuse with a hint', async () => {
     ),
   ).toMatchInlineSnapshot(`
     [
-      "cluster: Expected at least 1, but found the number 0. Write at least 1. [SCENARIO_WRONG_TYPE]",
+      "cluster: Expected at least 1, but found the number 0. Write \`cluster: 3\`. [SCENARIO_WRONG_TYPE]",
       "Unknown invariant "election-safty". Did you mean "election-safety"? Use one of election-safety, ... [TESTING_UNKNOWN_INVARIANT]",
       "Unknown machine "m2". Use one of m1, or add it to the hosts option. [TESTING_UNKNOWN_MACHINE]",
     ]
