@@ -29,7 +29,8 @@ const link = { from: anyHost, to: anyHost }
 const port = fc.integer({ min: 1, max: 65_535 })
 const method = fc.constantFrom('GET', 'PUT', 'POST', 'DELETE')
 const requestMatcher = { from: host, method, path: text, nth: port }
-const requestOptions = { from: machine, to: machine, timeout: duration }
+const api = fc.constantFrom('v2', 'v3')
+const requestOptions = { api, from: machine, to: machine, timeout: duration }
 const key = text.map((name) => `/${name}`)
 
 /** An arbitrary for the arguments of every step type. */
@@ -39,8 +40,8 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   reboot: fc.oneof(machines, machineOverrides),
   wipe: machines,
   'backup-disk': machines,
-  'move-dir': fc.record({ machine, from: fc.constant('a'), to: fc.constant('b') }),
-  'copy-dir': fc.record({ machine, from: fc.constant('a'), to: fc.constant('b') }),
+  'move-dir': fc.record({ machine, path: fc.constant('a'), 'new-path': fc.constant('b') }),
+  'copy-dir': fc.record({ machine, path: fc.constant('a'), 'new-path': fc.constant('b') }),
   'restore-disk': fc.oneof(machines, fc.record({ machine, of: machine })),
   pause: fc.oneof(machines, fc.record({ machine, program: fc.constant('app') })),
   resume: machines,
@@ -148,6 +149,8 @@ const step = fc.constantFrom(...Object.entries(STEP_ARGUMENTS)).chain(([stepType
 
 /** A named fault for `heal` steps to refer to. */
 const NAMED_FAULT = { at: '0s', 'partition-oneway': { from: 'm1', to: '*' }, as: 'named' }
+/** A bare machine may run any program, so it counts as a user of the discovery service. */
+const DISCOVERY_USER = { name: 'm3', 'private-ipv4': '127.0.0.13', bare: true }
 const BACKUP_STEP = { at: '0s', 'backup-disk': ['m1', 'm2'] }
 
 const document = fc.option(
@@ -180,7 +183,7 @@ function buildScenario({ title, seed, steps, documents }: Input): Scenario | und
       ...defaults,
       title,
       seed,
-      machines,
+      machines: [...machines, DISCOVERY_USER],
       steps: [NAMED_FAULT, BACKUP_STEP, ...(steps as StepInput[])],
     }
     return scenario(definition, { read: (path) => path })
