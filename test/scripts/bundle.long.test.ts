@@ -66,14 +66,14 @@ test('a file in the working directory takes precedence over a built-in scenario'
 
 test('stack traces of the library have the names of the sources', () => {
   const library = JSON.stringify(pathToFileURL(join(dist, 'index.js')).href)
-  const script = `import { parseScenario } from ${library}; parseScenario('title: x')`
+  const script = `import { scenario } from ${library}; scenario({ title: 'x' })`
   const stackWith = (...flags: string[]) =>
     spawnSync(process.execPath, [...flags, '--input-type=module', '-e', script], {
       encoding: 'utf8',
     }).stderr
 
-  expect(stackWith()).toContain('at parseScenario (')
-  expect(stackWith('--enable-source-maps')).toMatch(/scenario[\\/]parse\.ts:\d+/)
+  expect(stackWith()).toContain('at scenario (')
+  expect(stackWith('--enable-source-maps')).toMatch(/scenario[\\/]build\.ts:\d+/)
 })
 
 test('the reproduce command uses the path that the CLI was started with', () => {
