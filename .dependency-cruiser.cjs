@@ -32,7 +32,7 @@ const GROUPS = {
     'render',
   ],
   harness: ['scenario', 'fuzz', 'run', 'explore', 'deployment'],
-  frontends: ['wire', 'testing', 'gateway', 'web', 'cli'],
+  frontends: ['steps', 'wire', 'testing', 'gateway', 'web', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'

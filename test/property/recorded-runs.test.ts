@@ -55,7 +55,8 @@ const staticCluster = scenario({
   title: 'Three machines',
   'etcd-version': '3.4',
   seed: '1',
-  machines: [1, 2, 3].map((number) => ({
+  // m4 runs nothing. As a possible user of the discovery service, it lets the faults target that host.
+  machines: [1, 2, 3, 4].map((number) => ({
     name: `m${number}`,
     'private-ipv4': `10.10.10.${number}`,
     bare: true,

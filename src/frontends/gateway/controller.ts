@@ -3,9 +3,9 @@ import type { RequestResult } from '../../analysis/requests/result.ts'
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import { type StepClock, StepRunner } from '../../harness/run/step-runner.ts'
 import { namesDefinedBy, type StepScope } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
+import { type StepClock, StepRunner } from '../steps/step-runner.ts'
 import { type AdvanceRequest, advanceInSlices, advanceTargetTime } from './control/advance.ts'
 import type { Session } from './session.ts'
 import type { Speed } from './speed.ts'
@@ -34,7 +34,7 @@ export interface ControlTarget {
 const MAX_FORKS = 1000
 /** Events to process for a pending request before yielding to the event loop. */
 const MAX_EVENTS_PER_TURN = 50_000
-/** Unless the speed is manual, the real time between two checks of a pending request. */
+/** The real time between two checks of whether a request has ended. Unused at manual speed. */
 const POLL_INTERVAL_MS = 2
 
 /**

@@ -7,7 +7,7 @@ import type { OpenPort } from '../../world/runtime/view.ts'
 import type { RealPort, Route } from './listeners.ts'
 import { SERVICE_PORT } from './loopback-addresses.ts'
 
-/** How simulated hosts appear to real clients. */
+/** The mapping between the real addresses that clients dial and the simulated hosts. */
 export type Addressing =
   /**
    * Each host has one real port, which is routed to the host's client port. Simulated addresses are

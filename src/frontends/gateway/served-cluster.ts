@@ -3,9 +3,9 @@
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import type { Duration } from '../../base/text/duration.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import type { RequestStep } from '../../harness/run/step-runner.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
+import type { RequestStep } from '../steps/step-runner.ts'
 
 /** Options for {@link serve}. */
 export interface ServeOptions {

@@ -20,11 +20,11 @@ import { type Micros, minutes, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
+import { type RequestStep, StepRunner } from '../steps/step-runner.ts'
 import {
   type App,
   createService,

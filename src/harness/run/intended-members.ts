@@ -118,8 +118,8 @@ export class IntendedMembers implements WorldSink {
       members: running.filter(({ machine }) => machines.includes(machine)),
       reachability: (from, target) => view.reachability(from, target),
       hasMachine: (entry) => {
-        // A machine whose etcd matches another entry of the member list cannot match this entry as
-        // well.
+        // If the machine's etcd knows a leader, it is working as some other member, so the machine
+        // does not stand for this entry of the member list.
         const machine = machineOf(entry)
         const own = running.find((member) => member.machine === machine)?.view
         return machine !== undefined && (own === undefined || own.leader === '')

@@ -43,7 +43,7 @@ export class EventQueue<P> {
   private times: SimTime[] = []
   /** The index of each slot in `heap`. */
   private positions: number[] = []
-  /** The next handle of each slot that is not in use. */
+  /** For each free slot, the handle that the next event in that slot will get. */
   private freeHandles: number[] = []
   private lastPopped: PendingEvent<P> | undefined
 

@@ -38,6 +38,7 @@ describe('serializeScenario', () => {
     const long = {
       ...scenario,
       machines,
+      discovery: null,
       expect: [],
       narration: { ...scenario.narration, steps: [] },
     }

@@ -113,7 +113,7 @@ function Line({ points, isLost }: { points: readonly Point[]; isLost: boolean })
 interface PillProps {
   readonly layout: RaftLayout
   readonly arrow: Arrow
-  /** The number of other messages whose labels would be drawn at the same position. */
+  /** The number of further messages at this position, which share this label. */
   readonly more: number
   readonly centre: Point
 }

@@ -26,8 +26,8 @@ export function assertionHolds(
 ): boolean {
   const { timing } = evaluation
   if (assertion.kind === 'event' && assertion.count !== null) {
-    // One world event can add several matches and skip the exact count, so `never` compares with
-    // `>=`.
+    // The count can grow by more than one between two evaluations. `never` therefore also fails if
+    // the count has passed the forbidden value.
     return timing.kind === 'never' ? count >= assertion.count : count === assertion.count
   }
   if (isHistoryAssertion(assertion)) return count > 0

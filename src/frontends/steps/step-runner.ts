@@ -5,13 +5,13 @@ import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcom
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
-import { responseNameOf } from '../scenario/parse-steps.ts'
-import type { ScenarioStep } from '../scenario/scenario.ts'
-import type { Step } from '../scenario/schema.ts'
-import { deadlineOf } from '../scenario/timing.ts'
-import { type FailureFacts, formatFailureDetails, formatReason } from './failure.ts'
-import { evaluateRun } from './run.ts'
-import type { Simulation } from './simulation.ts'
+import { type FailureFacts, formatFailureDetails, formatReason } from '../../harness/run/failure.ts'
+import { evaluateRun } from '../../harness/run/run.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
+import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { deadlineOf } from '../../harness/scenario/timing.ts'
 
 /** The longest time to wait for a request. */
 const REQUEST_TIMEOUT_US = minutes(5)
