@@ -1,7 +1,11 @@
 // Reads a member's settings, to lay out the cluster and to find their lines. Invalid values are
 // passed on, because the simulated etcd validates them.
 
-import { fileKeyOf, listFileSettings } from '../../analysis/diagnosis/facts/flags.ts'
+import {
+  type ClusterEntry,
+  fileKeyOf,
+  listFileSettings,
+} from '../../analysis/diagnosis/facts/flags.ts'
 import { variableOf } from '../../base/text/flag-variable.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
 import type { Member, Word } from './deployment.ts'
@@ -59,11 +63,6 @@ export const listUrls = (member: Member, flag: string): readonly string[] =>
   getSetting(member, flag)
     ?.text.split(',')
     .map((url) => url.trim()) ?? []
-
-export interface ClusterEntry {
-  readonly name: string
-  readonly url: string
-}
 
 /** Returns the well-formed entries of `--initial-cluster`. */
 export const listInitialCluster = (member: Member): readonly ClusterEntry[] =>

@@ -1,10 +1,11 @@
+import type { ClusterEntry } from '../../analysis/diagnosis/facts/flags.ts'
 import { hostOf, isIpv4, isLocalAddress, portOf } from '../../base/address.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import { DEFAULT_ETCD_VERSION, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
 import { initialClusterFlag, staticMemberFlags } from '../../etcd/shared/member-flags.ts'
 import { isValidHostname, isValidMachineName } from '../scenario/resolve/machines.ts'
 import type { Member, Word } from './deployment.ts'
-import { type ClusterEntry, getSetting, listInitialCluster, listUrls } from './settings.ts'
+import { getSetting, listInitialCluster, listUrls } from './settings.ts'
 
 /** A member on a simulated machine of its own. */
 export interface PlacedMember extends Member {

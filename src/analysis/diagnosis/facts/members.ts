@@ -1,6 +1,7 @@
 import { hostOf, isLocalAddress, isLoopbackAddress } from '../../../base/address.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DiagnosisContext, EtcdStart, MemberEntry, RunFacts } from './facts.ts'
+import { parseInitialCluster } from './flags.ts'
 
 /** Returns the newest etcd process that is running on a machine. */
 export const runningEtcdOn = ({ starts }: RunFacts, machine: string): EtcdStart | undefined =>
@@ -71,7 +72,7 @@ export const addressOf = ({ addresses }: DiagnosisContext, machine: string): str
 
 /** Returns the peer URLs in an `--initial-cluster` value, in order. */
 export const parseInitialClusterUrls = (cluster: string): readonly string[] =>
-  cluster === '' ? [] : cluster.split(',').map((pair) => pair.slice(pair.indexOf('=') + 1))
+  parseInitialCluster(cluster).map(({ url }) => url)
 
 export const runningEtcdsIn = ({ starts }: RunFacts, clusterId: string): readonly EtcdStart[] =>
   starts.filter((start) => start.clusterId === clusterId && start.exit === null)

@@ -7,8 +7,8 @@
 // commands.
 
 import type { RunFacts } from '../facts/facts.ts'
-import { type EtcdFlags, parseInitialCluster } from '../facts/flags.ts'
-import { etcdMachines, lastEtcdOn } from '../facts/members.ts'
+import type { EtcdFlags } from '../facts/flags.ts'
+import { etcdMachines, lastEtcdOn, parseInitialClusterUrls } from '../facts/members.ts'
 
 /** What to do about a problem. Only an edit is verified. */
 export type Fix = EditFix | RunbookFix | AdviceFix
@@ -121,7 +121,7 @@ export const userDataChange = (machine: string, find: string, put: string): Conf
 export function replacePeerUrl(facts: RunFacts, from: string, to: string): readonly ConfigChange[] {
   return etcdMachines(facts).flatMap((machine) => {
     const { peerUrls = [], cluster = '' } = lastEtcdOn(facts, machine)?.config ?? {}
-    const listed = parseInitialCluster(cluster).map(({ url }) => url)
+    const listed = parseInitialClusterUrls(cluster)
     return [
       ...(peerUrls.includes(from) ? ['initial-advertise-peer-urls'] : []),
       ...(listed.includes(from) ? ['initial-cluster'] : []),
