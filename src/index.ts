@@ -13,7 +13,12 @@
 import { enableDiagnosis } from './harness/run/fixes/enable-diagnosis.ts'
 
 export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
-export type { Invariant, Violation } from './analysis/invariants/invariant.ts'
+export type {
+  CheckerEvent,
+  Invariant,
+  Violation,
+  ViolationData,
+} from './analysis/invariants/invariant.ts'
 export type { RequestResult } from './analysis/requests/result.ts'
 export { type Issue, SimError } from './base/errors.ts'
 export type { Duration } from './base/text/duration.ts'
@@ -25,19 +30,30 @@ export type { RunFailure } from './harness/run/failure.ts'
 export { type Run, type RunOptions, runScenario, type Verdict } from './harness/run/run.ts'
 export { Simulation } from './harness/run/simulation.ts'
 export type { SimulationLimits, SimulationOptions } from './harness/run/simulation-options.ts'
-export { scenario } from './harness/scenario/build.ts'
+export { type BuildOptions, scenario } from './harness/scenario/build.ts'
 export type { Scenario } from './harness/scenario/scenario.ts'
 export type { ScenarioInput, Step } from './harness/scenario/schema.ts'
-export type { Disk } from './sim/host/disk.ts'
+export type { Disk, WriteId } from './sim/host/disk.ts'
 export type { DomainEvent } from './sim/host/event.ts'
 export type { MemberView } from './sim/host/member-view.ts'
+export type { ProcessId, Signal, StartOptions } from './sim/host/process.ts'
 export type { Program, ProgramInput } from './sim/host/program.ts'
-export type { System } from './sim/host/system.ts'
+export type { System, TimestampFormatter } from './sim/host/system.ts'
 export type { StopReason } from './sim/kernel/run-loop.ts'
-export type { Endpoint, HttpRequest, ResponseHead, Timeouts } from './sim/network/http.ts'
+export type {
+  Body,
+  Endpoint,
+  ExchangeId,
+  HttpRequest,
+  ResponseHead,
+  Timeouts,
+} from './sim/network/http.ts'
+export type { ListenerTls } from './sim/network/tls.ts'
 export type { InjectedBug, WorldHooks } from './world/runtime/bug-hooks.ts'
+export type { AnyProgram } from './world/runtime/processes.ts'
 export type { TraceEvent, TraceRecord } from './world/runtime/trace-record.ts'
 export type { MachineView, RunningMember } from './world/runtime/view.ts'
+export type { EventKind, RunListener } from './world/trace/emitter.ts'
 export type { Trace } from './world/trace/trace-store.ts'
 
 // The library is synchronous, so it cannot load diagnosis on demand as the CLI does.

@@ -15,7 +15,7 @@ const snippets = [...all.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map((match) => m
 const examples = ['index.ts', 'load-scenario.ts', 'frontends/testing/testing.ts']
   .flatMap((list) => [
     list,
-    ...[...readSource(list).matchAll(/^export .* from '.\/(.*)'$/gm)].map((m) =>
+    ...[...readSource(list).matchAll(/^export [^']* from '.\/(.*)'$/gm)].map((m) =>
       posix.join(posix.dirname(list), m[1] ?? ''),
     ),
   ])

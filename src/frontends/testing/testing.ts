@@ -12,12 +12,22 @@
  */
 
 export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
+export type { Message, MessageInit } from '../../etcd/api/schema.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
+export type { RequestStep } from '../steps/step-runner.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export { type CheckOptions, type CheckResult, check } from './check.ts'
 export { type Coverage, coverage } from './coverage.ts'
 export { type FaultOptions, faults } from './faults/generate.ts'
 export type { FaultKind } from './faults/kinds.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
-export { RpcError, type Transaction, type V3Client, type V3Options, type WatchEvent } from './v3.ts'
+export {
+  type Compare,
+  type Operation,
+  RpcError,
+  type Transaction,
+  type V3Client,
+  type V3Options,
+  type WatchEvent,
+} from './v3.ts'
 export type { World } from './world.ts'
