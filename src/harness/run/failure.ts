@@ -6,7 +6,8 @@ import {
 } from '../../analysis/render/violation-timeline.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
-import type { Scenario, SourceLocation } from '../scenario/scenario.ts'
+import type { SourceLocation } from '../scenario/issues.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { RunView } from './run-view.ts'
 

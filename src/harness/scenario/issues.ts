@@ -13,6 +13,18 @@ import {
 /** A location in a scenario document: keys and list indexes from the root. */
 export type DocumentPath = readonly (string | number)[]
 
+/** A location in a scenario file. Lines and columns start at 1. */
+export interface SourceLocation {
+  /** The file as the user named it. */
+  readonly file: string
+  /** The line number, counted from 1. */
+  readonly line: number
+  /** The column number, counted from 1. */
+  readonly column: number
+  /** A printable code frame: the line, the line before it and a caret. */
+  readonly excerpt: string
+}
+
 /** An issue located by its path in the scenario's value, before it is mapped to a line and a column. */
 export interface ScenarioIssue extends Issue {
   readonly code: ScenarioIssueCode

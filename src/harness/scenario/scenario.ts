@@ -13,6 +13,7 @@ import type { InternalLimits } from '../../etcd/shared/limits.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { DiscoveryConfig, MachineConfig, NetworkConfig } from '../../world/runtime/config.ts'
 import type { EventPattern } from '../../world/runtime/pattern.ts'
+import type { SourceLocation } from './issues.ts'
 import type { Step } from './schema.ts'
 
 /** A validated scenario. It is plain data, and all times are in whole microseconds. */
@@ -88,18 +89,6 @@ export interface ScenarioStep {
     /** The name that the step has if it has no `as`, such as `step-3`. */
     readonly defaultName: string
   }
-}
-
-/** A location in a scenario file. Lines and columns start at 1. */
-export interface SourceLocation {
-  /** The file as the user named it. */
-  readonly file: string
-  /** The line number, counted from 1. */
-  readonly line: number
-  /** The column number, counted from 1. */
-  readonly column: number
-  /** A printable code frame: the line, the line before it and a caret. */
-  readonly excerpt: string
 }
 
 /**

@@ -8,8 +8,12 @@ import {
 } from '../../../base/version.ts'
 import type { DiscoveryConfig, MachineConfig, MicrosRange } from '../../../world/runtime/config.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
-import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
-import type { SourceLocation } from '../scenario.ts'
+import {
+  createIssue,
+  type DocumentPath,
+  type ScenarioIssue,
+  type SourceLocation,
+} from '../issues.ts'
 
 /** State shared by the resolvers during one parse. */
 export interface ResolveContext {

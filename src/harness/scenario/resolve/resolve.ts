@@ -17,10 +17,15 @@ import { isFault } from '../../../world/runtime/action-properties.ts'
 import type { MachineConfig } from '../../../world/runtime/config.ts'
 import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/runtime/config.ts'
 import { readIncludedFile } from '../included-file.ts'
-import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
+import {
+  createIssue,
+  type DocumentPath,
+  type ScenarioIssue,
+  type SourceLocation,
+} from '../issues.ts'
 import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms, warnOfUnknownPrograms } from '../programs.ts'
-import type { Scenario, ScenarioStep, SourceLocation } from '../scenario.ts'
+import type { Scenario, ScenarioStep } from '../scenario.ts'
 import {
   type ClauseShape,
   type ClusterOptions,
