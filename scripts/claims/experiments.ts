@@ -439,7 +439,10 @@ export const EXPERIMENTS: readonly Experiment[] = [
     }),
     conditions: {
       'private-address': [
-        { at: '25s', event: { kind: 'discovery.registered', peerUrl: { contains: '10.10.10.3:' } } },
+        {
+          at: '25s',
+          event: { kind: 'discovery.registered', peerUrl: { contains: '10.10.10.3:' } },
+        },
         { never: { followers: ['m3'] } },
       ],
     },
