@@ -222,7 +222,7 @@ test('keeps all touch targets at least 44 pixels in size on a phone', async () =
   await checkTouchTargets()
   await page.getByRole('button', { name: 'Copy link' }).click()
   await page.getByRole('button', { name: 'Copied' }).waitFor()
-  expect(await copied(page)).toContain('.isolate.m2')
+  expect(decodeURIComponent(await copied(page))).toContain('"isolate":"m2"')
   for (const name of ['Save', 'Help']) {
     await page.getByRole('dialog').getByRole('button', { name }).click()
     await page.getByRole('dialog', { name }).waitFor()
