@@ -19,6 +19,12 @@ const USER_PASSWORD =
   /((?::\/\/|--user[= ]|ETCDCTL_USER[=:] ?|\s-u )["']?[^\s:/@"']+:)(?:[^\s/"']+(?=@)|(?<!\/\/[^\s/]*)[^\s"']+)/g
 
 /**
+ * The password in `user:password@host`, an address without a scheme. Does not match a `data:` URL,
+ * or the tag in `image:tag@sha256:digest`.
+ */
+const ADDRESS_PASSWORD = /(?<![\w.:-])([\w.-]+:)(?![,;])[^\s/\\"']+(?=@(?!sha256:))/g
+
+/**
  * Matches an environment variable of a Kubernetes container, which is written as separate `name`
  * and `value` keys.
  */
@@ -37,6 +43,7 @@ export const redactText = (text: string): string =>
   text
     .replace(PRIVATE_KEY, (body) => body.replace(/[\w+/=]{8,}/g, REDACTED))
     .replace(USER_PASSWORD, `$1${REDACTED}`)
+    .replace(ADDRESS_PASSWORD, `$1${REDACTED}`)
     .replace(NAMED_VALUE, (match, prefix, name) => (isSecretName(name) ? prefix + REDACTED : match))
     .replace(ASSIGNMENT, (match, name, separator, value: string) => {
       const quote = /^["']/.exec(value)?.[0] ?? ''

@@ -4,7 +4,7 @@ import { SimError, throwIssue } from '../../base/errors.ts'
 import { flagOfVariable } from '../../base/text/flag-variable.ts'
 import { redactText } from '../../base/text/redact.ts'
 import { createSourceText, type SourceText } from '../../base/text/source.ts'
-import type { EtcdVersion } from '../../base/version.ts'
+import { type EtcdVersion, V3_VERSIONS } from '../../base/version.ts'
 import { normalizeText } from '../run/fixes/diff.ts'
 import { assessHealth, formatClusters, formatHealth } from '../run/fixes/health.ts'
 import {
@@ -24,6 +24,7 @@ import { checkRestarts, type RestartReport } from './restarts.ts'
 import { getSetting } from './settings.ts'
 import { type DeploymentScenario, toScenario } from './to-scenario.ts'
 import { restoreAddresses } from './topology.ts'
+import { findOldestPossibleVersion } from './versions.ts'
 
 /** One cause, and its fix. */
 export interface Finding extends Pick<Diagnosis, 'name' | 'cause' | 'effects' | 'fix'> {
@@ -115,6 +116,10 @@ export function diagnoseFiles(
     }
   const proposals = listProposals(cluster)
   rejectUncertainFailure(proposals, layout)
+  if (options.etcdVersion === undefined)
+    rejectFailureOfAssumedVersion(proposals, layout, (etcdVersion) =>
+      bootFiles(sources, { ...options, etcdVersion }),
+    )
   const fixes = verifyEdits(simulation, proposals, openFiles(sources, options, cluster))
   const findings = proposals.map((proposal, index) => ({ ...proposal, fix: fixes[index] ?? null }))
   return { ...report, findings, checkRestarts: () => null }
@@ -149,6 +154,36 @@ function rejectUncertainFailure(
     first.message,
     'Pass the settings that etcd finally gets, as one file of ETCD_* variables for each member, or describe the steps in a scenario.',
   )
+}
+
+/**
+ * Rejects files that name no version, if the cluster may have failed only because the assumed
+ * version is too new.
+ * @throws {SimError} DEPLOYMENT_NOT_UNDERSTOOD.
+ */
+function rejectFailureOfAssumedVersion(
+  findings: readonly ProposedFinding[],
+  { members, input }: DeploymentScenario,
+  boot: (version: EtcdVersion) => BootedCluster,
+): void {
+  const [first] = findings
+  const oldest = findOldestPossibleVersion(members)
+  if (first?.at == null || oldest === undefined) return
+  const intro = 'The result depends on the etcd version, which the files do not name.'
+  const hint = 'Pass the version that you run to `etcdsim diagnose`, with --etcd-version.'
+  if (oldest === V3_VERSIONS[0] && findings.every(({ name }) => name === 'flag-env-conflict'))
+    throwNotUnderstood(
+      first.at,
+      `${intro} ${first.cause}`,
+      `${hint} For a release before ${oldest}, remove those variables in a copy of the files.`,
+    )
+  const assumed = input['etcd-version']
+  if (oldest !== assumed && boot(oldest).isHealthy)
+    throwNotUnderstood(
+      first.at,
+      `${intro} The cluster is healthy on ${oldest}, but fails on ${assumed}: ${first.cause}`,
+      hint,
+    )
 }
 
 function runToEnd(scenario: Scenario): Simulation {

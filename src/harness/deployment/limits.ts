@@ -109,10 +109,14 @@ function findDataDirLimits(member: Member): readonly Limit[] {
 function findReleaseLimits({ imageTag, at }: Member): readonly Limit[] {
   const [, major, minor, patch] = /^v?(\d+)\.(\d+)(?:\.(\d+))?/.exec(imageTag ?? '') ?? []
   const limit = createLimit(at, `the flags of etcd ${imageTag}`)
-  if (major === '2' || (major === '3' && Number(minor) < 4))
-    return [
-      { ...limit, mayPrevent: ['flag-env-conflict', 'flag-of-another-version', 'unknown-flag'] },
-    ]
+  const isBefore = (minorOf3: number) =>
+    major === '2' || (major === '3' && Number(minor) < minorOf3)
+  if (isBefore(4)) {
+    const mayPrevent = ['flag-env-conflict', 'flag-of-another-version', 'unknown-flag']
+    // etcd rejects a host name in a listen URL since 3.2.
+    if (isBefore(2)) mayPrevent.push('hostname-in-listen-url')
+    return [{ ...limit, mayPrevent }]
+  }
   // Later releases of 3.4 have some of the flags of 3.5.
   return major === '3' && minor === '4' && Number(patch) > 23
     ? [{ ...limit, mayPrevent: ['flag-of-another-version'] }]

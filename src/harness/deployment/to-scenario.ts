@@ -48,11 +48,11 @@ export function toScenario(
     forced === undefined ? chooseVersion(member, members) : { version: forced, assumption: null },
   )
   const version = versions[0]?.version ?? forced
+  const discoveryUrls = listValues(members, 'discovery')
   const rewrite = (text: string): string =>
-    text.replace(
-      /(?<=:\/\/)[\w.-]+:\d+/g,
-      (endpoint) => topology.endpoints.get(endpoint) ?? endpoint,
-    )
+    discoveryUrls
+      .reduce((result, url) => result.replaceAll(url, () => withoutCredentials(url)), text)
+      .replace(/(?<=:\/\/)[\w.-]+:\d+/g, (endpoint) => topology.endpoints.get(endpoint) ?? endpoint)
   const machines = members.map((member, index) => {
     const own = versions[index]?.version
     return { ...toMachine(member, rewrite), ...(own === version ? {} : { 'etcd-version': own }) }
@@ -112,6 +112,9 @@ export function toScenario(
     limits: listLimits(deployment, forced !== undefined),
   }
 }
+
+/** Removes `user:password@` from a discovery URL, since the simulated service has no accounts. */
+const withoutCredentials = (url: string): string => url.replace(/(?<=:\/\/)[^/]*@/, '')
 
 type Rewrite = (text: string) => string
 
@@ -228,7 +231,7 @@ function toUrlDiscovery(
   members: readonly PlacedMember[],
   version: EtcdVersion | undefined,
 ): BootstrapSetup {
-  const urls = listValues(members, 'discovery').map(redactText)
+  const urls = listValues(members, 'discovery').map(withoutCredentials).map(redactText)
   const [first] = urls
   if (first === undefined || version === undefined) return { input: {}, assumptions: [] }
   const isValid = (url: string) => /^https?:\/\/[\w.-]+(:\d+)?(\/[\w.-]+)+$/.test(url)

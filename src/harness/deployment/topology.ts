@@ -166,6 +166,7 @@ function assumeDiscoveryMembers(given: readonly Member[]): readonly Member[] {
     only === undefined ||
     second !== undefined ||
     !describesOneHost(only, given) ||
+    listInitialCluster(only).length > 0 ||
     !hasV3Api(parseEtcdVersion(only.imageTag ?? '') ?? DEFAULT_ETCD_VERSION)
   )
     return []

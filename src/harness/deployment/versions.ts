@@ -18,9 +18,11 @@ export interface VersionChoice {
   readonly assumption: string | null
 }
 
+const VERSION_TAG = /^v?(\d+)(?:\.(\d+))?/
+
 /** Chooses the simulated version for a member. `members` are all members of its cluster. */
 export function chooseVersion({ imageTag }: Member, members: readonly Member[]): VersionChoice {
-  const [, major, minor = '0'] = /^v?(\d+)(?:\.(\d+))?/.exec(imageTag ?? '') ?? []
+  const [, major, minor = '0'] = VERSION_TAG.exec(imageTag ?? '') ?? []
   if (major === undefined) {
     const version = guessVersion(members)
     const reason =
@@ -45,16 +47,30 @@ export function chooseVersion({ imageTag }: Member, members: readonly Member[]):
   }
 }
 
+/** Returns the versions that have all the flags that the files use, oldest first. */
+function listFittingVersions(members: readonly Member[]): readonly EtcdVersion[] {
+  const used = [...ALL_FLAGS.keys()].filter((flag) =>
+    members.some((member) => getSetting(member, flag) !== undefined),
+  )
+  return V3_VERSIONS.filter((version) => used.every((flag) => flagsOf(version).has(flag)))
+}
+
 /**
  * Returns the default version if it has all the flags that the files use. Otherwise returns the
  * newest version that has them, or the default if none does.
  */
 function guessVersion(members: readonly Member[]): EtcdVersion {
-  const used = [...ALL_FLAGS.keys()].filter((flag) =>
-    members.some((member) => getSetting(member, flag) !== undefined),
-  )
-  const fitting = V3_VERSIONS.filter((version) => used.every((flag) => flagsOf(version).has(flag)))
+  const fitting = listFittingVersions(members)
   return fitting.includes(DEFAULT_ETCD_VERSION)
     ? DEFAULT_ETCD_VERSION
     : (fitting.at(-1) ?? DEFAULT_ETCD_VERSION)
 }
+
+/**
+ * Returns the oldest simulated version that has all the flags that the files use. Returns undefined
+ * if there is none, or if the files name a version.
+ */
+export const findOldestPossibleVersion = (members: readonly Member[]): EtcdVersion | undefined =>
+  members.some(({ imageTag }) => VERSION_TAG.test(imageTag ?? ''))
+    ? undefined
+    : listFittingVersions(members)[0]

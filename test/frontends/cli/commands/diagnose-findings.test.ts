@@ -76,7 +76,7 @@ describe('a verified edit', () => {
       'ExecStart=/bin/bash -c "/usr/bin/etcd --name=\\"$ETCD_NAME\\" --data-dir=/data"',
     )
 
-    const { fix } = await findFirst(input)
+    const { fix } = await findFirst(input, '--etcd-version=3.6')
 
     expect(fix.diff).toContain('+ExecStart=/bin/bash -c "/usr/bin/etcd --data-dir=/data"')
   })

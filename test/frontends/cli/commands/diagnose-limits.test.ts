@@ -131,6 +131,11 @@ describe('exits with 2 for', () => {
       ),
       '"links"',
     ],
+    [
+      'a host name in a listen URL of etcd 3.1',
+      compose('image: etcd:v3.1.0', 'command: etcd --listen-peer-urls=http://kv:2380'),
+      'the flags of etcd v3.1.0',
+    ],
     ['an IPv6 address', 'ETCD_LISTEN_PEER_URLS=http://[fd00::1]:2380\n', 'IPv6'],
     [
       'a setting that a hook may write to an optional file',
@@ -151,6 +156,33 @@ describe('exits with 2 for', () => {
     ],
   ])('%s', async (_, input, message) => {
     expect(await diagnose(input)).toEqual(outcome(2, message))
+  })
+})
+
+test.each([
+  ['a flag and its variable', unit('Environment=ETCD_NAME=a', 'ExecStart=/usr/bin/etcd --name=a')],
+  ['a value that only older versions accept', 'name: a\ndata-dir: /d\ndiscovery-fallback: proxy\n'],
+])('%s fails only if the version is known', async (_, input) => {
+  expect(await diagnose(input)).toEqual(outcome(2, /depends on the etcd version.*--etcd-version/))
+  expect(await diagnose(input, '--etcd-version=3.6')).toEqual(outcome(1, 'Not healthy'))
+})
+
+describe('a discovery URL with credentials', () => {
+  const input = `ETCD_NAME=a
+ETCD_LISTEN_PEER_URLS=http://10.0.0.1:2380
+ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.0.0.1:2380
+ETCD_DISCOVERY=https://bob:hunter2@discovery.example.com/6a28e078895c5ec737174db2419bb2f3
+`
+
+  test('works', async () => {
+    expect(await diagnose(input)).toEqual(outcome(0, 'Healthy'))
+  })
+
+  test('conflicts with --initial-cluster, and nothing else is reported', async () => {
+    const { text } = await diagnose(`${input}ETCD_INITIAL_CLUSTER=a=http://10.0.0.1:2380\n`)
+
+    expect(text.match(/\[[a-z-]+\]$/gm)).toEqual(['[conflicting-bootstrap-flags]'])
+    expect(text).not.toMatch(/peer-1|hunter2/)
   })
 })
 
@@ -213,6 +245,8 @@ duration: 7s
 `,
   'cluster: 1\nsteps: [{ at: 5s, typo: 1, etcdctl: "--user root:hunter2 get a" }]\nduration: 7s\n',
   'cluster: { size: 1, flags: ["--listen-metrics-urls=tcp://bob:hunter2@a:1"] }\nduration: 7s\n',
+  'cluster: { size: 1, flags: ["--advertise-client-urls=bob:hunter2@a:1"] }\nduration: 7s\n',
+  'ETCD_NAME=a\nETCD_ADVERTISE_CLIENT_URLS=bob:hunter2@10.0.0.1:2379\n',
 ])('prints no password (%#)', async (input) => {
   const { code, text } = await diagnose(input)
 

@@ -358,7 +358,7 @@ describe('the edits of a fix', () => {
       '+ExecStart=/usr/bin/etcd\n',
     ],
   ])('%s', async (_, text, edit) => {
-    const { out } = await diagnose({ 'etcd.conf': text }, '--json')
+    const { out } = await diagnose({ 'etcd.conf': text }, '--json', '--etcd-version=3.6')
 
     expect(JSON.parse(out).findings).toMatchObject([
       { fix: { kind: 'edit', diff: expect.stringContaining(edit) } },
