@@ -6,6 +6,7 @@ import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { listBootstraps } from '../../../src/harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 
 enableDiagnosis()
 
@@ -40,28 +41,34 @@ const CLUSTERS = ETCD_VERSIONS.flatMap((version) =>
     .map((bootstrap) => ({ version, bootstrap })),
 )
 
-describe.each(CLUSTERS)('etcd $version, $bootstrap bootstrap', ({ version, bootstrap }) => {
-  test.each(['1', '2', '3'])('a machine joins, restarts and one is replaced: seed %s', (seed) => {
-    const simulation = run({
-      'etcd-version': version,
-      seed,
-      cluster: { size: 3, bootstrap },
-      steps: [
-        { at: '15s', join: 'm4' },
-        { at: '25s', reboot: 'm4' },
-        { at: '35s', 'replace-member': 'm1', duration: '10s' },
-      ],
-      expect: [
-        { at: '24s', healthy: true, members: FOUR },
-        { at: '34s', healthy: true, members: FOUR },
-        { at: '44s', healthy: true, members: ['m2', 'm3', 'm4'] },
-        { at: '60s', healthy: true, members: FOUR },
-      ],
-    })
-    expect(failuresOf(simulation)).toEqual([])
-    expect(simulation.diagnoses()?.map(({ name }) => name)).toEqual([])
-  })
-})
+describe.each(sampleCases(CLUSTERS))(
+  'etcd $version, $bootstrap bootstrap',
+  ({ version, bootstrap }) => {
+    test.each(sampleCases(['1', '2', '3']))(
+      'a machine joins, restarts and one is replaced: seed %s',
+      (seed) => {
+        const simulation = run({
+          'etcd-version': version,
+          seed,
+          cluster: { size: 3, bootstrap },
+          steps: [
+            { at: '15s', join: 'm4' },
+            { at: '25s', reboot: 'm4' },
+            { at: '35s', 'replace-member': 'm1', duration: '10s' },
+          ],
+          expect: [
+            { at: '24s', healthy: true, members: FOUR },
+            { at: '34s', healthy: true, members: FOUR },
+            { at: '44s', healthy: true, members: ['m2', 'm3', 'm4'] },
+            { at: '60s', healthy: true, members: FOUR },
+          ],
+        })
+        expect(failuresOf(simulation)).toEqual([])
+        expect(simulation.diagnoses()?.map(({ name }) => name)).toEqual([])
+      },
+    )
+  },
+)
 
 const CLOUD_CONFIG = `#cloud-config
 coreos:
@@ -97,21 +104,24 @@ systemd:
               --advertise-client-urls http://\${COREOS_EC2_IPV4_LOCAL}:2379
 `
 
-test.each(ETCD_VERSIONS.filter(hasV3Api))('the leader is replaced on etcd %s', (version) => {
-  const steps = [
-    { at: '10s', put: { key: '/job', value: 'worker-1' } },
-    { at: '15s', crash: 'leader', as: 'old' },
-    { at: '25s', etcdctl: 'member remove $old' },
-    { at: '35s', join: 'm4' },
-  ]
-  const input = {
-    'etcd-version': version,
-    expect: [{ at: '45s', healthy: true, store: { '/job': 'worker-1' }, on: 'm4' }],
-    duration: '45s',
-  }
-  expect(check({ ...input, steps })).toEqual([])
-  expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toHaveLength(2)
-})
+test.each(sampleCases(ETCD_VERSIONS.filter(hasV3Api)))(
+  'the leader is replaced on etcd %s',
+  (version) => {
+    const steps = [
+      { at: '10s', put: { key: '/job', value: 'worker-1' } },
+      { at: '15s', crash: 'leader', as: 'old' },
+      { at: '25s', etcdctl: 'member remove $old' },
+      { at: '35s', join: 'm4' },
+    ]
+    const input = {
+      'etcd-version': version,
+      expect: [{ at: '45s', healthy: true, store: { '/job': 'worker-1' }, on: 'm4' }],
+      duration: '45s',
+    }
+    expect(check({ ...input, steps })).toEqual([])
+    expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toHaveLength(2)
+  },
+)
 
 describe('join', () => {
   test.each([
@@ -339,7 +349,7 @@ describe('join', () => {
 })
 
 describe('replace-member', () => {
-  test.each(ETCD_VERSIONS.filter(hasV3Api))('keeps the data on etcd %s', (version) => {
+  test.each(sampleCases(ETCD_VERSIONS.filter(hasV3Api)))('keeps the data on etcd %s', (version) => {
     const failures = check({
       'etcd-version': version,
       steps: [

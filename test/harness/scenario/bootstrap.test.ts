@@ -7,6 +7,7 @@ import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 import { runScenario } from '../../../src/index.ts'
+import { sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
 const read = (name: string) =>
@@ -64,7 +65,7 @@ describe('cluster.bootstrap', () => {
     ETCD_VERSIONS.map((version) => ({ bootstrap, version, has: versions.includes(version) })),
   )
 
-  test.each(cases.filter(({ has }) => has))(
+  test.each(sampleCases(cases.filter(({ has }) => has)))(
     '$bootstrap forms a cluster of etcd $version',
     ({ bootstrap, version }) => {
       const text = declare(version, `cluster: { size: 3, bootstrap: ${bootstrap} }\n${FORMED}`)
@@ -121,7 +122,7 @@ describe('the token exists before the run starts', () => {
   ]
   const faults = ['discovery: refusing', 'discovery: storage-down']
 
-  test.each(services.flatMap((service) => faults.map((fault) => [...service, fault])))(
+  test.each(sampleCases(services.flatMap((service) => faults.map((fault) => [...service, fault]))))(
     'etcd %s with the service %s survives %s at 0s',
     (version, discovery, fault) => {
       const hosts = `discovery: ${discovery}
