@@ -1,5 +1,6 @@
 import { type Diagnosis, toDiagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import { edit } from '../../analysis/diagnosis/fixes/fix.ts'
+import { FLAGS_REPLACED_IN_3_4 } from '../../analysis/diagnosis/rules/config/startup-error/flag-versions.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { flagOfVariable } from '../../base/text/flag-variable.ts'
 import { redactText } from '../../base/text/redact.ts'
@@ -176,6 +177,15 @@ function rejectFailureOfAssumedVersion(
       first.at,
       `${intro} ${first.cause}`,
       `${hint} For a release before ${oldest}, remove those variables in a copy of the files.`,
+    )
+  const oldFlag = [...FLAGS_REPLACED_IN_3_4.keys()].find((flag) =>
+    members.some((member) => getSetting(member, flag) !== undefined),
+  )
+  if (oldFlag !== undefined && findings.every(({ name }) => name === 'unknown-flag'))
+    throwNotUnderstood(
+      first.at,
+      `${intro} Only releases before 3.4 have --${oldFlag}.`,
+      `${hint} For a release before 3.4, write --${FLAGS_REPLACED_IN_3_4.get(oldFlag)} in a copy of the files.`,
     )
   const assumed = input['etcd-version']
   if (oldest !== assumed && boot(oldest).isHealthy)

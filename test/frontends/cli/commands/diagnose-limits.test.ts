@@ -161,10 +161,19 @@ describe('exits with 2 for', () => {
 
 test.each([
   ['a flag and its variable', unit('Environment=ETCD_NAME=a', 'ExecStart=/usr/bin/etcd --name=a')],
+  ['a flag of etcd 3.3', unit('ExecStart=/usr/bin/etcd --ca-file=/ca.pem')],
   ['a value that only older versions accept', 'name: a\ndata-dir: /d\ndiscovery-fallback: proxy\n'],
 ])('%s fails only if the version is known', async (_, input) => {
   expect(await diagnose(input)).toEqual(outcome(2, /depends on the etcd version.*--etcd-version/))
   expect(await diagnose(input, '--etcd-version=3.6')).toEqual(outcome(1, 'Not healthy'))
+})
+
+test('a flag of etcd 3.3 is replaced by its successor, not by a flag with a similar name', async () => {
+  const input = unit('ExecStart=/usr/bin/etcd --peer-ca-file=/ca.pem')
+
+  expect(await diagnose(input, '--etcd-version=3.6')).toEqual(
+    outcome(1, '+ExecStart=/usr/bin/etcd --peer-trusted-ca-file=/ca.pem'),
+  )
 })
 
 describe('a discovery URL with credentials', () => {

@@ -4,6 +4,16 @@ import { hasServed, versionOn } from '../../../facts/members.ts'
 import { configuredValue, type ErrorExplanation, type FailedStart } from './flag-fixes.ts'
 
 /**
+ * The flags that etcd 3.4 no longer has, each with its successor. No simulated 3.x has them.
+ *
+ * Source: etcd documentation, "Upgrade etcd from 3.3 to 3.4".
+ */
+export const FLAGS_REPLACED_IN_3_4: ReadonlyMap<string, string> = new Map([
+  ['ca-file', 'trusted-ca-file'],
+  ['peer-ca-file', 'peer-trusted-ca-file'],
+])
+
+/**
  * Explains a flag that only other versions of etcd have. Removing a flag changes etcd's behaviour,
  * so the fix is an edit only if another setting replaces the flag, or if no data depends on the
  * flag.

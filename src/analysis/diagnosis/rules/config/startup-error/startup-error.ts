@@ -24,7 +24,7 @@ import {
   withPorts,
 } from './flag-fixes.ts'
 import { FLAG_VALUE_PATTERNS } from './flag-value-errors.ts'
-import { describeFlagOfAnotherVersion } from './flag-versions.ts'
+import { describeFlagOfAnotherVersion, FLAGS_REPLACED_IN_3_4 } from './flag-versions.ts'
 import { INITIAL_CLUSTER_PATTERNS } from './initial-cluster-errors.ts'
 
 const CLIENT_PORT = { 'listen-client-urls': 'http://0.0.0.0:2379' } as const
@@ -128,7 +128,7 @@ const PATTERNS: readonly ErrorPattern[] = [
     describe(failure, [, flag = '']) {
       if (failure.facts.versionsWithFlag(flag).length > 0)
         return describeFlagOfAnotherVersion(failure, flag)
-      const near = findClosestName(flag, failure.facts.flags)
+      const near = FLAGS_REPLACED_IN_3_4.get(flag) ?? findClosestName(flag, failure.facts.flags)
       const isFree = near !== undefined && configuredValue(failure, near) === ''
       return {
         name: 'unknown-flag',
