@@ -96,8 +96,7 @@ export function validateOptions<Options extends object>(
   options: Options,
   rules: OptionRules<NoInfer<Options>>,
 ): void {
-  const known = new Map(Object.entries<Rule>(rules))
-  const names = [...known.keys()]
+  const known: Readonly<Record<string, Rule>> = rules
   if (typeof options === 'function') {
     throwIssue({
       code: 'BAD_ARGUMENT',
@@ -109,11 +108,13 @@ export function validateOptions<Options extends object>(
     throwIssue({
       code: 'BAD_ARGUMENT',
       message: `The options of ${callee} are not an object.`,
-      hint: `Pass {} or an object with some of ${names.join(', ')}.`,
+      hint: `Pass {} or an object with some of ${Object.keys(known).join(', ')}.`,
     })
   }
   for (const [name, value] of Object.entries(options)) {
-    const rule = known.get(name) ?? throwUnknownOption(callee, name, names)
+    const rule =
+      (Object.hasOwn(known, name) ? known[name] : undefined) ??
+      throwUnknownOption(callee, name, Object.keys(known))
     if (value !== undefined) requireArgument(`option "${name}" of ${callee}`, value, rule)
   }
 }
