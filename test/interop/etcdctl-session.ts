@@ -30,9 +30,10 @@ export async function runSession(
   for (const line of lines) {
     if (typeof line === 'string') await runCommand(line)
     else {
-      const before = await countWatchers(clients)
+      // The server removes the previous command's watcher some time after that command has exited.
+      await waitForWatchers(clients, 0, line.open)
       const open = new Child(etcdctl(fill(line.open, placeholders)), { env: environment(first) })
-      while ((await countWatchers(clients)) <= before) await pause(20)
+      await waitForWatchers(clients, 1, line.open)
       for (const command of line.meanwhile) await runCommand(command)
       await open.waitForOutput(line.until)
       const needsInterrupt = /--forever|^exec-watch/.test(line.open)
@@ -68,6 +69,24 @@ async function countWatchers(clients: readonly string[]): Promise<number> {
     sum += Number(/"watchers":(\d+)/.exec(JSON.stringify(statistics))?.[1])
   }
   return sum
+}
+
+const WATCHER_TIMEOUT_MS = 30_000
+
+/** @throws {Error} If the members do not reach `count` watchers in total in time. */
+async function waitForWatchers(
+  clients: readonly string[],
+  count: number,
+  command: string,
+): Promise<void> {
+  const deadline = Date.now() + WATCHER_TIMEOUT_MS
+  for (;;) {
+    const actual = await countWatchers(clients)
+    if (actual === count) return
+    if (Date.now() > deadline)
+      throw new Error(`Expected ${count} watchers for "${command}", but there are ${actual}.`)
+    await pause(20)
+  }
 }
 
 /** The values that differ between clusters. */
