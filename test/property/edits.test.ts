@@ -1,4 +1,4 @@
-// Makes one or two random mistakes in a working deployment, applies the printed diff with `patch`,
+// Misconfigures a working deployment in one or two random ways, applies the printed diff with `patch`,
 // and diagnoses the result again.
 
 import { mkdtempSync, writeFileSync } from 'node:fs'
@@ -22,7 +22,7 @@ const change = (flag: string, edit: (value: string) => string) => (settings: Set
   [flag]: edit(settings[flag] ?? ''),
 })
 
-const MISTAKES: Readonly<Record<string, (settings: Settings) => Settings>> = {
+const MISCONFIGURATIONS: Readonly<Record<string, (settings: Settings) => Settings>> = {
   'slow heartbeat': change('heartbeat-interval', () => '300'),
   'long election timeout': change('election-timeout', () => '60000'),
   'unknown compaction mode': change('auto-compaction-mode', () => 'hourly'),
@@ -174,12 +174,12 @@ const LINE_ENDINGS: readonly ((text: string) => string)[] = [
 const RUNS_PER_FORMAT = 10
 const MIN_VERIFIED_EDITS = 4
 
-const mistakes = fc.constantFrom(...Object.keys(MISTAKES))
-// A second mistake usually hides behind the first, so that the edit fails.
+const misconfiguration = fc.constantFrom(...Object.keys(MISCONFIGURATIONS))
+// A second misconfiguration usually hides behind the first, so that the edit fails.
 const cases = fc.tuple(
   fc.oneof(
-    { arbitrary: fc.tuple(mistakes), weight: 2 },
-    { arbitrary: fc.tuple(mistakes, mistakes), weight: 1 },
+    { arbitrary: fc.tuple(misconfiguration), weight: 2 },
+    { arbitrary: fc.tuple(misconfiguration, misconfiguration), weight: 1 },
   ),
   fc.constantFrom(...LINE_ENDINGS),
 )
@@ -200,7 +200,7 @@ describe.runIf(requirePatch())('no verified edit leaves an unhealthy cluster', (
           path,
           convert(
             write((settings) =>
-              names.reduce((own, name) => MISTAKES[name]?.(own) ?? own, settings),
+              names.reduce((own, name) => MISCONFIGURATIONS[name]?.(own) ?? own, settings),
             ),
           ),
         )

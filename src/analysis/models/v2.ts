@@ -39,7 +39,7 @@ export const cloneV2Model = (model: V2Model): V2Model => ({ ...model, nodes: new
 /** A request to `/v2/keys`. A condition of `''` or 0 is not checked. */
 export interface V2Request {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
-  /** An absolute, normalized path. */
+  /** The key as an absolute, normalized path, such as `/a/b`. */
   readonly key: string
   readonly value: string
   readonly ttl: Ttl | undefined

@@ -11,7 +11,7 @@ export function summarizeJsonLogLine(text: string): string | undefined {
     if (!isJsonObject(record)) return undefined
     return record.error === undefined ? String(record.msg) : `${record.msg} (${record.error})`
   } catch {
-    // The line only looked like a JSON record. A custom program can print anything.
+    // The line is not valid JSON, which can happen because a custom program may print anything.
     return undefined
   }
 }

@@ -35,7 +35,7 @@ interface Listener {
   readonly server: Server
   readonly isReserved: boolean
   readonly sockets: Set<Socket>
-  /** Undefined while the simulated port is closed. */
+  /** The route and handler for new connections. Undefined while the simulated port is closed. */
   active: { readonly route: Route; readonly handle: (socket: Socket) => void } | undefined
 }
 

@@ -74,7 +74,7 @@ export interface V2DiscoveryClient {
   readonly tokenPath: string
   /** The request in progress, or the one that failed before the current backoff. */
   step: Step
-  /** Null during a backoff. */
+  /** The request in flight, or null during a backoff. */
   call: RegistryCall | null
   /**
    * True if the registry is being checked again, after this member has registered or after a watch
@@ -109,7 +109,7 @@ export interface V2DiscoveryContext {
   readonly log: (event: LogEvent) => void
   /** Counts the distinct names in a list of `name=url` pairs; undefined if the list is invalid. */
   readonly countNames: (text: string) => number | undefined
-  /** Default: the behaviour of real etcd. */
+  /** The decisions that an injected bug can replace. Default: those of real etcd. */
   readonly rules?: DiscoveryRules
 }
 

@@ -18,7 +18,7 @@ const MAX_FAILURES = 50
 
 /** The data that the page needs to rerun a scenario. */
 interface Source {
-  /** Undefined for a fuzz scenario, which the page generates itself. */
+  /** The scenario to embed. Undefined for a fuzz scenario, which the page generates itself. */
   readonly custom?: CustomScenario
   /** The scenario's default seed. */
   readonly seed?: string

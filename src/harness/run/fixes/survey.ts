@@ -26,7 +26,7 @@ interface DataDir {
   readonly path: string
   readonly clusterId: string
   readonly appliedIndex: number
-  /** Null for etcd 0.4. */
+  /** The state stored in the data directory, or null for etcd 0.4. */
   readonly state: StoredState | null
   readonly history: readonly KeyRevision[]
   /** The keys in the directory, except for those that expire. */
