@@ -40,10 +40,10 @@ export function withJoinSettings(
 
 /**
  * Returns the path of etcd's configuration file, or '' if there is none. With such a file, etcd
- * ignores its flags.
+ * ignores its other flags. If `--config-file` is repeated, the last one counts.
  */
 function findConfigFile({ args, env }: StartOptions): string {
-  const flag = /(?:^|\n)--?config-file[=\n](.*)/.exec(args.join('\n'))
+  const flag = [...args.join('\n').matchAll(/(?:^|\n)--?config-file[=\n](.*)/g)].at(-1)
   return flag?.[1] ?? env.get('ETCD_CONFIG_FILE') ?? ''
 }
 
