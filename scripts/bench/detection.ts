@@ -1,6 +1,6 @@
 import { assertDefined } from '../../src/base/assert.ts'
 import { detectBug, shrinkDetectedBug } from '../../src/harness/explore/bug-detection.ts'
-import { formatCheckId } from '../../src/harness/explore/failure.ts'
+import { formatCheckName } from '../../src/harness/explore/failure.ts'
 import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds, medianOf } from './measure.ts'
@@ -40,7 +40,7 @@ function measure(name: string, flags: readonly string[]): Detection {
   })
   const shrunk = `size ${size}${isMinimal ? '' : ' or less'}`
   const details = `, ${shrunk}: etcdsim run ${found.target} --seed ${found.seed} --bug ${name}`
-  return { seconds, runs, check: formatCheckId(found.violation.check), details }
+  return { seconds, runs, check: formatCheckName(found.violation), details }
 }
 
 /**

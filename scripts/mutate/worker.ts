@@ -4,8 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import type { EtcdVersion } from '../../src/base/version.ts'
-import { formatCheckId, listFailures, runToEnd } from '../../src/harness/explore/failure.ts'
-import { findKnownUpstreamBug } from '../../src/harness/explore/known-upstream-bugs.ts'
+import { attempt, findMainFailure, formatCheckName } from '../../src/harness/explore/failure.ts'
 import { generateFuzzScenario } from '../../src/harness/fuzz/generate.ts'
 import { reached, takeAffecting } from './probes.ts'
 
@@ -43,12 +42,10 @@ function cpuSeconds(): number {
 function fuzz({ version, seed }: Job['runs'][number]): string | { readonly failure: string } {
   try {
     const scenario = generateFuzzScenario({ etcdVersion: version, allowQuorumLoss: false }, seed)
-    const run = runToEnd(scenario, [])
-    const [failure] = listFailures(run)
+    const { run, verdict, failures } = attempt(scenario)
+    const failure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
     if (failure === undefined) return run.fingerprint
-    const results = { violations: run.violations(), expectations: run.expectations() }
-    if (findKnownUpstreamBug({ scenario, trace: run.trace, ...results })) return run.fingerprint
-    return { failure: `${formatCheckId(failure.check)}: ${failure.message}` }
+    return { failure: `${formatCheckName(failure)}: ${failure.message}` }
   } catch (error) {
     return { failure: `exception: ${error}` }
   }

@@ -112,7 +112,7 @@ export class Controller {
     )
     const steps = new StepRunner(clock, this.steps)
     await steps.runToEnd()
-    steps.requireSuccess(true)
+    steps.requireSuccess()
   }
 
   /** @throws {SimError} CONTROL_TOO_MANY_FORKS. */

@@ -141,7 +141,12 @@ export class Session {
     // A served scenario runs until the server stops.
     const endless = { ...this.scenario, endsAt: MAX_DURATION_US }
     const { isRecording } = this.options
-    return Simulation.start(endless, { retainEvents: RETAINED_EVENTS, keepSteps: isRecording })
+    // Matching the narration needs the whole trace, which a session does not retain.
+    const narration = { ...endless.narration, steps: [] }
+    return Simulation.start(
+      { ...endless, narration },
+      { retainEvents: RETAINED_EVENTS, keepSteps: isRecording },
+    )
   }
 
   private attachListeners(run: Simulation): Simulation {

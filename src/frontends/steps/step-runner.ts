@@ -6,8 +6,8 @@ import { type RequestResult, toRequestResult } from '../../analysis/requests/res
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
 import { type FailureFacts, formatFailureDetails, formatReason } from '../../harness/run/failure.ts'
-import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import { decideVerdict, type VerdictOptions } from '../../harness/run/verdict.ts'
 import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -39,14 +39,11 @@ export class StepRunner {
   private readonly steps: ScenarioStep[]
   /** The names of the requests that are being waited for. */
   private readonly awaited = new Set<string>()
-  /** The names of the requests, and the messages of the other steps, that `apply` has rejected for. */
-  private readonly reported: Set<string>
 
   /** @param from The runner to copy, if the clock's simulation is a fork. */
   constructor(clock: StepClock, from?: StepRunner) {
     this.clock = clock
     this.steps = [...(from?.steps ?? [])]
-    this.reported = new Set(from?.reported)
   }
 
   /** Returns true if `apply` or `runToEnd` is waiting for the named request. */
@@ -75,8 +72,8 @@ export class StepRunner {
       .flatMap((step) => responseNameOf(step) ?? [])
     await this.waitForRequests(names)
     const failed = simulation.stepFailures([]).filter(({ name }) => names.includes(name))
-    for (const { message } of ineffective) this.reported.add(message)
-    for (const { name } of failed) this.reported.add(name)
+    for (const { message } of ineffective) simulation.reportedSteps.add(message)
+    for (const { name } of failed) simulation.reportedSteps.add(name)
     throwIfAny([...ineffective, ...failed], error)
     const last = names.at(-1)
     return last === undefined ? undefined : toRequestResult(simulation.outcomeOf(last) ?? null)
@@ -87,7 +84,7 @@ export class StepRunner {
    * scenario ends after its last deadline, step and request.
    */
   async runToEnd(): Promise<void> {
-    const { clock, reported } = this
+    const { clock } = this
     const { steps, expect, endsAt } = clock.lagging.scenario
     const allSteps = [...steps, ...this.steps]
     const deadlines = [endsAt, ...expect.map(({ timing }) => deadlineOf(timing))]
@@ -98,34 +95,21 @@ export class StepRunner {
     const checked = allSteps.filter(({ check }) => check !== undefined)
     const names = checked.flatMap((step) => responseNameOf(step) ?? [])
     await this.waitForRequests(
-      names.filter((name) => !reported.has(name) && !this.isListening(name)),
+      names.filter((name) => !clock.lagging.reportedSteps.has(name) && !this.isListening(name)),
     )
   }
 
   /**
-   * Checks the steps and expectations as `etcdsim run` does.
-   * @param checksTriggers Whether a step whose event never occurred is a failure.
-   * @throws {Error} With every failure that `apply` has not reported.
+   * Ends the run, with the verdict of `etcdsim run`.
+   * @throws {Error} With the reasons, if the run has failed.
    */
-  requireSuccess(checksTriggers: boolean): void {
-    const { reported } = this
+  requireSuccess(options: VerdictOptions = {}): void {
     const { simulation } = this.clock
-    const { steps, expect } = simulation.scenario
-    if (steps.length + expect.length + this.steps.length === 0) return
     simulation.decideExpectations()
-    const stop = {
-      kind: 'time-reached',
-      at: simulation.now,
-      events: simulation.eventCount,
-    } as const
-    const isUnreported = ({ kind, name, message }: FailureFacts): boolean =>
-      kind === 'step' && !reported.has(name) && !reported.has(message)
-    const failures = evaluateRun(simulation, stop).failures.filter(
-      (failure) =>
-        failure.kind === 'expectation' ||
-        (isUnreported(failure) && (checksTriggers || failure.name !== 'when')),
-    )
+    const { verdict, failures } = decideVerdict(simulation, options)
+    if (verdict.kind !== 'failed') return
     throwIfAny(failures, new Error())
+    throw new Error(verdict.reasons.join('\n'))
   }
 
   private isListening(name: string): boolean {

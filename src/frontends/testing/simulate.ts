@@ -207,7 +207,7 @@ export async function runWorld<T>(
     value = await enterTest(runtime, () => body(world))
     // Check that triggers have fired only in runs without generated faults. Those faults may wait
     // for events that never come, and may prevent the events that the test's own steps wait for.
-    await world.finish(faults.length === 0)
+    await world.finish({ hasGeneratedFaults: faults.length > 0, allowViolations })
     checkInvariants(scheduler.simulation, options)
   } catch (thrown) {
     scheduler.fail(thrown)

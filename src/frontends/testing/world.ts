@@ -20,6 +20,7 @@ import { type Micros, minutes, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import type { VerdictOptions } from '../../harness/run/verdict.ts'
 import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -373,10 +374,9 @@ export class World {
   /**
    * Ends the test: checks that its calls were awaited, and that the scenario's steps and
    * expectations succeed.
-   * @param checksTriggers Whether a step whose event never occurred fails the test.
    * @internal
    */
-  async finish(checksTriggers: boolean): Promise<void> {
+  async finish(options: VerdictOptions): Promise<void> {
     await this.calls.finish()
     // Rethrow the test's failure, in case the error was caught where it was first thrown.
     if (this.scheduler.failure !== undefined) throw this.scheduler.failure.value
@@ -389,8 +389,9 @@ export class World {
       })
     }
     await this.steps.runToEnd()
-    if (checksTriggers) this.parts.runtime.network.calls.requireTriggersMatched()
-    this.steps.requireSuccess(checksTriggers)
+    if (options.hasGeneratedFaults !== true)
+      this.parts.runtime.network.calls.requireTriggersMatched()
+    this.steps.requireSuccess(options)
   }
 
   /**

@@ -2,9 +2,10 @@ import { firstDivergence } from '../../analysis/render/divergence.ts'
 import { SimError } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
-import { evaluateRun, type Run, toVerdict } from '../../harness/run/run.ts'
+import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
+import { toVerdict } from '../../harness/run/verdict.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import { isWeekSkip } from './added-step.ts'
 import { buildScenario, readSavedRun } from './build-scenario.ts'
@@ -40,7 +41,8 @@ export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = 
   if (replayed === undefined) return { run: saved, simulation: null, saved, isTruncated: false }
   // Keep the recorded failures: they refer to the original files, and include the errors of an
   // application test.
-  const { failures, verdict } = saved
+  const { failures } = saved
+  const verdict = toVerdict(replayed.run, failures)
   return { ...replayed, run: Object.assign(replayed.run, { failures, verdict }), saved }
 }
 
@@ -110,5 +112,5 @@ function withoutBrokenNarration(run: Run): Run {
   const narration = { ...run.scenario.narration, steps: [], takeaway: '' }
   const scenario = { ...run.scenario, narration }
   // Use `Object.assign`: spreading `run` would call the getter that computes its diagnoses.
-  return Object.assign(run, { scenario, failures, verdict: toVerdict(failures) })
+  return Object.assign(run, { scenario, failures, verdict: toVerdict(run, failures) })
 }

@@ -1,6 +1,5 @@
 import { REQUEST_EVENT_KINDS, requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../base/time.ts'
-import { type Classification, classifyRun } from '../../harness/explore/classify-run.ts'
 import type { RunFailure } from '../../harness/run/failure.ts'
 import { formatReproCommand, type Run } from '../../harness/run/run.ts'
 import type { Execution } from './execute.ts'
@@ -10,7 +9,7 @@ import { sandboxOf } from './sandbox.ts'
 /** The verdict on a run. */
 export interface RunResult {
   /** `incomplete`: the run hit the page's event limit without having failed. */
-  readonly outcome: Classification['outcome'] | 'incomplete'
+  readonly outcome: Run['verdict']['kind'] | 'incomplete'
   /** Full sentences about the run as a whole, including its warnings. */
   readonly remarks: readonly string[]
   /** The failures, in time order. */
@@ -34,7 +33,7 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
   // failures.
   const decided = run.failures.filter(({ at }) => !isTruncated || at < run.end.at)
   const isIncomplete = isTruncated && decided.length === 0
-  const { outcome, remarks } = isIncomplete ? INCOMPLETE : classifyRun(run)
+  const { outcome, remarks } = isIncomplete ? INCOMPLETE : summarizeVerdict(run)
   return {
     outcome,
     remarks: [
@@ -48,6 +47,11 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
     reproCommand: findReproCommand(execution, spec),
   }
 }
+
+const summarizeVerdict = ({ verdict, failures }: Run) => ({
+  outcome: verdict.kind,
+  remarks: verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length),
+})
 
 const INCOMPLETE = {
   outcome: 'incomplete',

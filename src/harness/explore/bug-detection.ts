@@ -2,9 +2,9 @@ import { BUG_NAMES } from '../../world/bugs/registry.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import { generateFuzzScenario } from '../fuzz/generate.ts'
 import { formatFuzzName } from '../fuzz/names.ts'
+import type { FailureFacts } from '../run/failure.ts'
 import type { FuzzOptions } from '../scenario/scenario.ts'
-import { type CheckFailure, listFailures, runToEnd } from './failure.ts'
-import { findKnownUpstreamBug } from './known-upstream-bugs.ts'
+import { attempt, findMainFailure } from './failure.ts'
 import { type ShrinkResult, shrink } from './shrink.ts'
 import type { ShrinkerOptions } from './shrinker.ts'
 
@@ -15,7 +15,7 @@ export interface BugDetection {
   readonly found: {
     readonly target: string
     readonly seed: string
-    readonly violation: CheckFailure
+    readonly violation: FailureFacts
   } | null
   /** The number of seeds that were tried for this bug. */
   readonly runs: number
@@ -68,20 +68,9 @@ const fuzzOptionsFor = ({ name }: InjectedBug): FuzzOptions => ({
   allowQuorumLoss: false,
 })
 
-function fuzzWithBug(bug: InjectedBug, seed: string): CheckFailure | undefined {
+function fuzzWithBug(bug: InjectedBug, seed: string): FailureFacts | undefined {
   const scenario = generateFuzzScenario(fuzzOptionsFor(bug), seed)
-  const run = runToEnd(scenario, [BUG_NAMES.includes(bug.name) ? bug.name : bug])
-  const [failure] = listFailures(run)
-  if (failure === undefined) return undefined
-  // A failure that matches a known upstream bug does not count as a detection, because `fuzz` would
-  // not report it either.
-  const outcome = {
-    scenario,
-    trace: run.trace,
-    violations: run.violations(),
-    expectations: run.expectations(),
-  }
-  const isNew =
-    findKnownUpstreamBug(outcome) === null && listFailures(runToEnd(scenario, [])).length === 0
-  return isNew ? failure : undefined
+  const { verdict, failures } = attempt(scenario, [BUG_NAMES.includes(bug.name) ? bug.name : bug])
+  const isNew = verdict.kind === 'failed' && attempt(scenario).failures.length === 0
+  return isNew ? findMainFailure(failures) : undefined
 }

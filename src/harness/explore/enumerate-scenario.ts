@@ -5,8 +5,10 @@ import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.t
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
+import { explainStuckCluster } from '../run/known-upstream-bugs.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
+import { decideVerdict } from '../run/verdict.ts'
 import { parseSteps } from '../scenario/parse-steps.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import {
@@ -22,7 +24,7 @@ import {
   type StepFaultKind,
   type Trial,
 } from './enumerate.ts'
-import { explainStuckCluster } from './known-upstream-bugs.ts'
+import { findMainFailure } from './failure.ts'
 
 /** Options for `ScenarioSearch`. */
 export interface ScenarioSearchOptions
@@ -180,7 +182,7 @@ class ScenarioSubject implements EnumerationSubject {
   private readonly durationUs: Micros
 
   constructor(scenario: Scenario, options: ScenarioSearchOptions) {
-    this.scenario = withoutChecks(scenario)
+    this.scenario = { ...withoutChecks(scenario), narration: { ...scenario.narration, steps: [] } }
     this.options = options
     this.durationUs = options.durationUs ?? DEFAULT_FAULT_DURATION_US
     const { seed = scenario.seed, bugs = [], programs = [] } = options
@@ -197,7 +199,7 @@ class ScenarioSubject implements EnumerationSubject {
     const { from = 0, to = NEVER } = this.options
     const needsSteps = faults.length < (this.options.maxFaults ?? 1)
     return {
-      outcome: classifyOutcome(run, clusters, members),
+      outcome: decideTrial(run, clusters, members),
       steps: needsSteps ? listRunSteps(run, from, Math.min(to, healedAt)) : [],
     }
   }
@@ -229,7 +231,8 @@ class ScenarioSubject implements EnumerationSubject {
       if (prefix?.fault !== fault) {
         run.runUntil(fault.step.at)
         prefix = { fault, run: run.fork() }
-        prefix.run.scheduleSteps(parseSteps(fault.steps, prefix.run.stepScope))
+        const steps = parseSteps(fault.steps, prefix.run.stepScope)
+        prefix.run.scheduleSteps(steps.map(({ check: _, ...step }) => step))
         this.prefixes[depth] = prefix
       }
       run = prefix.run
@@ -268,7 +271,11 @@ function countClusters(run: Simulation): number {
 /** Counts the leader and the members that follow it. */
 const countFollowing = (run: Simulation): number => clusterStatus(run.members()).following.length
 
-function classifyOutcome(run: Simulation, clusters: number, members: number): Trial['outcome'] {
+/**
+ * Adds the conditions of the search to the verdict: no second cluster, a linearizable history, and
+ * recovery.
+ */
+function decideTrial(run: Simulation, clusters: number, members: number): Trial['outcome'] {
   const created = countClusters(run)
   if (created > Math.max(1, clusters)) {
     return {
@@ -277,9 +284,8 @@ function classifyOutcome(run: Simulation, clusters: number, members: number): Tr
       message: `The machines created ${created} clusters.`,
     }
   }
-  const [violation] = run.violations()
-  if (violation !== undefined)
-    return { kind: 'failed', name: violation.invariant, message: violation.message }
+  const failure = findMainFailure(decideVerdict(run, { hasGeneratedFaults: true }).failures)
+  if (failure !== undefined) return { kind: 'failed', name: failure.name, message: failure.message }
   const history = checkRunLinearizability(run)
   if (history.kind === 'violated')
     return { kind: 'failed', name: 'linearizable', message: history.message }

@@ -3,7 +3,7 @@ import { hasProperty } from '../../world/runtime/action-properties.ts'
 import { addressOf, latestBootOf } from '../../world/runtime/config.ts'
 import { isJoinAction, isPartOfJoin } from '../../world/runtime/joins.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
-import { isRecoveryAssertion } from '../fuzz/generate.ts'
+import { isRecoveryAssertion } from '../run/known-upstream-bugs.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { mapExpectationTimes, mapTimes } from '../scenario/timing.ts'
 
@@ -66,11 +66,11 @@ export function withoutMachine(scenario: Scenario, name: string, substitute: str
       ? {}
       : { discovery: { ...discovery, size: Math.min(size, machines.length - 1) } }),
     machines: machines.filter((machine) => machine.name !== name),
-    steps: scenario.steps.flatMap(({ at, actions }) => {
-      const remaining = actions
+    steps: scenario.steps.flatMap((step) => {
+      const remaining = step.actions
         .flatMap((action) => withoutName(action, name))
         .map((action) => redirect(action, rewriteUrl))
-      return remaining.length === 0 ? [] : [{ at, actions: remaining }]
+      return remaining.length === 0 ? [] : [{ ...step, actions: remaining }]
     }),
     expect: scenario.expect.filter(({ assertions }) => {
       return !assertions.some((assertion) => 'on' in assertion && assertion.on === name)

@@ -7,13 +7,13 @@
 // which faults and events it reaches.
 
 import { throwIssue } from '../../base/errors.ts'
-import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { isRequestAction } from '../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
+import { type FailureFacts, signatureOf } from '../run/failure.ts'
 import { withoutChecks } from '../run/recording.ts'
-import type { Expectation, Scenario } from '../scenario/scenario.ts'
-import { type CheckFailure, listFailures, runToEnd } from './failure.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { attempt, findMainFailure } from './failure.ts'
 import { scenarioSize } from './scenario-size.ts'
 import { withFixedSteps } from './shrink-steps.ts'
 import { Shrinker, type ShrinkerOptions } from './shrinker.ts'
@@ -28,7 +28,7 @@ export interface ShrinkOptions extends ShrinkerOptions {
 /** The smallest failing scenario that was found. */
 export interface ShrinkResult {
   readonly scenario: Scenario
-  readonly failure: CheckFailure
+  readonly failure: FailureFacts
   /** See `scenarioSize`. */
   readonly size: number
   readonly tries: number
@@ -52,39 +52,48 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   const { bugs: extraBugs = [], seed = scenario.seed } = options
   const bugs = [...new Set([...scenario.bugs, ...extraBugs])]
   const { fuzz: _, ...original } = { ...scenario, seed, bugs }
-  const run = runToEnd(original, [])
-  const stepFailures = listFailures(run).length > 0 ? [] : run.stepFailures(run.expectations())
-  const initial: Scenario = {
-    ...withoutChecks(original),
-    expect: [...original.expect, ...expectSuccess(original, stepFailures)],
-    narration: { ...original.narration, description: '', takeaway: '', steps: [] },
-    file: null,
-    expectedFailure: null,
-  }
-  const [first] = listFailures(stepFailures.length === 0 ? run : runToEnd(initial, []))
+  const { run, failures } = attempt(original)
+  const first = findMainFailure(failures)
   if (first === undefined) {
     return throwIssue({
       code: 'SHRINK_NO_FAILURE',
-      message: `No invariant, expectation or request fails with seed ${seed}, so there is nothing to shrink.`,
-      hint: 'To shrink another kind of failure, add an expectation that fails.',
+      message: `Nothing fails with seed ${seed}, so there is nothing to shrink.`,
+      hint: 'Choose a seed that fails, or add an expectation that fails.',
     })
+  }
+  const narrationSteps = first.kind === 'narration' ? original.narration.steps : []
+  const initial: Scenario = {
+    // Removing a step can make another one fail, which matters only if the failure is a step's.
+    ...(first.kind === 'step' ? original : withoutChecks(original)),
+    expect: original.expect,
+    narration: { ...original.narration, description: '', takeaway: '', steps: narrationSteps },
+    file: null,
+    expectedFailure: null,
   }
   const shrinker = new Shrinker(initial, first, options)
   shrinker.try(withFixedSteps(initial, run))
   shrinker.run()
   const { best, failure, tries, isMinimal } = shrinker
-  return { scenario: withStepChecks(best), failure, size: scenarioSize(best), tries, isMinimal }
+  return {
+    scenario: withStepChecks(best, failure),
+    failure,
+    size: scenarioSize(best),
+    tries,
+    isMinimal,
+  }
 }
 
 /**
  * Marks every step as required to succeed, except the steps that fail with or without the injected
- * bugs. Only those keep `allow-failure`.
+ * bugs. Only those keep `allow-failure`, unless theirs is the failure that was shrunk.
  */
-function withStepChecks(scenario: Scenario): Scenario {
+function withStepChecks(scenario: Scenario, failure: FailureFacts): Scenario {
   const checked = scenario.steps.map((step) => ({ ...step, check: { location: null } }))
   const failing = [scenario.bugs, []].flatMap((bugs) => {
-    const run = runToEnd({ ...scenario, steps: checked, bugs }, [])
-    return run.stepFailures(run.expectations()).map(({ name }) => name)
+    const { failures } = attempt({ ...scenario, steps: checked, bugs })
+    return failures
+      .filter((other) => other.kind === 'step' && signatureOf(other) !== signatureOf(failure))
+      .map(({ name }) => name)
   })
   const fails = (action: Action) =>
     failing.includes(isRequestAction(action) ? action.id : action.kind)
@@ -94,35 +103,10 @@ function withStepChecks(scenario: Scenario): Scenario {
   return { ...scenario, steps }
 }
 
-/**
- * Turns each failed request step into an expectation that the request succeeds. The failure is then
- * preserved without checking steps, so other steps may fail during shrinking.
- */
-function expectSuccess(
-  { steps, endsAt }: Scenario,
-  failures: readonly { readonly name: string }[],
-): readonly Expectation[] {
-  const requests = steps
-    .flatMap(({ actions }) => actions.map(withoutTrigger))
-    .filter(isRequestAction)
-  return requests
-    .filter(({ id }) => failures.some(({ name }) => name === id))
-    .map(({ kind, id }) => ({
-      timing: { kind: 'at', at: endsAt },
-      assertions: [
-        kind === 'etcdctl'
-          ? { kind: 'command', id, exit: null, output: null }
-          : { kind: 'response', id, status: null, body: null, failure: null },
-      ],
-      text: `at: ${formatDuration(endsAt)}, response: ${id}`,
-      location: null,
-    }))
-}
-
 /** Gives a shrunk scenario its name, title and source. */
 export function labelShrunkScenario({ scenario, failure }: ShrinkResult, from: string): Scenario {
-  const { check } = failure
-  const fails = check.kind === 'invariant' ? `violates ${check.name}` : 'fails an expectation'
+  const other = failure.kind === 'expectation' ? 'fails an expectation' : 'fails'
+  const fails = failure.kind === 'invariant' ? `violates ${failure.name}` : other
   return {
     ...scenario,
     name: 'shrunk',

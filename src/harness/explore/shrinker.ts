@@ -4,12 +4,13 @@ import { ms, seconds } from '../../base/time.ts'
 import { isDisruptive } from '../../world/runtime/action-properties.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
-import { isRecoveryAssertion } from '../fuzz/generate.ts'
+import type { FailureFacts } from '../run/failure.ts'
+import { isRecoveryAssertion } from '../run/known-upstream-bugs.ts'
 import { parseScenario } from '../scenario/parse.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { serializeScenario } from '../scenario/serialize.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { type CheckFailure, listFailures, reproduceFailure, runToEnd } from './failure.ts'
+import { attempt, reproduceFailure } from './failure.ts'
 import {
   hasDefaultNetwork,
   isBootstrapStep,
@@ -77,7 +78,7 @@ function isValid(scenario: Scenario): boolean {
 /** Searches greedily for the smallest scenario that fails a given check. */
 export class Shrinker {
   best: Scenario
-  failure: CheckFailure
+  failure: FailureFacts
   tries = 0
   private readonly options: ShrinkerOptions
   /**
@@ -91,7 +92,7 @@ export class Shrinker {
   private canRemoveBootstrap = false
   private smallest: Scenario | undefined
 
-  constructor(best: Scenario, failure: CheckFailure, options: ShrinkerOptions) {
+  constructor(best: Scenario, failure: FailureFacts, options: ShrinkerOptions) {
     this.best = best
     this.failure = failure
     this.options = options
@@ -136,10 +137,10 @@ export class Shrinker {
     this.tries += 1
     const failure = this.reproduce(scenario)
     if (failure === undefined) return false
-    const isInvariant = failure.check.kind === 'invariant'
+    const isInvariant = failure.kind === 'invariant'
     const trimmed = isInvariant ? { ...truncateAt(scenario, failure.at), expect: [] } : scenario
     const control = { ...trimmed, bugs: [] }
-    if (scenario.bugs.length > 0 && listFailures(runToEnd(control, [])).length > 0) return false
+    if (scenario.bugs.length > 0 && attempt(control).failures.length > 0) return false
     if (!isValid(trimmed) || (this.needsFaults && this.failsWithoutFaults(trimmed))) return false
     this.best = trimmed
     this.failure = failure
@@ -162,9 +163,9 @@ export class Shrinker {
    * Also returns undefined if the candidate is invalid, e.g. because it refers to a removed
    * machine.
    */
-  private reproduce(scenario: Scenario): CheckFailure | undefined {
+  private reproduce(scenario: Scenario): FailureFacts | undefined {
     try {
-      return reproduceFailure(scenario, this.failure.check)
+      return reproduceFailure(scenario, this.failure)
     } catch (error) {
       if (error instanceof SimError) return undefined
       throw error
@@ -177,19 +178,21 @@ export class Shrinker {
    * out.
    */
   private get isFailureMeaningful(): boolean {
-    return this.failure.check.kind === 'invariant' || this.best.bugs.length > 0
+    return this.failure.kind === 'invariant' || this.best.bugs.length > 0
   }
 
   /** Removes the other expectations and the time after the failure. */
   private trimToFailure(): void {
-    const { check, at } = this.failure
-    if (check.kind === 'invariant') {
+    const { kind, name, at } = this.failure
+    if (kind === 'invariant') {
       this.try({ ...truncateAt(this.best, at), expect: [] })
       return
     }
-    const same = this.best.expect.filter(
-      ({ assertions }) => assertions[0]?.kind === check.assertion,
-    )
+    if (kind !== 'expectation') {
+      this.try({ ...this.best, expect: [] })
+      return
+    }
+    const same = this.best.expect.filter(({ text }) => text === name)
     // One expectation is enough, but it must be one that fails.
     for (const expectation of same) {
       const alone = { ...this.best, expect: [expectation] }
@@ -357,7 +360,7 @@ export class Shrinker {
     const [action, ...more] = this.best.steps[index]?.actions ?? []
     if (action === undefined || more.length > 0) return
     simplerVariants(action).some((other) =>
-      put({ at: this.best.steps[index]?.at ?? 0, actions: [other] }),
+      put({ ...step, at: this.best.steps[index]?.at ?? 0, actions: [other] }),
     )
   }
 }

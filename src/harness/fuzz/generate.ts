@@ -219,10 +219,6 @@ function generateCanary(random: Random, options: FuzzOptions): FuzzPlan {
   )
 }
 
-/** Returns whether an assertion of a fuzz run is about recovering from the faults. */
-export const isRecoveryAssertion = (assertion: Assertion): boolean =>
-  assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
-
 function createExpectations(
   endsAt: Micros,
   more: readonly ExpectedEvent[],

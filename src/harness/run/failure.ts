@@ -21,6 +21,11 @@ export interface RunFailure {
   readonly kind: 'expectation' | 'step' | 'invariant' | 'narration' | 'limit' | 'test'
   /** The text of the expectation, or the name of the step, the invariant or the limit. */
   readonly name: string
+  /**
+   * Equal for failures that happen in the same way, whatever their times and seeds. It begins with
+   * the kind and the name of the check, such as `expectation response {"status":404}`.
+   */
+  readonly signature: string
   /** A full sentence, without the location. */
   readonly message: string
   /** The expected outcome. Present only for a failed expectation or step. */
@@ -41,11 +46,16 @@ export interface RunFailure {
 }
 
 /** A `RunFailure` before the events that led to it have been selected. */
-export interface FailureFacts extends Omit<RunFailure, 'events'> {
+export interface FailureFacts extends Omit<RunFailure, 'events' | 'signature'> {
+  /** Default: the kind and the name. Read it with `signatureOf`. */
+  readonly signature?: string
   readonly data?: ViolationData | undefined
   /** Sequence numbers of the events that demonstrate the failure. */
   readonly causes?: readonly number[]
 }
+
+export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
+  signature ?? `${kind} ${name}`
 
 const MAX_TIMELINES = 10
 
@@ -53,7 +63,8 @@ export function addLeadingEvents(
   failures: readonly FailureFacts[],
   view: Pick<RunView, 'eventsOfKind'> & { readonly trace: Trace },
 ): readonly RunFailure[] {
-  return failures.map(({ data = {}, causes = [], ...failure }, position) => {
+  return failures.map(({ data = {}, causes = [], ...facts }, position) => {
+    const failure = { ...facts, signature: signatureOf(facts) }
     if (position >= MAX_TIMELINES) return { ...failure, events: [] }
     const events =
       causes.length === 0 ? view.eventsOfKind(TIMELINE_KINDS) : view.trace.from(view.trace.first)
@@ -66,13 +77,14 @@ export function addLeadingEvents(
  * @param endedAt The end of the run, which is used if the expectation was still pending.
  */
 export function describeExpectationFailure(
-  { expectation, actual, expected, received, hint, at, data }: ExpectationResult,
+  { expectation, actual, expected, received, observed, hint, at, data }: ExpectationResult,
   endedAt: SimTime,
 ): FailureFacts {
-  const { text, location } = expectation
+  const { text, location, assertions } = expectation
   return {
     kind: 'expectation',
     name: text,
+    signature: `expectation ${assertions[0]?.kind} ${JSON.stringify(observed)}`,
     message: `Expected { ${text} }, but ${actual}${actual.endsWith('.') ? '' : '.'}`,
     expected,
     received,

@@ -4,7 +4,8 @@
 // and a `Verdict`. It is built on `Simulation` (simulation.ts), the interactive API, which connects
 // a `World` to the trace, the invariant checker, the `ExpectationMonitor` and the `StepMonitor`.
 // time-control.ts advances virtual time, and recording.ts turns external actions back into a
-// scenario. failure.ts describes why a run failed, and totals.ts how much it checked.
+// scenario. verdict.ts decides whether a run passed, with the rules in evidence/. failure.ts
+// describes why a run failed, and totals.ts how much it checked.
 //
 // assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file. Two
 // folders build on the engine: view/ renders runs, and fixes/ checks health and verifies fixes on
@@ -13,31 +14,17 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
-import {
-  bindNarration,
-  type NarrationBindings,
-  narratedEventKinds,
-} from '../../analysis/render/narration.ts'
+import type { NarrationBindings } from '../../analysis/render/narration.ts'
 import { FUNCTION, validateOptions } from '../../base/arguments.ts'
-import { formatDuration } from '../../base/text/duration.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
-import { formatPattern } from '../../world/runtime/pattern.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import {
-  addLeadingEvents,
-  describeExpectationFailure,
-  describeViolation,
-  type FailureFacts,
-  formatReason,
-  listExpectedViolations,
-  type RunFailure,
-} from './failure.ts'
+import { addLeadingEvents, listExpectedViolations, type RunFailure } from './failure.ts'
 import { getDiagnoser, Simulation } from './simulation.ts'
 import {
   LIMIT_OPTIONS,
@@ -46,6 +33,7 @@ import {
   type SimulationOptions,
 } from './simulation-options.ts'
 import { countChecks, listWarnings, type RunTotals } from './totals.ts'
+import { decideVerdict, type Evidence, matchNarration, type Verdict } from './verdict.ts'
 
 /** Options for `runScenario`. */
 export interface RunOptions extends SimulationOptions, Pick<SimulationLimits, 'maxEvents'> {
@@ -97,10 +85,12 @@ export interface Run {
   readonly narration: NarrationBindings | null
   /** The discovery registry of the scenario's token at the end of the run. Null without a token. */
   readonly registry: TokenView | null
-  /** `passed` if `failures` is empty. Otherwise `failed`, with a sentence for each failure. */
+  /** Whether the run passed, failed, or failed as expected. `etcdsim run` reports the same. */
   readonly verdict: Verdict
   /** The details of each reason of a failed verdict, in the same order. Empty if the run passed. */
   readonly failures: readonly RunFailure[]
+  /** What the run did and checked, on which a pass rests. Null for a saved run. */
+  readonly evidence: Evidence | null
   /** The counts that a report prints in its summary. */
   readonly totals: RunTotals
   /** Full sentences about checks that passed without examining anything. */
@@ -127,14 +117,6 @@ export interface RunCheck {
   /** True if the scenario expects this invariant to be violated. */
   readonly violationExpected: boolean
 }
-
-/** The parts of a run that determine its verdict. */
-type VerdictInput = Pick<Run, 'end' | 'checks' | 'violations' | 'expectations' | 'narration'>
-
-/** Whether a run met its scenario's expectations and invariants. Each reason is a full sentence. */
-export type Verdict =
-  | { readonly kind: 'passed' }
-  | { readonly kind: 'failed'; readonly reasons: readonly string[] }
 
 /**
  * Runs a scenario to its end and evaluates it. The same scenario and options always produce the
@@ -182,7 +164,7 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
     registry: simulation.registry() ?? null,
     reproCommand: formatReproCall(simulation) ?? formatReproCommand(scenario, seed, bugs),
   }
-  const failures = addLeadingEvents(listFailures(parts, simulation), simulation)
+  const { verdict, failures, evidence } = decideVerdict(simulation, { end })
   return {
     ...parts,
     get diagnoses() {
@@ -194,20 +176,12 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
       verified ??= snapshot.isTraceComplete ? getDiagnoser().diagnoseAndVerify(snapshot) : []
       return verified
     },
-    verdict: toVerdict(failures),
-    failures,
+    verdict,
+    failures: addLeadingEvents(failures, simulation),
+    evidence,
     totals: countChecks(parts),
     warnings: listWarnings(parts),
   }
-}
-
-function matchNarration({
-  scenario: { narration },
-  trace,
-  isTraceComplete,
-}: Simulation): NarrationBindings | null {
-  if (!isTraceComplete) return narration.steps.length === 0 ? { bound: [], unbound: [] } : null
-  return bindNarration(narration, trace.of(narratedEventKinds(narration)))
 }
 
 function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
@@ -219,51 +193,6 @@ function summarizeChecks(simulation: Simulation): readonly RunCheck[] {
     holds: violations.length === 0,
     violationExpected: expected.has(name),
   }))
-}
-
-export const toVerdict = (failures: readonly RunFailure[]): Verdict =>
-  failures.length === 0
-    ? { kind: 'passed' }
-    : { kind: 'failed', reasons: failures.map(formatReason) }
-
-function listFailures(run: VerdictInput, simulation: Simulation): readonly FailureFacts[] {
-  const { end, checks, violations, expectations, narration } = run
-  const failure = (kind: FailureFacts['kind'], name: string, message: string): FailureFacts => {
-    return { kind, name, message, at: end.at, location: null }
-  }
-  const eventLimit = `The run reached its limit of ${end.events} events before the scenario ended.`
-  const notRetained =
-    'The narration needs the start of the trace, which was not retained. Run without `retainEvents`.'
-  return [
-    ...(end.kind === 'max-events' ? [failure('limit', 'maxEvents', eventLimit)] : []),
-    ...simulation.stepFailures(expectations),
-    ...simulation.armedTriggers
-      .filter(({ trigger }) => trigger.withinUs === undefined)
-      .map(({ trigger, since, dueAt }) => {
-        const events = trigger.when.map(formatPattern).join(', then ')
-        const reason =
-          dueAt === undefined
-            ? `it is still waiting for ${events}`
-            : `it is due at ${formatDuration(dueAt)}, after the end`
-        const message = `A step at ${formatDuration(since)} never ran: ${reason}.`
-        return failure('step', 'when', message)
-      }),
-    ...expectations
-      .filter(({ holds }) => !holds)
-      .map((result) => describeExpectationFailure(result, end.at)),
-    ...checks
-      .filter(({ holds, violationExpected }) => !holds && !violationExpected)
-      .flatMap(({ name }) => violations.find(({ invariant }) => invariant === name) ?? [])
-      .map(describeViolation),
-    ...(narration === null ? [failure('limit', 'retainEvents', notRetained)] : []),
-    ...(narration?.unbound ?? []).map(({ step, text, when }) =>
-      failure(
-        'narration',
-        `step ${step}`,
-        `Narration step ${step} ("${text}") never happened: no ${when.kind} event matches it.`,
-      ),
-    ),
-  ]
 }
 
 /**

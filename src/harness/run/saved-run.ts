@@ -14,9 +14,10 @@ import type { Scenario } from '../scenario/scenario.ts'
 import type { SerializedScenario } from '../scenario/serialize.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { RunFailure } from './failure.ts'
-import { formatReproCommand, type Run, toVerdict } from './run.ts'
+import { formatReproCommand, type Run } from './run.ts'
 import { getDiagnoser } from './simulation.ts'
 import { countChecks } from './totals.ts'
+import { toVerdict } from './verdict.ts'
 
 /** The scenario as `serializeTrace` stores it in the trace header. */
 interface SavedScenario {
@@ -138,8 +139,9 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     health: () => null,
     narration: bindNarration(scenario.narration, trace),
     registry: null,
-    verdict: toVerdict(failures),
+    verdict: toVerdict({ scenario, trace, violations, expectations: [] }, failures),
     failures,
+    evidence: null,
     totals: countChecks({ expectations: [], checks }),
     warnings: footer.eventsHash === hashEvents(saved.events) ? [] : [EDITED_WARNING],
     reproCommand: formatReproCommand(scenario, header.seed, bugs),
@@ -220,6 +222,7 @@ const logRowSchema: z.ZodType<ApplicationLogRow> = z.object({
 const failureSchema: z.ZodType<RunFailure> = z.object({
   kind: z.enum(['expectation', 'step', 'invariant', 'narration', 'limit', 'test']),
   name: z.string(),
+  signature: z.string().default(''),
   message: z.string(),
   expected: z.string().exactOptional(),
   received: z.string().exactOptional(),

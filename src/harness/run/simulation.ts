@@ -506,6 +506,16 @@ export class Simulation {
   }
 
   /**
+   * See `StepMonitor.reported`. A test that catches such an error has asserted the failure, so the
+   * failure does not count in the verdict.
+   *
+   * @internal
+   */
+  get reportedSteps(): Set<string> {
+    return this.stepMonitor.reported
+  }
+
+  /**
    * Decides the pending expectations, as if the scenario ended now.
    *
    * @internal

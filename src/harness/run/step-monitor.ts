@@ -8,6 +8,7 @@ import {
   type RequestOutcome,
   requestIdOf,
 } from '../../analysis/requests/outcome.ts'
+import { toRequestResult } from '../../analysis/requests/result.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
@@ -67,6 +68,8 @@ export class StepMonitor implements WorldSink {
    * also contains undefined, which stands for a `heal` without an ID.
    */
   private readonly healable: Set<string | undefined>
+  /** The failures that a test has received as errors: request names, or else messages. */
+  readonly reported: Set<string>
   /** The program of each machine's last `start` action. */
   private readonly startedPrograms: Map<string, string>
 
@@ -78,6 +81,7 @@ export class StepMonitor implements WorldSink {
     this.ineffective = [...(from?.ineffective ?? [])]
     this.countingActions = [...(from?.countingActions ?? [])]
     this.joins = [...(from?.joins ?? [])]
+    this.reported = new Set(from?.reported)
     this.healable = new Set(from?.healable)
     this.startedPrograms = new Map(from?.startedPrograms)
   }
@@ -144,7 +148,9 @@ export class StepMonitor implements WorldSink {
       const outcome = 'had not finished when the run ended'
       return applied === undefined ? [] : this.describeJoinFailure(applied, outcome, reason, now)
     })
-    return [...this.ineffective, ...unmatched, ...requests, ...joins].sort((a, b) => a.at - b.at)
+    return [...this.ineffective, ...unmatched, ...requests, ...joins]
+      .filter(({ name, message }) => !this.reported.has(name) && !this.reported.has(message))
+      .sort((a, b) => a.at - b.at)
   }
 
   /**
@@ -362,6 +368,7 @@ function describeRequestFailure(
 ): FailureFacts {
   const { action, endedAt } = outcome
   const isPending = !hasFailed(outcome)
+  const { status, exitCode } = toRequestResult(outcome)
   const summary = isPending ? 'A step was still pending when the run ended' : 'A step failed'
   const remedy = isPending
     ? 'Give it more time'
@@ -369,6 +376,7 @@ function describeRequestFailure(
   return {
     kind: 'step',
     name: action.id,
+    signature: `step ${action.id} ${isPending ? 'pending' : (status ?? exitCode)}`,
     message: `${summary}: ${describeRequest(outcome, view)}`.replace(/\.?$/, '.'),
     expected: action.kind === 'etcdctl' ? 'exit-code: 0' : 'a 2xx status',
     received: formatRequestResult(outcome),

@@ -1,18 +1,14 @@
 import { assert, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { detectBug, shrinkDetectedBug } from '../../../src/harness/explore/bug-detection.ts'
-import {
-  type CheckId,
-  listFailures,
-  reproduceFailure,
-  runToEnd,
-} from '../../../src/harness/explore/failure.ts'
+import { attempt, reproduceFailure } from '../../../src/harness/explore/failure.ts'
 import {
   listOptionalFlags,
   replaceFlag,
   scenarioSize,
 } from '../../../src/harness/explore/scenario-size.ts'
 import { withoutMachine } from '../../../src/harness/explore/shrink-steps.ts'
+import type { FailureFacts } from '../../../src/harness/run/failure.ts'
 import { enableDiagnosis } from '../../../src/harness/run/fixes/enable-diagnosis.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
@@ -24,12 +20,12 @@ enableDiagnosis()
  * Returns whether a scenario fails a check only because of its injected bug. False if it is
  * invalid.
  */
-function demonstratesBug(scenario: Scenario, check: CheckId): boolean {
+function demonstratesBug(scenario: Scenario, check: FailureFacts): boolean {
   try {
     const failure = reproduceFailure(scenario, check)
     if (failure === undefined) return false
     const endsAt = Math.max(scenario.endsAt, failure.at + 1000)
-    return listFailures(runToEnd({ ...scenario, bugs: [], endsAt }, [])).length === 0
+    return attempt({ ...scenario, bugs: [], endsAt }).failures.length === 0
   } catch (error) {
     if (error instanceof SimError) return false
     throw error
@@ -63,10 +59,10 @@ test.each(['half-is-a-majority', 'watch-gap', 'lease-not-refreshed-on-promote'])
     )
 
     expect({ isMinimal, isSmall: size <= 8 }).toEqual({ isMinimal: true, isSmall: true })
-    expect(demonstratesBug(scenario, failure.check)).toBe(true)
-    expect(
-      smallerByOne(scenario).filter((smaller) => demonstratesBug(smaller, failure.check)),
-    ).toEqual([])
+    expect(demonstratesBug(scenario, failure)).toBe(true)
+    expect(smallerByOne(scenario).filter((smaller) => demonstratesBug(smaller, failure))).toEqual(
+      [],
+    )
   },
 )
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { ms } from '../../../src/base/time.ts'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../../src/base/version.ts'
-import { findKnownUpstreamBug } from '../../../src/harness/explore/known-upstream-bugs.ts'
 import { withFixedSteps } from '../../../src/harness/explore/shrink-steps.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.ts'
+import { findKnownUpstreamBug } from '../../../src/harness/run/known-upstream-bugs.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 import { runScenario, type Scenario, Simulation } from '../../../src/index.ts'
@@ -79,7 +79,7 @@ test.runIf(IS_LONG_SUITE).each([
 
 test('a canary fails, and no known flaw excuses it', () => {
   const run = runScenario(fuzz(1000))
-  expect([run.verdict.kind, findKnownUpstreamBug(run)]).toEqual(['failed', null])
+  expect([run.verdict.kind, findKnownUpstreamBug(run)]).toEqual(['expected-failure', null])
 })
 
 test('generates the same scenario from the same seed, and a different one from another', () => {

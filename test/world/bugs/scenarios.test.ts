@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { formatCheckId, listFailures, runToEnd } from '../../../src/harness/explore/failure.ts'
+import { attempt, formatCheckName } from '../../../src/harness/explore/failure.ts'
 import { scenarioSize } from '../../../src/harness/explore/scenario-size.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
@@ -11,10 +11,8 @@ test.each(sampleCases(BUG_NAMES))(
   (name) => {
     const scenario = loadScenario(`scenarios/bugs/${name}.yaml`)
 
-    const failedChecks = listFailures(runToEnd(scenario, [])).map(({ check }) =>
-      formatCheckId(check),
-    )
-    const controlFailures = listFailures(runToEnd({ ...scenario, bugs: [] }, []))
+    const failedChecks = attempt(scenario).failures.map(formatCheckName)
+    const controlFailures = attempt({ ...scenario, bugs: [] }).failures
 
     expect(scenario.bugs).toEqual([name])
     expect(failedChecks).toContain(scenario.expectedFailure)

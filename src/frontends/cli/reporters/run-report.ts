@@ -3,7 +3,6 @@ import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
-import { classifyRun } from '../../../harness/explore/classify-run.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
 import { formatFailureDetails, type RunFailure } from '../../../harness/run/failure.ts'
 import type { Run } from '../../../harness/run/run.ts'
@@ -108,11 +107,10 @@ export async function createRunReport(
   const { determinism, comparison, seconds, needsTraceHash } = inputs
   const { reproCommand } = bare
   const details = determinism === null ? [] : formatNondeterminism(determinism)
-  const failures = verdict.kind === 'passed' ? [] : verdict.reasons
-  const { outcome, remarks, knownBug } = classifyRun(run)
-  const runReasons = [...failures, ...remarks]
+  const runReasons = verdict.kind === 'passed' ? [] : verdict.reasons
+  const knownBug = verdict.kind === 'expected-failure' ? verdict.knownBug : undefined
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
-  const isExpected = outcome === 'expected-failure' || knownBug !== undefined
+  const isExpected = verdict.kind === 'expected-failure'
   const diagnoses = reasons.length === 0 || isExpected ? [] : await describeCauses(run)
   const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
   const timelineLines =
@@ -121,7 +119,7 @@ export async function createRunReport(
       : ['Events leading to the failure:', ...timeline.map((line) => `  ${line}`)]
   return {
     ...bare,
-    verdict: details.length === 0 ? outcome : 'failed',
+    verdict: details.length === 0 ? verdict.kind : 'failed',
     ...(knownBug === undefined ? {} : { knownBug }),
     stats: {
       endedAt: end.at,

@@ -70,7 +70,7 @@ function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
       timeline: options.explain === true ? explainFirstFailure(run) : [],
       registry: summarizeRegistry(run),
       fingerprint: run.fingerprint,
-      failures: run.verdict.kind === 'failed' ? run.verdict.reasons : [],
+      failures: run.verdict.kind === 'passed' ? [] : run.verdict.reasons,
       diagnoses,
       health: health === null ? null : formatHealth(health),
       next: options.next ?? [run.reproCommand],

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { ms } from '../../../src/base/time.ts'
+import { createUserData } from '../../../src/harness/fuzz/cluster.ts'
 import {
   explainStuckCluster,
   findKnownUpstreamBug,
-} from '../../../src/harness/explore/known-upstream-bugs.ts'
-import { createUserData } from '../../../src/harness/fuzz/cluster.ts'
+} from '../../../src/harness/run/known-upstream-bugs.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
 import { runScenario, Simulation } from '../../../src/index.ts'

@@ -7,9 +7,8 @@ import { hasV3Api } from '../../base/version.ts'
 import { REMOVED_TERM } from '../../etcd/goraft/message.ts'
 import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
-import { isRecoveryAssertion } from '../fuzz/generate.ts'
-import type { Run } from '../run/run.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Assertion, Scenario } from '../scenario/scenario.ts'
+import type { ExpectationResult } from './expectation-monitor.ts'
 
 /** A bug in real etcd that faults alone can trigger. */
 export interface KnownUpstreamBug {
@@ -278,13 +277,23 @@ function findOutdatedSnapshot(trace: Trace): SimTime | undefined {
   })?.t
 }
 
+/** Returns whether an assertion of a fuzz run is about recovering from the faults. */
+export const isRecoveryAssertion = (assertion: Assertion): boolean =>
+  assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
+
+/** The results of a run that are needed to recognize a known upstream bug. */
+export interface CheckedRun {
+  readonly scenario: Scenario
+  readonly trace: Trace
+  readonly violations: readonly Violation[]
+  readonly expectations: readonly ExpectationResult[]
+}
+
 /**
  * Returns the known upstream bug that made a fuzz run fail, or null. The bugs in `RULES` can
  * explain only a cluster that does not recover, never a violated invariant or a panic.
  */
-export function findKnownUpstreamBug(
-  run: Pick<Run, 'scenario' | 'trace' | 'violations' | 'expectations'>,
-): KnownUpstreamBug | null {
+export function findKnownUpstreamBug(run: CheckedRun): KnownUpstreamBug | null {
   const { scenario, trace, violations } = run
   const failed = run.expectations
     .filter(({ holds }) => !holds)

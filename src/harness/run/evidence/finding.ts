@@ -1,0 +1,22 @@
+// A run passes only with evidence. Each file in this folder examines one kind of it, as a function
+// from an `EvidenceInput` to a `Finding`. verdict.ts calls them all.
+
+import type { ExpectationResult } from '../expectation-monitor.ts'
+import type { FailureFacts } from '../failure.ts'
+import type { Simulation } from '../simulation.ts'
+
+/** A stopped simulation. Examining it must not change it. */
+export interface EvidenceInput {
+  readonly simulation: Simulation
+  readonly expectations: readonly ExpectationResult[]
+  /** True if a search has added faults, which may keep the scenario's own steps from running. */
+  readonly hasGeneratedFaults: boolean
+}
+
+/** One kind of evidence. */
+export interface Finding<Counts> {
+  /** Plain data, for `Run.evidence`. */
+  readonly counts: Counts
+  /** The reasons why the evidence is not enough for a pass. */
+  readonly failures: readonly FailureFacts[]
+}
