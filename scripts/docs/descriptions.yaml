@@ -68,7 +68,9 @@ events:
   raft.snapshot-sent: A leader sent a snapshot to the peer, which is too far behind.
   raft.snapshot-restored: A member replaced its state with a snapshot.
   store.expired: A member deleted a v2 key whose TTL had elapsed.
-  store.changed: A member changed a key in its store.
+  store.changed: A member changed a v2 key.
+  kv.changed: A member applied a put or a deletion of a v3 key, also one caused by the end of a lease. Not reported for changes that it replays at a restart or receives in a snapshot.
+  lease.expired: The leader found that a lease has expired, and proposed to revoke it.
   client.requested: The step `id` sent a request.
   client.head: The step `id` received the status and headers of a streamed response.
   client.chunk: The step `id` received a part of a streamed response.
@@ -128,8 +130,10 @@ event-fields:
   index: An index of the Raft log. For a snapshot, that of the last entry that it covers.
   input: The standard input of the command.
   issueCode: The code of the issue, as `etcdsim validate` prints it.
-  key: The v2 key.
+  key: The key.
+  keys: The keys that are attached to the lease.
   leaderUrl: The client URL of the leader. Empty if it is not known.
+  lease: The ID of the lease, as etcdctl prints it.
   line: The line of the user-data, from 1. 0 if it is not known.
   machineId: The contents of /etc/machine-id.
   memberId: The ID of the member that reports the event. It is hexadecimal on etcd 3.x, and equals `name` on etcd 0.4, which has no other ID. Empty for a proxy and in `discovery.srv-resolved`, which precedes the ID.
@@ -140,7 +144,7 @@ event-fields:
   missed: The number of heartbeats without a response.
   missing: The number of registrations that are still needed.
   name: The name (`--name`) of the member that reports the event. It may differ from `machine`.
-  operation: The action of the v2 store, such as `set` or `compareAndSwap`.
+  operation: The action of the v2 store, such as `set` or `compareAndSwap`. For a v3 key, `put` or `delete`.
   output: Everything that the command printed, including errors.
   own: The URL among `peers` that the member advertises. Null if there is none.
   path: The path of the request, with its query.

@@ -160,6 +160,10 @@ function formatEvent(event: TraceEvent): string {
       return `key ${event.key} expires at index ${event.storeIndex}`
     case 'store.changed':
       return `key ${event.key}: ${event.operation} at index ${event.storeIndex}`
+    case 'kv.changed':
+      return `key ${event.key}: ${event.operation} at revision ${event.revision}`
+    case 'lease.expired':
+      return `lease ${event.lease} expires`
     default:
       return formatHostEvent(event)
   }

@@ -103,8 +103,8 @@ type ApiEventDetails =
   | { readonly kind: 'lease.renewed'; readonly lease: string }
   /** The member proposes a periodic checkpoint. */
   | { readonly kind: 'lease.checkpointed'; readonly lease: string; readonly seconds: number }
-  /** The member proposes to revoke these leases. */
-  | { readonly kind: 'lease.expired'; readonly leases: readonly string[] }
+  /** The member scanned for expired leases, and proposes to revoke these. */
+  | { readonly kind: 'lease.scanned'; readonly leases: readonly string[] }
 
 interface Source {
   readonly member: HexId

@@ -127,6 +127,18 @@ type MemberEventDetails =
       readonly key: string
       readonly storeIndex: number
     }
+  /** This member applied a change of a v3 key. Not emitted when it replays its log at a restart. */
+  | {
+      readonly kind: 'kv.changed'
+      readonly operation: 'put' | 'delete'
+      readonly key: string
+      readonly revision: number
+    }
+  /**
+   * The leader found that a lease has expired, and proposes to revoke it. `lease` is the ID as
+   * etcdctl prints it, and `keys` are the attached keys.
+   */
+  | { readonly kind: 'lease.expired'; readonly lease: string; readonly keys: readonly string[] }
 
 /** Events about the reporting member and a peer. */
 type PeerEventDetails =

@@ -167,6 +167,8 @@ const TABLE: FieldTable = {
   'raft.snapshot-restored': { ...MEMBER, index: 'number' },
   'store.expired': { ...MEMBER, key: 'text', storeIndex: 'number' },
   'store.changed': { ...MEMBER, operation: 'text', key: 'text', storeIndex: 'number' },
+  'kv.changed': { ...MEMBER, operation: 'text', key: 'text', revision: 'number' },
+  'lease.expired': { ...MEMBER, lease: 'text', keys: 'texts' },
   'client.requested': {
     id: 'text',
     method: 'text',

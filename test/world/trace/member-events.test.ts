@@ -130,3 +130,19 @@ test('event-peer is the machine of the peer', () => {
 
   expect(vote?.event).toMatchObject({ peerMachine: crash?.machine })
 })
+
+test('a member reports each change of a v3 key once, and the leader the expiry of a lease', () => {
+  const steps = [
+    { at: '10s', put: { key: '/é', value: '1', ttl: 5 } },
+    { at: '11s', reboot: 'm1' },
+  ]
+  const { trace } = runScenario(scenario({ cluster: 1, steps, duration: '30s' }))
+
+  expect(
+    [...trace.of(new Set(['kv.changed', 'lease.expired']))].map(({ event }) => event),
+  ).toMatchObject([
+    { kind: 'kv.changed', operation: 'put', key: '/é', revision: 2 },
+    { kind: 'lease.expired', lease: expect.stringMatching(/^[\da-f]{16}$/), keys: ['/é'] },
+    { kind: 'kv.changed', operation: 'delete', key: '/é', revision: 3 },
+  ])
+})

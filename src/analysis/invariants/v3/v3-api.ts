@@ -154,7 +154,7 @@ export const v3Api: InvariantGroup<V3State> = {
     'api.failed',
     'api.closed',
     'lease.renewed',
-    'lease.expired',
+    'lease.scanned',
     'lease.checkpointed',
     'raft.ready',
     'raft.messages-sent',
@@ -298,13 +298,13 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
     shadow.deadlinesCheckedAt = now
     checkWatchDeadlines(context)
     markDueCalls(context)
-    if (event.kind !== 'lease.expired') checkLeaseDeadlines(context)
+    if (event.kind !== 'lease.scanned') checkLeaseDeadlines(context)
   }
   shadow.activeAt = now
   if (event.kind === 'api.applied') apply(context, call, event)
   else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
   else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
-  else if (event.kind === 'lease.expired') checkExpirations(context, event.leases)
+  else if (event.kind === 'lease.scanned') checkExpirations(context, event.leases)
   else if (call !== undefined && event.kind === 'api.failed') checkOutcome(context, call, event)
   else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)
 }

@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { type Micros, ms, seconds } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Message } from '../../../api/schema.ts'
@@ -10,6 +11,7 @@ import {
   renewLease,
   takeDueCheckpoint,
 } from '../../../lease/lessor.ts'
+import { emitEvent } from '../../../shared/emit.ts'
 import { emitApiEvent } from '../../api-event.ts'
 import { logLine } from '../../logger.ts'
 import { proposeV3Request } from '../../raft/propose.ts'
@@ -117,8 +119,9 @@ export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
   const expired = due
     .slice(0, server.rules.limits.revokesPerScan ?? MAX_REVOKES_PER_SCAN)
     .map(({ id }) => id)
-  emitApiEvent(server, { kind: 'lease.expired', leases: expired }, system)
+  emitApiEvent(server, { kind: 'lease.scanned', leases: expired }, system)
   for (const id of expired) {
+    if (!calls.revoking.has(id)) emitLeaseExpired(server, id, system)
     calls.revoking.set(id, now)
     const operation = { kind: 'lease-revoke', request: { id } } as const
     const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id } } as const
@@ -129,6 +132,19 @@ export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
   }
   if (config.v3.checkpoints !== 'none') checkpointDueLeases(server, now, system)
   scheduleScan(server, system)
+}
+
+const formatLeaseId = (id: string): string =>
+  BigInt.asUintN(64, BigInt(id)).toString(16).padStart(16, '0')
+
+function emitLeaseExpired(server: ApiMember, id: string, system: System): void {
+  emitEvent(system, {
+    kind: 'lease.expired',
+    name: server.config.name,
+    memberId: server.id,
+    lease: formatLeaseId(id),
+    keys: [...(server.backend.leases.byId.get(id)?.keys ?? [])].sort().map(decodeUtf8),
+  })
 }
 
 /** Source: etcd v3.4.23, lease/lessor.go, maxLeaseCheckpointBatchSize. */
@@ -164,6 +180,6 @@ function proposeCheckpoints(
 
 /** Logs a failure to revoke an expired lease. Source: etcdserver/server.go, run. */
 export function logRevokeFailure(id: string, reason: string, system: System): void {
-  const hex = BigInt.asUintN(64, BigInt(id)).toString(16).padStart(16, '0')
+  const hex = formatLeaseId(id)
   logLine(system, 'W', 'etcdserver', `failed to revoke ${hex} ("${reason}")`)
 }

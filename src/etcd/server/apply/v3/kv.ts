@@ -1,3 +1,5 @@
+import { decodeUtf8 } from '../../../../base/text/utf8.ts'
+import type { System } from '../../../../sim/host/system.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { attachKey } from '../../../lease/lessor.ts'
 import { compactTo } from '../../../mvcc/compaction.ts'
@@ -10,6 +12,7 @@ import {
   type LeaseCheck,
 } from '../../../mvcc/transaction.ts'
 import { beginWriteTxn, endWriteTxn, type WriteTxn } from '../../../mvcc/write.ts'
+import { emitEvent } from '../../../shared/emit.ts'
 import { logEvent, logLine } from '../../logger.ts'
 import { applyingProfile } from '../cluster-version.ts'
 import { crashDuringApply } from '../fatal.ts'
@@ -26,7 +29,8 @@ const leaseCheck =
  * Commits a write: attaches keys to their leases, queues the changes for watchers and grows the
  * database.
  */
-export function commitWrite({ backend, rules }: Replica, writing: WriteTxn): void {
+export function commitWrite(replica: Replica, writing: WriteTxn, system: System): void {
+  const { backend, rules, applied, config, id } = replica
   const { leases } = backend
   const changes = endWriteTxn(writing)
   let size = 0
@@ -36,6 +40,15 @@ export function commitWrite({ backend, rules }: Replica, writing: WriteTxn): voi
     if (shouldAttach) attachKey(leases, change.key, change.lease)
     if (backend.isWatched) backend.pendingChanges.push(change)
     size += storedSize(change)
+    if (applied.index <= backend.replayEndIndex) continue
+    emitEvent(system, {
+      kind: 'kv.changed',
+      name: config.name,
+      memberId: id,
+      operation: change.isDelete ? 'delete' : 'put',
+      key: decodeUtf8(change.key),
+      revision: backend.keys.revision,
+    })
   }
   grow(backend, size)
 }
@@ -50,21 +63,21 @@ function grow(backend: Backend, bytes: number): void {
  * Source, also for the other appliers in this file: etcd v3.4.23, etcdserver/apply.go,
  * applierV3backend.
  */
-export const putApplier: Applier<'put'> = (replica, request) => {
+export const putApplier: Applier<'put'> = (replica, request, system) => {
   const { backend } = replica
   const writing = beginWriteTxn(backend.keys)
   const response = applyPut(writing, request, leaseCheck(backend))
   if (isRejected(response)) return response
-  commitWrite(replica, writing)
+  commitWrite(replica, writing, system)
   return typedMessage('PutResponse', response)
 }
 
 /** Deletes a range. An empty range is not an error. */
-export const deleteRangeApplier: Applier<'delete-range'> = (replica, request) => {
+export const deleteRangeApplier: Applier<'delete-range'> = (replica, request, system) => {
   const { backend } = replica
   const writing = beginWriteTxn(backend.keys)
   const response = applyDeleteRange(writing, request)
-  commitWrite(replica, writing)
+  commitWrite(replica, writing, system)
   return typedMessage('DeleteRangeResponse', response)
 }
 
@@ -80,7 +93,7 @@ export const txnApplier: Applier<'txn'> = (replica, request, system) => {
     return { error: response.reason }
   }
   if (isRejected(response)) return response
-  commitWrite(replica, writing)
+  commitWrite(replica, writing, system)
   return typedMessage('TxnResponse', response)
 }
 

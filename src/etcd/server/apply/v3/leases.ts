@@ -79,12 +79,12 @@ export const leaseCheckpointApplier: Applier<'lease-checkpoint'> = (
 }
 
 /** Revokes a lease and deletes its attached keys in a single revision. */
-export const leaseRevokeApplier: Applier<'lease-revoke'> = (replica, { id }) => {
+export const leaseRevokeApplier: Applier<'lease-revoke'> = (replica, { id }, system) => {
   const { backend } = replica
   const attached = revokeLease(backend.leases, id)
   if (attached === undefined) return { error: 'lease-not-found' }
   const writing = beginWriteTxn(backend.keys)
   for (const key of attached) deleteKeys(writing, { key, rangeEnd: '' })
-  commitWrite(replica, writing)
+  commitWrite(replica, writing, system)
   return typedMessage('HeaderResponse', { header: { revision: backend.keys.revision } })
 }
