@@ -21,7 +21,9 @@ import { type Duration, requireDuration } from '../../base/text/duration.ts'
 import { isolateLoadedLibraries } from './node/libraries.ts'
 import { loadEntry } from './node/modules.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
-import { type AppProcess, outsideApps } from './runtime/process.ts'
+import { outsideSandbox } from './runtime/context.ts'
+import { bindExports } from './runtime/exports.ts'
+import type { AppProcess } from './runtime/process.ts'
 
 /**
  * The network, clock and PRNG of a simulated machine, for code that takes its dependencies as
@@ -120,7 +122,7 @@ export interface Service<Exports = Record<string, unknown>> {
   /**
    * The entry module's exports, or the function's return value, in the current process. Undefined
    * until the module has been evaluated or the function has returned, and after the process has
-   * exited.
+   * exited. Its functions, methods and getters run in that process, with its clocks and network.
    */
   readonly exports: Exports | undefined
   /** Sends a signal to the application's process, if one is running. Default: SIGTERM. */
@@ -155,7 +157,7 @@ export function toAppSpec(
     return { ...common, argv: [file, ...args], main: (process) => loadEntry(process, file) }
   }
   const main = async (process: AppProcess) => {
-    outsideApps(isolateLoadedLibraries)
+    outsideSandbox(isolateLoadedLibraries)
     return { exports: await app(host, createAppContext(process)) }
   }
   return { ...common, argv: [host, ...args], main }
@@ -193,7 +195,8 @@ export function createService<Exports>(apps: Apps, app: RunningApp): Service<Exp
       return app.process !== undefined
     },
     get exports() {
-      return app.returned?.exports as Exports | undefined
+      const { process, returned } = app
+      return (process && bindExports(process, returned?.exports)) as Exports | undefined
     },
     kill(signal = 'SIGTERM') {
       requireArgument('signal', signal, oneOf(...Object.keys(constants.signals)))

@@ -1,5 +1,6 @@
 import { SimError } from '../../base/errors.ts'
 import { outsideApps } from './runtime/process.ts'
+import { currentTest } from './runtime/test-process.ts'
 
 /** A promise that notices when code awaits it or attaches a handler. */
 class ObservedPromise<T> extends Promise<T> {
@@ -46,6 +47,7 @@ export class PendingCalls {
     const forget = (): void => void this.running.delete(settled)
     const settled: Promise<void> = outsideApps(() => call.then(forget, forget))
     this.running.add(settled)
+    currentTest()?.trackCall(settled)
     this.unawaited.add(error)
     call.onObserved = () => this.unawaited.delete(error)
     return call

@@ -35,10 +35,11 @@ import { confineGlobals, installShims } from './node/shims.ts'
 import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import { Apps } from './runtime/apps.ts'
 import { Hosts } from './runtime/hosts.ts'
-import { enterTest, type Runtime } from './runtime/process.ts'
+import type { Runtime } from './runtime/process.ts'
 import { Scheduler } from './runtime/scheduler.ts'
+import { TestProcess } from './runtime/test-process.ts'
 import { Timeline } from './timeline.ts'
-import { World, type WorldParts, waitForCluster } from './world.ts'
+import { DEFAULT_TIMEOUT_US, World, type WorldParts, waitForCluster } from './world.ts'
 
 /** Options of `simulate`. */
 export interface WorldOptions {
@@ -178,9 +179,11 @@ export async function runWorld<T>(
 ): Promise<Outcome<T>> {
   const { allowViolations = [], name, faults = [], hosts = [] } = options
   validateAllowedViolations(options)
-  const run = startSimulation(cluster, options)
+  installShims()
+  const run = startInSandbox(cluster, options)
   const runtime = createRuntime(run, options)
   const { scheduler, timeline, network } = runtime
+  const testProcess = new TestProcess(runtime)
   const ports = new SimulatedPorts(runtime)
   const apps = new Apps(runtime)
   extendStepsToApps(runtime, apps)
@@ -197,14 +200,13 @@ export async function runWorld<T>(
   }
   const world = new World(parts)
   scheduler.observers.add(() => checkInvariants(run, options))
-  installShims()
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
   try {
-    if (options.from !== 'power-on') waitForCluster(scheduler)
+    if (options.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
     timeline.start()
     parts.faults.start(faults)
-    value = await enterTest(runtime, () => body(world))
+    value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
     // Check that triggers have fired only in runs without generated faults. Those faults may wait
     // for events that never come, and may prevent the events that the test's own steps wait for.
     await world.finish({ hasGeneratedFaults: faults.length > 0, allowViolations })
@@ -217,6 +219,7 @@ export async function runWorld<T>(
   scheduler.stop()
   apps.stopAll()
   ports.closeAll()
+  testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
   const replay = { test: test.name, seed: run.seed, faults }
   const failed = {
@@ -249,6 +252,19 @@ function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime 
   const runtime = { scheduler, hosts, timeline, network, echoesOutput: echo }
   confineGlobals(runtime)
   return runtime
+}
+
+/**
+ * Starts the simulation. Custom invariants create their state before the world exists, so a
+ * temporary world without them provides their clock and refuses their connections.
+ */
+function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simulation {
+  const { invariants = [], ...others } = options
+  if (invariants.length === 0) return startSimulation(cluster, options)
+  const runtime = createRuntime(startSimulation(cluster, others), others)
+  const run = new TestProcess(runtime).enter(() => startSimulation(cluster, options))
+  if (runtime.scheduler.failure !== undefined) throw runtime.scheduler.failure.value
+  return run
 }
 
 function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {

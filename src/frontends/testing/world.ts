@@ -71,16 +71,16 @@ export interface WorldParts {
 }
 
 /** Default time for a cluster to start, and for an application to finish. */
-const DEFAULT_TIMEOUT_US = minutes(1)
+export const DEFAULT_TIMEOUT_US = minutes(1)
 /** Interval between the attempts of `eventually`. */
 const RETRY_INTERVAL = '250ms'
 /** Interval between checks of whether the cluster is up. */
 const POLL_INTERVAL_US = seconds(0.05)
 
 /**
- * A simulated cluster under test. Virtual time passes only while the test awaits `apply`, `advance`,
- * `runApp` or `eventually`. A call of one of these that is never awaited fails the test with
- * TESTING_MISSING_AWAIT.
+ * A simulated cluster under test. Virtual time passes only while the test waits: for `apply`,
+ * `advance`, `runApp` or `eventually`, for a timer, or for a promise of an application. A call of
+ * one of these methods that is never awaited fails the test with TESTING_MISSING_AWAIT.
  *
  * @example
  * ```ts
@@ -380,7 +380,7 @@ export class World {
     await this.calls.finish()
     // Rethrow the test's failure, in case the error was caught where it was first thrown.
     if (this.scheduler.failure !== undefined) throw this.scheduler.failure.value
-    const unused = this.waitingServices.find(({ isStopped }) => !isStopped)
+    const unused = this.waitingServices.find((app) => !app.isStopped && !app.hasStarted)
     if (unused !== undefined) {
       throwIssue({
         code: 'TESTING_APP_NEVER_RAN',

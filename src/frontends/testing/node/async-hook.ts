@@ -1,8 +1,10 @@
-import { AsyncResource, createHook } from 'node:async_hooks'
+import { AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks'
 import * as timers from 'node:timers'
+import { isPromise } from 'node:util/types'
 import { ms } from '../../../base/time.ts'
+import { setActiveTest, type TaskOwner } from '../runtime/context.ts'
 import type { RealWork } from '../runtime/event-loop.ts'
-import { type AppProcess, currentProcess, type Handle } from '../runtime/process.ts'
+import { type AppProcess, currentSandbox, type Handle } from '../runtime/process.ts'
 import type { Callback } from './shim.ts'
 
 // Save the real functions at load time, because a test's fake timers replace these exports.
@@ -35,11 +37,15 @@ const IMMEDIATES_AFTER_EXIT = 1000
 /** Callbacks to call when an async resource has run its own callback, by async ID. */
 const completions = new Map<number, () => void>()
 
+/** The test of the world in which an async resource was created. */
+const tests = new WeakMap<object, TaskOwner | undefined>()
+
 const hook = createHook({
   init(id, type, _, resource: Resource) {
     if (type === 'PROMISE' || type === 'TickObject' || type === 'Microtask') return
-    const process = currentProcess()
+    const process = currentSandbox()
     if (process === undefined || type === CONTEXT_TYPE) return
+    tests.set(resource, process.runtime.scheduler.test)
     if (type === 'Timeout') {
       adoptTimer(process, resource as NodeTimeout)
       return
@@ -57,10 +63,23 @@ const hook = createHook({
       untilCallback(process, id, trackWork(process, { description, isDone }))
     }
   },
+  before() {
+    const resource = executionAsyncResource()
+    if (!isContinuation(resource)) setActiveTest(tests.get(resource))
+  },
   after(id) {
     completions.get(id)?.()
   },
 })
+
+/**
+ * Whether a resource runs within the current callback of the event loop: a promise, a microtask, or
+ * the plain object of `process.nextTick`.
+ */
+const isContinuation = (resource: object): boolean =>
+  isPromise(resource) ||
+  resource instanceof AsyncResource ||
+  resource.constructor?.name === 'Object'
 
 const CONTEXT_TYPE = 'ETCDSIM'
 
@@ -70,7 +89,7 @@ export const captureContext = (): AsyncResource => new AsyncResource(CONTEXT_TYP
 let users = 0
 
 /**
- * Enables the async hook that tracks applications' timers and I/O. Returns a function that disables
+ * Enables the async hook that tracks the timers and I/O of processes. Returns a function that disables
  * it. The hook stays enabled until every caller has disabled it.
  */
 export function enableAsyncHook(): () => void {
@@ -78,7 +97,9 @@ export function enableAsyncHook(): () => void {
   hook.enable()
   return () => {
     users -= 1
-    if (users === 0) hook.disable()
+    if (users > 0) return
+    hook.disable()
+    setActiveTest(undefined)
   }
 }
 

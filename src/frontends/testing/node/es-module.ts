@@ -19,6 +19,10 @@ export interface ModuleRequest {
   readonly specifier: string
   /** True for `export * from`. */
   readonly isStarExport: boolean
+  /** The names that an `import` statement takes from the module, such as `default`. */
+  readonly importedNames: readonly string[]
+  /** The names that an `export ... from` statement takes from the module. */
+  readonly reexportedNames: readonly string[]
 }
 
 interface RewrittenModule {
@@ -85,11 +89,26 @@ export function rewriteEsModule(source: string, file: string): RewrittenModule {
     body: code
       .replace(ES_MODULE_MARKER, '')
       .replace(/require\('etcdsim:(\d+)'\)/g, '__esm.imports[$1]'),
-    imports: statics.map(({ specifier, type }) => ({
-      specifier,
-      isStarExport: type === 'reexport-star',
+    imports: statics.map((item, index) => ({
+      specifier: item.specifier,
+      isStarExport: item.type === 'reexport-star',
+      importedNames: listImportedNames(declarations[index] ?? ''),
+      reexportedNames: exported.flatMap((other) =>
+        other.type === 'reexport' && found[other.importIndex] === item
+          ? (other.importName ?? [])
+          : [],
+      ),
     })),
   }
+}
+
+/** Lists the names in an `import` statement without comments: `a` in `import { a as b } from`. */
+function listImportedNames(declaration: string): readonly string[] {
+  const list = /\{(.*)\}/.exec(declaration)?.[1] ?? ''
+  const names = [...list.matchAll(/(?:^|,) *(?:"(.*?)"|'(.*?)'|([^ ,]+))/g)].map(
+    ([, double, single, name]) => double ?? single ?? name ?? '',
+  )
+  return /^import +[^ {*']/.test(declaration) ? ['default', ...names] : names
 }
 
 const isStatic = (item: Import): item is StaticImport =>

@@ -3,7 +3,7 @@
 
 import http, { type ClientRequest, type IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
-import { type AppProcess, currentProcess } from '../runtime/process.ts'
+import { type AppProcess, currentSandbox } from '../runtime/process.ts'
 import { GLOBALS, mainGlobal, replace } from './shim.ts'
 
 /** The part of undici's `Dispatcher` that `fetch` and `undici.request` use. */
@@ -47,7 +47,7 @@ export function shimFetch(): void {
   for (const global of GLOBALS) {
     replace(global, GLOBAL_DISPATCHER, (real) => {
       const dispatch = (options: DispatchOptions, handler: Handler): boolean => {
-        const process = currentProcess()
+        const process = currentSandbox()
         const target = process === undefined ? (real as Dispatcher) : dispatcherOf(process).current
         return target.dispatch(options, handler)
       }

@@ -2,7 +2,8 @@
 
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
-import { currentProcess, outsideApps } from '../runtime/process.ts'
+import { outsideSandbox } from '../runtime/context.ts'
+import { currentProcess } from '../runtime/process.ts'
 import { compileModule } from './compile.ts'
 
 /**
@@ -31,7 +32,7 @@ function memoizeLoadSync(loader: { loadSync(...args: unknown[]): unknown }): obj
     if (!definitions.has(key))
       definitions.set(
         key,
-        outsideApps(() => loader.loadSync(...args)),
+        outsideSandbox(() => loader.loadSync(...args)),
       )
     return definitions.get(key)
   }
@@ -39,11 +40,11 @@ function memoizeLoadSync(loader: { loadSync(...args: unknown[]): unknown }): obj
 }
 
 /**
- * Files that keep connections, timers or random bytes in module state: the connection pool and the
- * channel registry of grpc-js, the timers of undici, and the generators of uuid.
+ * Files that keep connections or timers in module state: the connection pool and the channel
+ * registry of grpc-js, and the timers of undici.
  */
 const STATEFUL_FILES =
-  /\/node_modules\/(?:@grpc\/grpc-js\/build\/src\/(?:subchannel-pool|channelz)|undici\/lib\/(?:util\/)?timers|uuid\/dist\/(?:cjs\/)?(?:rng|native))\.js$/
+  /\/node_modules\/(?:@grpc\/grpc-js\/build\/src\/(?:subchannel-pool|channelz)|undici\/lib\/(?:util\/)?timers)\.js$/
 
 const inspected = new Set<string>()
 
@@ -65,7 +66,7 @@ function isolate(file: string, shared: Record<string, unknown>): void {
   const require = createRequire(file)
   const instantiate = (): Record<string, unknown> => {
     const module = { exports: {} }
-    const { evaluate } = outsideApps(() => compileModule(file))
+    const { evaluate } = outsideSandbox(() => compileModule(file))
     evaluate(undefined, module.exports, require, module, file, dirname(file))
     return module.exports
   }

@@ -1,11 +1,13 @@
+import { readFileSync } from 'node:fs'
 import nodeModule, { createRequire, isBuiltin } from 'node:module'
 import { dirname } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { type AppProcess, outsideApps } from '../runtime/process.ts'
+import { outsideSandbox } from '../runtime/context.ts'
+import type { AppProcess } from '../runtime/process.ts'
 import { type CompiledModule, compileModule, isTypeScript, resolveModule } from './compile.ts'
-import type { ModuleContext } from './es-module.ts'
+import type { ModuleContext, ModuleRequest } from './es-module.ts'
 import { loadSharedLibrary } from './libraries.ts'
-import { mainGlobal, shim } from './shim.ts'
+import { mainGlobal, shimForApps } from './shim.ts'
 
 /** One process's instance of a module. It doubles as CommonJS's `module`. */
 interface Module {
@@ -49,7 +51,7 @@ export async function loadEntry(
 
 /** Keeps the modules that an application loads through `createRequire` in its own registry. */
 export function shimCreateRequire(): void {
-  shim(nodeModule, 'createRequire', ({ process, real }, from: string | URL) => {
+  shimForApps(nodeModule, 'createRequire', ({ process, real }, from: string | URL) => {
     const registry = registries.get(process)
     return registry === undefined ? real(from) : registry.createRequire(toPath(from), null)
   })
@@ -90,8 +92,8 @@ class ModuleRegistry {
   private link(file: string, parent: Module | null): Module {
     const cached = this.cache[file]
     if (cached !== undefined) return cached
-    const shared = outsideApps(() => loadShared(file))
-    const compiled = shared === undefined ? outsideApps(() => compileModule(file)) : undefined
+    const shared = outsideSandbox(() => loadShared(file))
+    const compiled = shared === undefined ? outsideSandbox(() => compileModule(file)) : undefined
     const isEsModule = compiled?.imports !== undefined
     const module: Module = {
       id: file,
@@ -173,6 +175,7 @@ class ModuleRegistry {
         // known only after evaluation.
         if (stars.includes(dependency)) exportStar(dependency)
       }
+      requireExports(filename, imports, dependencies)
       const waits = dependencies.flatMap((dependency) => dependency.module.pending ?? [])
       const result = waits.length === 0 ? steps.next() : Promise.all(waits).then(() => steps.next())
       if ('then' in result) module.pending = result.then(finish)
@@ -225,7 +228,7 @@ class ModuleRegistry {
 
 function resolve(specifier: string, parent: string, how: 'import' | 'require'): string {
   if (isBuiltin(specifier)) return specifier
-  const file = outsideApps(() => resolveModule(toPath(specifier), parent, how))
+  const file = outsideSandbox(() => resolveModule(toPath(specifier), parent, how))
   if (file !== undefined) return file
   const error = new Error(`Cannot find module '${specifier}' imported from ${parent}`)
   throw Object.assign(error, {
@@ -240,6 +243,35 @@ function resolve(specifier: string, parent: string, how: 'import' | 'require'): 
 function loadShared(file: string): unknown {
   if (isBuiltin(file)) return mainGlobal.process.getBuiltinModule(file)
   return file.endsWith('.node') ? createRequire(file)(file) : loadSharedLibrary(file)
+}
+
+/** @throws {SyntaxError} As Node does, if a module lacks a name that is imported from it. */
+function requireExports(
+  importer: string,
+  requests: readonly ModuleRequest[],
+  dependencies: readonly Dependency[],
+): void {
+  // TypeScript may re-export a type, which does not exist at run time.
+  const types = isTypeScript(importer) ? requests.flatMap((item) => item.reexportedNames) : []
+  for (const [index, { specifier, importedNames, reexportedNames }] of requests.entries()) {
+    const { module, namespace } = dependencies[index] as Dependency
+    for (const name of [...importedNames, ...reexportedNames]) {
+      if (name in namespace || types.includes(name) || mayExportLater(module, name)) continue
+      throw new SyntaxError(
+        `The requested module '${specifier}' does not provide an export named '${name}', which ${importer} imports`,
+      )
+    }
+  }
+}
+
+/**
+ * Whether Node, which finds exports before it evaluates anything, may know a name that a module has
+ * not defined yet: through `export *` in a cycle, or an assignment in a function of a CommonJS file.
+ */
+function mayExportLater({ id, isEsModule, loaded }: Module, name: string): boolean {
+  if (isBuiltin(id)) return false
+  if (!isEsModule) return readFileSync(id, 'utf8').includes(`exports.${name} =`)
+  return !loaded && compileModule(id).imports?.some(({ isStarExport }) => isStarExport) === true
 }
 
 const createNamespace = (): object =>

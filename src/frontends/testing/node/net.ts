@@ -3,16 +3,10 @@ import http from 'node:http'
 import net, { isIP, type LookupFunction, Server, Socket } from 'node:net'
 import tls from 'node:tls'
 import type { TcpSocket } from '../network/tcp.ts'
-import {
-  type AppProcess,
-  currentProcess,
-  currentTest,
-  type Handle,
-  throwOutsideApp,
-} from '../runtime/process.ts'
+import { type AppProcess, type Handle, throwOutsideApp } from '../runtime/process.ts'
 import { captureContext } from './async-hook.ts'
 import { trackServerSessions } from './http2.ts'
-import { type Callback, createSystemError, type InterceptedCall, replace, shim } from './shim.ts'
+import { type Callback, createSystemError, type InterceptedCall, shim } from './shim.ts'
 import { backendOf, SocketBackend, toAddressInfo } from './socket.ts'
 
 /** The options of `connect` and `listen` that are either simulated or rejected. */
@@ -36,7 +30,7 @@ interface NodeServer extends Server {
 
 /** Puts TCP clients and servers of applications on the simulated network. */
 export function shimNet(): void {
-  replace(Socket.prototype, 'connect', (real) => interceptConnect(real as Callback))
+  shim(Socket.prototype, 'connect', connect)
   shim(Server.prototype as NodeServer, 'listen', listen)
   shim(Socket.prototype, '_writeGeneric', ({ process, self, real }, ...args) =>
     // Allow writes to the native-handle socket in which Node's HTTP/2 code wraps a simulated
@@ -92,26 +86,21 @@ function parseArguments(args: readonly unknown[]): readonly [Options, Callback |
 }
 
 /**
- * Wraps `Socket.connect` to simulate the connections of applications. The body of a test runs on no
- * simulated host and must not connect: a client created there by mistake would reach a real etcd at
- * its default address.
+ * The test's own code runs on no simulated host and must not use the network: a client created
+ * there by mistake would reach a real etcd at its default address.
  */
-function interceptConnect(real: Callback): Callback {
-  return function (this: Socket, ...args: unknown[]): unknown {
-    const process = currentProcess()
-    if (process !== undefined) return connect(process, this, args)
-    const test = currentTest()
-    if (test === undefined || parseArguments(args)[0].path) return real.apply(this, args)
-    try {
-      return throwOutsideApp()
-    } catch (error) {
-      test.scheduler.fail(error)
-      throw error
-    }
+function requireApp(process: AppProcess): void {
+  if (!process.isTest) return
+  try {
+    throwOutsideApp()
+  } catch (error) {
+    process.runtime.scheduler.fail(error)
+    throw error
   }
 }
 
-function connect(process: AppProcess, socket: Socket, args: readonly unknown[]): Socket {
+function connect({ process, self: socket }: InterceptedCall<Socket>, ...args: unknown[]): Socket {
+  requireApp(process)
   const [options, callback] = parseArguments(args)
   if (options.path) forbidUnixSocket(process)
   const { host: name = 'localhost', lookup = dns.lookup as LookupFunction } = options
@@ -149,6 +138,7 @@ function listen(
   { process, self: server }: InterceptedCall<NodeServer>,
   ...args: unknown[]
 ): Server {
+  requireApp(process)
   const [options, callback] = parseArguments(args)
   if (server instanceof tls.Server) forbidTls(process)
   if (options.path || 'fd' in options || 'handle' in options || '_handle' in options)

@@ -6,7 +6,8 @@ import perfHooks from 'node:perf_hooks'
 import { format } from 'node:util'
 import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
-import { type AppProcess, currentProcess, outsideApps } from '../runtime/process.ts'
+import { outsideSandbox } from '../runtime/context.ts'
+import { type AppProcess, currentSandbox } from '../runtime/process.ts'
 import {
   type Callback,
   GLOBALS,
@@ -14,6 +15,7 @@ import {
   mainGlobal,
   replace,
   shim,
+  shimForApps,
   shimProperty,
 } from './shim.ts'
 
@@ -53,7 +55,9 @@ export function shimProcess(): void {
   for (const global of GLOBALS) {
     shimProcessObject(global.process)
     for (const name of ['log', 'info', 'warn', 'error', 'debug']) {
-      shim(global.console, name, (call, ...args) => print(call, `${format(...args)}\n`, args))
+      shim(global.console, name, (call, ...args) =>
+        call.process.isTest ? printForTest(call, args) : print(call, `${format(...args)}\n`, args),
+      )
     }
   }
   replace(mainGlobal.process, 'emit', (real) => catchErrorsOfApps(real as Callback))
@@ -66,7 +70,7 @@ export function shimProcess(): void {
 function shimProcessObject(real: NodeJS.Process): void {
   shimProperty(real, 'env', ({ host, options }) => {
     // Drop variables such as HTTP_PROXY: the real host's proxy does not exist in the simulation.
-    const inherited = outsideApps(() => Object.entries(real.env)).filter(
+    const inherited = outsideSandbox(() => Object.entries(real.env)).filter(
       ([name]) => !/_proxy$/i.test(name),
     )
     return { ...Object.fromEntries(inherited), HOSTNAME: host, ...options.env }
@@ -74,7 +78,7 @@ function shimProcessObject(real: NodeJS.Process): void {
   shimProperty(real, 'argv', ({ options }) => [real.execPath, ...(options.argv ?? [])])
   shimProperty(real, 'pid', ({ options }) => options.pid)
   for (const name of LISTENER_METHODS) {
-    shim(real, name, ({ process: { events } }, ...args) => {
+    shimForApps(real, name, ({ process: { events } }, ...args) => {
       const result: unknown = Reflect.apply(events[name], events, args)
       return result === events ? real : result
     })
@@ -85,25 +89,25 @@ function shimProcessObject(real: NodeJS.Process): void {
     // exited are ignored.
     throw new Error('The simulated process has exited.')
   }
-  shim(real, 'exit', ({ process }, code?: number) =>
+  shimForApps(real, 'exit', ({ process }, code?: number) =>
     exit(process, Number(code ?? (real.exitCode || process.exitCode))),
   )
-  shim(real, 'abort', ({ process }) => exit(process, 134))
-  shim(real, 'kill', ({ process }, pid: number, signal: string | 0 = 'SIGTERM') => {
+  shimForApps(real, 'abort', ({ process }) => exit(process, 134))
+  shimForApps(real, 'kill', ({ process }, pid: number, signal: string | 0 = 'SIGTERM') => {
     if (pid !== process.options.pid)
       process.forbid('signal another process', 'Use the kill method of a service.')
     if (signal !== 0) process.kill(signal)
     return true
   })
-  shim(real, 'chdir', ({ process }) =>
+  shimForApps(real, 'chdir', ({ process }) =>
     process.forbid('change the working directory', 'Use absolute paths.'),
   )
-  shim(real, 'memoryUsage', () => ({ ...MEMORY }))
-  shim(real.memoryUsage, 'rss', () => MEMORY.rss)
-  shim(real, 'cpuUsage', () => ({ user: 0, system: 0 }))
-  shim(real, 'resourceUsage', (call) => zeroed(call.real()))
+  shimForApps(real, 'memoryUsage', () => ({ ...MEMORY }))
+  shimForApps(real.memoryUsage, 'rss', () => MEMORY.rss)
+  shimForApps(real, 'cpuUsage', () => ({ user: 0, system: 0 }))
+  shimForApps(real, 'resourceUsage', (call) => zeroed(call.real()))
   for (const name of ['getActiveResourcesInfo', '_getActiveHandles', '_getActiveRequests'])
-    shim(real, name, () => [])
+    shimForApps(real, name, () => [])
 }
 
 const zeroed = (figures: unknown): object =>
@@ -114,13 +118,13 @@ const zeroed = (figures: unknown): object =>
  * shedding do not depend on how busy the real process is.
  */
 function shimLoadMeters(): void {
-  shim(v8, 'getHeapStatistics', ({ real }) => ({
+  shimForApps(v8, 'getHeapStatistics', ({ real }) => ({
     ...zeroed(real()),
     total_heap_size: MEMORY.heapTotal,
     used_heap_size: MEMORY.heapUsed,
     heap_size_limit: GIB,
   }))
-  shim(v8, 'getHeapSpaceStatistics', () => [])
+  shimForApps(v8, 'getHeapSpaceStatistics', () => [])
   shim(perfHooks, 'monitorEventLoopDelay', () =>
     Object.assign(perfHooks.createHistogram(), { enable: () => true, disable: () => true }),
   )
@@ -135,19 +139,25 @@ function shimLoadMeters(): void {
 }
 
 /**
- * Wraps `process.emit`, so that an application's uncaught error goes to its simulated process and
- * never reaches the test runner.
+ * Wraps `process.emit`, so that an uncaught error goes to its simulated process. Only the error of
+ * a test that has already passed reaches the test runner.
  */
 function catchErrorsOfApps(real: Callback): Callback {
   return function (this: unknown, kind, ...args) {
-    const process = currentProcess()
+    const process = currentSandbox()
     if (process === undefined || (kind !== 'uncaughtException' && kind !== 'unhandledRejection')) {
       return real.call(this, kind, ...args)
     }
+    if (process.isTest && !process.isAlive && process.runtime.scheduler.failure === undefined)
+      return outsideSandbox(() => real.call(this, kind, ...args))
     process.handleUncaught(kind, args[0])
     return true
   }
 }
+
+/** The test's output belongs to the runner, which may use the real clock and timers to report it. */
+const printForTest = ({ real }: InterceptedCall<unknown>, args: readonly unknown[]): unknown =>
+  outsideSandbox(() => real(...args))
 
 function print(
   { process, real }: InterceptedCall<unknown>,
@@ -155,7 +165,7 @@ function print(
   args: readonly unknown[],
 ): void {
   process.write(text)
-  if (process.runtime.echoesOutput && process.isAlive) outsideApps(() => real(...args))
+  if (process.runtime.echoesOutput && process.isAlive) outsideSandbox(() => real(...args))
 }
 
 function shimOutput(): void {
@@ -163,6 +173,7 @@ function shimOutput(): void {
     ArrayBuffer.isView(data) ? new TextDecoder().decode(data as Uint8Array) : String(data)
   for (const stream of [mainGlobal.process.stdout, mainGlobal.process.stderr]) {
     shim(stream, 'write', (call, data: unknown, ...rest: unknown[]) => {
+      if (call.process.isTest) return printForTest(call, [data, ...rest])
       print(call, toText(data), [data])
       const done = rest.at(-1)
       if (typeof done === 'function') queueMicrotask(() => done())
@@ -171,7 +182,7 @@ function shimOutput(): void {
   }
   // Loggers such as pino write directly to file descriptors 1 and 2.
   for (const name of ['write', 'writeSync']) {
-    shim(fs, name, (call, fd: number, data: string | Buffer, ...rest: unknown[]) => {
+    shimForApps(fs, name, (call, fd: number, data: string | Buffer, ...rest: unknown[]) => {
       if (fd !== 1 && fd !== 2) return call.real(fd, data, ...rest)
       mainGlobal.process[fd === 1 ? 'stdout' : 'stderr'].write(data)
       const [done, length] = [rest.at(-1), Buffer.byteLength(data)]
@@ -181,14 +192,14 @@ function shimOutput(): void {
 }
 
 function shimOs(): void {
-  shim(os, 'hostname', ({ process }) => process.host)
+  shimForApps(os, 'hostname', ({ process }) => process.host)
   shim(os, 'uptime', ({ process }) => process.monotonic() / 1e6)
-  shim(os, 'cpus', () => Array.from({ length: CPU_COUNT }, () => structuredClone(CPU)))
-  shim(os, 'availableParallelism', () => CPU_COUNT)
-  shim(os, 'totalmem', () => 4 * GIB)
-  shim(os, 'freemem', () => 2 * GIB)
-  shim(os, 'loadavg', () => [0, 0, 0])
-  shim(os, 'networkInterfaces', ({ process: { runtime, host } }) => {
+  shimForApps(os, 'cpus', () => Array.from({ length: CPU_COUNT }, () => structuredClone(CPU)))
+  shimForApps(os, 'availableParallelism', () => CPU_COUNT)
+  shimForApps(os, 'totalmem', () => 4 * GIB)
+  shimForApps(os, 'freemem', () => 2 * GIB)
+  shimForApps(os, 'loadavg', () => [0, 0, 0])
+  shimForApps(os, 'networkInterfaces', ({ process: { runtime, host } }) => {
     const describe = (address: string, internal: boolean) => ({
       address,
       netmask: '255.0.0.0',
@@ -218,7 +229,7 @@ function forbidEscapes(): void {
     (real) =>
       new Proxy(real as typeof workerThreads.Worker, {
         construct(target, args, newTarget) {
-          currentProcess()?.forbid('start a worker thread', hint)
+          currentSandbox()?.forbid('start a worker thread', hint)
           return Reflect.construct(target, args, newTarget)
         },
       }),

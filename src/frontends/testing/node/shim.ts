@@ -1,6 +1,6 @@
 import { getSystemErrorMap } from 'node:util'
 import { runInThisContext } from 'node:vm'
-import { type AppProcess, currentProcess } from '../runtime/process.ts'
+import { type AppProcess, currentProcess, currentSandbox } from '../runtime/process.ts'
 
 export type Callback = (...args: unknown[]) => unknown
 
@@ -23,15 +23,27 @@ export interface InterceptedCall<This> {
 
 const installed = new WeakSet<object>()
 
-/** Replaces a function for application code only. Other callers get the original. */
-export function shim<This, A extends unknown[]>(
+type Shim = <This, A extends unknown[]>(
+  holder: This & object,
+  name: string,
+  simulated: (call: InterceptedCall<This>, ...args: A) => unknown,
+) => void
+
+/** Replaces a function for applications and tests. Other callers get the original. */
+export const shim: Shim = (...args) => intercept(currentSandbox, ...args)
+
+/** Replaces a function for applications only. */
+export const shimForApps: Shim = (...args) => intercept(currentProcess, ...args)
+
+function intercept<This, A extends unknown[]>(
+  findProcess: () => AppProcess | undefined,
   holder: This & object,
   name: string,
   simulated: (call: InterceptedCall<This>, ...args: A) => unknown,
 ): void {
   replace(holder, name, (original) => {
     const wrapper = function (this: This, ...args: A): unknown {
-      const process = currentProcess()
+      const process = findProcess()
       if (process === undefined) return Reflect.apply(original as Callback, this, args)
       const real: Callback = (...given) => Reflect.apply(original as Callback, this, given)
       return simulated({ process, self: this, real }, ...args)
@@ -43,7 +55,7 @@ export function shim<This, A extends unknown[]>(
 }
 
 /**
- * Gives each process its own value of a property. `create` is called when a process first uses the
+ * Gives each application its own value of a property. `create` is called when a process first uses the
  * property.
  */
 export function shimProperty(
@@ -68,13 +80,18 @@ export function shimProperty(
   Object.defineProperty(holder, name, { get, set, enumerable: true, configurable: true })
 }
 
-/** Changes what an existing getter returns, for application code only. */
-export function shimGetter<T>(holder: object, name: string, simulated: (real: T) => T): void {
+/** Changes what an existing getter returns, for applications and tests. */
+export function shimGetter<T>(
+  holder: object,
+  name: string,
+  simulated: (real: T, process: AppProcess) => T,
+): void {
   const { get: real } = Object.getOwnPropertyDescriptor(holder, name) ?? {}
   if (real === undefined || installed.has(real)) return
   function get(this: unknown): T {
     const value: T = real?.call(this)
-    return currentProcess() === undefined ? value : simulated(value)
+    const process = currentSandbox()
+    return process === undefined ? value : simulated(value, process)
   }
   installed.add(get)
   Object.defineProperty(holder, name, { get })

@@ -1,4 +1,4 @@
-// Node's built-in modules, as an application sees them.
+// Node's built-in modules, as an application or a test sees them.
 //
 // Each shim (shim.ts) looks up the simulated process in the async context, and calls the original
 // function if there is none. Sockets are intercepted at `node:net`, so all higher layers are the
@@ -10,7 +10,7 @@
 
 import nodeCrypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
-import { AppProcess, currentProcess, type Runtime } from '../runtime/process.ts'
+import { AppProcess, currentSandbox, type Runtime, USE_A_TIMER } from '../runtime/process.ts'
 import { trackWork } from './async-hook.ts'
 import { shimDns } from './dns.ts'
 import { shimFetch, watchGlobalDispatcher } from './fetch.ts'
@@ -18,15 +18,7 @@ import { shimHttp2 } from './http2.ts'
 import { shimCreateRequire } from './modules.ts'
 import { shimNet } from './net.ts'
 import { shimProcess } from './process.ts'
-import {
-  type Callback,
-  GLOBALS,
-  mainGlobal,
-  replace,
-  shim,
-  shimGetter,
-  shimProperty,
-} from './shim.ts'
+import { type Callback, GLOBALS, mainGlobal, replace, shim, shimGetter } from './shim.ts'
 
 /**
  * Installs the shims. A function that other code has replaced since the last call is wrapped again.
@@ -38,6 +30,7 @@ export function installShims(): void {
     replace(global, 'Date', createSimulatedDate)
     shimRandomness(global)
     shimGarbageCollection(global)
+    shimAtomics(global)
     for (const name of ['compile', 'instantiate'])
       shimRealWork(Reflect.get(global, 'WebAssembly'), name)
   }
@@ -59,7 +52,7 @@ export function confineGlobals({ scheduler }: Runtime): void {
     const { exitCode } = mainGlobal.process
     const restoreDispatcher = watchGlobalDispatcher()
     return () => {
-      if (!(process instanceof AppProcess)) return
+      if (!(process instanceof AppProcess) || process.isTest) return
       restoreDispatcher(process)
       if (mainGlobal.process.exitCode === exitCode) return
       process.exitCode = Number(mainGlobal.process.exitCode ?? 0)
@@ -72,10 +65,8 @@ function shimClocks({ Date: date, performance, process: real }: typeof globalThi
   const uptimeUs = (process: AppProcess) => process.monotonic() - process.startedAt
   shim(date, 'now', ({ process }) => Math.floor(process.wallClock() / 1000))
   shim(performance, 'now', ({ process }) => uptimeUs(process) / 1000)
-  shimProperty(
-    performance,
-    'timeOrigin',
-    (process) => (process.wallClock() - uptimeUs(process)) / 1000,
+  shimGetter(Object.getPrototypeOf(performance), 'timeOrigin', (_: number, process) =>
+    process.local('timeOrigin', () => (process.wallClock() - uptimeUs(process)) / 1000),
   )
   shim(real, 'uptime', ({ process }) => uptimeUs(process) / 1e6)
   const nanoseconds = (process: AppProcess): bigint => BigInt(process.monotonic()) * 1000n
@@ -90,7 +81,7 @@ function createSimulatedDate(replaced: object): object {
   const real = replaced as DateConstructor
   const simulated = new Proxy(real, {
     construct(target, args, newTarget) {
-      const isNow = args.length === 0 && currentProcess() !== undefined
+      const isNow = args.length === 0 && currentSandbox() !== undefined
       return Reflect.construct(target, isNow ? [real.now()] : args, newTarget)
     },
     apply: () => new real(real.now()).toString(),
@@ -104,8 +95,11 @@ function createSimulatedDate(replaced: object): object {
  * Shims the native functions that read the real clock directly, bypassing `Date.now` and
  * `performance.now`.
  */
-function shimClockReaders({ Intl: { DateTimeFormat }, performance }: typeof globalThis): void {
-  const { prototype } = DateTimeFormat
+function shimClockReaders(global: typeof globalThis): void {
+  const { performance } = global
+  const { prototype } = global.Intl.DateTimeFormat
+  // Departure: this is the time of the read, not that of the event.
+  shimGetter(global.Event.prototype, 'timeStamp', () => performance.now())
   shim(prototype, 'formatToParts', ({ real }, date = Date.now()) => real(date))
   shimGetter(
     prototype,
@@ -144,6 +138,28 @@ function shimGarbageCollection(global: typeof globalThis): void {
   })
 }
 
+/** A tool such as esbuild waits without a timeout for a worker that it started before the test. */
+const MAX_WORKER_WAIT_MS = 5000
+
+function shimAtomics({ Atomics: atomics }: typeof globalThis): void {
+  shim(atomics, 'wait', ({ process, real }, array, index, value, ms: number = Infinity) => {
+    const result = real(array, index, value, ms === Infinity ? MAX_WORKER_WAIT_MS : 0)
+    if (result !== 'timed-out' || ms <= 0) return result
+    return process.forbid('block in Atomics.wait', USE_A_TIMER)
+  })
+  shim(atomics, 'waitAsync', ({ real }, array, index, value, ms: number = Infinity) => {
+    const result = real(array, index, value, ms > 0 ? Infinity : ms) as { readonly value: unknown }
+    if (typeof result.value === 'string' || ms === Infinity) return result
+    const waiting = new Promise((resolve) => {
+      const timer = setTimeout(resolve, ms, 'timed-out')
+      void Promise.resolve(result.value)
+        .then(resolve)
+        .finally(() => clearTimeout(timer))
+    })
+    return { ...result, value: waiting }
+  })
+}
+
 /**
  * Shims an asynchronous function that runs on another thread, so that virtual time stops until its
  * promise settles.
@@ -155,9 +171,13 @@ function shimRealWork(holder: object, name: string): void {
   })
 }
 
+/**
+ * `Math.random`, UUIDs, integers and each length of random bytes have streams of their own. A
+ * library that fills a pool only in the first run of a test then shifts no other draws.
+ */
 function shimRandomness(global: typeof globalThis): void {
   shim(global.Math, 'random', ({ process }) => process.random())
-  for (const holder of [global.crypto, nodeCrypto]) {
+  for (const holder of [global.crypto, nodeCrypto.webcrypto, nodeCrypto]) {
     shim(holder, 'randomUUID', ({ process }) => randomUuid(process))
     shim(holder, 'getRandomValues', ({ process }, into: ArrayBufferView) =>
       fillRandom(process, into),
@@ -173,29 +193,37 @@ function shimRandomness(global: typeof globalThis): void {
   }
   shim(nodeCrypto, 'randomInt', ({ process }, low: number, ...rest: unknown[]) => {
     const [from, to] = typeof rest[0] === 'number' ? [low, rest[0]] : [0, low]
-    return callBack(rest.at(-1), from + Math.floor(process.random() * (to - from)))
+    return callBack(rest.at(-1), from + Math.floor(process.random('integer') * (to - from)))
   })
-  shim(nodeCrypto, 'randomBytes', ({ process }, size: number, done?: unknown) =>
-    callBack(done, fillRandom(process, Buffer.alloc(size))),
-  )
+  for (const name of ['randomBytes', 'pseudoRandomBytes']) {
+    shim(nodeCrypto, name, ({ process }, size: number, done?: unknown) =>
+      callBack(done, fillRandom(process, Buffer.alloc(size))),
+    )
+  }
 }
 
-function fillRandom<V extends ArrayBufferView>(
+/** @param from The first element to fill. It and `size` count elements, as in `randomFill`. */
+function fillRandom<V extends ArrayBufferView | ArrayBuffer>(
   process: AppProcess,
   into: V,
   from = 0,
   size?: number,
 ): V {
-  const bytes = new Uint8Array(into.buffer, into.byteOffset, into.byteLength)
-  const end = size === undefined ? bytes.length : from + size
-  for (let index = from; index < end; index += 1) bytes[index] = process.random() * 256
+  const view: ArrayBufferView = ArrayBuffer.isView(into) ? into : new Uint8Array(into)
+  const width: number = Reflect.get(view, 'BYTES_PER_ELEMENT') ?? 1
+  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength).subarray(
+    from * width,
+    size === undefined ? undefined : (from + size) * width,
+  )
+  const stream = `bytes ${bytes.length}`
+  for (const index of bytes.keys()) bytes[index] = process.random(stream) * 256
   return into
 }
 
 /** Returns a version 4 UUID from the process's PRNG. */
 function randomUuid(process: AppProcess): string {
-  const digit = (limit: number) => Math.floor(process.random() * limit).toString(16)
+  const digit = (limit: number) => Math.floor(process.random('uuid') * limit).toString(16)
   return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (placeholder) =>
-    placeholder === 'x' ? digit(16) : '89ab'.charAt(Math.floor(process.random() * 4)),
+    placeholder === 'x' ? digit(16) : '89ab'.charAt(Math.floor(process.random('uuid') * 4)),
   )
 }

@@ -38,6 +38,8 @@ export class RunningApp {
   process: AppProcess | undefined
   /** The result of `main` in the current process. Undefined until `main` has returned. */
   returned: { readonly exports: unknown } | undefined
+  /** True once the application has had a process. */
+  hasStarted = false
   isFinished = false
   /** True once the application has been stopped permanently. */
   isStopped = false
@@ -133,6 +135,7 @@ export class Apps {
       onOutput: (line) => app.output.push(line),
     })
     app.process = process
+    app.hasStarted = true
     runtime.timeline.add('process', host, 'starts')
     const run = async (): Promise<void> => {
       try {

@@ -1,5 +1,6 @@
 import { setImmediate as realSetImmediate, setTimeout as realSetTimeout } from 'node:timers'
 import type { Micros } from '../../../base/time.ts'
+import { outsideSandbox } from './context.ts'
 
 // Save the real functions at load time, because a test's fake timers replace these exports.
 const [nextTurn, afterRealMs] = [realSetImmediate, realSetTimeout]
@@ -78,7 +79,7 @@ export class EventLoopMonitor {
         if (quietTurns >= QUIET_TURNS || (isBusy && this.busyUs > 0)) resolve()
         else nextTurn(turn)
       }
-      nextTurn(turn)
+      outsideSandbox(() => nextTurn(turn))
     })
   }
 
@@ -89,4 +90,4 @@ export class EventLoopMonitor {
 }
 
 const createStuckError = ({ description }: RealWork): Error =>
-  new Error(`The application is waiting for something outside the simulation: ${description}.`)
+  new Error(`The test is waiting for something outside the simulation: ${description}.`)

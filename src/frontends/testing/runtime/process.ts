@@ -1,12 +1,12 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
 import { EventEmitter } from 'node:events'
 import seedrandom from 'seedrandom'
 import { throwIssue } from '../../../base/errors.ts'
 import type { SimTime } from '../../../base/time.ts'
 import type { AppNetwork } from '../network/network.ts'
 import type { Timeline } from '../timeline.ts'
+import { currentOwner, runAs, type TaskOwner } from './context.ts'
 import type { Hosts } from './hosts.ts'
-import type { Scheduler, TaskOwner } from './scheduler.ts'
+import type { Scheduler } from './scheduler.ts'
 
 /** The services that all the processes of one world share. */
 export interface Runtime {
@@ -46,8 +46,10 @@ export interface ProcessOptions {
   readonly onOutput?: (line: string) => void
 }
 
-/** More clock reads than this within one turn of the event loop indicate a busy-wait. */
+/** More clock reads than this at one time and in one turn of the event loop indicate a busy-wait. */
 const MAX_CLOCK_READS = 1_000_000
+
+export const USE_A_TIMER = 'Use a timer: virtual time does not advance while code runs.'
 
 /**
  * A simulated Node process: the per-process state of Node and the operating system, which the shims
@@ -57,6 +59,8 @@ export class AppProcess implements TaskOwner {
   readonly runtime: Runtime
   readonly options: ProcessOptions
   readonly host: string
+  /** True for the process that runs the test's own code. */
+  readonly isTest: boolean = false
   readonly handles = new Set<Handle>()
   /** The listeners of `process.on`. */
   readonly events = new EventEmitter()
@@ -72,7 +76,8 @@ export class AppProcess implements TaskOwner {
   exitCode = 0
   private readonly abortController = new AbortController()
   private readonly locals = new Map<unknown, unknown>()
-  private prng: (() => number) | undefined
+  private readonly streams = new Map<string, () => number>()
+  private lastReadAt: SimTime = 0
   private partialLine = ''
 
   constructor(runtime: Runtime, options: ProcessOptions) {
@@ -105,7 +110,7 @@ export class AppProcess implements TaskOwner {
 
   /** Runs code, and everything asynchronous that it starts, as this process. */
   enter<T>(code: () => T): T {
-    return storage.run(this, code)
+    return runAs(this, code)
   }
 
   /** Schedules `code` to run as this process, after a delay measured on its machine's clock. */
@@ -122,10 +127,19 @@ export class AppProcess implements TaskOwner {
     scheduler.schedule({ at, run, owner: this, isCancelled })
   }
 
-  /** Returns a pseudorandom number in [0, 1). */
-  random(): number {
-    this.prng ??= seedrandom(`${this.runtime.scheduler.lagging.seed} ${this.options.pid}`)
-    return this.prng()
+  /**
+   * Returns a pseudorandom number in [0, 1).
+   * @param stream The name of an independent sequence. Default: that of `Math.random`.
+   */
+  random(stream = ''): number {
+    let prng = this.streams.get(stream)
+    if (prng === undefined) {
+      prng = seedrandom(
+        `${this.runtime.scheduler.lagging.seed} ${this.options.pid} ${stream}`.trimEnd(),
+      )
+      this.streams.set(stream, prng)
+    }
+    return prng()
   }
 
   /** Microseconds on the machine's monotonic clock. */
@@ -189,17 +203,18 @@ export class AppProcess implements TaskOwner {
       this.abortController.abort()
     })
     this.locals.clear()
-    outsideApps(() => this.options.onExit(exit))
+    runAs(this.runtime.scheduler.test, () => this.options.onExit(exit))
   }
 
   /**
-   * Fails the test because the application used a feature that is not simulated. The test fails
-   * even if the application catches the error.
+   * Fails the test because the process used a feature that is not simulated. The test fails
+   * even if the code catches the error.
    * @throws {SimError} TESTING_NOT_SIMULATED.
    */
   forbid(attempt: string, hint: string): never {
     try {
-      const message = `The application on ${this.host} tried to ${attempt}, which is not simulated.`
+      const subject = this.isTest ? 'The test' : `The application on ${this.host}`
+      const message = `${subject} tried to ${attempt}, which is not simulated.`
       return throwIssue({ code: 'TESTING_NOT_SIMULATED', message, hint })
     } catch (error) {
       if (this.isAlive) this.runtime.scheduler.fail(error)
@@ -209,45 +224,34 @@ export class AppProcess implements TaskOwner {
 
   private readTime(): SimTime {
     const { scheduler } = this.runtime
+    if (scheduler.now !== this.lastReadAt) scheduler.eventLoop.clockReads = 0
+    this.lastReadAt = scheduler.now
     scheduler.eventLoop.clockReads += 1
     if (scheduler.eventLoop.clockReads <= MAX_CLOCK_READS) return scheduler.now
     scheduler.eventLoop.clockReads = 0
-    return this.forbid(
-      'busy-wait on the clock',
-      'Use a timer: virtual time does not advance while code runs.',
-    )
+    return this.forbid('busy-wait on the clock', USE_A_TIMER)
   }
 }
 
-/**
- * The async context: an `AppProcess` in application code, a `Runtime` in the body of a test, and
- * undefined elsewhere.
- */
-const storage = new AsyncLocalStorage<AppProcess | Runtime | undefined>()
+/** Returns the process of the calling code, an application's or the test's, or else undefined. */
+export const currentSandbox = (): AppProcess | undefined => currentOwner() as AppProcess | undefined
 
-/** Returns the process that the calling code belongs to, or undefined outside applications. */
+/** Returns the application's process that the calling code belongs to, or else undefined. */
 export function currentProcess(): AppProcess | undefined {
-  const store = storage.getStore()
-  return store instanceof AppProcess ? store : undefined
+  const process = currentSandbox()
+  return process?.isTest === true ? undefined : process
 }
 
-/** Returns the test's runtime if called from the body of a test, or else undefined. */
-export function currentTest(): Runtime | undefined {
-  const store = storage.getStore()
-  return store instanceof AppProcess ? undefined : store
-}
-
-/** Runs the body of a test. */
-export const enterTest = <T>(runtime: Runtime, body: () => T): T => storage.run(runtime, body)
-
-/** Runs code with the real timers, clocks and sockets. */
-export const outsideApps = <T>(code: () => T): T => storage.run(undefined, code)
+/** Runs code as the test, also when an application calls it. */
+export const outsideApps = <T>(code: () => T): T =>
+  runAs(currentSandbox()?.runtime.scheduler.test, code)
 
 /** @throws {SimError} TESTING_OUTSIDE_APP. */
 export function throwOutsideApp(): never {
   return throwIssue({
     code: 'TESTING_OUTSIDE_APP',
-    message: 'A network client was used in the body of the test, outside an application.',
-    hint: 'Use the client inside the function passed to world.runApp() or world.eventually(), or call world.apply() instead.',
+    message:
+      'The network was used outside an application: by the body of the test, an assertion, a listener, or a queue that began before the test.',
+    hint: 'Create and use clients and servers inside world.runApp(), world.start() or world.eventually(), or call world.apply() instead.',
   })
 }

@@ -4,19 +4,15 @@
 // The `Scheduler` keeps a second queue of tasks (timers, packets, faults) and alternates between
 // the two. It runs one task at a time and then lets Node's real event loop go quiet
 // (event-loop.ts), so the seed determines the order of all callbacks. process.ts is the state of
-// one simulated Node process, and apps.ts starts and restarts processes.
+// one simulated Node process, apps.ts starts and restarts processes, and test-process.ts runs the
+// test's own code.
 
 import { minutes, type SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import type { EventKind, RunListener } from '../../../world/trace/emitter.ts'
+import { runAs, setActiveTest, type TaskOwner } from './context.ts'
 import { EventLoopMonitor } from './event-loop.ts'
-
-/** The process whose code a task runs. */
-export interface TaskOwner {
-  readonly isAlive: boolean
-  readonly isPaused: boolean
-}
 
 export interface Task {
   readonly at: SimTime
@@ -49,6 +45,8 @@ export class Scheduler {
   /** The first error that fails the test. */
   failure: { readonly value: unknown } | undefined
   readonly eventLoop = new EventLoopMonitor()
+  /** The test's own process, in which observers, listeners and invariants run. */
+  test: TaskOwner | undefined
   /** Called after every task and every advance of time. An exception fails the test. */
   readonly observers = new Set<() => void>()
   /**
@@ -155,7 +153,7 @@ export class Scheduler {
     return new Promise((resolve, reject) => {
       if (this.isStopped) reject(new Error('The world was used after its test had ended.'))
       else this.waiters.add({ by, isDone, resolve, reject })
-      if (!this.isLooping) void this.loop()
+      if (!this.isLooping) void runAs(this.test, () => this.loop())
     })
   }
 
@@ -174,16 +172,22 @@ export class Scheduler {
     }
   }
 
+  /** Resolves when the event loop is quiet. The code that runs next is caused by this world. */
+  async settle(): Promise<void> {
+    await this.eventLoop.settle()
+    setActiveTest(this.test)
+  }
+
   private async loop(): Promise<void> {
     this.isLooping = true
     this.releaseHeldTasks()
     try {
-      await this.eventLoop.settle()
+      await this.settle()
       while (this.waiters.size > 0 && this.failure === undefined) {
         const task = this.takeDueTask()
         const finish = task?.owner && this.aroundTask(task.owner)
         task?.run()
-        if (task === undefined ? this.resumeOrAdvance() : finish) await this.eventLoop.settle()
+        if (task === undefined ? this.resumeOrAdvance() : finish) await this.settle()
         finish?.()
         for (const observe of this.observers) observe()
       }
