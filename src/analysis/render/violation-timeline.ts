@@ -28,7 +28,7 @@ export interface TimelineEvent {
 
 const MAX_SENTENCE_LENGTH = 120
 /** Maximum number of events listed before the violation. */
-const MAX_STEPS = 8
+export const MAX_TIMELINE_EVENTS = 8
 
 /** The event kinds that may appear in a timeline, with their base relevance. */
 const WEIGHTS: Readonly<Partial<Record<TraceRecord['event']['kind'], number>>> = {
@@ -79,14 +79,16 @@ export function buildTimeline(
   // Break ties in favour of later events.
   return weighed
     .sort((a, b) => b.weight - a.weight || b.recorded.seq - a.recorded.seq)
-    .slice(0, MAX_STEPS)
+    .slice(0, MAX_TIMELINE_EVENTS)
     .sort((a, b) => a.recorded.seq - b.recorded.seq)
-    .map(({ recorded }) => ({
-      seq: recorded.seq,
-      t: recorded.t,
-      text: toSentence(recorded),
-    }))
+    .map(({ recorded }) => toTimelineEvent(recorded))
 }
+
+export const toTimelineEvent = (recorded: TraceRecord): TimelineEvent => ({
+  seq: recorded.seq,
+  t: recorded.t,
+  text: toSentence(recorded),
+})
 
 /**
  * Returns true for actions that the timeline omits: routine ones, and those that undo a fault. An

@@ -15,3 +15,11 @@ export function summarizeJsonLogLine(text: string): string | undefined {
     return undefined
   }
 }
+
+/** The time, level and package at the start of a log line of etcd 0.4 or 3.4. */
+const LOG_PREFIX =
+  /^(?:\[etcd\] \w+ +\d+ [\d:.]+ +[A-Z]+ +\| |\d{4}-\d\d-\d\d [\d:.]+ [A-Z] \| (?:[\w/.-]+: )?)/
+
+/** Returns the message of a log line of any etcd version, without its time and level. */
+export const summarizeLogLine = (text: string): string =>
+  summarizeJsonLogLine(text) ?? text.replace(LOG_PREFIX, '')

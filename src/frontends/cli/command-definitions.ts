@@ -170,6 +170,7 @@ function addJobOptions(command: Command): Command {
         `output format, optionally written to a file: ${REPORTERS.join(', ')} (repeatable)`,
       ).argParser(parseReporter),
     )
+    .option('--verbose', 'print every failure, the fixes, and the invariants with nothing to check')
     .option('--trace <DIR>', 'write an NDJSON trace of each run to this directory')
     .addOption(
       new Option('--trace-on <RUNS>', 'which runs --trace applies to').choices(['all', 'failed']),

@@ -1,4 +1,4 @@
-import { formatFailureDetails, formatReason } from '../../harness/run/failure.ts'
+import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { withProgramName } from './program-name.ts'
 
@@ -8,10 +8,6 @@ import { withProgramName } from './program-name.ts'
  */
 export function formatRunFailure(run: Run, program: string): readonly string[] {
   if (run.verdict.kind === 'passed') return []
-  const lines = run.failures.flatMap((failure) => [
-    formatReason(failure),
-    ...formatFailureDetails(failure),
-  ])
   const reproLine = `  Reproduce: ${withProgramName(run.reproCommand, program)}`
-  return [...lines.map((line) => `  ${line}`), reproLine]
+  return [...formatFailures(run.failures).map((line) => `  ${line}`), reproLine]
 }

@@ -5,7 +5,8 @@ import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcom
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
-import { type FailureFacts, formatFailureDetails, formatReason } from '../../harness/run/failure.ts'
+import type { FailureFacts } from '../../harness/run/failure.ts'
+import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { decideVerdict, type VerdictOptions } from '../../harness/run/verdict.ts'
 import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
@@ -150,9 +151,5 @@ const hasResult = (outcome: RequestOutcome | null): boolean =>
 
 function throwIfAny(failures: readonly FailureFacts[], error: Error): void {
   if (failures.length === 0) return
-  const lines = failures.flatMap((failure) => [
-    formatReason(failure),
-    ...formatFailureDetails(failure),
-  ])
-  throw Object.assign(error, { message: lines.join('\n') })
+  throw Object.assign(error, { message: formatFailures(failures).join('\n') })
 }

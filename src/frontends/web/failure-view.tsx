@@ -1,4 +1,5 @@
 import type { RunFailure } from '../../harness/run/failure.ts'
+import { formatCause } from '../../harness/run/format-failures.ts'
 import { showFailure } from './failures.ts'
 import type { RunResult, ShownFailure } from './result.ts'
 import { activeTab, currentRun, highlightedFailures, isDockOpen, sandbox } from './state.ts'
@@ -31,16 +32,22 @@ export function formatFailureTitle({ kind, name, location }: RunFailure): string
 
 /** Shows a failure's message, its expected and received values, and its source line. */
 export function FailureFacts({ failure }: { failure: RunFailure }) {
-  const { message, expected, received, location, hint } = failure
+  const { expected, received, nearest, location, hint } = failure
   return (
     <div class="failure-facts">
-      <p class="failure-message">{message}</p>
+      <p class="failure-message">{formatCause(failure)}</p>
       {expected !== undefined && (
         <dl class="values">
           <dt>Expected</dt>
           <dd data-testid="expected">{expected}</dd>
           <dt class="bad">Received</dt>
           <dd data-testid="received">{received}</dd>
+          {nearest !== undefined && (
+            <>
+              <dt>Nearest</dt>
+              <dd>{nearest}</dd>
+            </>
+          )}
         </dl>
       )}
       {location !== null && <SourceLine location={location} />}
@@ -82,7 +89,7 @@ export function FailureCaption({ failure }: { failure: ShownFailure }) {
       <p class="caption long" data-testid="caption">
         <span class="bad">✕</span> {formatFailureTitle(failure)}.
       </p>
-      <p class="note failure-note">{failure.message.split('\n', 1)}</p>
+      <p class="note failure-note">{formatCause(failure).split('\n', 1)}</p>
       <button type="button" class="link show-details" onClick={openDetails}>
         Show the details
       </button>

@@ -7,8 +7,9 @@ import {
 import type { SimTime } from '../../base/time.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { SourceLocation } from '../scenario/issues.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
+import { describeNearest, listChanges } from './failure-events.ts'
 import type { RunView } from './run-view.ts'
 
 /** One reason why a run failed. Plain JSON data. */
@@ -26,12 +27,14 @@ export interface RunFailure {
    * the kind and the name of the check, such as `expectation response {"status":404}`.
    */
   readonly signature: string
-  /** A full sentence, without the location. */
+  /** The cause, without the location. For an expectation it completes "Expected ..., but". */
   readonly message: string
   /** The expected outcome. Present only for a failed expectation or step. */
   readonly expected?: string
   /** The actual outcome, with the complete output or value. Present together with `expected`. */
   readonly received?: string
+  /** The event or journal line that came closest to an expected one that did not occur. */
+  readonly nearest?: string
   /** How to change the scenario, in an imperative sentence. */
   readonly hint?: string
   /** Virtual time of the failure, in microseconds. */
@@ -52,6 +55,8 @@ export interface FailureFacts extends Omit<RunFailure, 'events' | 'signature'> {
   readonly data?: ViolationData | undefined
   /** Sequence numbers of the events that demonstrate the failure. */
   readonly causes?: readonly number[]
+  /** The expectation that failed. */
+  readonly expectation?: Expectation
 }
 
 export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
@@ -63,12 +68,19 @@ export function addLeadingEvents(
   failures: readonly FailureFacts[],
   view: Pick<RunView, 'eventsOfKind'> & { readonly trace: Trace },
 ): readonly RunFailure[] {
-  return failures.map(({ data = {}, causes = [], ...facts }, position) => {
+  return failures.map(({ data = {}, causes = [], expectation, ...facts }, position) => {
     const failure = { ...facts, signature: signatureOf(facts) }
+    const { at } = failure
+    const { assertions = [] } = expectation ?? {}
     if (position >= MAX_TIMELINES) return { ...failure, events: [] }
-    const events =
-      causes.length === 0 ? view.eventsOfKind(TIMELINE_KINDS) : view.trace.from(view.trace.first)
-    return { ...failure, events: buildTimeline(events, { data, causes, at: failure.at }) }
+    if (causes.length > 0 || assertions.some(({ kind }) => kind === 'linearizable')) {
+      const events =
+        causes.length === 0 ? view.eventsOfKind(TIMELINE_KINDS) : view.trace.from(view.trace.first)
+      return { ...failure, events: buildTimeline(events, { data, causes, at }) }
+    }
+    const nearest = expectation && describeNearest(expectation, view)
+    const events = listChanges(assertions, at, view)
+    return { ...failure, ...(nearest === undefined ? {} : { nearest }), events }
   })
 }
 
@@ -85,13 +97,14 @@ export function describeExpectationFailure(
     kind: 'expectation',
     name: text,
     signature: `expectation ${assertions[0]?.kind} ${JSON.stringify(observed)}`,
-    message: `Expected { ${text} }, but ${actual}${actual.endsWith('.') ? '' : '.'}`,
+    message: actual.replace(/\.?$/, '.'),
     expected,
     received,
     ...(hint === undefined ? {} : { hint }),
     at: at ?? endedAt,
     location,
     data,
+    expectation,
   }
 }
 
@@ -100,7 +113,7 @@ export function describeViolation(violation: Violation): FailureFacts {
   return {
     kind: 'invariant',
     name: invariant,
-    message: `Invariant ${invariant} was violated: ${message} (events ${causes.join(', ')})`,
+    message: `Invariant ${invariant} was violated: ${message}`,
     at,
     location: null,
     data,
@@ -114,15 +127,3 @@ export const listExpectedViolations = ({ expect }: Scenario): readonly string[] 
     .filter(({ timing }) => timing.kind !== 'never')
     .flatMap(({ assertions }) => assertions)
     .flatMap((assertion) => (assertion.kind === 'violated' ? [assertion.invariant] : []))
-
-/** Formats a failure on one line: `file:line:column: message hint`. */
-export function formatReason({ location, message, hint }: FailureFacts): string {
-  const where = location === null ? '' : `${location.file}:${location.line}:${location.column}: `
-  return `${where}${message}${hint === undefined ? '' : ` ${hint}`}`
-}
-
-/** Formats the lines that follow the reason: the expected and received values, and a code frame. */
-export function formatFailureDetails({ expected, received, location }: FailureFacts): string[] {
-  const values = expected === undefined ? [] : [`Expected: ${expected}`, `Received: ${received}`]
-  return [...values, ...(location?.excerpt.split('\n') ?? [])].map((line) => `  ${line}`)
-}

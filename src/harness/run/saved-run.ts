@@ -226,6 +226,7 @@ const failureSchema: z.ZodType<RunFailure> = z.object({
   message: z.string(),
   expected: z.string().exactOptional(),
   received: z.string().exactOptional(),
+  nearest: z.string().exactOptional(),
   hint: z.string().exactOptional(),
   at: z.int(),
   location: z

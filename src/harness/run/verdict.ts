@@ -16,9 +16,9 @@ import {
   describeExpectationFailure,
   describeViolation,
   type FailureFacts,
-  formatReason,
   listExpectedViolations,
 } from './failure.ts'
+import { formatReason } from './format-failures.ts'
 import { type CheckedRun, findKnownUpstreamBug } from './known-upstream-bugs.ts'
 import type { Simulation } from './simulation.ts'
 

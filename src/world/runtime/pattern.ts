@@ -77,7 +77,8 @@ export function formatPattern(pattern: EventPattern): string {
   return `${kind}${location}${rest.length === 0 ? '' : ` with ${rest.join(', ')}`}`
 }
 
-function fieldOf(record: ObservedEvent, field: string): unknown {
+/** Returns the value that a field of a pattern refers to. */
+export function fieldOf(record: ObservedEvent, field: string): unknown {
   if (field === 'machine') return record.machine
   let value: unknown = record.event
   for (const part of field.split('.')) {

@@ -115,7 +115,7 @@ describe('run', () => {
     expect(await etcdsim('run', path, path)).toEqual({
       code: 0,
       out: expect.stringMatching(
-        /^etcdsim .*\n(ok {6}good .* seed 1 {2}5s .*\n){2}warning: good: The scenario has no assertions.*\nChecked 0 assertions.*\n2 passed, 0 failed\n$/,
+        /^(ok {6}good .* seed 1 {2}5s .*\n){2}warning: good: The scenario has no assertions.*\n2 passed, 0 failed \(etcdsim .*\)\n$/,
       ),
       err: '',
     })
@@ -129,16 +129,15 @@ describe('run', () => {
     const { code, out } = await etcdsim('run', path, '--seed', '7')
 
     expect(code).toBe(1)
-    expect(out.split('\n').slice(2)).toEqual([
-      `  ${path}:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.`,
+    expect(out.split('\n').slice(1)).toEqual([
+      '  No etcd is running.',
       '    Expected: leader: "m1"',
       '    Received: leader: "none"',
+      `    Source:   ${path}:6:10`,
       expect.stringMatching(/^ +5 \| /),
       '       6 | expect: [{ by: 3s, leader: m1 }]',
       '         |          ^',
       `  Reproduce: etcdsim run ${path} --seed 7`,
-      expect.stringMatching(/^Checked 1 assertion /),
-      '0 passed, 1 failed',
       '',
     ])
   })
@@ -154,7 +153,7 @@ describe('run', () => {
     expect({ code, out }).toEqual({
       code: 0,
       out: expect.stringMatching(
-        /^etcdsim .*\nok {6}good {19}seeds 1\.\.20 {2}20 of 20 as expected\nwarning: .*\nChecked .*\n20 passed, 0 failed\n$/,
+        /^ok {6}good {19}seeds 1\.\.20 {2}20 of 20 as expected {2}0 assertions, .*\nwarning: .*\n$/,
       ),
     })
   })
@@ -168,12 +167,7 @@ describe('run', () => {
     const { code, out } = await etcdsim('run', inner)
 
     expect(code).toBe(0)
-    expect(out.match(/^\w+ +\w+/gm)?.slice(1)).toEqual([
-      'ok      a',
-      'ok      b',
-      'Checked 0',
-      '2 passed',
-    ])
+    expect(out.match(/^\w+ +\w+/gm)).toEqual(['ok      a', 'ok      b', '2 passed'])
   })
 
   test('--bug injects a bug that violates an invariant', async () => {
@@ -308,7 +302,7 @@ describe('run --trace', () => {
 describe('a failing run', () => {
   const failing = `${VALID_SCENARIO}expect: [{ by: 3s, leader: m1 }]\n`
 
-  test('is reported in full for only the first ten failing seeds', async () => {
+  test('is reported in full for only the first of the seeds that fail in the same way', async () => {
     const { code, out } = await etcdsim(
       'run',
       writeTempFile('many.yaml', failing),
@@ -317,12 +311,10 @@ describe('a failing run', () => {
     )
 
     expect(code).toBe(1)
-    expect(out.match(/^ {2}Reproduce: .* --seed \d+$/gm)?.length).toBe(10)
-    expect(out.split('\n').slice(-5)).toEqual([
+    expect(out.match(/^ {2}Reproduce: .* --seed \d+$/gm)?.length).toBe(1)
+    expect(out.split('\n').slice(-3)).toEqual([
       'failed with 13 of 13 seeds: 1-13',
       'FAILED  many                   seeds 1..13  0 of 13 as expected',
-      expect.stringMatching(/^Checked 13 assertions /),
-      '0 passed, 13 failed',
       '',
     ])
   })

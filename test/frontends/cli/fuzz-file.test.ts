@@ -22,7 +22,7 @@ test('lists the faults that leave the bootstrap stuck, and prints a command for 
   expect(code).toBe(0)
   const again = await run(command)
   expect(again.out).toContain(`${head}\n`)
-  expect(again.out).toContain('0 passed, 0 failed, 1 failed as expected')
+  expect(again.out).toMatch(/^xfail .* 1 of 1 as expected/s)
 })
 
 longTest('shards try every fault once, and merge-reports writes them as JUnit', async () => {
@@ -90,7 +90,7 @@ test.each([
 test('a shard without faults claims nothing', async () => {
   const { out } = await everyStep('--to 2s --shard 999/999')
 
-  expect(out).toMatch(/^etcdsim .*\n0 passed, 0 failed\n$/)
+  expect(out).toMatch(/^0 passed, 0 failed \(etcdsim .*\)\n$/)
 })
 
 longTest('no single fault gives the three-machine timeline a second cluster', async () => {

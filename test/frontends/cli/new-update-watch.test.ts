@@ -14,7 +14,7 @@ describe('new', () => {
 
       expect({ code, out }).toEqual({ code: 0, out: `${file}\n` })
       expect(readFileSync(file, 'utf8').split('\n').length).toBeLessThan(20)
-      expect((await etcdsim('run', file)).out).toContain('1 passed, 0 failed')
+      expect((await etcdsim('run', file)).out).toMatch(/^ok .*\n$/)
     },
   )
 
@@ -23,7 +23,7 @@ describe('new', () => {
     const { code, out } = await etcdsim('new', file, '--static')
 
     expect({ code, out }).toEqual({ code: 0, out: `${file}\n` })
-    expect((await etcdsim('run', file)).out).toContain('1 passed, 0 failed')
+    expect((await etcdsim('run', file)).out).toMatch(/^ok .*\n$/)
   })
 
   test('--from copies a file with its user-data and does not duplicate the schema comment', async () => {
@@ -35,7 +35,7 @@ describe('new', () => {
     const userData = join(dirname(copy), 'user-data/v3-discovery.butane.yaml')
     expect({ code, out }).toEqual({ code: 0, out: `${copy}\n${userData}\n` })
     expect(readFileSync(copy, 'utf8').match(/yaml-language-server/g)?.length ?? 0).toBeLessThan(2)
-    expect((await etcdsim('run', copy)).out).toContain('1 passed, 0 failed')
+    expect((await etcdsim('run', copy)).out).toMatch(/^ok .*\n$/)
   })
 
   test('rejects an existing file and an unknown --from scenario', async () => {

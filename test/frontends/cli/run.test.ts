@@ -21,18 +21,16 @@ describe('reporters', () => {
       not ok 2 - bad seed 1
         ---
         severity: fail
-        message: "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running."
+        message: "No etcd is running."
         expected: "leader: \\"m1\\""
         actual: "leader: \\"none\\""
         at: { file: "bad.yaml", line: 6, column: 10 }
         source: "   5 | duration: 5s\\n   6 | expect: [{ by: 3s, leader: m1 }]\\n     |          ^"
-        reasons:
-          - "bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running."
         fingerprint: "HASH"
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
       # warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      # Checked 1 assertion and 0 invariants. Nothing to check for INVARIANTS.
+      # Checked 1 assertion, 0 invariants.
       "
     `)
   })
@@ -73,10 +71,11 @@ describe('reporters', () => {
               <property name="operations" value="0"/>
               <property name="idle-invariants" value="INVARIANTS"/>
             </properties>
-            <failure message="bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running." type="failed">seed 1  5s  2 events  HASH
-      bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+            <failure message="No etcd is running." type="failed">seed 1  5s  HASH
+      No etcd is running.
         Expected: leader: &quot;m1&quot;
         Received: leader: &quot;none&quot;
+        Source:   bad.yaml:6:10
            5 | duration: 5s
            6 | expect: [{ by: 3s, leader: m1 }]
              |          ^
@@ -92,18 +91,16 @@ describe('reporters', () => {
     const { out } = await etcdsim('run', bad, '--reporter', 'github')
 
     expect(normalizeOutput(out)).toMatchInlineSnapshot(`
-      "etcdsim X, Node Y
-      FAILED  bad                    seed 1  5s  2 events  HASH
-        bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+      "FAILED  bad                    seed 1  5s  HASH
+        No etcd is running.
           Expected: leader: "m1"
           Received: leader: "none"
+          Source:   bad.yaml:6:10
              5 | duration: 5s
              6 | expect: [{ by: 3s, leader: m1 }]
                |          ^
         Reproduce: etcdsim run bad.yaml --seed 1
-      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::Expected { by: 3s, leader: m1 }, but no etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AReproduce: etcdsim run bad.yaml --seed 1
-      Checked 1 assertion and 0 invariants. Nothing to check for INVARIANTS.
-      0 passed, 1 failed
+      ::error file=bad.yaml,line=6,col=10,title=bad%2C seed 1::No etcd is running.%0A  Expected: leader: "m1"%0A  Received: leader: "none"%0AReproduce: etcdsim run bad.yaml --seed 1
       "
     `)
   })
@@ -149,14 +146,12 @@ describe('reports', () => {
     expect(code).toBe(2)
     expect(err).toContain('[SCENARIO_BAD_DURATION]')
     expect(normalizeOutput(out)).toMatchInlineSnapshot(`
-      "etcdsim X, Node Y
-      ok      good                   seed 1  5s  2 events  HASH
+      "ok      good                   seed 1  5s  HASH  0 assertions, 0 invariants
       ::error file=invalid.yaml,line=5,col=11,title=invalid.yaml::Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
       ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, stop: m1 }]\`. [SCENARIO_WRONG_TYPE]
       ::warning::good: The scenario has no assertions. Add \`expect\` to say what should happen.
       warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      Checked 0 assertions and 0 invariants. Nothing to check for INVARIANTS.
-      1 passed, 0 failed, 1 invalid file
+      1 passed, 0 failed, 1 invalid file (etcdsim X, Node Y)
       "
     `)
     expect(normalizeOutput(readFileSync(junit, 'utf8'))).toMatchInlineSnapshot(`
@@ -226,13 +221,13 @@ describe('reports', () => {
     expect(normalizeOutput(readFileSync(page, 'utf8'))).toMatchInlineSnapshot(`
       "0 passed, 8 failed (etcdsim X, Node Y)
 
-      Checked 12 assertions and 0 invariants. Nothing to check for INVARIANTS.
+      Checked 12 assertions, 0 invariants.
 
       | scenario | seeds | reason | reproduce |
       | --- | --- | --- | --- |
-      | two | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run two.yaml --seed 1\` |
-      | bad | with 4 of 4 seeds: 1-4 | Expected { by: 3s, leader: m1 }, but no etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run bad.yaml --seed 1\` |
-      | two | with 4 of 4 seeds: 1-4 | Expected { by: 4s, leader: m1 }, but no etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run two.yaml --seed 1\` |
+      | two | with 4 of 4 seeds: 1-4 | No etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run two.yaml --seed 1\` |
+      | bad | with 4 of 4 seeds: 1-4 | No etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run bad.yaml --seed 1\` |
+      | two | with 4 of 4 seeds: 1-4 | No etcd is running. Expected: leader: "m1" Received: leader: "none" | \`etcdsim run two.yaml --seed 1\` |
 
       "
     `)
@@ -347,14 +342,14 @@ describe('traces', () => {
 
     expect(code).toBe(1)
     expect(normalizeOutput(out).replace(/\d+\.\d+\.\d+/g, 'X')).toMatchInlineSnapshot(`
-      "etcdsim X, Node Y
-      ok      good                   seed 1  5s  2 events  HASH
-      ok      odd                    seed 1  5s  2 events  HASH
+      "ok      good                   seed 1  5s  HASH  0 assertions, 0 invariants
+      ok      odd                    seed 1  5s  HASH  0 assertions, 0 invariants
       new      odd  seed 1   no baseline trace
-      FAILED  bad                    seed 1  5s  2 events  HASH
-        bad.yaml:6:10: Expected { by: 3s, leader: m1 }, but no etcd is running.
+      FAILED  bad                    seed 1  5s  HASH
+        No etcd is running.
           Expected: leader: "m1"
           Received: leader: "none"
+          Source:   bad.yaml:6:10
              5 | duration: 5s
              6 | expect: [{ by: 3s, leader: m1 }]
                |          ^
@@ -362,8 +357,7 @@ describe('traces', () => {
       changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, but X had 2
       warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
       warning: odd: The scenario has no assertions. Add \`expect\` to say what should happen.
-      Checked 1 assertion and 0 invariants. Nothing to check for INVARIANTS.
-      2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed
+      2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed (etcdsim X, Node Y)
       "
     `)
   })
@@ -439,7 +433,7 @@ describe('fuzz', () => {
 test('--check-determinism passes for a deterministic scenario', async () => {
   const { code, out } = await etcdsim('run', good, '--check-determinism')
 
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('1 passed, 0 failed') })
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^ok /) })
 })
 
 test('--etcd-version replaces the version, also in the reproduce command and for --failed', async () => {

@@ -126,14 +126,14 @@ test('an interrupted job stops its workers and reports no crash', async () => {
   })
 
   expect(code).toBe(1)
-  expect(out).toMatch(/\d+ passed, 0 failed.*stopped after \d+ of 100000 runs/s)
+  expect(out).toMatch(/(\d+) of \1 as expected.*stopped after \d+ of 100000 runs/s)
 })
 
 test('workers start from the sources too', () => {
   const args = ['--import', 'tsx', 'src/frontends/cli/main.ts', 'run', good, '--jobs', '2']
   const { stdout } = spawnSync(process.execPath, args, { cwd: PACKAGE_FOLDER, encoding: 'utf8' })
 
-  expect(stdout).toContain('1 passed, 0 failed')
+  expect(stdout).toMatch(/^ok /)
 })
 
 // Windows has no signals.

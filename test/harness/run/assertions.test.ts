@@ -215,7 +215,7 @@ describe('the message of a failed expectation', () => {
 
     expect(reasons).toMatchInlineSnapshot(`
       [
-        "Expected { by: 9s, leader: m1 }, but no etcd is running: etcd on m1 exited with code 2 at 1.004s ("flag provided but not defined: -name m1").",
+        "Expected { by: 9s, leader: m1 }, but etcd is not running on m1: flag provided but not defined: -name m1.",
       ]
     `)
   })

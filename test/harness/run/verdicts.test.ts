@@ -257,10 +257,9 @@ describe('a failure', () => {
         },
       },
     ])
-    expect(failed.failures[0]?.events.map(({ text }) => text).slice(-3)).toEqual([
+    expect(failed.failures[0]?.events.map(({ text }) => text)).toEqual([
       'etcdctl put /a 100 on operator',
-      'etcdctl get /a on operator',
-      '"r" exits with code 0: "/a\\n100"',
+      expect.stringMatching(/^m\d key \/a: put at revision 2$/),
     ])
   })
 

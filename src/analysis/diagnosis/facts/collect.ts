@@ -1,5 +1,5 @@
 import { isIpAddress } from '../../../base/address.ts'
-import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
+import { summarizeLogLine } from '../../../base/text/log-line.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { Action } from '../../../world/runtime/action.ts'
@@ -204,9 +204,6 @@ function handleProcessExited(
   }
 }
 
-const LOG_PREFIX =
-  /^(?:\[etcd\] \w+ +\d+ [\d:.]+ +[A-Z]+ +\| |\d{4}-\d\d-\d\d [\d:.]+ [A-Z] \| (?:[\w/.-]+: )?)/
-
 function handleJournalLine(
   builder: FactsBuilder,
   { source, text }: EventOf<'journal.line'>,
@@ -228,7 +225,7 @@ function handleJournalLine(
   const errorLine = builder.processes.get(builder.lastProcess.get(machine) ?? 0)?.errorLine
   // If a process exits without `etcd.failed`, its last log line serves as the error message.
   if (errorLine?.isFatal === false && source.startsWith('etcd')) {
-    errorLine.errorMessage = summarizeJsonLogLine(text) ?? text.replace(LOG_PREFIX, '')
+    errorLine.errorMessage = summarizeLogLine(text)
   }
 }
 

@@ -1,12 +1,14 @@
-import {
-  formatFailureDetails,
-  formatReason,
-  type RunFailure,
-} from '../../../harness/run/failure.ts'
+import { formatFailure } from '../../../harness/run/format-failures.ts'
 import { withProgramName } from '../program-name.ts'
 import { formatSeedList } from '../seed-range.ts'
 import type { JobInfo } from './reporter.ts'
-import { hasExpectedOutcome, type RunReport, runLabel, runUnit } from './run-report.ts'
+import {
+  formatCauses,
+  hasExpectedOutcome,
+  type RunReport,
+  runLabel,
+  runUnit,
+} from './run-report.ts'
 
 /** A failure at one source location, with all seeds that trigger it. */
 export interface FailedLine {
@@ -57,7 +59,8 @@ export class FailedLines {
   }
 
   add(report: RunReport): void {
-    const { name, file, reproCommand: command, diagnoses } = report
+    const { name, file, reproCommand: command } = report
+    const diagnoses = formatCauses(report)
     const seed = runLabel(report)
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1)
     if (hasExpectedOutcome(report)) return
@@ -73,7 +76,8 @@ export class FailedLines {
         if (existing.seeds.at(-1) !== seed) existing.seeds.push(seed)
         continue
       }
-      const text = cause === undefined ? reason : formatWithoutLocation(cause)
+      const text =
+        cause === undefined ? reason : formatFailure({ ...cause, location: null }).join('\n')
       const reproCommand = withProgramName(command, this.program)
       const failure = {
         name,
@@ -108,11 +112,6 @@ export class FailedLines {
     this.scenarios.set(file, lines)
     return lines
   }
-}
-
-function formatWithoutLocation(failure: RunFailure): string {
-  const unlocated = { ...failure, location: null }
-  return [formatReason(unlocated), ...formatFailureDetails(unlocated)].join('\n')
 }
 
 /** Formats the seeds of a failure. Returns '' if the file itself is invalid. */

@@ -88,7 +88,7 @@ const MAX_ROWS = 100
  */
 function renderJobSummary({ job, end, count, checked, lines }: JobSummary): string {
   const stop = formatEarlyStop(job, end)
-  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\n${formatChecked(checked)}`}`
+  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\nChecked ${formatChecked(checked)}.`}`
   if (lines.length === 0) return `${totals}\n\n`
   const rows = lines.slice(0, MAX_ROWS).map(renderRow)
   const omitted = lines.length - rows.length

@@ -1,8 +1,7 @@
 import { formatIssue } from '../../../base/errors.ts'
-import { withProgramName } from '../program-name.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop } from './reporter.ts'
-import { formatReasons, formatRunName, formatRunStats, type RunReport } from './run-report.ts'
+import { formatOutcome, formatRunName, formatRunStats, type RunReport } from './run-report.ts'
 
 /** A problem that belongs to no run. */
 interface JobError {
@@ -71,13 +70,13 @@ function errorLines({ file, name, messages }: JobError): readonly string[] {
 
 function suiteLines(
   reports: readonly RunReport[],
-  { versions }: JobInfo,
+  { versions, isVerbose }: JobInfo,
   program: string,
 ): readonly string[] {
   return [
     `  <testsuite name=${quoteAttribute(reports[0]?.name ?? '')} ${formatCounts(reports)}>`,
     ...propertyLines('    ', Object.entries(versions)),
-    ...reports.flatMap((report) => caseLines(report, program)),
+    ...reports.flatMap((report) => caseLines(report, formatOutcome(report, program, isVerbose))),
     '  </testsuite>',
   ]
 }
@@ -92,7 +91,7 @@ function propertyLines(
   return [`${indent}<properties>`, ...lines, `${indent}</properties>`]
 }
 
-function caseLines(report: RunReport, program: string): readonly string[] {
+function caseLines(report: RunReport, outcome: readonly string[]): readonly string[] {
   const { name, file, stats, totals, warnings } = report
   const time = stats === null ? '' : ` time="${stats.seconds.toFixed(3)}"`
   const head = `    <testcase classname=${quoteAttribute(name)} name=${quoteAttribute(formatRunName(report))}`
@@ -110,21 +109,18 @@ function caseLines(report: RunReport, program: string): readonly string[] {
   return [
     `${head} file=${quoteAttribute(file)}${time}>`,
     ...properties,
-    ...outcomeLines(report, program),
+    ...outcomeLines(report, outcome),
     '    </testcase>',
   ]
 }
 
-function outcomeLines(report: RunReport, program: string): readonly string[] {
-  const { verdict, reasons, details, reproCommand } = report
+function outcomeLines(report: RunReport, outcome: readonly string[]): readonly string[] {
+  const { verdict } = report
   if (verdict === 'passed') return []
   const tag = { failed: 'failure', crashed: 'error', 'expected-failure': 'skipped' }[verdict]
-  const reproLine = `Reproduce: ${withProgramName(reproCommand, program)}`
-  const text = escapeXml(
-    [formatRunStats(report), ...formatReasons(report), ...details, reproLine].join('\n'),
-  )
+  const text = escapeXml([formatRunStats(report), ...outcome].join('\n'))
   const type = verdict === 'expected-failure' ? '' : ` type="${verdict}"`
-  return [`      <${tag} message=${quoteAttribute(reasons[0] ?? '')}${type}>${text}</${tag}>`]
+  return [`      <${tag} message=${quoteAttribute(outcome[0] ?? '')}${type}>${text}</${tag}>`]
 }
 
 const quoteAttribute = (text: string): string => `"${escapeXml(text).replaceAll('\n', '&#10;')}"`

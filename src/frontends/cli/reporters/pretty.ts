@@ -1,21 +1,21 @@
 import { formatDuration } from '../../../base/text/duration.ts'
-import { withProgramName } from '../program-name.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
   CheckTally,
   describeKnownCause,
+  failureKey,
   formatChecked,
   formatKnownCauses,
-  formatReasons,
+  formatOutcome,
   formatRunStats,
   hasExpectedOutcome,
   type RunReport,
   runLabel,
 } from './run-report.ts'
 
-/** Maximum number of failing seeds per group that are reported in full. */
+/** Maximum number of different failures per group that are reported in full. */
 const MAX_DETAILED_FAILURES = 10
 /** Maximum number of seeds or seed ranges in the list of failing seeds. */
 const MAX_SEEDS = 500
@@ -29,17 +29,21 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   const baseline = new BaselineTally()
   const checks = new CheckTally()
   let failed: string[] = []
+  /** The `failureKey` of each failed run of the group. */
+  const failureKeys = new Set<string>()
   let known: RunReport[] = []
   let group: RunGroup | undefined
   let done = 0
   let progress: Progress | undefined
-  // If every file is invalid, print nothing: the errors are already on stderr.
-  const hasOutput = job.count > 0 || job.invalidFiles.length === 0
-  if (hasOutput) out(`${formatVersions(job)}\n`)
+  let groupChecks = new CheckTally()
+  let groupCount = 0
   return {
     begin(next) {
       group = next
+      groupCount += 1
+      groupChecks = new CheckTally()
       failed = []
+      failureKeys.clear()
       known = []
       done = 0
       progress = next.range === null ? undefined : startProgress(output, next)
@@ -47,8 +51,11 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
     add(report) {
       done += 1
       checks.add(report)
+      groupChecks.add(report)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       if (!hasExpectedOutcome(report)) failed.push(runLabel(report))
+      const isNewFailure = !hasExpectedOutcome(report) && !failureKeys.has(failureKey(report))
+      if (isNewFailure) failureKeys.add(failureKey(report))
       const cause = describeKnownCause(report)
       // For each cause of a stuck cluster, show the first such run in detail, so that the user sees
       // the steps that lead to it.
@@ -60,11 +67,11 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const isShown =
         progress === undefined ||
         isFirstStuck ||
-        (!hasExpectedOutcome(report) && failed.length <= MAX_DETAILED_FAILURES)
+        (isNewFailure && failureKeys.size <= MAX_DETAILED_FAILURES)
       const changed = baseline.add(report)
       if (isShown || changed !== undefined) progress?.clear()
       const note = group?.range === null ? group.note : null
-      if (isShown) out(`${formatReport(report, output.name, note).join('\n')}\n`)
+      if (isShown) out(`${formatReport(report, note, output, job).join('\n')}\n`)
       if (changed !== undefined) out(`${changed}\n`)
       progress?.show(done)
     },
@@ -78,13 +85,24 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       }
       const label = failed.length === 0 ? 'ok    ' : 'FAILED'
       const runs = `${unit}s ${formatSeedRange(range)}`
-      out(`${label}  ${name.padEnd(22)} ${runs}  ${done - failed.length} of ${done} as expected\n`)
+      const { totals } = groupChecks
+      const result = `${done - failed.length} of ${done} as expected`
+      const counts = totals === null || failed.length > 0 ? '' : `  ${formatChecked(totals)}`
+      out(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n`)
       if (note !== null) out(`  With ${note}.\n`)
     },
     end(end) {
       for (const warning of checks.warnings) out(`warning: ${warning}\n`)
-      if (checks.totals !== null) out(`${formatChecked(checks.totals)}\n`)
-      if (hasOutput) out(`${[baseline.summary, formatTotals(count, job)].join('')}\n`)
+      const idle = job.isVerbose === true ? (checks.totals?.idleInvariants ?? []) : []
+      if (idle.length > 0) out(`Nothing to check for ${idle.join(', ')}.\n`)
+      // The line of a single scenario is its own summary. If every file is invalid, the errors on
+      // stderr are the only output.
+      const isSummarized =
+        groupCount === 1 && job.invalidFiles.length === 0 && baseline.summary === ''
+      const hasOutput = job.count > 0 || job.invalidFiles.length === 0
+      if (hasOutput && (!isSummarized || job.isVerbose === true)) {
+        out(`${baseline.summary}${formatTotals(count, job)} (${formatVersions(job)})\n`)
+      }
       printEarlyStop(out, job, end)
     },
   }
@@ -145,8 +163,13 @@ class BaselineTally {
  * Formats one run: its verdict and, unless it passed, the reasons and the command that reproduces
  * it.
  */
-function formatReport(report: RunReport, program: string, note: string | null): readonly string[] {
-  const { verdict, name, details, reproCommand } = report
+function formatReport(
+  report: RunReport,
+  note: string | null,
+  output: ReportOutput,
+  { isVerbose }: JobInfo,
+): readonly string[] {
+  const { verdict, name, totals } = report
   const label = {
     passed: 'ok    ',
     'expected-failure': 'xfail ',
@@ -154,11 +177,10 @@ function formatReport(report: RunReport, program: string, note: string | null): 
     crashed: 'FAILED',
   }[verdict]
   const suffix = note === null ? '' : `  (${note})`
-  const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${suffix}`
+  const counts = verdict === 'passed' && totals !== null ? `  ${formatChecked(totals)}` : ''
+  const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${counts}${suffix}`
   if (verdict === 'passed') return [head]
-  const reproLine = `  Reproduce: ${withProgramName(reproCommand, program)}`
-  const all = [...formatReasons(report), ...details].flatMap((text) => text.split('\n'))
-  return [head, ...all.map((text) => `  ${text}`), reproLine]
+  return [head, ...formatOutcome(report, output.name, isVerbose).map((line) => `  ${line}`)]
 }
 
 /** A progress line that is redrawn in place. */

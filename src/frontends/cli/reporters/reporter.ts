@@ -38,6 +38,8 @@ export interface JobInfo {
   readonly versions: { readonly etcdsim: string; readonly node: string }
   /** Injected bugs that are enabled in every run. */
   readonly bugs: readonly string[]
+  /** True with `--verbose`. */
+  readonly isVerbose?: boolean
   /** Full sentences from `merge-reports` about invalid files and missing runs. */
   readonly problems?: readonly string[]
 }

@@ -1,15 +1,16 @@
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
-import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
+import { type DiagnosisText, formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
-import { formatFailureDetails, type RunFailure } from '../../../harness/run/failure.ts'
+import type { RunFailure } from '../../../harness/run/failure.ts'
+import { formatFailures } from '../../../harness/run/format-failures.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
-import { explainFirstFailure } from '../../../harness/run/view/violation-timeline.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { loadDiagnosis } from '../load-diagnosis.ts'
+import { withProgramName } from '../program-name.ts'
 import { formatSeedList } from '../seed-range.ts'
 
 /** The result of one run. Plain JSON data, so that a worker process can send it. */
@@ -46,17 +47,14 @@ export interface RunReport {
   readonly failures: readonly RunFailure[]
   /** The counts of what the run checked. Null whenever `stats` is null. */
   readonly totals: RunTotals | null
+  /** See `Run.evidence`. Null whenever `stats` is null. */
+  readonly evidence: Run['evidence'] | null
   /** See `Run.warnings`. */
   readonly warnings: readonly string[]
-  /**
-   * Additional lines about a failure: diverging events, the timeline of a violation, and diagnoses.
-   */
+  /** Additional lines about a failure: diverging events, or the steps of an added fault. */
   readonly details: readonly string[]
-  /**
-   * One string per diagnosis, with its cause, effects, fix and verification. Empty if the run
-   * passed.
-   */
-  readonly diagnoses: readonly string[]
+  /** Empty if the run had the expected outcome. */
+  readonly diagnoses: readonly DiagnosisText[]
   /** Result of the `--baseline` comparison, or null without that option. */
   readonly comparison: BaselineComparison | null
   /** The command that reproduces the run. Always starts with plain `etcdsim`. */
@@ -92,9 +90,9 @@ export interface RunReportInputs {
   readonly needsTraceHash: boolean
 }
 
-async function describeCauses(run: Run): Promise<readonly (readonly string[])[]> {
+async function diagnose(run: Run): Promise<readonly DiagnosisText[]> {
   await loadDiagnosis()
-  return run.verifyFixes().map(formatDiagnosis)
+  return run.verifyFixes().map(({ cause, effects, fix }) => ({ cause, effects, fix }))
 }
 
 /** Completes the report that `createBareReport` began. */
@@ -111,12 +109,7 @@ export async function createRunReport(
   const knownBug = verdict.kind === 'expected-failure' ? verdict.knownBug : undefined
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const isExpected = verdict.kind === 'expected-failure'
-  const diagnoses = reasons.length === 0 || isExpected ? [] : await describeCauses(run)
-  const timeline = reasons.length === 0 ? [] : explainFirstFailure(run)
-  const timelineLines =
-    timeline.length === 0
-      ? []
-      : ['Events leading to the failure:', ...timeline.map((line) => `  ${line}`)]
+  const diagnoses = reasons.length === 0 || isExpected ? [] : await diagnose(run)
   return {
     ...bare,
     verdict: details.length === 0 ? verdict.kind : 'failed',
@@ -131,9 +124,10 @@ export async function createRunReport(
     reasons,
     failures: run.failures,
     totals: run.totals,
+    evidence: run.evidence,
     warnings: reasons.length === 0 ? run.warnings : [],
-    details: [...details, ...timelineLines, ...diagnoses.flat()],
-    diagnoses: diagnoses.map((lines) => lines.join(' ')),
+    details,
+    diagnoses,
     comparison,
     reproCommand: details.length === 0 ? reproCommand : `${reproCommand} --check-determinism`,
   }
@@ -142,15 +136,34 @@ export async function createRunReport(
 const NONDETERMINISM_MESSAGE =
   'The run is not deterministic: a second run with the same seed gave a different result.'
 
-/** Formats each reason, followed by its expected and received values and its code frame. */
-export const formatReasons = ({
-  reasons,
-  failures,
-}: Pick<RunReport, 'reasons' | 'failures'>): readonly string[] =>
-  reasons.flatMap((reason, position) => {
-    const failure = failures[position]
-    return failure === undefined ? [reason] : [reason, ...formatFailureDetails(failure)]
-  })
+/** Further diagnoses are shown only with `--verbose`. */
+const MAX_DIAGNOSES = 2
+
+/** Formats the causes of a failed run's diagnoses, without their effects and fixes. */
+export const formatCauses = ({ diagnoses }: RunReport): readonly string[] =>
+  diagnoses.slice(0, MAX_DIAGNOSES).map(({ cause }) => `Diagnosis: ${cause}`)
+
+/** Formats why a run did not pass, and the commands that reproduce it and show more. */
+export function formatOutcome(
+  report: RunReport,
+  program: string,
+  isVerbose = false,
+): readonly string[] {
+  const { failures, reasons, details, diagnoses } = report
+  const remarks = [...reasons.slice(failures.length), ...details].flatMap((text) =>
+    text.split('\n'),
+  )
+  const command = withProgramName(report.reproCommand, program)
+  const reproduce = `Reproduce: ${command}`
+  const full = formatFailures(failures, true)
+  if (isVerbose) return [...full, ...remarks, ...diagnoses.flatMap(formatDiagnosis), reproduce]
+  if (hasExpectedOutcome(report)) return details.length === 0 ? remarks : [...remarks, reproduce]
+  const short = formatFailures(failures)
+  const lines = [...short, ...remarks, ...formatCauses(report), reproduce]
+  if (diagnoses.some(({ fix }) => fix !== null))
+    return [...lines, `Show the fix: ${command} --verbose`]
+  return short.at(-1) === full.at(-1) ? lines : [...lines, `Show all: ${command} --verbose`]
+}
 
 /** Accumulates the assertions, operations and invariants that a job's runs have checked. */
 export class CheckTally {
@@ -185,14 +198,13 @@ export class CheckTally {
   }
 }
 
-/** Formats what was checked, as one or two sentences. */
-export function formatChecked(totals: RunTotals): string {
-  const { assertions, operations, invariants, idleInvariants } = totals
-  const history =
-    operations === 0 ? '' : `, and the linearizability of ${formatCount(operations, 'operation')}`
-  const checked = `Checked ${formatCount(assertions, 'assertion')} and ${formatCount(invariants, 'invariant')}${history}.`
-  if (idleInvariants.length === 0) return checked
-  return `${checked} Nothing to check for ${idleInvariants.join(', ')}.`
+/** Formats the counts of what was checked: `3 assertions, 15 invariants`. */
+export function formatChecked({ assertions, operations, invariants }: RunTotals): string {
+  return [
+    formatCount(assertions, 'assertion'),
+    formatCount(invariants, 'invariant'),
+    ...(operations === 0 ? [] : [formatCount(operations, 'linearizable operation')]),
+  ].join(', ')
 }
 
 function formatNondeterminism(determinism: DeterminismResult): readonly string[] {
@@ -234,8 +246,8 @@ export function formatRunStats(report: RunReport): string {
   const { seed, stats, injected } = report
   if (injected !== undefined) return `${formatRunName(report)}  ${injected}`
   if (stats === null) return formatRunName(report)
-  const { endedAt, events, fingerprint } = stats
-  return `seed ${seed}  ${formatDuration(endedAt)}  ${events} events  ${fingerprint}`
+  const { endedAt, fingerprint } = stats
+  return `seed ${seed}  ${formatDuration(endedAt)}  ${fingerprint}`
 }
 
 /** Returns true if the run passed, or failed as expected. */

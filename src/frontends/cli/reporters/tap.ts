@@ -1,10 +1,12 @@
 import { formatIssue } from '../../../base/errors.ts'
 import type { RunFailure } from '../../../harness/run/failure.ts'
+import { formatCause } from '../../../harness/run/format-failures.ts'
 import { withProgramName } from '../program-name.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
   CheckTally,
+  formatCauses,
   formatChecked,
   formatRunName,
   hasExpectedOutcome,
@@ -33,7 +35,7 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
     },
     end(end) {
       for (const warning of checks.warnings) out(`# warning: ${escapeDescription(warning)}\n`)
-      if (checks.totals !== null) out(`# ${formatChecked(checks.totals)}\n`)
+      if (checks.totals !== null) out(`# Checked ${formatChecked(checks.totals)}.\n`)
       const stop = formatEarlyStop(job, end)
       if (stop !== '') out(`Bail out! ${stop}\n`)
     },
@@ -41,7 +43,8 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
 }
 
 function formatTestPoint(report: RunReport, number: number, program: string): readonly string[] {
-  const { verdict, name, reasons, failures, details, reproCommand, stats } = report
+  const { verdict, name, reasons, failures, reproCommand, stats } = report
+  const details = [...report.details, ...formatCauses(report)]
   const point = `${number} - ${escapeDescription(`${name} ${formatRunName(report)}`)}`
   if (hasExpectedOutcome(report))
     return [
@@ -49,10 +52,11 @@ function formatTestPoint(report: RunReport, number: number, program: string): re
     ]
   const fields = [
     `severity: ${verdict === 'crashed' ? 'crash' : 'fail'}`,
-    ...reasons.slice(0, 1).map((text) => `message: ${quoteYaml(text)}`),
+    `message: ${quoteYaml(formatCause(failures[0] ?? { message: reasons[0] ?? '' }))}`,
     ...failures.slice(0, 1).flatMap(formatFailureFields),
-    'reasons:',
-    ...reasons.map((text) => `  - ${quoteYaml(text)}`),
+    ...(reasons.length < 2
+      ? []
+      : ['also:', ...reasons.slice(1).map((text) => `  - ${quoteYaml(text)}`)]),
     ...(details.length === 0
       ? []
       : ['details:', ...details.map((text) => `  - ${quoteYaml(text)}`)]),
@@ -63,10 +67,18 @@ function formatTestPoint(report: RunReport, number: number, program: string): re
 }
 
 /** Formats the diagnostic fields that TAP consumers show for a failed assertion. */
-const formatFailureFields = ({ expected, received = '', location }: RunFailure): string[] => [
+const formatFailureFields = ({
+  expected,
+  received = '',
+  nearest,
+  hint,
+  location,
+}: RunFailure): string[] => [
   ...(expected === undefined
     ? []
     : [`expected: ${quoteYaml(expected)}`, `actual: ${quoteYaml(received)}`]),
+  ...(nearest === undefined ? [] : [`nearest: ${quoteYaml(nearest)}`]),
+  ...(hint === undefined ? [] : [`hint: ${quoteYaml(hint)}`]),
   ...(location === null
     ? []
     : [

@@ -36,6 +36,8 @@ export interface RunCommandOptions extends ShrinkOptions {
   /** Number of worker processes; 1 runs everything in this process. Default: one per CPU core. */
   readonly jobs?: number
   readonly reporter?: readonly ReporterSpec[]
+  /** Print every failure, the fixes and the invariants that had nothing to check. */
+  readonly verbose?: boolean
   /** Run everything twice and compare the two runs. */
   readonly checkDeterminism?: boolean
   /** Directory to write traces to. */
@@ -123,6 +125,7 @@ async function runOnce(
     invalidFiles: loaded.invalidFiles,
     versions: { etcdsim: packageVersion(), node: process.versions.node },
     bugs,
+    isVerbose: options.verbose === true,
   })
   const shrinker =
     options.shrink === true ? new FailureShrinker(plan, settings, options, terminal) : null

@@ -67,6 +67,7 @@ export function createBareReport(
     reasons: [],
     failures: [],
     totals: null,
+    evidence: null,
     warnings: [],
     details: [],
     diagnoses: [],

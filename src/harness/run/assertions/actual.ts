@@ -1,5 +1,7 @@
 import { hasFailed, type RequestOutcome, readOutput } from '../../../analysis/requests/outcome.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { summarizeJsonLogLine, summarizeLogLine } from '../../../base/text/log-line.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { isEtcd } from '../../../world/runtime/is-etcd.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'
@@ -15,7 +17,7 @@ type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readon
 
 /** The actual outcome of a failed assertion, for its failure message. */
 export interface Observation {
-  /** A clause that completes "Expected ..., but". */
+  /** A clause that says what happened, which becomes the first line of the failure. */
   readonly actual: string
   /** The complete actual value, quoted. Default: `values`, or `actual` if `values` is absent. */
   readonly received?: string
@@ -169,36 +171,46 @@ function describeTimeout({ action, sentAt }: RequestOutcome, at: SimTime): strin
     : `, after ${formatDuration(timeoutUs)}`
 }
 
-const PROCESS_KINDS = new Set(['process.started', 'process.exited', 'journal.line'])
+const PROCESS_KINDS = new Set(['process.started', 'process.exited', 'journal.line', 'etcd.failed'])
 
 /**
- * Describes machines whose etcd exited with an error and is not running, with its last log line.
- * The usual cause is an invalid flag. Empty if there are none.
+ * Describes the machines whose etcd exited with an error and is not running, grouped by the error:
+ * `etcd is not running on m1 to m3: flag provided but not defined: -x`. Empty if there are none.
  */
 export function describeEtcdFailures(view: RunView): string {
   const running = new Set(view.members().map(({ machine }) => machine))
-  const ends = new Map<string, string>()
+  const errors = new Map<string, string>()
   const lastLines = new Map<string, string>()
-  const usages = new Set<string>()
-  for (const { t, machine, event } of view.eventsOfKind(PROCESS_KINDS)) {
+  /** The error that each machine's latest process has reported. */
+  const reported = new Map<string, string>()
+  for (const { machine, event } of view.eventsOfKind(PROCESS_KINDS)) {
     if (machine === null || running.has(machine)) continue
-    if (event.kind === 'process.started' && isEtcd(event.program)) usages.delete(machine)
+    if (event.kind === 'process.started' && isEtcd(event.program)) reported.delete(machine)
+    const lastLine = lastLines.get(machine) ?? ''
+    if (event.kind === 'etcd.failed' && !reported.has(machine)) {
+      reported.set(machine, summarizeJsonLogLine(lastLine) ?? event.error)
+    }
     if (event.kind === 'journal.line' && event.source.startsWith('etcd')) {
-      // The error is the last line before the usage text, or else the last line.
-      if (event.text.startsWith('Usage')) usages.add(machine)
-      if (!usages.has(machine))
-        lastLines.set(machine, event.text.replace(/^[\d-]+ [\d:.]+ \w \| /, ''))
+      // Without `etcd.failed`, the error is the last line before the usage text or the exit.
+      if (event.text.startsWith('Usage') && !reported.has(machine)) reported.set(machine, lastLine)
+      lastLines.set(machine, event.text)
     }
     if (event.kind !== 'process.exited' || !isEtcd(event.program)) continue
-    if (event.code === null || event.code === 0) continue
-    const lastLine = lastLines.get(machine)
-    const detail = lastLine === undefined ? '' : ` ("${lastLine.slice(0, 80)}")`
-    ends.set(
-      machine,
-      `etcd on ${machine} exited with code ${event.code} at ${formatTimeMs(t)}${detail}`,
-    )
+    const error = summarizeLogLine(reported.get(machine) ?? lastLine).replace(/\.$/, '')
+    if (event.code === null || event.code === 0) errors.delete(machine)
+    else errors.set(machine, error || `exit code ${event.code}`)
   }
-  return [...ends.values()].slice(0, 3).join(', ')
+  // Errors that differ only in the machine's name or in numbers, such as addresses, count as one.
+  const groups = new Map<string, { readonly error: string; readonly machines: string[] }>()
+  for (const [machine, error] of errors) {
+    const key = error.replaceAll(machine, '').replace(/[\da-f]*\d[\da-f]*/g, '')
+    const group = groups.get(key) ?? { error, machines: [] }
+    groups.set(key, group)
+    group.machines.push(machine)
+  }
+  return [...groups.values()]
+    .map(({ error, machines }) => `etcd is not running on ${formatNameList(machines)}: ${error}`)
+    .join('; ')
 }
 
 /**

@@ -237,7 +237,7 @@ function describeRoles(view: RunView): string {
     .map(({ machine, view: member }) => `${machine} is ${member.role} in term ${member.term}`)
   if (roles.length > 0) return roles.join(', ')
   const failures = describeEtcdFailures(view)
-  return failures === '' ? 'no etcd is running' : `no etcd is running: ${failures}`
+  return failures === '' ? 'no etcd is running' : failures
 }
 
 const formatNames = (names: readonly string[]): string =>

@@ -7,7 +7,7 @@ const regions = writeTempFile('two-regions.yaml', TWO_REGIONS)
 test('private addresses are unreachable across regions, and firewall rules apply to dials', async () => {
   const { code, out } = await etcdsim('run', regions)
 
-  expect({ code, out }).toMatchObject({ code: 0, out: expect.stringContaining('1 passed') })
+  expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^ok /) })
 })
 
 test('prints the reachability matrix with the reason for each failure', async () => {

@@ -1,0 +1,216 @@
+// Selects the events that explain a failed expectation or step: those that changed the asserted
+// value, and the nearest miss of an event or journal line that never occurred.
+
+import {
+  MAX_TIMELINE_EVENTS,
+  type TimelineEvent,
+  toTimelineEvent,
+} from '../../analysis/render/violation-timeline.ts'
+import { summarizeLogLine } from '../../base/text/log-line.ts'
+import { truncate } from '../../base/text/truncate.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import { hasProperty, isRequestAction } from '../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
+import { fieldOf, matchesPattern } from '../../world/runtime/pattern.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
+import { formatFields } from '../scenario/serialize-assertions.ts'
+import { deadlineOf } from '../scenario/timing.ts'
+import { formatTimeMs } from './assertions/actual.ts'
+import { bindAlias } from './assertions/bind-machines.ts'
+import { matchesText } from './assertions/text.ts'
+import type { RunView } from './run-view.ts'
+
+type EventKind = TraceRecord['event']['kind']
+type Events = Pick<RunView, 'eventsOfKind'>
+
+const MAX_LINE_LENGTH = 160
+
+const ROLE_KINDS: readonly EventKind[] = ['raft.became-leader']
+const KEY_KINDS: readonly EventKind[] = [
+  'store.changed',
+  'store.expired',
+  'kv.changed',
+  'lease.expired',
+]
+
+/** The kinds of event that change what each kind of assertion reads. */
+const CHANGED_BY: { readonly [K in Assertion['kind']]?: readonly EventKind[] } = {
+  healthy: ROLE_KINDS,
+  leader: ROLE_KINDS,
+  leaders: ROLE_KINDS,
+  followers: ROLE_KINDS,
+  members: ['member.added', 'member.removed'],
+  registry: ['discovery.registered'],
+  state: ['discovery.state-created'],
+  store: KEY_KINDS,
+  response: KEY_KINDS,
+  command: KEY_KINDS,
+}
+
+/**
+ * Returns the latest events up to `at` that changed the asserted values, with the faults, other
+ * steps and elections that changed the cluster. The changes have priority if there are too many events.
+ */
+export function listChanges(
+  assertions: readonly Assertion[],
+  at: SimTime,
+  view: Events,
+): readonly TimelineEvent[] {
+  const kinds = new Set<string>(assertions.flatMap(({ kind }) => CHANGED_BY[kind] ?? []))
+  const keys = listKeys(assertions, view)
+  const changes = new Map<string, TraceRecord>()
+  const steps: TimelineEvent[] = []
+  const all = new Set([...kinds, ...ROLE_KINDS, 'action.applied', 'fault.healed'])
+  for (const record of view.eventsOfKind(all)) {
+    const { event, machine, t } = record
+    if (t > at) break
+    if (isDiscoveryHost(machine)) continue
+    if (event.kind === 'action.applied') {
+      const isWrite =
+        !isRead(event.action) && listWords(event.action).some((word) => keys.has(word))
+      if (isWrite) changes.set(`${record.seq}`, record)
+      else if (changesCluster(event.action, t)) addStep(steps, record)
+    } else if (!kinds.has(event.kind)) {
+      // The election at bootstrap explains nothing, unlike one that follows a step.
+      if (steps.length > 0) addStep(steps, record)
+    } else if (concernsKeys(record, keys)) {
+      // Every member reports a change of replicated state. Keep the first report.
+      const id = JSON.stringify({ ...event, name: undefined, memberId: undefined })
+      if (!changes.has(id)) changes.set(id, record)
+    }
+  }
+  const latest = [...changes.values()].slice(-MAX_TIMELINE_EVENTS / 2).map(toTimelineEvent)
+  return [...steps.slice(latest.length - MAX_TIMELINE_EVENTS), ...latest].sort(
+    (a, b) => a.seq - b.seq,
+  )
+}
+
+/** Returns false for an event that is about other keys. */
+function concernsKeys({ event }: TraceRecord, keys: ReadonlySet<unknown>): boolean {
+  if (event.kind === 'lease.expired') return event.keys.some((key) => keys.has(key))
+  return !('key' in event) || keys.has(event.key)
+}
+
+/** Returns true for a fault or another step of an operator, except the initial boot. */
+function changesCluster(action: Action, at: SimTime): boolean {
+  if (action.kind === 'etcdctl')
+    return action.args.includes('member') && !action.args.includes('list')
+  if (hasProperty(action, 'traffic') || hasProperty(action, 'reactive')) return false
+  return action.kind !== 'heal' && !(at === 0 && hasProperty(action, 'recovery'))
+}
+
+/** Adds a row for a step. Simultaneous actions, as of a step for several machines, share a row. */
+function addStep(rows: TimelineEvent[], record: TraceRecord): void {
+  const [row, last] = [toTimelineEvent(record), rows.at(-1)]
+  if (last?.t !== row.t) rows.push(row)
+  else rows.splice(-1, 1, { ...last, text: truncate(`${last.text}; ${row.text}`, MAX_LINE_LENGTH) })
+}
+
+/** Returns the keys that the assertions or their requests name. */
+function listKeys(assertions: readonly Assertion[], view: Events): ReadonlySet<unknown> {
+  const ids = assertions.flatMap((assertion) => ('id' in assertion ? assertion.id : []))
+  const requests = listActions(view).filter(
+    (action) => isRequestAction(action) && ids.includes(action.id),
+  )
+  return new Set([
+    ...assertions.flatMap((assertion) => (assertion.kind === 'store' ? assertion.key : [])),
+    ...requests.flatMap(listWords),
+  ])
+}
+
+/** Returns the arguments of a request that may be keys. */
+function listWords(action: Action): readonly string[] {
+  if (action.kind === 'etcdctl') return action.args.filter((arg) => !arg.startsWith('-')).slice(1)
+  return action.kind === 'request' ? (/\/v2\/keys([^?]*)/.exec(action.url)?.slice(1) ?? []) : []
+}
+
+const isRead = (action: Action): boolean =>
+  action.kind === 'request'
+    ? action.method === 'GET'
+    : action.kind === 'etcdctl' && action.args.some((arg) => arg === 'get' || arg === 'watch')
+
+const listActions = (view: Events): readonly Action[] =>
+  [...view.eventsOfKind(new Set(['action.applied']))].flatMap(({ event }) =>
+    event.kind === 'action.applied' ? event.action : [],
+  )
+
+type Sought = Extract<Assertion, { readonly kind: 'event' | 'journal' }>
+
+/** How an event compares with an assertion. */
+interface Resemblance {
+  /** From 0 to 1, which is a match. */
+  readonly score: number
+  /** The event, or the fields in which it differs from the assertion. */
+  readonly text: string
+}
+
+/**
+ * Describes the event that comes closest to one that an expectation waited for in vain, such as
+ * `term: 3 on m1 at 11.188s`. Returns undefined if no event is similar, or none was missing.
+ */
+export function describeNearest(
+  { assertions, timing }: Expectation,
+  view: Events,
+): string | undefined {
+  if (timing.kind === 'never' || timing.kind === 'always') return undefined
+  const aliases = new Map(
+    listActions(view).flatMap((action) =>
+      action.kind === 'select' ? [[action.name, action.machines ?? []]] : [],
+    ),
+  )
+  for (const assertion of assertions) {
+    if (assertion.kind !== 'event' && assertion.kind !== 'journal') continue
+    const kind = assertion.kind === 'event' ? assertion.pattern.kind : 'journal.line'
+    let best: (Resemblance & { readonly record: TraceRecord; readonly gapUs: number }) | undefined
+    for (const record of view.eventsOfKind(new Set([kind]))) {
+      const resemblance = compare(bindAlias(assertion, aliases, record) as Sought, record)
+      if (resemblance === undefined) continue
+      const gapUs = Math.max(0, (timing.from ?? 0) - record.t, record.t - deadlineOf(timing))
+      if (best === undefined || (resemblance.score - best.score || best.gapUs - gapUs) > 0)
+        best = { ...resemblance, record, gapUs }
+    }
+    if (best === undefined || (best.score === 1 && best.gapUs === 0)) continue
+    const { text, record } = best
+    const where = record.machine === null ? '' : ` on ${record.machine}`
+    return `${text}${where} at ${formatTimeMs(record.t)}${describeTiming(record.t, timing)}`
+  }
+  return undefined
+}
+
+function describeTiming(t: SimTime, timing: Timing): string {
+  if (t < (timing.from ?? 0)) return ', before the window'
+  return t > deadlineOf(timing) ? ', after the deadline' : ''
+}
+
+/** Returns undefined for a journal line that has fewer than half of the words sought. */
+function compare(assertion: Sought, record: TraceRecord): Resemblance | undefined {
+  const { event, machine } = record
+  if (assertion.kind === 'event') {
+    const { kind, ...fields } = assertion.pattern
+    const wrong = Object.entries(fields)
+      .filter(([field, value]) => !matchesPattern({ kind, [field]: value }, record))
+      .map(([field]) => field)
+    const shown = wrong.filter((field) => field !== 'machine')
+    const values = Object.fromEntries(shown.map((field) => [field, fieldOf(record, field) ?? null]))
+    return {
+      score: 1 / (1 + wrong.length),
+      text: shown.length === 0 ? kind : formatFields(values, 'all'),
+    }
+  }
+  if (event.kind !== 'journal.line') return undefined
+  const { matcher, on, source } = assertion
+  const sought = typeof matcher === 'string' ? matcher : Object.values(matcher).join('')
+  const words = sought.toLowerCase().match(/\w+/g) ?? []
+  const line = event.text.toLowerCase()
+  const found = words.filter((word) => line.includes(word)).length
+  const share = matchesText(matcher, event.text) ? 1 : found / (words.length + 1)
+  if (share < 1 && (found === 0 || found < words.length / 2)) return undefined
+  const isInPlace = (on ?? machine) === machine && (source ?? event.source) === event.source
+  const text = JSON.stringify(truncate(summarizeLogLine(event.text), MAX_LINE_LENGTH))
+  return {
+    score: isInPlace ? share : share - 0.01,
+    text: source === null ? text : `${text} from ${event.source}`,
+  }
+}

@@ -1,0 +1,108 @@
+// Formats failures as text, for the CLI, its reporters, `serve` and the errors of the test library.
+
+import { formatCount } from '../../base/text/format-count.ts'
+import { formatTime } from '../../base/text/format-time.ts'
+import type { SourceLocation } from '../scenario/issues.ts'
+
+import type { RunFailure } from './failure.ts'
+
+/** The parts of a failure that are printed. */
+export type PrintedFailure = Omit<RunFailure, 'events' | 'signature'> &
+  Partial<Pick<RunFailure, 'events'>>
+
+/** Further failures are only listed. */
+const MAX_DETAILED = 3
+const MAX_LISTED = 5
+const LABEL_WIDTH = 'Expected: '.length
+
+/** The kinds of failure after which other failures are usually mere consequences. */
+const ROOT_KINDS: ReadonlySet<string> = new Set(['system', 'invariant', 'limit'])
+
+/**
+ * Formats the failures of one run, causes first. A failure is shown in detail unless it repeats an
+ * earlier one or follows from it. A last line says where the remaining failures are.
+ *
+ * @param isVerbose If true, every failure is shown in detail.
+ */
+export function formatFailures(
+  failures: readonly PrintedFailure[],
+  isVerbose = false,
+): readonly string[] {
+  const isRoot = ({ kind }: PrintedFailure): boolean => ROOT_KINDS.has(kind)
+  const sorted = failures.toSorted((a, b) => Number(isRoot(b)) - Number(isRoot(a)) || a.at - b.at)
+  // After a root cause, one assertion is enough to show the effect on the test.
+  const firstAssertion = sorted.find(({ kind }) => kind === 'expectation' || kind === 'test')
+  const rootAt = Math.min(...sorted.filter(isRoot).map(({ at }) => at))
+  const detailed: PrintedFailure[] = []
+  for (const failure of sorted) {
+    const isConsequence = !isRoot(failure) && failure.at >= rootAt
+    const isNew = !isConsequence && !detailed.some((shown) => isRepetition(shown, failure))
+    const isShown = failure === firstAssertion || (isNew && detailed.length < MAX_DETAILED)
+    if (isVerbose || isShown) detailed.push(failure)
+  }
+  const printed = new Set<number>()
+  const blocks = detailed.flatMap((failure) => {
+    const events = (failure.events ?? []).filter(({ seq }) => !printed.has(seq))
+    for (const { seq } of events) printed.add(seq)
+    return formatFailure({ ...failure, events })
+  })
+  return [...blocks, ...listOthers(sorted.filter((failure) => !detailed.includes(failure)))]
+}
+
+/** Returns true if two failures have the same source line or the same actual outcome. */
+const isRepetition = (a: PrintedFailure, b: PrintedFailure): boolean =>
+  a.message === b.message ||
+  (a.location !== null && a.location.line === b.location?.line) ||
+  (a.kind === 'step' && b.kind === 'step' && a.received !== undefined && a.received === b.received)
+
+function listOthers(failures: readonly PrintedFailure[]): readonly string[] {
+  if (failures.length === 0) return []
+  const lines = [...new Set(failures.flatMap(({ location }) => location?.line ?? []))]
+  const listed = lines.sort((a, b) => a - b).slice(0, MAX_LISTED)
+  const more = lines.length > listed.length ? ', ...' : ''
+  const noun = lines.length === 1 ? 'line' : 'lines'
+  const where = lines.length === 0 ? '' : `, on ${noun} ${listed.join(', ')}${more}`
+  return [`${formatCount(failures.length, 'more failure')}${where}.`]
+}
+
+/**
+ * Formats one failure: its cause, the expected and received values, the nearest event, the events
+ * that led to it, its source line and the hint.
+ */
+export function formatFailure(failure: PrintedFailure): readonly string[] {
+  const { expected, received = '', nearest, events = [], at, location, hint } = failure
+  const times = events.map(({ t }) => formatTime(t, at))
+  const timeWidth = Math.max(0, ...times.map(({ length }) => length))
+  const rows = events.map(({ text }, index) => `${times[index]?.padStart(timeWidth)}  ${text}`)
+  const details = [
+    ...(expected === undefined
+      ? []
+      : [...label('Expected', expected), ...label('Received', received)]),
+    ...label('Nearest', nearest),
+    ...label('Events', rows.length === 0 ? undefined : rows.join('\n')),
+    ...label('Source', location === null ? undefined : formatLocation(location)),
+    ...(location?.excerpt.split('\n') ?? []),
+    ...label('Hint', hint),
+  ]
+  return [...formatCause(failure).split('\n'), ...details.map((line) => `  ${line}`)]
+}
+
+/** Returns the message as a sentence. A name at its start, such as m1 or etcd, keeps its case. */
+export const formatCause = ({ message }: Pick<RunFailure, 'message'>): string =>
+  message.replace(/^(?=(?:an?|all|it|no|the|there) )./, (letter) => letter.toUpperCase())
+
+/** Puts a label before the first line of a text and aligns the other lines with that line. */
+const label = (name: string, text: string | undefined): readonly string[] =>
+  text
+    ?.split('\n')
+    .map((line, index) => (index === 0 ? `${name}:` : '').padEnd(LABEL_WIDTH) + line) ?? []
+
+const formatLocation = ({ file, line, column }: SourceLocation): string =>
+  `${file}:${line}:${column}`
+
+/** Formats a failure on one line: `file:line:column: message hint`. */
+export function formatReason({ kind, name, location, message, hint }: PrintedFailure): string {
+  const where = location === null ? '' : `${formatLocation(location)}: `
+  const text = kind === 'expectation' ? `Expected { ${name} }, but ${message}` : message
+  return `${where}${text}${hint === undefined ? '' : ` ${hint}`}`
+}
