@@ -90,7 +90,7 @@ test('runs clients, servers and entry modules in virtual time, deterministically
         expect((await fetch(world.url('m1') + '/version')).status).toBe(200)
       })
       const client = world.start('operator', 'client.mjs')
-      await world.eventually(() => expect(client.output).toEqual(['hi']))
+      await world.eventually(() => client.output.includes('hi'))
       return world.fingerprint
     })
   expect(await run()).toBe(await run())

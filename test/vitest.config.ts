@@ -10,6 +10,8 @@ const OTHER_SUITES = ['test/interop/**', 'test/page/**']
 
 const LONG_ONLY = ['test/property/**', 'test/**/*.long.test.ts']
 
+const TESTING_ENTRY = new URL('../src/frontends/testing/testing.ts', import.meta.url)
+
 /** Fixed by default, so that a property that fails in CI fails on every machine. */
 const DEFAULT_PROPERTY_SEED = '20140810'
 
@@ -38,6 +40,8 @@ export default defineConfig(({ mode }) => {
     )
   }
   return {
+    // The example projects import the package by its name.
+    resolve: { alias: { 'etcdsim/testing': fileURLToPath(TESTING_ENTRY) } },
     test: {
       root: fileURLToPath(new URL('..', import.meta.url)),
       include: ['test/**/*.test.ts'],

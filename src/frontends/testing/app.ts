@@ -150,7 +150,7 @@ export function toAppSpec(
     finishes,
     restarts,
     restartsOnExit,
-    staysAliveWhenFinished: true,
+    isPoll: false,
   }
   if (typeof app !== 'function') {
     const file = findEntry(app)

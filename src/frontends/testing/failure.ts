@@ -54,10 +54,12 @@ export interface Failure {
   annotate(note?: string): Error
 }
 
+// `instanceof` alone is not enough: under Jest, errors come from two realms.
+export const toError = (thrown: unknown): Error =>
+  isNativeError(thrown) || thrown instanceof Error ? thrown : new Error(String(thrown))
+
 export function createFailure(failed: FailedRun, thrown: unknown): Failure {
-  // `instanceof` alone is not enough: under Jest, errors come from two realms.
-  const error =
-    isNativeError(thrown) || thrown instanceof Error ? thrown : new Error(String(thrown))
+  const error = toError(thrown)
   const frames = error.stack?.match(/^ {4}at .*/gm) ?? []
   const origin = frames.find((frame) => !/node_modules|node:/.test(frame)) ?? frames[0]
   const signature =

@@ -207,6 +207,7 @@ export async function runWorld<T>(
     timeline.start()
     parts.faults.start(faults)
     value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
+    if (value === false) throw new Error('The body of the test returned false.')
     // Check that triggers have fired only in runs without generated faults. Those faults may wait
     // for events that never come, and may prevent the events that the test's own steps wait for.
     await world.finish({ hasGeneratedFaults: faults.length > 0, allowViolations })

@@ -66,16 +66,19 @@ export class Timeline {
 
   /** Formats the rows that best explain a failure or, with `isComplete`, all of them. */
   format(isComplete: boolean): readonly string[] {
-    const left = { ...MAX_SHOWN_ROWS }
-    const shown = this.rows
+    const rows = isComplete ? this.rows : collapseRepeatedCalls(this.rows)
+    // The test's own clients run on `operator`, and must not displace the calls of applications.
+    const left = { operator: { ...MAX_SHOWN_ROWS }, others: { ...MAX_SHOWN_ROWS } }
+    const shown = rows
       .toReversed()
-      .filter(({ kind }) => {
-        left[kind] -= 1
-        return isComplete || left[kind] >= 0
+      .filter(({ kind, host }) => {
+        const budget = host === 'operator' ? left.operator : left.others
+        budget[kind] -= 1
+        return isComplete || budget[kind] >= 0
       })
       .reverse()
     const width = shown.reduce((widest, { host }) => Math.max(widest, host.length), 0)
-    const omitted = this.rows.length - shown.length
+    const omitted = rows.length - shown.length
     return [
       `Timeline${omitted === 0 ? '' : ` (${omitted} earlier rows omitted)`}:`,
       ...shown.map((row) => this.formatRow(row, width)),
@@ -88,4 +91,18 @@ export class Timeline {
     const label = kind === 'fault' || kind === 'failed' ? kind.toUpperCase() : kind
     return `${time}  ${host.padEnd(hostWidth)}  ${label.padEnd(7)}  ${short}`
   }
+}
+
+/** Replaces the calls of a host that have the same request and response by the last of them. */
+function collapseRepeatedCalls(rows: readonly TimelineRow[]): readonly TimelineRow[] {
+  const groups = new Map<unknown, { readonly last: TimelineRow; readonly count: number }>()
+  for (const row of rows) {
+    const key = row.kind === 'call' || row.kind === 'failed' ? `${row.host} ${row.text}` : row
+    const count = (groups.get(key)?.count ?? 0) + 1
+    groups.delete(key)
+    groups.set(key, { last: row, count })
+  }
+  return [...groups.values()].map(({ last, count }) =>
+    count === 1 ? last : { ...last, text: `${count} times: ${last.text}` },
+  )
 }

@@ -1,4 +1,3 @@
-import { isPromise } from 'node:util/types'
 import {
   checkV2Linearizability,
   type LinearizabilityResult,
@@ -16,7 +15,7 @@ import {
 } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
-import { type Micros, minutes, seconds } from '../../base/time.ts'
+import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
@@ -25,6 +24,7 @@ import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-s
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
+import type { EventKind } from '../../world/trace/emitter.ts'
 import { type RequestStep, StepRunner } from '../steps/step-runner.ts'
 import {
   type App,
@@ -37,6 +37,8 @@ import {
   toAppSpec,
 } from './app.ts'
 import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
+import { type Condition, requireHolds } from './condition.ts'
+import { toError } from './failure.ts'
 import type { FaultSchedule } from './faults/schedule.ts'
 import { PendingCalls } from './pending-calls.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
@@ -50,15 +52,27 @@ function createStepRunner(scheduler: Scheduler): StepRunner {
   const kinds = ['client.responded', 'client.failed', 'etcdctl.output', 'etcdctl.exited'] as const
   for (const kind of kinds) {
     scheduler.on(kind, (record) => {
-      // Schedule an empty task, because the scheduler tests the condition of a `runUntil` only
-      // after a task.
       if (runner.isAwaiting(requestIdOf(record) ?? '')) scheduler.after(0, () => undefined)
     })
   }
-  for (const kind of ['join.finished', 'join.failed'] as const)
-    scheduler.on(kind, () => scheduler.after(0, () => undefined))
+  wakeOn(scheduler, ['join.finished', 'join.failed'])
   return runner
 }
+
+/** Schedules an empty task at some events, because the scheduler tests conditions after a task. */
+function wakeOn(scheduler: Scheduler, kinds: readonly EventKind[]): void {
+  for (const kind of kinds) scheduler.on(kind, () => scheduler.after(0, () => undefined))
+}
+
+/** The events at which `World.leader` and `World.members` can change without a step. */
+const ROLE_CHANGES: readonly EventKind[] = [
+  'raft.became-leader',
+  'raft.became-candidate',
+  'raft.became-follower',
+  'member.added',
+  'member.removed',
+  'process.exited',
+]
 
 /** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
@@ -73,7 +87,9 @@ export interface WorldParts {
 /** Default time for a cluster to start, and for an application to finish. */
 export const DEFAULT_TIMEOUT_US = minutes(1)
 /** Interval between the attempts of `eventually`. */
-const RETRY_INTERVAL = '250ms'
+const RETRY_INTERVAL_MS = 250
+/** `eventually` starts another attempt once one has taken this fraction of the time allowed. */
+const SLOW_ATTEMPT_FRACTION = 0.1
 /** Interval between checks of whether the cluster is up. */
 const POLL_INTERVAL_US = seconds(0.05)
 
@@ -108,6 +124,7 @@ export class World {
   private readonly calls = new PendingCalls()
   /** The services that have not run yet, because no virtual time has passed since `start`. */
   private waitingServices: RunningApp[] = []
+  private lastAlways: { readonly at: SimTime; readonly error: Error } | undefined
 
   /** @internal */
   constructor(parts: WorldParts) {
@@ -301,74 +318,67 @@ export class World {
   }
 
   /**
-   * Lets virtual time pass until `assertion` neither throws nor returns false. The assertion runs
-   * every 250 ms as an application on `operator`, so it may use the network and `apply`.
+   * Lets virtual time pass until a condition holds. The condition may be asynchronous. It runs as an
+   * application on `operator`, so it may use the network and `apply`.
+   *
+   * An attempt starts 250 ms after the previous one has failed, or once that one has taken a tenth
+   * of `within`. The slow attempt then keeps running, and still counts if it succeeds.
    * @param options `within` is the time allowed. Default: 1 minute.
-   * @throws The last error of `assertion`, if it has not passed in time.
+   * @throws The error of the last attempt, if none has succeeded in time.
    * @example
    * ```ts
    * await world.eventually(() => world.leader !== null, { within: '10s' })
    * ```
    */
-  eventually(
-    assertion: () => unknown,
-    options: { readonly within?: Duration } = {},
-  ): Promise<void> {
+  eventually(condition: Condition, options: { readonly within?: Duration } = {}): Promise<void> {
     const error = new Error()
-    return this.track('eventually', () => this.retry(assertion, options, error))
+    return this.track('eventually', () => this.retry(condition, options, error))
   }
 
   private retry(
-    assertion: () => unknown,
+    condition: Condition,
     options: { readonly within?: Duration },
     error: Error,
   ): Promise<void> {
     validateOptions('eventually', options, { within: CHECKED_LATER })
-    requireArgument('assertion of eventually', assertion, FUNCTION)
+    requireArgument('condition of eventually', condition, FUNCTION)
     const withinUs = requireDuration(options.within ?? '1m', 'within')
-    let last: { readonly value: unknown } | undefined
-    const retry: App = async (_, { sleep }) => {
-      for (;;) {
-        try {
-          if ((await assertion()) !== false) return
-          last = { value: withMessage(error, ['The condition of eventually() is false.']) }
-        } catch (value) {
-          last = { value }
-        }
-        await sleep(RETRY_INTERVAL)
-      }
-    }
-    const spec = {
-      ...this.createSpec('operator', retry, {}, 'on-return'),
-      staysAliveWhenFinished: false,
-    }
+    let last: Error | undefined
+    const poll: App = () =>
+      retryUntilSuccess(
+        async () => requireHolds('eventually', await condition(), error),
+        withinUs * SLOW_ATTEMPT_FRACTION,
+        (thrown) => {
+          last = toError(thrown)
+        },
+      )
+    const spec = { ...this.createSpec('operator', poll, {}, 'on-return'), isPoll: true }
     return this.runClients([spec], withinUs, (unfinished) => {
-      const text = `did not hold within ${formatDuration(withinUs)}`
-      this.parts.runtime.timeline.add('failed', 'operator', `eventually() ${text}`)
-      return last === undefined
-        ? withMessage(error, [`The assertion ${text}. Pending:`, ...listPendingCalls(unfinished)])
-        : last.value
+      const cause = `eventually() timed out after ${formatDuration(withinUs)}`
+      if (last !== undefined) return withMessage(last, [`${cause}: ${last.message}`])
+      const pending = new Set(listPendingCalls(unfinished))
+      return withMessage(error, [`${cause}: no attempt finished. Pending:`, ...pending])
     })
   }
 
   /**
-   * Checks a synchronous assertion now and after every later task of an application. The test fails
-   * as soon as the assertion throws or returns false.
+   * Checks a synchronous condition now, and then after every task of an application, every step and
+   * every change of a member's role. The test fails as soon as the condition does not hold, and
+   * also if no time passes after this call.
    * @example
    * ```ts
    * world.always(() => lockHolders.size <= 1)
    * ```
    */
-  always(assertion: () => unknown): void {
-    requireArgument('assertion of always', assertion, FUNCTION)
-    const error = new Error('The condition of always() is false.')
-    const observe = (): void => {
-      const result = assertion()
-      if (result === false) throw error
-      requireSynchronous('always', result)
-    }
-    observe()
-    this.scheduler.observers.add(observe)
+  always(condition: Condition): void {
+    requireArgument('condition of always', condition, FUNCTION)
+    const { scheduler } = this
+    const error = new Error()
+    const observe = (): void => requireHolds('always', condition(), error)
+    this.failOnError(observe)
+    scheduler.observers.add(observe)
+    if (this.lastAlways === undefined) wakeOn(scheduler, ROLE_CHANGES)
+    this.lastAlways = { at: scheduler.now, error }
   }
 
   /**
@@ -389,25 +399,35 @@ export class World {
       })
     }
     await this.steps.runToEnd()
+    if (this.lastAlways?.at === this.scheduler.now) {
+      throw withMessage(this.lastAlways.error, [
+        'The test ended before always() could watch anything. Call it before the test lets time pass, or use assert() to check once.',
+      ])
+    }
     if (options.hasGeneratedFaults !== true)
       this.parts.runtime.network.calls.requireTriggersMatched()
     this.steps.requireSuccess(options)
   }
 
   /**
-   * Runs an assertion inside application code. If it throws or returns false, the test fails even if
-   * the application catches the error, as retry loops do.
+   * Checks a synchronous condition inside application code. If it does not hold, the test fails even
+   * if the application catches the error, as retry loops do.
    * @example
    * ```ts
-   * world.assert(() => expect(ticket).toBeGreaterThan(previous))
+   * world.assert(() => ticket > previous)
    * ```
    */
-  assert(assertion: () => unknown): void {
+  assert(condition: Condition): void {
+    const error = new Error()
+    this.failOnError(() => {
+      requireArgument('condition of assert', condition, FUNCTION)
+      requireHolds('assert', condition(), error)
+    })
+  }
+
+  private failOnError(code: () => void): void {
     try {
-      requireArgument('assertion of assert', assertion, FUNCTION)
-      const result = assertion()
-      if (result === false) throw new Error('The condition of assert() is false.')
-      requireSynchronous('assert', result)
+      code()
     } catch (value) {
       this.scheduler.fail(value)
       throw value
@@ -519,13 +539,28 @@ export class World {
   }
 }
 
-function requireSynchronous(method: string, result: unknown): void {
-  if (!isPromise(result)) return
-  result.catch(() => undefined)
-  throwIssue({
-    code: 'TESTING_ASYNC_ASSERTION',
-    message: `The assertion of world.${method}() must be synchronous.`,
-    hint: 'Await the values first, or use world.eventually().',
+/**
+ * Repeats an attempt until one succeeds. Call it in an application, whose timers are virtual.
+ * @param slowUs How long to wait for an attempt before starting the next one beside it.
+ */
+function retryUntilSuccess(
+  attempt: () => Promise<void>,
+  slowUs: Micros,
+  onError: (thrown: unknown) => void,
+): Promise<void> {
+  return new Promise((resolve) => {
+    let timer: NodeJS.Timeout
+    const start = (): void => {
+      const ownTimer = setTimeout(start, Math.max(RETRY_INTERVAL_MS, slowUs / 1000))
+      timer = ownTimer
+      attempt().then(resolve, (thrown) => {
+        onError(thrown)
+        if (timer !== ownTimer) return
+        clearTimeout(timer)
+        timer = setTimeout(start, RETRY_INTERVAL_MS)
+      })
+    }
+    start()
   })
 }
 
@@ -533,7 +568,12 @@ const listPendingCalls = (apps: readonly RunningApp[]): readonly string[] =>
   apps.flatMap((app) => app.describePendingCalls().map((call) => `  ${app.spec.host}: ${call}`))
 
 const withMessage = (error: Error, lines: readonly string[]): Error =>
-  Object.assign(error, { message: lines.join('\n') })
+  // The message of a `DOMException`, which `fetch` throws on a timeout, cannot be assigned.
+  Object.defineProperty(error, 'message', {
+    value: lines.join('\n'),
+    writable: true,
+    configurable: true,
+  })
 
 /**
  * Advances virtual time until the cluster is up.

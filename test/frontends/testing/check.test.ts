@@ -5,7 +5,13 @@ import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { loadWithAppHosts } from '../../../src/frontends/testing/cluster.ts'
 import { FAULT_KINDS } from '../../../src/frontends/testing/faults/kinds.ts'
-import { check, faults, simulate, type World } from '../../../src/frontends/testing/testing.ts'
+import {
+  check,
+  faults,
+  passes,
+  simulate,
+  type World,
+} from '../../../src/frontends/testing/testing.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import type { Step } from '../../../src/index.ts'
@@ -57,6 +63,7 @@ const writesOnce = (isConditional: boolean) => async (world: World) => {
   let version: number | undefined
   await world.eventually(async () => {
     version = (await world.v3('m1').get('a')).kvs[0]?.version
+    return true
   })
   expect(version, 'written twice').toBe(1)
 }
@@ -365,11 +372,8 @@ describe('a fault', () => {
 
       await world.apply({ heal: true })
 
-      await world.eventually(() =>
-        expect(world.simulation.members().map(({ view }) => view.keys().v3?.count)).toEqual([
-          1, 1, 1,
-        ]),
-      )
+      const counts = () => world.simulation.members().map(({ view }) => view.keys().v3?.count)
+      await world.eventually(passes(() => expect(counts()).toEqual([1, 1, 1])))
       expect(await world.apply({ etcdctl: 'member list' })).not.toEqual(before)
     }))
 
@@ -407,10 +411,15 @@ test('always fails as soon as its assertion does, and eventually rethrows the la
       }),
     )
 
-  expect(await counting((world) => world.always(() => expect(count).not.toBe(2)))).toMatch(
+  expect(await counting((world) => world.always(passes(() => expect(count).not.toBe(2))))).toMatch(
     /^expected 2 not to be 2/,
   )
   expect(
-    await counting((world) => world.eventually(() => expect(count).toBe(9), { within: '3.5s' })),
-  ).toMatch(/^expected 3 to be 9/)
+    await counting((world) =>
+      world.eventually(
+        passes(() => expect(count).toBe(9)),
+        { within: '3.5s' },
+      ),
+    ),
+  ).toMatch(/^eventually\(\) timed out after 3.5s: expected 3 to be 9/)
 })

@@ -463,7 +463,7 @@ describe('every process has its own', () => {
     const exports = await inWorld(async (world) => {
       const seen: unknown[] = []
       const service = world.start('a', entry('cycle/main.mjs'))
-      world.always(() => service.exports && seen.push({ ...service.exports }))
+      world.always(() => !service.exports || seen.push({ ...service.exports }))
       await world.advance('1s')
       return seen[0]
     })
@@ -505,9 +505,7 @@ describe('every process has its own', () => {
     const run = () =>
       inWorld(async (world) => {
         const store = world.start('b', entry('store.ts'), { env: { ETCD: world.endpoints.join() } })
-        await world.eventually(async () =>
-          expect((await get('http://b:8080/x')).body).toBe('revision 2'),
-        )
+        await world.eventually(async () => (await get('http://b:8080/x')).body === 'revision 2')
         expect(store.exports?.served).toBe(1)
         store.kill()
         await world.eventually(() => !store.isRunning)

@@ -1,4 +1,4 @@
-import type { World } from 'etcdsim/testing'
+import { passes, type World } from 'etcdsim/testing'
 import { expect } from 'vitest'
 import type { campaign } from '../src/election.ts'
 
@@ -18,6 +18,6 @@ export const atMostOneLeader = (run: typeof campaign) => async (world: World) =>
       })
     })
   }
-  world.always(() => expect(leaders.size, 'two leaders').toBeLessThan(2))
+  world.always(passes(() => expect(leaders.size, 'two leaders').toBeLessThan(2)))
   await world.advance('1m')
 }

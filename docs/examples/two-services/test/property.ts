@@ -1,4 +1,4 @@
-import type { World } from 'etcdsim/testing'
+import { passes, type World } from 'etcdsim/testing'
 import { expect } from 'vitest'
 
 export const HOSTS = ['shop', 'ledger']
@@ -16,10 +16,12 @@ export const paysOnce = (idempotencyKeys: 'on' | 'off') => async (world: World) 
     return response.text()
   }
 
-  await world.eventually(() => call('http://shop:3000/orders/1', 'POST'), { within: '3m' })
+  const order = async () => {
+    await call('http://shop:3000/orders/1', 'POST')
+  }
+  await world.eventually(passes(order), { within: '3m' })
   await world.apply({ heal: true })
 
-  await world.eventually(async () => {
-    expect(await call('http://ledger:8080/payments', 'GET'), 'payments').toBe('1')
-  })
+  const countPayments = () => call('http://ledger:8080/payments', 'GET')
+  await world.eventually(passes(async () => expect(await countPayments(), 'payments').toBe('1')))
 }

@@ -16,8 +16,8 @@ export interface AppSpec {
    * once its process has exited, or never.
    */
   readonly finishes: 'on-return' | 'on-exit' | 'never'
-  /** Whether timers and sockets keep the process alive after the application has finished. */
-  readonly staysAliveWhenFinished: boolean
+  /** True for the attempts of `eventually`, whose process ends as soon as `main` has returned. */
+  readonly isPoll: boolean
   /** Whether the application starts again after a fault has killed it. */
   readonly restarts: boolean
   /**
@@ -123,7 +123,7 @@ export class Apps {
 
   private startProcess(app: RunningApp): void {
     const { runtime } = this
-    const { host, main, env, argv, finishes, staysAliveWhenFinished } = app.spec
+    const { host, main, env, argv, finishes, isPoll } = app.spec
     if (app.isStopped || app.process !== undefined || !runtime.network.isPowered(host)) return
     this.nextPid += 1
     const process = new AppProcess(runtime, {
@@ -143,7 +143,7 @@ export class Apps {
         if (!process.isAlive) return
         app.returned = returned
         app.isFinished ||= finishes === 'on-return'
-        if (app.isFinished && !staysAliveWhenFinished) this.stop(app, 'the end of its work')
+        if (app.isFinished && isPoll) this.stop(app, 'the end of its work')
       } catch (value) {
         process.handleUncaught('uncaughtException', value)
       }
