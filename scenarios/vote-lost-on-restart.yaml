@@ -30,8 +30,8 @@ steps:
   - { at: 20.13s, resume: m3 }
   - { at: 20.36s, kill: { machine: m3, signal: SIGKILL } }
   - { at: 21s, partition: [[m2], [m1, m3]] }
-  - { at: 21s, clock-skew: { machine: m2 } }
-  - { at: 21s, clock-skew: { machine: m3 } }
+  - { at: 21s, clock-skew: { machine: m2, drift: 0 } }
+  - { at: 21s, clock-skew: { machine: m3, drift: 0 } }
   - { at: 22s, start: { machine: m1, flags: *m1 } }
   - { at: 22s, start: { machine: m3, flags: *m3 } }
   - { at: 40s, heal: true }

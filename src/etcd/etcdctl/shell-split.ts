@@ -32,3 +32,11 @@ function isEscaped(next: string | undefined, quote: string): boolean {
   if (next === undefined || quote === "'") return false
   return quote === '' || ESCAPED_IN_DOUBLE_QUOTES.includes(next)
 }
+
+const QUOTED = /\\.|'[^']*'|"(?:\\.|[^"\\])*"/gs
+/** `&` and `;` count only at the end of a word, because URLs contain them. */
+const OPERATOR = /\|\|?|&&|>>?|<|\$\(|[&;](?=\s|$)/
+
+/** Returns the first unquoted pipe, redirection, list operator or `$(` of a command line. */
+export const findShellOperator = (text: string): string | undefined =>
+  OPERATOR.exec(text.replace(QUOTED, '_'))?.[0]

@@ -202,7 +202,7 @@ export const FAULT_KINDS = {
     return {
       kind: 'clock-skew',
       machine,
-      byUs: ms(random.between(-8000, 8000)),
+      byUs: ms(random.between(-8000, 8000) || 1),
       driftPpm: 0,
       durationUs,
     }
@@ -212,7 +212,7 @@ export const FAULT_KINDS = {
       kind: 'clock-skew',
       machine,
       byUs: 0,
-      driftPpm: random.between(-50_000, 50_000),
+      driftPpm: random.between(-50_000, 50_000) || 1,
       durationUs,
     }
   }),

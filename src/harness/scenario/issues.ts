@@ -222,10 +222,6 @@ const ISSUES = {
     message: (d) => `The ${d.api} API has no option "${d.option}".`,
     hint: (d) => `${d.alternative}.${d.otherApi === null ? '' : ` Or add \`api: ${d.otherApi}\`.`}`,
   }),
-  SCENARIO_NOTHING_TO_ISOLATE_FROM: defineIssue<Record<string, never>>({
-    message: () => 'This step has no effect: it leaves no host on the other side of the partition.',
-    hint: () => 'To separate machines from each other, write `partition: [[m1], [m2], [m3]]`.',
-  }),
   SCENARIO_NO_V3_API: defineIssue<{ step: string }>({
     message: (d) => `The "${d.step}" step uses the v3 API, which etcd 0.4 does not have.`,
     hint: () => 'Write `etcd-version: "3.4"`, or use put, get, delete and watch without `api`.',
@@ -233,6 +229,11 @@ const ISSUES = {
   SCENARIO_UNCLOSED_QUOTE: defineIssue<{ text: string }>({
     message: (d) => `Unclosed quote in "${d.text}".`,
     hint: () => 'Close it, or write the arguments as a list: `[put, /a, "it\'s 1"]`.',
+  }),
+  SCENARIO_SHELL_OPERATOR: defineIssue<{ operator: string }>({
+    message: (d) => `"${d.operator}" needs a shell, and a step runs without one.`,
+    hint: () =>
+      'Run one command in each step, and check its result with `response` and `output`. Quote the character if it is part of an argument.',
   }),
   SCENARIO_UNKNOWN_COMMAND: defineIssue<UnknownName>({
     message: (d) => `Unknown or unsupported etcdctl command "${d.name}".`,

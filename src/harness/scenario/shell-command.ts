@@ -1,7 +1,8 @@
 import { throwIssue } from '../../base/errors.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
-import { shellSplit } from '../../etcd/etcdctl/shell-split.ts'
+import { findShellOperator, shellSplit } from '../../etcd/etcdctl/shell-split.ts'
+import { createIssue } from './issues.ts'
 import type { Step } from './schema.ts'
 
 /** A shell command entered on a machine. */
@@ -15,7 +16,8 @@ export interface ShellCommand {
 /**
  * Converts an etcdctl or curl command line to a step, which has yet to be validated.
  *
- * @throws {SimError} COMMAND_UNKNOWN, COMMAND_UNKNOWN_FLAG, COMMAND_WITHOUT_URL.
+ * @throws {SimError} COMMAND_UNKNOWN, COMMAND_UNKNOWN_FLAG, COMMAND_WITHOUT_URL,
+ *   SCENARIO_SHELL_OPERATOR.
  */
 export function shellCommandToStep({
   line,
@@ -26,8 +28,10 @@ export function shellCommandToStep({
   const [program, ...rest] = args ?? line.split(/\s+/)
   if (program === 'etcdctl' && rest.length > 0 && hasV3Api(etcdVersion))
     return { etcdctl: { run: line.replace(/^\s*\S+\s+/, ''), from } }
-  if (program === 'curl') return { curl: { ...parseCurlArgs(rest), from } }
-  return throwUnknownCommand(args ?? [], etcdVersion)
+  if (program !== 'curl') return throwUnknownCommand(args ?? [], etcdVersion)
+  const operator = findShellOperator(line)
+  if (operator !== undefined) throwIssue(createIssue('SCENARIO_SHELL_OPERATOR', [], { operator }))
+  return { curl: { ...parseCurlArgs(rest), from } }
 }
 
 function throwUnknownCommand(args: readonly string[], etcdVersion: EtcdVersion): never {

@@ -320,6 +320,6 @@ describe('a step that cannot work', () => {
   })
 
   test('isolating every machine is an input error', () => {
-    expect(() => parse(['{ at: 5s, isolate: [m1, m2, m3] }'])).toThrow(/has no effect/)
+    expect(() => parse(['{ at: 5s, isolate: [m1, m2, m3] }'])).toThrow(/can have no effect/)
   })
 })

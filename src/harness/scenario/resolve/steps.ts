@@ -1,4 +1,3 @@
-import { parseDuration } from '../../../base/text/duration.ts'
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { findIdVariables, REVISION_VARIABLE } from '../../../etcd/etcdctl/id-variables.ts'
@@ -22,6 +21,7 @@ import {
   resolveDuration,
 } from './context.ts'
 import { isFreeName } from './machines.ts'
+import { explainNoEffect } from './no-effect.ts'
 
 export interface ResolvedStep {
   readonly step: ScenarioStep
@@ -225,9 +225,14 @@ export function resolveStepActions(
   }
   const read: (step: StepContext, fields: never) => Action | readonly Action[] =
     STEP_TYPES[type].resolve
+  const errorCount = context.errors.length
   const actions = [read({ context, path: [...path, type], name }, shape[type] as never)].flat()
   validateSingleRequest(context, [...path, type], actions)
-  validateHasEffect(context, [...path, type], shape, actions)
+  const isValid = context.errors.length === errorCount
+  const reason = isValid ? explainNoEffect(context, shape, actions) : undefined
+  if (reason !== undefined) {
+    context.errors.push(createIssue('SCENARIO_NO_EFFECT', [...path, type], { reason }))
+  }
   const selected = withRoleSelection(context, actions, { as: shape.as, name })
   for (const action of selected) {
     if (action.kind !== 'select' || isFreeName(context, action.name)) continue
@@ -235,29 +240,6 @@ export function resolveStepActions(
     context.errors.push(createIssue('SCENARIO_BAD_ALIAS', keyPath, { name: action.name }))
   }
   return withNameAndDuration(context, path, shape, selected)
-}
-
-/** Reports a fault that cannot affect anything, and so would let any expectation pass. */
-function validateHasEffect(
-  context: ResolveContext,
-  path: DocumentPath,
-  shape: Omit<StepShape, 'at'>,
-  actions: readonly Action[],
-): void {
-  const [type] = listStepTypes(shape)
-  const { duration } = shape
-  const value = type === undefined ? undefined : shape[type]
-  // An empty `boot` list is allowed, because a step without actions is serialized as `boot: []`.
-  if (Array.isArray(value) && value.length === 0 && type !== 'boot') {
-    context.errors.push(createIssue('SCENARIO_NO_EFFECT', path, { reason: 'it names no machine' }))
-  }
-  // A `crash` or `stop` with a duration of 0 still has an effect: it restarts the machine.
-  const needsTime = actions.some(
-    (action) => isFault(action) && action.kind !== 'crash' && action.kind !== 'stop',
-  )
-  if (needsTime && duration !== undefined && parseDuration(duration) === 0) {
-    context.errors.push(createIssue('SCENARIO_NO_EFFECT', path, { reason: 'its duration is 0' }))
-  }
 }
 
 /**

@@ -3,6 +3,7 @@ import { parseUrl } from '../../../base/go/url.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { curlRequest, replaceMemberVariable } from '../../../etcd/client/v2-requests.ts'
+import { findShellOperator } from '../../../etcd/etcdctl/shell-split.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { createIssue } from '../issues.ts'
 import {
@@ -58,6 +59,11 @@ export function resolveCurl(step: StepContext, input: z.output<typeof curl>): Ac
     context.errors.push(
       createIssue('SCENARIO_BAD_URL', [...path, 'url'], { text: input.url, reason }),
     )
+  }
+  // Only the text after a space can be a shell command.
+  const operator = findShellOperator(/\s.*/s.exec(input.url)?.[0] ?? '')
+  if (operator !== undefined) {
+    context.errors.push(createIssue('SCENARIO_SHELL_OPERATOR', [...path, 'url'], { operator }))
   }
   replaceMemberVariable(input.url, (machine) => {
     validateMachineName(context, [...path, 'url'], machine)

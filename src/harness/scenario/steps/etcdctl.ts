@@ -7,7 +7,7 @@ import {
   withCommandFirst,
 } from '../../../etcd/etcdctl/command-line.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
-import { shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
+import { findShellOperator, shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
 import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
 import {
@@ -92,6 +92,11 @@ function resolveEtcdctl(
   const words = typeof run === 'string' ? shellSplit(run) : run
   if (words === undefined) {
     context.errors.push(createIssue('SCENARIO_UNCLOSED_QUOTE', at, { text: String(run) }))
+    return []
+  }
+  const operator = typeof run === 'string' ? findShellOperator(run) : undefined
+  if (operator !== undefined) {
+    context.errors.push(createIssue('SCENARIO_SHELL_OPERATOR', at, { operator }))
     return []
   }
   const args = withCommandFirst(words)

@@ -422,7 +422,7 @@ export const MACHINE_STEPS = {
           .describe('Clock drift in parts per million. Default: 0.'),
       })
       .describe(
-        'Shifts a clock and sets its drift. Without "as" or "duration", it replaces the drift of earlier steps.',
+        'Shifts a clock and sets its drift. Without "as" or "duration", it replaces the drift of earlier steps, which `drift: 0` removes.',
       ),
     resolve(step, { machine: names, by, drift: driftPpm = 0 }) {
       const byUs =

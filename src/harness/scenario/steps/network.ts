@@ -70,8 +70,6 @@ function resolveIsolate(
   for (const [at, name] of locateNames(path, input)) validateHostName(context, at, name)
   const hosts = [...context.machines.keys(), ...discoveryHostNames(context)]
   const others = hosts.filter((name) => !isolated.includes(name))
-  if (others.length === 0)
-    context.errors.push(createIssue('SCENARIO_NOTHING_TO_ISOLATE_FROM', path, {}))
   return { kind: 'partition', groups: [isolated, others] }
 }
 
