@@ -2,6 +2,7 @@ import { namesDefinedBy } from '../../harness/scenario/parse-steps.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import type { Action } from '../../world/runtime/action.ts'
+import { isEffective } from '../../world/runtime/effects.ts'
 import type { Session } from './session.ts'
 
 /**
@@ -13,9 +14,11 @@ export function serializeSession({ run }: Session): SerializedScenario {
   // after all of them.
   run.runUntil(run.actions.reduce((latest, { at }) => Math.max(latest, at), run.now))
   const scenario = run.toScenario()
+  const idle = new Set(run.effects.all.flatMap((one) => (isEffective(one) ? [] : one.origin)))
   const failed = new Set(run.stepFailures([]).map(({ name }) => name))
   const hasFailed = (action: Action): boolean =>
     action.kind === 'trigger' ||
+    idle.has(action) ||
     [action.kind, ...namesDefinedBy(action)].some((name) => failed.has(name))
   // Mark the user's steps that succeeded as checked, so that they are written without
   // `allow-failure`.

@@ -62,12 +62,12 @@ export class StepRunner {
     const { clock } = this
     const { simulation } = clock
     const dueAt = simulation.now + 1
-    const before = simulation.ineffectiveSteps.length
+    const listFailures = simulation.collectStepFailures()
     simulation.scheduleSteps(steps)
     this.steps.push(...steps)
     await clock.runUntil(dueAt)
     if (steps.some((step) => step.at <= dueAt && isJoin(step))) await this.waitForJoins()
-    const ineffective = clock.simulation.ineffectiveSteps.slice(before)
+    const ineffective = listFailures()
     const names = steps
       .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
       .flatMap((step) => responseNameOf(step) ?? [])

@@ -5,6 +5,7 @@ import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.t
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
+import { markGenerated } from '../run/evidence/faults.ts'
 import { explainStuckCluster } from '../run/known-upstream-bugs.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
@@ -232,7 +233,7 @@ class ScenarioSubject implements EnumerationSubject {
         run.runUntil(fault.step.at)
         prefix = { fault, run: run.fork() }
         const steps = parseSteps(fault.steps, prefix.run.stepScope)
-        prefix.run.scheduleSteps(steps.map(({ check: _, ...step }) => step))
+        prefix.run.scheduleSteps(markGenerated(steps))
         this.prefixes[depth] = prefix
       }
       run = prefix.run

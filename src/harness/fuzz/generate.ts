@@ -76,7 +76,7 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
     token: world.discovery?.tokens[0] ?? null,
     steps: [...steps]
       .sort((a, b) => a.at - b.at)
-      .map(({ at, action }) => ({ at, actions: [action] })),
+      .map(({ at, action }) => ({ at, actions: [action], isGenerated: true })),
     bugs: [],
     expect: createExpectations(endsAt, expect),
     narration: { title: TITLE, source: '', description: '', takeaway: '', steps: [] },

@@ -62,7 +62,7 @@ export class Recording {
     const { fuzz: _, ...scenario } = withoutChecks(run.scenario)
     // A scenario's duration must be positive.
     const endsAt = Math.max(run.now, 1)
-    const external = this.steps.map(({ check: _, ...step }) => step)
+    const external = this.steps.map(withoutCheck)
     const named = bugNames(options).filter((name) => BUG_NAMES.includes(name))
     return {
       ...scenario,
@@ -89,9 +89,11 @@ export class Recording {
  */
 export const withoutChecks = (scenario: Scenario): Scenario => ({
   ...scenario,
-  steps: scenario.steps.map(({ check: _, ...step }) => step),
+  steps: scenario.steps.map(withoutCheck),
   expect: [],
 })
+
+const withoutCheck = ({ check: _, isGenerated: __, ...step }: ScenarioStep): ScenarioStep => step
 
 function throwNotSerializable(reason: string): never {
   return throwIssue({

@@ -31,6 +31,7 @@ import type { Action, ActiveFault } from '../../world/runtime/action.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import { isV3Registry } from '../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
+import type { Effects } from '../../world/runtime/effects.ts'
 import type { PendingJoin } from '../../world/runtime/joins.ts'
 import type { RaftHistory } from '../../world/runtime/raft-history.ts'
 import type { RaftObserver } from '../../world/runtime/raft-observer.ts'
@@ -55,6 +56,7 @@ import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
 import { bugNames, compile, createWorldExtensions } from './compile.ts'
+import { findFinalFailures } from './evidence/faults.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
@@ -67,7 +69,7 @@ import {
   type SimulationLimits,
   type SimulationOptions,
 } from './simulation-options.ts'
-import { type AffectsApps, StepMonitor } from './step-monitor.ts'
+import { StepMonitor } from './step-monitor.ts'
 import { TimeControl } from './time-control.ts'
 
 const MAX_EVENTS = 1_000_000_000
@@ -238,13 +240,21 @@ export class Simulation {
   }
 
   /**
-   * Registers a predicate that tells whether an action affects a test's applications, so that such
-   * a step is not reported as having no effect.
+   * What the actions so far have touched. The test library adds the counts of its applications.
    *
    * @internal
    */
-  observeApps(affectsApps: AffectsApps): void {
-    this.stepMonitor.affectsApps = affectsApps
+  get effects(): Effects {
+    return this.world.effects
+  }
+
+  /**
+   * The scenario's steps, followed by those that were added during the run.
+   *
+   * @internal
+   */
+  get steps(): readonly ScenarioStep[] {
+    return [...this.scenario.steps, ...this.stepMonitor.added]
   }
 
   /**
@@ -493,16 +503,19 @@ export class Simulation {
    * @internal
    */
   stepFailures(expectations: readonly ExpectationResult[]): readonly FailureFacts[] {
-    return this.stepMonitor.failures(expectations, this.now, this.world.missingCounts())
+    return this.stepMonitor.failures(expectations, this.now)
   }
 
   /**
-   * The steps that have had no effect so far, except for those that are allowed to fail.
+   * Returns a function that lists the steps that have failed since this call, other than requests:
+   * joins, and steps that had nothing to act on.
    *
    * @internal
    */
-  get ineffectiveSteps(): readonly FailureFacts[] {
-    return this.stepMonitor.ineffective
+  collectStepFailures(): () => readonly FailureFacts[] {
+    const { failedJoins } = this.stepMonitor
+    const [effects, joins] = [this.effects.all.length, failedJoins.length]
+    return () => [...findFinalFailures(this, effects), ...failedJoins.slice(joins)]
   }
 
   /**
@@ -542,7 +555,7 @@ export class Simulation {
    * current microsecond is over. `at` counts from the start of the run. Later steps can use the
    * names from `as`, also in a fork.
    * @throws {SimError} A `SCENARIO_*` or `WORLD_*` code if a step is invalid; no step is then
-   *   applied. STEP_NO_EFFECT if a step without `allow-failure` ran at once and had no effect.
+   *   applied. STEP_NO_EFFECT if a step without `allow-failure` ran at once and had no target.
    * @example
    * ```ts
    * import { scenario, Simulation } from 'etcdsim'
@@ -554,10 +567,9 @@ export class Simulation {
    */
   apply(step: Step | readonly Step[], ...extra: never[]): void {
     rejectExtraArguments(extra)
-    const { ineffective } = this.stepMonitor
-    const before = ineffective.length
+    const listFailures = this.collectStepFailures()
     this.timeControl.addSteps(parseSteps(step, this.stepScope), true)
-    const { message, hint = '' } = ineffective[before] ?? {}
+    const { message, hint = '' } = listFailures()[0] ?? {}
     if (message !== undefined) throwIssue({ code: 'STEP_NO_EFFECT', message, hint })
   }
 

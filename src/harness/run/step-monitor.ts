@@ -13,13 +13,10 @@ import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { hasProperty, isFault, isRequestAction } from '../../world/runtime/action-properties.ts'
-import { isPermanentFault } from '../../world/runtime/actions/active-faults.ts'
+import { isRequestAction } from '../../world/runtime/action-properties.ts'
 import { isJoinAction } from '../../world/runtime/joins.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
-import type { MachineView } from '../../world/runtime/view.ts'
-import type { MissingCounts } from '../../world/runtime/world.ts'
 import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
@@ -38,52 +35,30 @@ interface AppliedAction {
 }
 
 /**
- * Returns true if an action affects the applications of a test, which a simulation cannot see. It is
- * called just before the action takes effect, but for `tamper-response` at the end of the run.
- */
-export type AffectsApps = (action: Action) => boolean
-
-/**
- * Finds the steps that failed: requests that returned an error or never finished, and actions that
- * had no effect. Only steps with a `check` are examined.
+ * Finds the steps that failed: requests that returned an error or never finished, and joins.
+ * Only steps with a `check` are examined. evidence/faults.ts finds the steps that had no effect.
  */
 export class StepMonitor implements WorldSink {
-  affectsApps: AffectsApps = () => false
   private readonly scenario: Scenario
   private readonly view: RunView
   private readonly requests: Map<string, CheckedRequest>
   /** The steps that were added during the run, in the order of the calls. */
   readonly added: ScenarioStep[]
-  /** The steps that have had no effect so far. */
-  readonly ineffective: FailureFacts[]
-  /**
-   * The `tamper-response` and `drop-message` actions so far. Each waits for the nth matching
-   * message, so only the end of the run shows whether it had an effect.
-   */
-  private readonly countingActions: AppliedAction[]
+  /** The `join` and `replace-member` steps that have failed so far. */
+  readonly failedJoins: FailureFacts[]
   /** The `join` and `replace-member` actions that have not ended. */
   private readonly joins: AppliedAction[]
-  /**
-   * The IDs of the faults injected so far, which a `heal` can name. After the first fault the set
-   * also contains undefined, which stands for a `heal` without an ID.
-   */
-  private readonly healable: Set<string | undefined>
   /** The failures that a test has received as errors: request names, or else messages. */
   readonly reported: Set<string>
-  /** The program of each machine's last `start` action. */
-  private readonly startedPrograms: Map<string, string>
 
   constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
     this.scenario = scenario
     this.view = view
     this.requests = new Map(from?.requests ?? listCheckedRequests(scenario))
     this.added = [...(from?.added ?? [])]
-    this.ineffective = [...(from?.ineffective ?? [])]
-    this.countingActions = [...(from?.countingActions ?? [])]
+    this.failedJoins = [...(from?.failedJoins ?? [])]
     this.joins = [...(from?.joins ?? [])]
     this.reported = new Set(from?.reported)
-    this.healable = new Set(from?.healable)
-    this.startedPrograms = new Map(from?.startedPrograms)
   }
 
   /** Monitors a step that is not in the scenario. Its response is kept even without a `check`. */
@@ -101,7 +76,9 @@ export class StepMonitor implements WorldSink {
   emit(event: TraceRecord<DomainEvent>): void {
     // Sinks are typed with the base event type, but the world only emits TraceEvents.
     const recorded = event as TraceRecord
-    if (recorded.event.kind === 'action.applied') this.checkEffect(recorded.event.action, event.t)
+    if (recorded.event.kind === 'action.applied' && isJoinAction(recorded.event.action)) {
+      this.joins.push({ action: recorded.event.action, at: event.t })
+    }
     if (this.joins.length > 0) this.checkJoin(recorded)
     const id = this.requests.size === 0 ? undefined : requestIdOf(recorded)
     const request = id === undefined ? undefined : this.requests.get(id)
@@ -116,28 +93,8 @@ export class StepMonitor implements WorldSink {
 
   packet(): void {}
 
-  /**
-   * Returns the failed steps that no expectation covers, as if the run ended at `now`.
-   * @param missingCounts See `World.missingCounts`.
-   */
-  failures(
-    expectations: readonly ExpectationResult[],
-    now: SimTime,
-    missingCounts: MissingCounts,
-  ): readonly FailureFacts[] {
-    const unmatched = Object.entries(missingCounts).flatMap(([kind, counts]) =>
-      this.countingActions
-        .filter(({ action }) => action.kind === kind)
-        .flatMap((applied, index) => {
-          const missing = counts[index] ?? 0
-          if (missing === 0 || !('nth' in applied.action)) return []
-          if (this.affectsApps(applied.action)) return []
-          const { nth } = applied.action
-          const noun = kind === 'drop-message' ? 'message' : 'request'
-          const count = missing === nth ? `no ${noun}` : `only ${nth - missing} of ${nth} ${noun}s`
-          return this.describeNoEffect(applied, `${count} matched`)
-        }),
-    )
+  /** Returns the failed steps that no expectation covers, as if the run ended at `now`. */
+  failures(expectations: readonly ExpectationResult[], now: SimTime): readonly FailureFacts[] {
     const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {
       if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome)) return []
       if (expectations.some((result) => coversFailure(result, outcome))) return []
@@ -148,7 +105,7 @@ export class StepMonitor implements WorldSink {
       const outcome = 'had not finished when the run ended'
       return applied === undefined ? [] : this.describeJoinFailure(applied, outcome, reason, now)
     })
-    return [...this.ineffective, ...unmatched, ...requests, ...joins]
+    return [...this.failedJoins, ...requests, ...joins]
       .filter(({ name, message }) => !this.reported.has(name) && !this.reported.has(message))
       .sort((a, b) => a.at - b.at)
   }
@@ -162,7 +119,7 @@ export class StepMonitor implements WorldSink {
     const index = this.joins.findLastIndex(({ action }) => isOn(action, machine))
     const [applied] = this.joins.splice(index, 1)
     if (applied === undefined || event.kind === 'join.finished') return
-    this.ineffective.push(...this.describeJoinFailure(applied, 'failed', event.reason, t))
+    this.failedJoins.push(...this.describeJoinFailure(applied, 'failed', event.reason, t))
   }
 
   private describeJoinFailure(
@@ -171,50 +128,15 @@ export class StepMonitor implements WorldSink {
     reason: string,
     at: SimTime,
   ): readonly FailureFacts[] {
-    const step = `The step at ${formatDuration(applied.at)} (${formatAction(applied.action)})`
-    return this.describeNoEffect(applied, reason).map((failure) => ({
-      ...failure,
-      message: `${step} ${outcome}, because ${reason}.`,
-      expected: 'the machine to join',
-      at,
-    }))
-  }
-
-  /**
-   * Checks whether an action will have an effect. An action is recorded before it takes effect, so
-   * the view still shows the previous state.
-   */
-  private checkEffect(action: Action, at: SimTime): void {
-    if (isFault(action)) this.healable.add(action.id).add(undefined)
-    if (action.kind === 'start') this.startedPrograms.set(action.machine, action.program)
-    if (!hasProperty(action, 'conditional')) return
-    if (action.kind === 'tamper-response' || action.kind === 'drop-message') {
-      this.countingActions.push({ action, at })
-    }
-    if (isJoinAction(action)) this.joins.push({ action, at })
-    const reason = this.explainNoEffect(action)
-    if (reason !== undefined && !this.affectsApps(action))
-      this.ineffective.push(...this.describeNoEffect({ action, at }, reason))
-  }
-
-  /**
-   * Returns the failure for an action that had no effect. Returns an empty list if the action is
-   * not from a step, or its step is allowed to fail.
-   */
-  private describeNoEffect({ action, at }: AppliedAction, reason: string): readonly FailureFacts[] {
-    const check = this.findStep(action, at)?.check
+    const check = this.findStep(applied)?.check
     if (check === undefined) return []
-    const time = formatDuration(at)
-    const message =
-      action.kind === 'select'
-        ? `A step at ${time} was skipped because ${reason}.`
-        : `The step at ${time} (${formatAction(action)}) had no effect, because ${reason}.`
+    const step = `The step at ${formatDuration(applied.at)} (${formatAction(applied.action)})`
     return [
       {
         kind: 'step',
-        name: action.kind === 'respawn' ? 'start' : action.kind,
-        message,
-        expected: 'the step to take effect',
+        name: applied.action.kind,
+        message: `${step} ${outcome}, because ${reason}.`,
+        expected: 'the machine to join',
         received: reason,
         hint: 'Change the step, or add `allow-failure: true` to it.',
         at,
@@ -223,45 +145,12 @@ export class StepMonitor implements WorldSink {
     ]
   }
 
-  private explainNoEffect(action: Action): string | undefined {
-    if (action.kind === 'select') {
-      return action.machines?.length === 0
-        ? `there was no ${action.role.replace(/s$/, '')}`
-        : undefined
-    }
-    if (action.kind === 'heal') {
-      if (this.healable.has(action.id)) return undefined
-      return action.id === undefined
-        ? 'no fault had been injected'
-        : `"${action.id}" had not been injected`
-    }
-    const name = 'machine' in action ? action.machine : undefined
-    if (name === undefined) return undefined
-    const machine = this.view.machine(name)
-    const isBare = this.scenario.machines.some((config) => config.name === name && config.bare)
-    if (machine === undefined) return undefined
-    return action.kind === 'respawn'
-      ? explainNoRestart(machine, this.startedPrograms.get(name))
-      : explainNoEffectOn(machine, action, isBare)
-  }
-
-  /**
-   * Finds the step that an applied action came from. The step may name a role or an alias where the
-   * applied action names a machine.
-   */
-  private findStep(action: Action, at: SimTime): ScenarioStep | undefined {
+  /** Finds the step of a join. The step may name a role or an alias instead of the machine. */
+  private findStep({ action, at }: AppliedAction): ScenarioStep | undefined {
     const { steps, machines } = this.scenario
-    const machineOf = (other: Action) => {
-      if (other.kind === 'tamper-response' || other.kind === 'drop-message') return other.from
-      return 'machine' in other ? other.machine : undefined
-    }
-    const requestOf = (other: Action) =>
-      other.kind === 'tamper-response' ? `${other.nth} ${other.method} ${other.path}` : undefined
     const isSource = (planned: Action): boolean =>
       planned.kind === action.kind &&
-      requestOf(planned) === requestOf(action) &&
-      (machineOf(planned) === machineOf(action) ||
-        !machines.some(({ name }) => name === machineOf(planned)))
+      machines.every(({ name }) => !isOn(planned, name) || isOn(action, name))
     return [...steps, ...this.added].findLast((step) =>
       step.actions.some((planned) =>
         planned.kind === 'trigger'
@@ -284,48 +173,6 @@ const listCheckedRequests = ({ steps }: Scenario): readonly [string, CheckedRequ
         .filter(isRequestAction)
         .map(({ id }): [string, CheckedRequest] => [id, { step, outcome: null }]),
     )
-
-function explainNoEffectOn(
-  { name, power, paused, programs }: MachineView,
-  action: Action,
-  isBare: boolean,
-): string | undefined {
-  switch (action.kind) {
-    case 'boot':
-      return power === 'off' ? undefined : `${name} was already powered on`
-    case 'crash':
-    case 'stop': {
-      // On a machine that is off, a crash or stop can still wipe the disk or prolong an outage.
-      const isWipe = action.kind === 'crash' && action.disk === 'wiped'
-      const isRedundant = power === 'off' && isPermanentFault(action) && !isWipe
-      return isRedundant ? `${name} was already powered off` : undefined
-    }
-    case 'pause':
-      return power === 'off' ? `${name} was powered off` : undefined
-    case 'pause-program':
-      return `${action.program} was not running on ${name}`
-    case 'resume':
-      return paused ? undefined : `${name} was not paused`
-    case 'start':
-      return power === 'on' || isBare ? undefined : `${name} had not finished booting`
-    case 'kill':
-      if (programs.includes(action.program)) return undefined
-      return `${action.program} was not running on ${name}`
-    default:
-      return undefined
-  }
-}
-
-/** Explains why `start: NAME` cannot repeat the machine's last start, which ran `program`. */
-function explainNoRestart(
-  { name, power, programs }: MachineView,
-  program: string | undefined,
-): string | undefined {
-  if (power === 'off') return `${name} was powered off, which only a "boot" step changes`
-  if (power !== 'on') return `${name} had not finished booting`
-  if (program === undefined) return `no earlier "start" step gave the flags for ${name}`
-  return programs.includes(program) ? `${program} was already running on ${name}` : undefined
-}
 
 function isFailedOrStuck(outcome: RequestOutcome): boolean {
   if (outcome.isDisconnected || hasSucceeded(outcome)) return false

@@ -78,13 +78,12 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const failures = [
     ...(end?.kind === 'max-events' ? [describeLimit('maxEvents', eventLimit, simulation)] : []),
     ...system.failures,
-    ...simulation.stepFailures(expectations),
+    ...[...faults.failures, ...simulation.stepFailures(expectations)].sort((a, b) => a.at - b.at),
     ...pending.failures,
     ...expectations
       .filter(({ holds }) => !holds)
       .map((result) => describeExpectationFailure(result, now)),
     ...listViolationFailures(simulation, allowViolations),
-    ...faults.failures,
     ...assertions.failures,
     ...listNarrationFailures(simulation),
   ]

@@ -83,6 +83,8 @@ export interface ScenarioStep {
    * fail, or was generated or recorded.
    */
   readonly check?: { readonly location: SourceLocation | null }
+  /** Set if a search generated the step; see `markGenerated`. A scenario file cannot express it. */
+  readonly isGenerated?: true
   /** Set if the step was added to a run, so that a recording can show it as the user wrote it. */
   readonly written?: {
     readonly step: Step

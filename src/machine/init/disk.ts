@@ -135,6 +135,11 @@ export class StoredDisk {
     }
   }
 
+  /** Returns true if there is a record for `corrupt` to damage. */
+  hasRecords(): boolean {
+    return [...this.files.values()].some((file) => file.kind === 'log' && file.records.length > 0)
+  }
+
   /** Returns the processes that hold a lock on a directory or on a file in it. */
   findLockOwners(directory: string): readonly ProcessId[] {
     const locks = [...this.locks].filter(([file]) => `${file}/`.startsWith(`${directory}/`))

@@ -3,7 +3,7 @@
 //
 // Departure: a server learns of the end of its connection immediately, even if it is paused.
 
-import { seconds } from '../../base/time.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
 import type { NetworkEnv } from './environment.ts'
 import { closeAsServer } from './server.ts'
 import { type Connection, type Network, removeConnection } from './state.ts'
@@ -34,10 +34,7 @@ export function forgetIdleConnections(
   host: number,
   fault: number,
 ): void {
-  const idle = connectionsOf(network, host).filter(
-    ({ minArrivalAtServer, minArrivalAtClient }) =>
-      env.now - Math.max(minArrivalAtServer, minArrivalAtClient) >= MIN_IDLE_US,
-  )
+  const idle = idleConnectionsOf(network, env.now, host)
   network.forgotten = [...network.forgotten, ...idle.map(({ id }) => ({ fault, connection: id }))]
 }
 
@@ -51,7 +48,23 @@ export function rejectForgottenConnections(network: Network, env: NetworkEnv, fa
   }
 }
 
-function connectionsOf({ connections, exchanges }: Network, host: number): readonly Connection[] {
+/** Returns the connections of a host that have carried nothing for `MIN_IDLE_US`. */
+export function idleConnectionsOf(
+  network: Network,
+  now: SimTime,
+  host: number,
+): readonly Connection[] {
+  return connectionsOf(network, host).filter(
+    ({ minArrivalAtServer, minArrivalAtClient }) =>
+      now - Math.max(minArrivalAtServer, minArrivalAtClient) >= MIN_IDLE_US,
+  )
+}
+
+/** Returns the established connections from and to a host. */
+export function connectionsOf(
+  { connections, exchanges }: Network,
+  host: number,
+): readonly Connection[] {
   return connections.matching(
     ({ clientHost, serverHost, established, serverOpen, exchange }) =>
       (clientHost === host || serverHost === host) &&

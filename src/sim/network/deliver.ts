@@ -181,7 +181,7 @@ function receiveRequest(
   connection.serving = packet.exchange
   if (exchange !== undefined) {
     exchange.serving = 'seen'
-    exchange.responseFault = matchResponseFault(network, connection, exchange)
+    exchange.responseFault = matchResponseFault(network, env, connection, exchange)
   }
   env.deliver(connection.server, {
     kind: 'request',
@@ -194,6 +194,7 @@ function receiveRequest(
 
 function matchResponseFault(
   network: Network,
+  env: NetworkEnv,
   connection: Connection,
   exchange: Exchange,
 ): ResponseFault | null {
@@ -201,9 +202,10 @@ function matchResponseFault(
   let hit: ResponseFault | null = null
   // Every matching fault counts this exchange, even if another one triggers on it.
   for (const fault of network.responseFaults) {
-    if (fault.from !== connection.clientHost || fault.remaining === 0 || fault.isHealed) continue
+    if (fault.from !== connection.clientHost || fault.remaining === 0) continue
     if (!matchesRequest(exchange.request, fault)) continue
     fault.remaining -= 1
+    env.countMatch(fault.fault)
     if (fault.remaining === 0) hit ??= { ...fault }
   }
   return hit

@@ -13,20 +13,23 @@ export interface FirewallRule {
   readonly action: FirewallAction
 }
 
+/** A connection attempt between two hosts, which are given by name. */
+interface Dial {
+  readonly from: string
+  readonly to: string
+  readonly port: number
+}
+
 /**
  * Returns the action of the last rule that matches a dial; by default the dial is allowed. Rules do
  * not apply to established connections or to connections from a host to itself.
  */
-export function evaluateFirewall(
-  rules: readonly FirewallRule[],
-  dial: { readonly from: string; readonly to: string; readonly port: number },
-): FirewallAction {
+export function evaluateFirewall(rules: readonly FirewallRule[], dial: Dial): FirewallAction {
   if (dial.from === dial.to) return 'accept'
-  const rule = rules.findLast(
-    ({ from, to, port }) =>
-      (from === '*' || from === dial.from) &&
-      (to === '*' || to === dial.to) &&
-      (port === null || port === dial.port),
-  )
-  return rule?.action ?? 'accept'
+  return rules.findLast((rule) => matchesDial(rule, dial))?.action ?? 'accept'
 }
+
+export const matchesDial = ({ from, to, port }: FirewallRule, dial: Dial): boolean =>
+  (from === '*' || from === dial.from) &&
+  (to === '*' || to === dial.to) &&
+  (port === null || port === dial.port)

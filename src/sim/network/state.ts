@@ -126,11 +126,6 @@ export interface ResponseFault {
   readonly effect: { readonly kind: 'lost' } | { readonly kind: 'delayed'; readonly byUs: number }
   /** Counts matching requests down. The fault triggers on the one that makes it 0. */
   remaining: number
-  /**
-   * True once the fault has been healed. It then matches no request, and is kept only so that the
-   * run can report whether it ever triggered.
-   */
-  readonly isHealed?: true
 }
 
 /** The network state of a world. */

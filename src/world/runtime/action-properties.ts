@@ -24,10 +24,8 @@ export type ActionProperty =
   | 'request'
   /** Ordinary client traffic, as opposed to a fault or a change of the cluster. */
   | 'traffic'
-  /**
-   * The action may have no effect. For example, `resume` does nothing if the machine is not paused.
-   */
-  | 'conditional'
+  /** Changes something that an etcd finds when it starts: its files or its code. */
+  | 'awaits-etcd'
   /**
    * What the action does is decided during the run: it causes further actions, or selects the
    * machines that they target.
@@ -46,35 +44,35 @@ const PROPERTIES = {
   firewall: ['fault', 'disruptive'],
   host: ['fault', 'disruptive'],
   discovery: ['fault', 'disruptive'],
-  'tamper-response': ['fault', 'disruptive', 'conditional'],
+  'tamper-response': ['fault', 'disruptive'],
   'reset-connections': ['instant', 'disruptive'],
   'half-open': ['instant', 'disruptive'],
   'idle-drop': ['fault', 'disruptive'],
-  'drop-message': ['instant', 'disruptive', 'conditional'],
-  heal: ['instant', 'recovery', 'conditional'],
+  'drop-message': ['instant', 'disruptive'],
+  heal: ['instant', 'recovery'],
 
-  stop: ['fault', 'outage', 'shutdown', 'disruptive', 'conditional'],
-  crash: ['fault', 'outage', 'shutdown', 'disruptive', 'conditional'],
-  pause: ['fault', 'outage', 'disruptive', 'conditional'],
-  'pause-program': ['fault', 'conditional'],
+  stop: ['fault', 'outage', 'shutdown', 'disruptive'],
+  crash: ['fault', 'outage', 'shutdown', 'disruptive'],
+  pause: ['fault', 'outage', 'disruptive'],
+  'pause-program': ['fault'],
   'clock-skew': ['fault', 'disruptive'],
-  boot: ['instant', 'recovery', 'conditional'],
+  boot: ['instant', 'recovery'],
   reboot: ['instant', 'shutdown', 'disruptive'],
-  resume: ['instant', 'recovery', 'conditional'],
+  resume: ['instant', 'recovery'],
 
-  start: ['instant', 'recovery', 'conditional'],
-  respawn: ['instant', 'recovery', 'conditional'],
-  upgrade: ['instant', 'disruptive'],
-  kill: ['instant', 'disruptive', 'conditional'],
+  start: ['instant', 'recovery'],
+  respawn: ['instant', 'recovery'],
+  upgrade: ['instant', 'awaits-etcd', 'disruptive'],
+  kill: ['instant', 'disruptive'],
 
   'slow-disk': ['fault', 'disruptive'],
   'full-disk': ['fault', 'disruptive'],
-  wipe: ['instant', 'disruptive'],
+  wipe: ['instant', 'awaits-etcd', 'disruptive'],
   'backup-disk': ['instant'],
-  'restore-disk': ['instant', 'edits-disk', 'disruptive'],
-  'corrupt-disk': ['instant', 'edits-disk', 'disruptive'],
-  'move-dir': ['instant', 'edits-disk'],
-  'copy-dir': ['instant', 'edits-disk'],
+  'restore-disk': ['instant', 'edits-disk', 'awaits-etcd', 'disruptive'],
+  'corrupt-disk': ['instant', 'edits-disk', 'awaits-etcd', 'disruptive'],
+  'move-dir': ['instant', 'edits-disk', 'awaits-etcd'],
+  'copy-dir': ['instant', 'edits-disk', 'awaits-etcd'],
 
   request: ['instant', 'request', 'traffic'],
   etcdctl: ['instant', 'request', 'traffic'],
@@ -84,12 +82,12 @@ const PROPERTIES = {
   'app-call': ['instant', 'traffic'],
   workload: ['instant', 'traffic', 'reactive'],
 
-  join: ['instant', 'recovery', 'conditional'],
-  'replace-member': ['fault', 'disruptive', 'conditional'],
+  join: ['instant', 'recovery'],
+  'replace-member': ['fault', 'disruptive'],
 
-  select: ['instant', 'reactive', 'conditional'],
+  select: ['instant', 'reactive'],
   trigger: ['instant', 'reactive'],
-  bug: ['instant'],
+  bug: ['instant', 'awaits-etcd'],
 } as const satisfies {
   readonly [K in Action['kind']]: readonly [
     Timing<K>,
@@ -121,7 +119,7 @@ export const isRequestAction = (action: Action): action is RequestAction =>
 
 /** Returns true if the action can fail or have no effect, so that `allow-failure` applies to it. */
 export const canFail = (action: Action): boolean =>
-  hasProperty(action, 'request') || hasProperty(action, 'conditional')
+  action.kind !== 'workload' && action.kind !== 'trigger' && action.kind !== 'app-call'
 
 /**
  * Returns true if the action harms the cluster. A fault action that restores a service is not
@@ -132,3 +130,7 @@ export function isDisruptive(action: Action): boolean {
   if (action.kind === 'firewall') return action.action !== 'accept'
   return hasProperty(action, 'disruptive')
 }
+
+/** Returns true if the action is disruptive, or harms only a disk's files or a test's application. */
+export const isHarmful = (action: Action): boolean =>
+  isDisruptive(action) || hasProperty(action, 'edits-disk') || action.kind === 'pause-program'

@@ -13,8 +13,8 @@ import type { EventPattern } from './pattern.ts'
 
 // To add an action, declare it here, or in `network/link-faults.ts` if it is a link fault. The
 // compiler then requires its properties in `action-properties.ts`, a handler in
-// `actions/registry.ts` (except for link faults), a description in `render/format-action.ts` and a
-// scenario step in `scenario/steps/`.
+// `actions/registry.ts` (except for link faults), what it must touch in `actions/effect-rules.ts`,
+// a description in `render/format-action.ts` and a scenario step in `scenario/steps/`.
 
 /**
  * An external action on a world: a fault, a client request or an operator command. A host is a
@@ -132,7 +132,7 @@ export interface FaultOptions {
 
 /** A fault that has started and has not been healed. */
 export interface ActiveFault {
-  /** Sequence number, starting at 1, in order of activation. */
+  /** Identifies the fault and its `Effect`. A later fault has a higher number. */
   readonly number: number
   readonly since: SimTime
   readonly action: Fault

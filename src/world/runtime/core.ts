@@ -24,6 +24,7 @@ import {
 import { cloneNetwork, hasRandomLinkFaults, type Network } from '../../sim/network/state.ts'
 import type { ActiveFault } from './action.ts'
 import type { WorldConfig } from './config.ts'
+import { Effects } from './effects.ts'
 import type { WorldEvent } from './event.ts'
 import { type EventTemplates, withTimestamp } from './event-template.ts'
 import { fingerprintedPartOf } from './fingerprinted.ts'
@@ -138,7 +139,7 @@ export class Core implements NetworkEnv {
   templates: EventTemplates | null = null
   /** Active faults, in order of activation. */
   faults: readonly ActiveFault[] = []
-  faultCount = 0
+  readonly effects: Effects
   /** The `drop-message` actions so far, oldest first. */
   messageDrops: readonly MessageDrop[] = []
   /** A fork does not inherit the observer. */
@@ -171,6 +172,7 @@ export class Core implements NetworkEnv {
     this.hostNumbers =
       from?.hostNumbers ?? new Map(this.machines.map(({ name, number }) => [name, number]))
     this.processes = new Map()
+    this.effects = new Effects(this, from?.effects)
     if (from !== undefined) this.copyFrom(from)
   }
 
@@ -186,7 +188,6 @@ export class Core implements NetworkEnv {
     this.hasNewActivity = from.hasNewActivity
     this.isIdle = from.isIdle
     this.faults = from.faults
-    this.faultCount = from.faultCount
     this.messageDrops = from.messageDrops
     for (const [id, process] of from.processes) {
       const entry = from.programOf(process)
@@ -277,6 +278,7 @@ export class Core implements NetworkEnv {
     if (counting.length === 0) return packet
     // Prevent fast-forwarding, which would skip messages without counting them.
     this.hasNewActivity = true
+    for (const { effect } of counting) this.effects.count(effect)
     this.messageDrops = this.messageDrops.map((drop) =>
       counting.includes(drop) ? { ...drop, remaining: drop.remaining - 1 } : drop,
     )
@@ -288,7 +290,12 @@ export class Core implements NetworkEnv {
   // NetworkEnv implementation.
 
   schedulePacket(at: SimTime, rank: number, serial: number, packet: Packet): void {
+    if (this.faults.length > 0) this.effects.countDeparture(packet)
     this.queue.push(at, rank, serial, packet, this.cause)
+  }
+
+  countMatch(fault: number): void {
+    this.effects.count(fault)
   }
 
   deliver(id: ProcessId, input: NetworkInput): void {

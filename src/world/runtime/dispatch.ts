@@ -88,8 +88,31 @@ function handle(
 
 function handlePacket(core: Core, rank: number, serial: number, packet: Packet): void {
   const machine = core.machines[packet.to]
-  if (machine?.paused === true) deferPacket(core, machine, { rank, serial, packet })
-  else handlePacketArrival(core.network, core, core.applyMessageDrops(packet))
+  if (machine?.paused === true) {
+    deferPacket(core, machine, { rank, serial, packet })
+    return
+  }
+  if (core.faults.length > 0) countArrival(core, packet)
+  handlePacketArrival(core.network, core, core.applyMessageDrops(packet))
+}
+
+/**
+ * Peers of etcd 3.x poll these paths every few seconds, some on a new connection each time. A fault
+ * of new connections that meets only those requests leaves the cluster as it was.
+ */
+const POLLED_PATHS: ReadonlySet<string> = new Set(['/raft/probing', '/version'])
+
+function countArrival({ effects, network }: Core, { from, to, kind, connection }: Packet): void {
+  const opens = kind === 'syn' || kind === 'request'
+  const { port, exchange = 0 } = (opens ? network.connections.get(connection) : undefined) ?? {}
+  const { traffic, request } = network.exchanges.get(exchange) ?? {}
+  const isPoll = traffic === 'peer-call' && POLLED_PATHS.has(request?.path ?? '')
+  effects.countArrival({
+    from,
+    to,
+    dialedPort: kind === 'syn' && !isPoll ? port : undefined,
+    isRequest: kind === 'request' && !isPoll,
+  })
 }
 
 function handleTimer(core: Core, rank: number, serial: number): void {

@@ -130,7 +130,7 @@ export class Joins {
     const isDuplicate = this.tasks.some((other) => other.action.machine === action.machine)
     const task: Task = {
       action,
-      fault: this.core.faultCount,
+      fault: this.core.effects.all.length,
       phase: action.kind === 'join' ? 'erase' : 'remove',
       reason: QUEUED,
       deadline: null,

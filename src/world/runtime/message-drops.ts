@@ -5,6 +5,8 @@ import type { Packet } from '../../sim/network/packet.ts'
 
 /** A `drop-message` action that has been applied. */
 export interface MessageDrop {
+  /** The number of the action's `Effect`. */
+  readonly effect: number
   /** `from` and `to` are the host numbers of the sender and the receiver. */
   readonly from: number
   readonly to: number

@@ -2,13 +2,15 @@ import type { AppendOnlyList } from '../../base/append-only-list.ts'
 import type { StoredDisk } from '../../machine/init/disk.ts'
 import type { Disk, WriteId } from '../../sim/host/disk.ts'
 import { eventRank, WRITE_EVENT } from '../../sim/kernel/event-priority.ts'
-import type { ActiveFault } from './action.ts'
+import type { Fault } from './action.ts'
 import type { Core } from './core.ts'
 import { getOrCreateDisk, type Machine } from './machines.ts'
 import type { Process } from './processes.ts'
 
 /** A process, and the program whose files it accesses. */
 type DiskUser = Pick<Process, 'id' | 'program'>
+
+type DiskFault = Extract<Fault, { readonly kind: 'slow-disk' | 'full-disk' }>
 
 /** A process's view of its machine's disk. */
 export class ProcessDisk implements Disk {
@@ -69,10 +71,7 @@ export class ProcessDisk implements Disk {
   }
 
   get isFull(): boolean {
-    const { name } = this.machine
-    return this.core.faults.some(
-      ({ action }) => action.kind === 'full-disk' && action.machine === name,
-    )
+    return this.meetFaults('full-disk').length > 0
   }
 
   flush(): void {
@@ -85,17 +84,19 @@ export class ProcessDisk implements Disk {
     const { from, to } = this.core.worldConfig.network.fsyncLatency
     if (this.syncStream < 0) this.syncStream = this.core.prng.stream(`sync ${this.machine.name}`)
     const latencyUs = this.core.prng.between(this.syncStream, from, to)
-    const at = this.core.now + latencyUs + extraFsyncLatency(this.core.faults, this.machine)
+    let at = this.core.now + latencyUs
+    if (this.core.faults.length > 0) for (const { byUs } of this.meetFaults('slow-disk')) at += byUs
     this.core.queue.push(at, eventRank(WRITE_EVENT, this.process.id), upTo, null, this.core.cause)
     return upTo
   }
-}
 
-/** Returns the fsync latency that active `slow-disk` faults add, in microseconds. */
-function extraFsyncLatency(faults: readonly ActiveFault[], { name }: Machine): number {
-  let extraUs = 0
-  for (const { action } of faults) {
-    if (action.kind === 'slow-disk' && action.machine === name) extraUs += action.byUs
+  /** Returns this disk's active faults of one kind, and counts an operation for each. */
+  private meetFaults<K extends DiskFault['kind']>(
+    kind: K,
+  ): readonly Extract<DiskFault, { kind: K }>[] {
+    const isMet = (fault: Fault): fault is Extract<DiskFault, { kind: K }> =>
+      fault.kind === kind && 'machine' in fault && fault.machine === this.machine.name
+    this.core.effects.countActive(isMet)
+    return this.core.faults.map(({ action }) => action).filter(isMet)
   }
-  return extraUs
 }

@@ -107,9 +107,18 @@ export class ProcessHost implements InitSystem, ToolSystem {
   request(target: Endpoint, request: HttpRequest, timeouts: Timeouts): ExchangeId {
     if (this.self.status === 'ended') return 0
     const client = { process: this.process, host: this.host.number }
+    if (this.core.faults.length > 0) this.countLookup(target.host)
     const { clock } = this.host
     const virtualTimeouts = clock.driftPpm === 0 ? timeouts : toVirtualTimeouts(clock, timeouts)
     return openExchange(this.core.network, this.core, client, target, request, virtualTimeouts)
+  }
+
+  /** Counts a lookup of the discovery service's name while that name has no DNS record. */
+  private countLookup(name: string): void {
+    if (this.core.worldConfig.discovery?.names.includes(name) !== true) return
+    this.core.effects.countActive(
+      (fault) => fault.kind === 'discovery' && fault.state === 'unknown-host',
+    )
   }
 
   send(exchange: ExchangeId, body: Body): void {

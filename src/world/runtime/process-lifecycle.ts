@@ -70,6 +70,8 @@ export function startProcess(core: Core, id: ProcessId): void {
       : withJoinSettings(process.options as StartOptions, join, process.etcdVersion)
   const event: MachineEvent = { kind: 'process.started', process: id, program: process.program }
   core.record(process.machine, event)
+  const { name, config } = core.machine(process.machine)
+  if (config !== null) core.effects.countProcess(name, process.program)
   const { entry, system } = core.contextOf(process)
   const state = entry.program.start(system as never, options)
   // A program may exit during `start`.

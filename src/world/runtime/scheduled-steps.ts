@@ -8,6 +8,8 @@ export type StepWork = Action | 'workloads' | 'joins'
 interface PendingStep {
   readonly at: SimTime
   readonly action: StepWork
+  /** The trigger that fired `action`, if any. */
+  readonly origin: Action | undefined
 }
 
 /** Steps that have not run yet, by ID. IDs are assigned in scheduling order. */
@@ -21,18 +23,18 @@ export class ScheduledSteps {
   }
 
   /** Adds a step and returns its ID. */
-  add(at: SimTime, action: StepWork): number {
+  add(at: SimTime, action: StepWork, origin?: Action): number {
     const id = this.nextId
     this.nextId += 1
-    this.pending.set(id, { at, action })
+    this.pending.set(id, { at, action, origin })
     return id
   }
 
-  /** Removes a step and returns its action. */
-  take(id: number): StepWork | undefined {
+  /** Removes a step and returns it. */
+  take(id: number): PendingStep | undefined {
     const step = this.pending.get(id)
     this.pending.delete(id)
-    return step?.action
+    return step
   }
 
   has(id: number): boolean {

@@ -24,6 +24,11 @@ export interface ArmedTrigger {
   readonly dueAt?: SimTime
 }
 
+/** The action of a trigger that has fired. */
+interface FiredStep extends ScheduledStep {
+  readonly trigger: Trigger
+}
+
 /** The triggers of a world. */
 export class Triggers {
   /**
@@ -59,9 +64,9 @@ export class Triggers {
   }
 
   /** Counts a recorded event, and returns the steps of the triggers that it fires. */
-  observe(core: Core, record: ObservedEvent, aliases: RoleAliases): readonly ScheduledStep[] {
+  observe(core: Core, record: ObservedEvent, aliases: RoleAliases): readonly FiredStep[] {
     if (!this.awaits(record.event.kind, core.now)) return NO_STEPS
-    const steps: ScheduledStep[] = []
+    const steps: FiredStep[] = []
     this.armed = this.armed.flatMap((armed) => {
       if (core.now > expiryOf(armed)) return []
       const pattern = nextPattern(armed)
@@ -83,14 +88,14 @@ export class Triggers {
       if (bound === undefined) return []
       // A test's own clients run on the operator's host, which is not a machine to pause or crash.
       const isSpared = isAppCall(event) && 'machine' in bound && bound.machine === 'operator'
-      if (!isSpared) steps.push({ at, action: bound })
+      if (!isSpared) steps.push({ at, action: bound, trigger: armed.trigger })
       return []
     })
     return steps
   }
 }
 
-const NO_STEPS: readonly ScheduledStep[] = []
+const NO_STEPS: readonly FiredStep[] = []
 
 const expiryOf = ({ since, trigger }: ArmedTrigger): SimTime => since + (trigger.withinUs ?? NEVER)
 

@@ -24,6 +24,7 @@ import type { WorldConfig } from './config.ts'
 import { Core, type HostFactory } from './core.ts'
 import { startDiscovery } from './discovery-host.ts'
 import { handleNext } from './dispatch.ts'
+import type { Effects } from './effects.ts'
 import { FastForwarder } from './fast-forward/fast-forward.ts'
 import { DISCOVERY, FIRST_MACHINE, OPERATOR } from './hosts.ts'
 import { isJoinAction, Joins, type PendingJoin } from './joins.ts'
@@ -59,12 +60,6 @@ export interface WorldExtensions {
   /** Custom programs that `start` actions can launch. */
   readonly programs?: readonly AnyProgram[]
 }
-
-/**
- * For each `tamper-response` and `drop-message` action, the number of matching requests or messages
- * that have yet to arrive for it to take effect.
- */
-export type MissingCounts = Readonly<Record<'tamper-response' | 'drop-message', readonly number[]>>
 
 /** Limits for `runUntil`. The returned `StopReason` says which one was reached. */
 export interface WorldLimits {
@@ -124,8 +119,8 @@ export class World {
     core.observe = (record) => {
       this.workloads.observe(record.event)
       this.joins.observe(record.event)
-      for (const { at, action } of this.triggers.observe(core, record, this.aliases))
-        this.enqueue(at, action, REACTION_STEP_RANK)
+      for (const { at, action, trigger } of this.triggers.observe(core, record, this.aliases))
+        this.enqueue(at, action, REACTION_STEP_RANK, trigger)
     }
   }
 
@@ -270,9 +265,9 @@ export class World {
     this.execute(action)
   }
 
-  private execute(unresolved: Action): void {
+  private execute(unresolved: Action, origin = unresolved): void {
     for (const action of this.aliases.resolve(this.core, unresolved)) {
-      applyAction(this.core, action)
+      applyAction(this.core, action, origin)
       if (action.kind === 'bug') this.injectBug(action.name)
       if (action.kind === 'trigger') this.triggers.arm(action, this.now)
       if (action.kind === 'heal' && action.id === undefined) this.triggers.disarmAppTriggers()
@@ -333,8 +328,8 @@ export class World {
     return this.triggers.pendingAt(this.now)
   }
 
-  private enqueue(at: SimTime, action: StepWork, rank: number): number {
-    const stepId = this.steps.add(at, action)
+  private enqueue(at: SimTime, action: StepWork, rank: number, origin?: Action): number {
+    const stepId = this.steps.add(at, action, origin)
     this.core.queue.push(at, rank, stepId, null, 0)
     return stepId
   }
@@ -379,16 +374,9 @@ export class World {
     return findMachine(this.core, name)
   }
 
-  /**
-   * Returns, for each `tamper-response` and `drop-message` action applied so far (oldest first),
-   * how many more matching requests or messages must arrive for it to take effect.
-   */
-  missingCounts(): MissingCounts {
-    const { network, messageDrops } = this.core
-    return {
-      'tamper-response': network.responseFaults.map(({ remaining }) => remaining),
-      'drop-message': messageDrops.map(({ remaining }) => remaining),
-    }
+  /** What the actions so far have touched. */
+  get effects(): Effects {
+    return this.core.effects
   }
 
   /** Starts recording the members' Raft state and messages. */
@@ -428,10 +416,10 @@ export class World {
   }
 
   private readonly doStep = (stepId: number): void => {
-    const action = this.steps.take(stepId)
+    const { action, origin } = this.steps.take(stepId) ?? {}
     // The action was validated when it was scheduled.
     if (typeof action === 'string') this[action].wake()
-    else if (action !== undefined) this.execute(action)
+    else if (action !== undefined) this.execute(action, origin)
   }
 
   private injectBug(name: string): void {

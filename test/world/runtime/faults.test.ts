@@ -70,9 +70,7 @@ class FaultWorld {
         drift: clock.driftPpm,
       })),
       firewall: network.firewall,
-      tampers: network.responseFaults
-        .filter(({ isHealed }) => isHealed !== true)
-        .map(({ path, remaining }) => ({ path, remaining })),
+      tampers: network.responseFaults.map(({ path, remaining }) => ({ path, remaining })),
     }
   }
 }

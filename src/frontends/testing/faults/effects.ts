@@ -32,12 +32,12 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
   scheduler.on('action.applied', ({ event: { action } }) => {
     if (isShownInTimeline(action)) timeline.add('fault', '', formatAction(action))
     if (hasProperty(action, 'traffic')) return
+    scheduler.lagging.effects.countFor(action, countTargets(runtime, apps, action))
     scheduler.after(0, () => {
       applyInstantly(runtime, apps, action)
       updateFaults()
     })
   })
-  scheduler.lagging.observeApps((action) => affectsApps(runtime, apps, action))
   scheduler.on('fault.healed', ({ event }) => {
     timeline.add('fault', '', formatHealedFault(event.action))
     scheduler.after(0, updateFaults)
@@ -54,13 +54,22 @@ function isShownInTimeline(action: Action): boolean {
   )
 }
 
-function affectsApps({ network }: Runtime, apps: Apps, action: Action): boolean {
-  if (action.kind === 'tamper-response') return network.calls.hasTamperedWith(action)
-  if (action.kind === 'resume')
-    return apps.processesOn(action.machine).some(({ isPaused }) => isPaused)
-  const isForApps =
-    (action.kind === 'kill' || action.kind === 'pause-program') && action.program === APP_PROGRAM
-  return isForApps && apps.processesOn(action.machine).length > 0
+/** Returns the number of application processes or connections that an action is about to touch. */
+function countTargets(runtime: Runtime, apps: Apps, action: Action): number {
+  switch (action.kind) {
+    case 'reset-connections':
+    case 'half-open':
+      return runtime.network.connectionsOf(action.host).length
+    case 'idle-drop':
+      return idleConnectionsOf(runtime, action.host).length
+    case 'kill':
+    case 'pause-program':
+      return action.program === APP_PROGRAM ? apps.processesOn(action.machine).length : 0
+    case 'clock-skew':
+      return apps.processesOn(action.machine).length
+    default:
+      return 0
+  }
 }
 
 function applyInstantly({ network }: Runtime, apps: Apps, action: Action): void {
@@ -90,11 +99,14 @@ function startFault(runtime: Runtime, apps: Apps, fault: Fault): (() => void) | 
   }
 }
 
-function forgetIdleConnections({ network, scheduler }: Runtime, host: string): () => void {
-  const idle = network
+const idleConnectionsOf = ({ network, scheduler }: Runtime, host: string) =>
+  network
     .connectionsOf(host)
     .filter(({ lastActiveAt }) => scheduler.now - lastActiveAt >= MIN_IDLE_US)
-    .flatMap((server) => [server, server.peer ?? server])
+
+function forgetIdleConnections(runtime: Runtime, host: string): () => void {
+  const { scheduler } = runtime
+  const idle = idleConnectionsOf(runtime, host).flatMap((server) => [server, server.peer ?? server])
   for (const socket of idle) socket.forgottenUntil = Number.POSITIVE_INFINITY
   return () => {
     for (const socket of idle) socket.forgottenUntil = scheduler.now

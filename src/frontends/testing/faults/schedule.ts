@@ -1,5 +1,6 @@
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
+import { markGenerated } from '../../../harness/run/evidence/faults.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
@@ -67,7 +68,7 @@ export class FaultSchedule {
     const step = { at: formatDuration(at), ...untimed }
     this.started.push(step)
     // A generated fault may have no effect, for example on a machine that another one has crashed.
-    simulation.scheduleSteps(parseSteps({ ...step, 'allow-failure': true }, simulation.stepScope))
+    simulation.scheduleSteps(markGenerated(parseSteps(step, simulation.stepScope)))
   }
 }
 

@@ -37,7 +37,6 @@ export class Calls {
   /** The active response faults, each with the number of matching requests still to arrive. */
   private readonly tamperings = new Set<{ readonly fault: Tampering; remaining: number }>()
   private readonly responseEffects = new WeakMap<Call, Tampering['effect']>()
-  private readonly triggered = new WeakSet<Tampering>()
   private readonly responded = new WeakSet<Call>()
   /**
    * The `when` patterns of the steps that wait for a call and have no `within`. Each must match
@@ -60,9 +59,8 @@ export class Calls {
       const { fault } = tampering
       if (fault.from !== call.caller || !matchesRequest(call, fault)) continue
       tampering.remaining -= 1
-      if (tampering.remaining !== 0) continue
-      this.responseEffects.set(call, fault.effect)
-      this.triggered.add(fault)
+      this.scheduler.lagging.effects.countFor(fault, 1)
+      if (tampering.remaining === 0) this.responseEffects.set(call, fault.effect)
     }
     this.report('app.requested', call)
     return call
@@ -90,10 +88,6 @@ export class Calls {
     const tampering = { fault, remaining: fault.nth }
     this.tamperings.add(tampering)
     return () => this.tamperings.delete(tampering)
-  }
-
-  hasTamperedWith(fault: Tampering): boolean {
-    return this.triggered.has(fault)
   }
 
   /** @throws {SimError} TESTING_UNUSED_TRIGGER if a step's `when` matches none of the run's calls. */

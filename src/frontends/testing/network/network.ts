@@ -134,7 +134,7 @@ export class AppNetwork {
       at: Math.max(this.scheduler.now, startedAt + delay + path.drawTransit()),
       isCancelled: () => client.isClosed,
       run: () => {
-        const hasResponse = path.delivers() && this.respondToSyn(client)
+        const hasResponse = path.delivers(client.remote.port) && this.respondToSyn(client)
         if (!hasResponse) this.sendSyn(client, startedAt, attempt + 1)
       },
     })
@@ -209,15 +209,18 @@ export class AppNetwork {
     const { state } = this
     const [from, to] = [this.numberOf(fromName), this.numberOf(toName)]
     const random = seedrandom(`${this.scheduler.lagging.seed} ${key}`)
+    const { effects } = this.scheduler.lagging
     const range = latencyRange(state, from, to)
     const isSilent = (host: number) => /^(silent|absent)$/.test(state.hosts[host]?.mode ?? '')
     return {
       drawTransit: () => {
         this.timeline.mark(key)
+        effects.countDeparture({ from, to })
         const latencyUs = range.from + Math.floor(random() * (range.to - range.from + 1))
         return latencyUs + (findLink(state, from, to)?.slowUs ?? 0)
       },
-      delivers() {
+      delivers(dialedPort) {
+        effects.countArrival({ from, to, dialedPort })
         if (state.hosts[to]?.powered !== true) return false
         if (from === to) return true
         const { cut = false, losePerMillion = 0 } = findLink(state, from, to) ?? {}

@@ -7,8 +7,11 @@ import type { Scheduler } from '../runtime/scheduler.ts'
 export interface Path {
   /** Draws the transit time of a packet. */
   drawTransit(): Micros
-  /** Returns false if a packet that is due to arrive now is dropped. */
-  delivers(): boolean
+  /**
+   * Returns false if a packet that is due to arrive now is dropped.
+   * @param dialedPort The port that the packet dials, if it is a SYN.
+   */
+  delivers(dialedPort?: number): boolean
 }
 
 export interface TcpAddress {

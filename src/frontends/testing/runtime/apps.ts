@@ -1,4 +1,5 @@
 import { seconds } from '../../../base/time.ts'
+import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
 import { AppProcess, type Exit, type Runtime } from './process.ts'
 
 /**
@@ -126,6 +127,7 @@ export class Apps {
     const { host, main, env, argv, finishes, isPoll } = app.spec
     if (app.isStopped || app.process !== undefined || !runtime.network.isPowered(host)) return
     this.nextPid += 1
+    runtime.scheduler.lagging.effects.countProcess(host, APP_PROGRAM)
     const process = new AppProcess(runtime, {
       host,
       pid: this.nextPid,

@@ -6,15 +6,12 @@ import { type Core, FAULT_TIMER_OWNER } from '../core.ts'
 const HEAL_TIMERS = eventRank(TIMER_EVENT, FAULT_TIMER_OWNER)
 
 /** Marks a fault as active and, if it has a duration, arms the timer that heals it. */
-export function activateFault(core: Core, action: Fault): ActiveFault {
-  core.faultCount += 1
-  const fault = { number: core.faultCount, since: core.now, action }
-  core.faults = [...core.faults, fault]
+export function activateFault(core: Core, action: Fault, number: number): void {
+  core.faults = [...core.faults, { number, since: core.now, action }]
   const { durationUs } = action
   if (durationUs !== undefined) {
-    core.deadlines.arm(HEAL_TIMERS, fault.number, core.now + durationUs, core.cause)
+    core.deadlines.arm(HEAL_TIMERS, number, core.now + durationUs, core.cause)
   }
-  return fault
 }
 
 /**

@@ -95,10 +95,16 @@ export function sendRawRequest(core: Core, action: Of<'raw-request'>): void {
   runClient(core, from, rawRequestProgram.name, { id, to, request, ...timeouts })
 }
 
-function findRelay(core: Core, id: string): Process | undefined {
+export function findRelay(core: Core, id: string): Process | undefined {
   return [...core.processes.values()].find(
     ({ program, options }) =>
       program === rawRequestProgram.name && (options as RawRequestOptions).id === id,
+  )
+}
+
+export function findCommand(core: Core, id: string): Process | undefined {
+  return [...core.processes.values()].find(
+    ({ program, options }) => program === etcdctl.name && (options as EtcdctlOptions).id === id,
   )
 }
 
@@ -110,9 +116,7 @@ export function sendRequestChunk(core: Core, { id, body }: Of<'send'>): void {
 
 /** Aborts a pending raw request, or sends SIGINT to an etcdctl command. */
 export function disconnectClient(core: Core, id: string): void {
-  const command = [...core.processes.values()].find(
-    ({ program, options }) => program === etcdctl.name && (options as EtcdctlOptions).id === id,
-  )
+  const command = findCommand(core, id)
   if (command !== undefined) signalProcess(core, command, 'SIGINT')
   const rawRequest = findRelay(core, id)
   if (rawRequest !== undefined) signalProcess(core, rawRequest, 'SIGKILL')

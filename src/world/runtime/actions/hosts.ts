@@ -68,7 +68,7 @@ export function addResponseFault(core: Core, action: Of<'tamper-response'>, faul
 
 /** Cancels a response fault that has not triggered yet. */
 export function removeResponseFault(core: Core, fault: number): void {
-  core.network.responseFaults = core.network.responseFaults.map((tamper) =>
-    tamper.fault === fault ? { ...tamper, isHealed: true } : tamper,
+  core.network.responseFaults = core.network.responseFaults.filter(
+    (tamper) => tamper.fault !== fault,
   )
 }

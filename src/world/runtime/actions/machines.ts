@@ -35,11 +35,18 @@ export function cutPower(core: Core, action: Of<'stop' | 'crash'>, number: numbe
 
 /** Boots a machine again, unless another fault keeps it powered off. */
 export function restorePower(core: Core, { machine: name }: Of<'stop' | 'crash'>): void {
-  if (core.faults.some((fault) => keepsPoweredOff(fault, name))) return
+  if (isProlonged(core, (fault) => keepsPoweredOff(fault, name))) return
   const machine = core.machineByName(name)
   if (machine.power === 'off') powerOn(core, machine)
   // The machine is still shutting down.
   else machine.rebooting = true
+}
+
+/** Returns true if other faults continue an outage that would end now, which is their effect. */
+function isProlonged(core: Core, continues: (fault: ActiveFault) => boolean): boolean {
+  const others = core.faults.filter(continues)
+  for (const { number } of others) core.effects.count(number)
+  return others.length > 0
 }
 
 /** Boots a machine with an optional configuration change. Has no effect unless it is off. */
@@ -84,7 +91,7 @@ export function startPause(core: Core, { machine: name }: Of<'pause'>, number: n
 
 /** Resumes a machine, unless another fault keeps it paused. */
 export function endPause(core: Core, { machine }: Of<'pause'>): void {
-  if (core.faults.some((fault) => keepsPaused(fault, machine))) return
+  if (isProlonged(core, (fault) => keepsPaused(fault, machine))) return
   resumeMachine(core, core.machineByName(machine))
 }
 

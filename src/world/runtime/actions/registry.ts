@@ -21,6 +21,7 @@ import {
 } from '../../../sim/network/link-faults.ts'
 import { getOrCreateLink } from '../../../sim/network/state.ts'
 import type { Action, ActiveFault, Fault } from '../action.ts'
+import { isFault, isHarmful } from '../action-properties.ts'
 import type { Core } from '../core.ts'
 import { backUpDisk, restoreDisk, resumeMachine, wipeDisk } from '../power.ts'
 import { activateFault, deactivateFaults, isPauseOn } from './active-faults.ts'
@@ -31,6 +32,7 @@ import {
   sendRawRequest,
   sendRequestChunk,
 } from './clients.ts'
+import { initialEffectOf } from './effect-rules.ts'
 import {
   addResponseFault,
   removeResponseFault,
@@ -45,7 +47,8 @@ type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 interface InstantHandler<A> {
   /** Returns the host names that the action refers to, possibly including `*`. */
   readonly hosts: (action: A) => readonly string[]
-  readonly apply: (core: Core, action: A) => void
+  /** @param effect The number of the action's `Effect`, if it is disruptive. */
+  readonly apply: (core: Core, action: A, effect: number) => void
 }
 
 interface FaultHandler<F> {
@@ -118,9 +121,9 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   },
   'drop-message': {
     hosts: onBoth,
-    apply(core, action) {
+    apply(core, action, effect) {
       const [from = -1, to = -1] = onBoth(action).map((name) => core.hostNumbers.get(name))
-      core.messageDrops = [...core.messageDrops, { from, to, remaining: action.nth }]
+      core.messageDrops = [...core.messageDrops, { effect, from, to, remaining: action.nth }]
     },
   },
   firewall: { hosts: onBoth, start: updateFirewall, heal: updateFirewall },
@@ -209,14 +212,26 @@ export function referencedHosts(action: Action): readonly string[] {
   return handler.hosts(action as never)
 }
 
-/** Records and applies an action that has passed `validateAction`. */
-export function applyAction(core: Core, action: Action): void {
+/**
+ * Records and applies an action that has passed `validateAction`.
+ *
+ * @param origin See `Effect.origin`.
+ */
+export function applyAction(core: Core, action: Action, origin = action): void {
+  const effect = initialEffectOf(core, action)
+  const effects = core.effects.all
+  // A run can have millions of requests, so harmless actions that have worked are not retained.
+  const isSettled = effect.isFinal && effect.touched > 0
+  if (isFault(action) || isHarmful(action) || !isSettled) {
+    effects.push({ action, origin, at: core.now, ...effect })
+  }
+  const number = effects.length
   core.cause = 0
   core.record(null, { kind: 'action.applied', action })
+  if (isFault(action)) activateFault(core, action, number)
   const handler: AnyHandler = HANDLERS[action.kind]
-  if ('apply' in handler) handler.apply(core, action as never)
-  // A handler without `apply` belongs to a fault.
-  else handler.start(core, action as never, activateFault(core, action as Fault).number)
+  if ('apply' in handler) handler.apply(core, action as never, number)
+  else handler.start(core, action as never, number)
 }
 
 /** Heals a fault whose duration has elapsed. */

@@ -4,12 +4,18 @@ import { retriesLeft } from '../../../sim/network/link.ts'
 import { isHandshake } from '../../../sim/network/packet.ts'
 import { cloneNetwork, type Network } from '../../../sim/network/state.ts'
 import type { Core } from '../core.ts'
+import type { Effect } from '../effects.ts'
 import { cloneMachine, type Machine } from '../machines.ts'
 import { listPendingEvents, type PendingEvent } from '../pending-events.ts'
 import { cloneProcess, type Process } from '../processes.ts'
 
-/** The state that determines a world's future, apart from the PRNG and the pending events. */
-export type WorldState = readonly [Network, readonly Machine[], ReadonlyMap<number, Process>]
+/** The changing state of a world, apart from the PRNG and the pending events. */
+export type WorldState = readonly [
+  Network,
+  readonly Machine[],
+  ReadonlyMap<number, Process>,
+  readonly Effect[],
+]
 
 /** A snapshot of a world at the end of a round. */
 export interface RoundCheckpoint {
@@ -41,8 +47,8 @@ export function takeCheckpoint(core: Core): RoundCheckpoint {
 }
 
 /** Returns the live state, not a copy. */
-export function liveStateOf({ network, machines, processes }: Core): WorldState {
-  return [network, machines, processes]
+export function liveStateOf({ network, machines, processes, effects }: Core): WorldState {
+  return [network, machines, processes, effects.all]
 }
 
 function copyState(core: Core): WorldState {
@@ -51,7 +57,7 @@ function copyState(core: Core): WorldState {
   for (const [id, process] of processes) {
     copies.set(id, cloneProcess(process, core.programOf(process).program))
   }
-  return [cloneNetwork(network), machines.map(cloneMachine), copies]
+  return [cloneNetwork(network), machines.map(cloneMachine), copies, core.effects.copy()]
 }
 
 function fastForwardLimits(core: Core, pending: readonly PendingEvent[]): readonly number[] {

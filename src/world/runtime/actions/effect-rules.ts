@@ -1,0 +1,242 @@
+// What each kind of action must touch to have an effect. A rule is evaluated just before its action
+// is applied. Things that the action touches later are counted where they meet it: see effects.ts.
+
+import { connectionsOf, idleConnectionsOf } from '../../../sim/network/connection-faults.ts'
+import type { Action, Fault } from '../action.ts'
+import { isFault } from '../action-properties.ts'
+import type { Core } from '../core.ts'
+import type { Effect } from '../effects.ts'
+import { isEtcd } from '../is-etcd.ts'
+import type { Process } from '../processes.ts'
+import { isPauseOn, isPermanentFault, keepsPaused, keepsPoweredOff } from './active-faults.ts'
+import { findCommand, findRelay } from './clients.ts'
+
+type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
+type InitialEffect = Pick<Effect, 'touched' | 'reason' | 'isFinal'>
+
+/** The action touches `touched` things as it is applied, and nothing afterwards. */
+const now = (touched: number | boolean, reason: string): InitialEffect => ({
+  touched: Number(touched),
+  reason,
+  isFinal: true,
+})
+
+/** The action can still touch things after it has been applied. */
+const later = (reason: string, touched = 0): InitialEffect => ({ touched, reason, isFinal: false })
+
+const impossible = (reason: string): InitialEffect => now(0, reason)
+
+/** For an action that always takes effect, or whose failure is reported as an event. */
+const always = (): InitialEffect => now(1, '')
+
+const RULES: {
+  readonly [K in Action['kind']]: (core: Core, action: Of<K>) => InitialEffect
+} = {
+  partition: (core, { groups }) =>
+    groups.filter((group) => group.length > 0).length < 2
+      ? impossible('all of its hosts were on one side')
+      : later(`no packet crossed it${whileActive(core, groups.flat())}`),
+  'partition-oneway': onLink,
+  delay: onLink,
+  'packet-loss': onLink,
+  duplicate: onLink,
+  reorder: onLink,
+  firewall: (core, { from, to, action }) =>
+    action === 'accept'
+      ? always()
+      : later(
+          `it applies only to new connections, and it matched none except for the probes between peers${whileActive(core, [from, to])}`,
+        ),
+  host: (core, { host, state }) =>
+    state === 'up'
+      ? always()
+      : later(`no ${HOST_TRAFFIC[state]} reached ${host}${whileActive(core, [host])}`),
+  discovery: (_, { state }) =>
+    state === 'up'
+      ? always()
+      : later('no machine contacted the discovery service while the fault was active'),
+  'tamper-response': () => later('no request matched'),
+  'drop-message': () => later('no message matched'),
+  'reset-connections': onConnections,
+  'half-open': onConnections,
+  'idle-drop': (core, { host }) =>
+    now(
+      idleConnectionsOf(core.network, core.now, core.machineByName(host).number).length,
+      `${host} had no idle connection`,
+    ),
+  heal: ({ effects }, { id }) =>
+    now(
+      effects.all.some(({ action }) => isFault(action) && (id === undefined || action.id === id)),
+      id === undefined ? 'no fault had been injected' : `"${id}" had not been injected`,
+    ),
+
+  stop: onPower,
+  crash: onPower,
+  pause(core, { machine }) {
+    if (isOff(core, machine)) return impossible(`${machine} was powered off`)
+    const earlier = core.faults.filter((fault) => keepsPaused(fault, machine))
+    return earlier.length === 0 ? always() : prolong(earlier, `${machine} was already paused`)
+  },
+  // The test library counts its applications with `Effects.countFor`.
+  'pause-program': (_, { machine, program }) =>
+    impossible(`${program} was not running on ${machine}`),
+  'clock-skew'(core, { machine, byUs, driftPpm }) {
+    if (byUs === 0 && driftPpm === 0 && core.machineByName(machine).clock.driftPpm === 0)
+      return impossible(`the clock of ${machine} had no drift to remove`)
+    const reason = `no process ran on ${machine} while its clock was skewed`
+    return later(reason, processesOn(core, machine).length)
+  },
+  boot: (core, { machine }) => now(isOff(core, machine), `${machine} was already powered on`),
+  reboot: always,
+  resume: ({ faults }, { machine }) =>
+    now(
+      faults.some((fault) => isPauseOn(fault, machine)),
+      `${machine} was not paused`,
+    ),
+
+  start(core, { machine }) {
+    const { power, config } = core.machineByName(machine)
+    return now(power === 'on' || config?.bare === true, `${machine} had not finished booting`)
+  },
+  respawn: onRespawn,
+  upgrade: (core, { machine }) =>
+    later(
+      `no etcd ran on ${machine} afterwards`,
+      processesOn(core, machine).filter(runsEtcd).length,
+    ),
+  kill: (core, { machine, program }) =>
+    now(countProcesses(core, machine, program), `${program} was not running on ${machine}`),
+
+  'slow-disk': (core, { machine }) =>
+    later(`${machine} wrote nothing to its disk${whileActive(core, [machine])}`),
+  'full-disk': (_, { machine }) =>
+    later(
+      `no etcd 3.x on ${machine} started or saved a snapshot while the disk was full, and other writes go to files that exist`,
+    ),
+  wipe: (core, { machine }) =>
+    listFiles(core, machine).length === 0
+      ? impossible(`the disk of ${machine} was empty`)
+      : atNextStart(machine, 'the wipe'),
+  'backup-disk': (core, { machine }) =>
+    now(listFiles(core, machine).length, `the disk of ${machine} was empty`),
+  'restore-disk': (core, { machine, of }) =>
+    core.machineByName(of).backup === null
+      ? impossible(`there was no backup of ${of}`)
+      : atNextStart(machine, 'the restore'),
+  'corrupt-disk': (core, { machine }) =>
+    [...core.machineByName(machine).disks.values()].some((disk) => disk.hasRecords())
+      ? atNextStart(machine, 'the corruption')
+      : impossible(`${machine} had no log file`),
+  'move-dir': onDirectory,
+  'copy-dir': onDirectory,
+
+  request: always,
+  etcdctl: always,
+  'raw-request': always,
+  send: (core, { id }) =>
+    now(findRelay(core, id)?.status === 'running', `the request "${id}" was not open`),
+  disconnect: (core, { id }) =>
+    now(
+      (findRelay(core, id) ?? findCommand(core, id)) !== undefined,
+      `the request "${id}" was not in progress`,
+    ),
+  'app-call': always,
+  workload: always,
+
+  join: always,
+  'replace-member': always,
+
+  select: (_, { role, machines = [] }) =>
+    now(machines.length, `there was no ${role.replace(/s$/, '')}`),
+  trigger: always,
+  bug: ({ processes }) =>
+    later('no etcd ran afterwards', [...processes.values()].filter(runsEtcd).length),
+}
+
+/** Returns what an action that is about to be applied touches at once. */
+export function initialEffectOf(core: Core, action: Action): InitialEffect {
+  const rule: (core: Core, action: never) => InitialEffect = RULES[action.kind]
+  return rule(core, action as never)
+}
+
+/** What a host in each state treats differently. */
+const HOST_TRAFFIC = {
+  silent: 'packet',
+  absent: 'packet',
+  refusing: 'new connection',
+  hanging: 'new request',
+}
+
+const isOff = (core: Core, host: string): boolean => core.machineByName(host).power === 'off'
+
+/** Returns the end of a reason, which names the hosts that cannot take part in any traffic. */
+function whileActive(core: Core, hosts: readonly string[]): string {
+  const notes = hosts.flatMap((host) => {
+    if (host === '*' || core.machineByName(host).config === null) return []
+    if (isOff(core, host)) return `${host} was powered off`
+    return core.machineByName(host).paused ? `${host} was paused` : []
+  })
+  return ` while the fault was active${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`
+}
+
+function onLink(core: Core, { from, to }: { from: string; to: string }): InitialEffect {
+  if (from === to && from !== '*') return impossible(`both ends of the link were ${from}`)
+  const [sender, receiver] = [from, to].map((host) => (host === '*' ? 'any host' : host))
+  return later(`no packet got from ${sender} to ${receiver}${whileActive(core, [from, to])}`)
+}
+
+function onConnections(core: Core, { host }: { host: string }): InitialEffect {
+  const connections = connectionsOf(core.network, core.machineByName(host).number)
+  return now(connections.length, `${host} had no connection`)
+}
+
+function onPower(core: Core, action: Of<'stop' | 'crash'>): InitialEffect {
+  const { machine } = action
+  const isWipe = action.kind === 'crash' && action.disk === 'wiped'
+  if (!isOff(core, machine) || (isWipe && listFiles(core, machine).length > 0)) return always()
+  const earlier = core.faults.filter((fault) => keepsPoweredOff(fault, machine))
+  return prolong(earlier, `${machine} was already powered off`)
+}
+
+/** An outage that begins during others has an effect only if it outlasts one of them. */
+const prolong = (earlier: readonly { readonly action: Fault }[], reason: string): InitialEffect =>
+  earlier.every(({ action }) => isPermanentFault(action)) ? impossible(reason) : later(reason)
+
+function processesOn(core: Core, name: string): readonly Process[] {
+  const { number } = core.machineByName(name)
+  return [...core.processes.values()].filter(
+    ({ machine, status }) => machine === number && status !== 'ended',
+  )
+}
+
+const countProcesses = (core: Core, machine: string, program: string): number =>
+  processesOn(core, machine).filter((process) => process.program === program).length
+
+const runsEtcd = ({ program }: Process): boolean => isEtcd(program)
+
+function onRespawn(core: Core, { machine }: Of<'respawn'>): InitialEffect {
+  const { power, lastStart } = core.machineByName(machine)
+  if (power === 'off')
+    return impossible(`${machine} was powered off, which only a "boot" step changes`)
+  if (power !== 'on') return impossible(`${machine} had not finished booting`)
+  if (lastStart === null) return impossible(`no earlier "start" step gave the flags for ${machine}`)
+  const { program } = lastStart
+  const isRunning = countProcesses(core, machine, program) > 0
+  return now(!isRunning, `${program} was already running on ${machine}`)
+}
+
+const listFiles = (core: Core, machine: string): readonly string[] =>
+  [...core.machineByName(machine).disks.values()].flatMap((disk) => disk.names())
+
+const atNextStart = (machine: string, change: string): InitialEffect =>
+  later(`no etcd started on ${machine} after ${change}, and only a starting etcd reads its files`)
+
+function onDirectory(core: Core, action: Of<'move-dir' | 'copy-dir'>): InitialEffect {
+  const { kind, machine, from } = action
+  const files = listFiles(core, machine)
+  if (files.some((file) => file.startsWith(`${from}/`)))
+    return atNextStart(machine, kind === 'move-dir' ? 'the move' : 'the copy')
+  const [example] = files.filter((file) => file.includes('/'))
+  const hint = example === undefined ? '' : ` (it has files such as ${example})`
+  return impossible(`${machine} had no directory ${from}${hint}`)
+}
