@@ -5,7 +5,8 @@ import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.t
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
-import { markGenerated } from '../run/evidence/faults.ts'
+import { addFaultCounts, markGenerated, NO_FAULTS } from '../run/evidence/faults.ts'
+import type { FailureFacts } from '../run/failure.ts'
 import { explainStuckCluster } from '../run/known-upstream-bugs.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
@@ -126,7 +127,7 @@ export class ScenarioSearch {
   /**
    * Injects the fault with this index. With `maxFaults: 2`, also tries each possible second fault
    * after it. Returns the first run that fails, or else the first run that is stuck, or else the
-   * first run.
+   * first run. The counts cover all runs.
    * @param index Counted from 0. It must increase with each call, because a run cannot be rewound.
    */
   async try(index: number): Promise<FaultRun> {
@@ -134,11 +135,13 @@ export class ScenarioSearch {
     if (outcome.kind !== 'passed') return { faults: [], outcome }
     const faults = [assertDefined(this.faults[index], 'the fault exists')]
     let worst: FaultRun = { faults, outcome }
+    let counts = NO_FAULTS
     for await (const run of runWithFaults(this.subject, faults, this.maxFaults)) {
-      if (run.outcome.kind === 'failed') return run
+      counts = addFaultCounts(counts, run.counts)
+      if (run.outcome.kind === 'failed') return { ...run, counts }
       if (run.outcome.kind === 'stuck' && worst.outcome.kind === 'passed') worst = run
     }
-    return worst
+    return { ...worst, counts }
   }
 
   /**
@@ -199,8 +202,10 @@ class ScenarioSubject implements EnumerationSubject {
     const { run, clusters, members, healedAt } = this.runUntilRecovered(faults)
     const { from = 0, to = NEVER } = this.options
     const needsSteps = faults.length < (this.options.maxFaults ?? 1)
+    const { failures, evidence } = decideVerdict(run, { hasGeneratedFaults: true })
     return {
-      outcome: decideTrial(run, clusters, members),
+      outcome: decideTrial(run, failures, { clusters, members }),
+      counts: evidence.faults.generated,
       steps: needsSteps ? listRunSteps(run, from, Math.min(to, healedAt)) : [],
     }
   }
@@ -276,7 +281,11 @@ const countFollowing = (run: Simulation): number => clusterStatus(run.members())
  * Adds the conditions of the search to the verdict: no second cluster, a linearizable history, and
  * recovery.
  */
-function decideTrial(run: Simulation, clusters: number, members: number): Trial['outcome'] {
+function decideTrial(
+  run: Simulation,
+  failures: readonly FailureFacts[],
+  { clusters, members }: { readonly clusters: number; readonly members: number },
+): Trial['outcome'] {
   const created = countClusters(run)
   if (created > Math.max(1, clusters)) {
     return {
@@ -285,7 +294,7 @@ function decideTrial(run: Simulation, clusters: number, members: number): Trial[
       message: `The machines created ${created} clusters.`,
     }
   }
-  const failure = findMainFailure(decideVerdict(run, { hasGeneratedFaults: true }).failures)
+  const failure = findMainFailure(failures)
   if (failure !== undefined) return { kind: 'failed', name: failure.name, message: failure.message }
   const history = checkRunLinearizability(run)
   if (history.kind === 'violated')

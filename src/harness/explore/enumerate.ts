@@ -8,6 +8,7 @@
 
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, type SimTime } from '../../base/time.ts'
+import type { FaultCounts } from '../run/evidence/faults.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 
@@ -60,6 +61,8 @@ export interface Trial {
   readonly outcome: { readonly kind: 'passed' } | TrialProblem
   /** The steps of the run, in order. */
   readonly steps: readonly RunStep[]
+  /** The counts of the injected faults, if the subject reports them. */
+  readonly counts?: FaultCounts
 }
 
 /**
@@ -91,6 +94,7 @@ export interface EnumerationOptions {
 export interface FaultRun<F = StepFault> {
   readonly faults: readonly InjectedFault<F>[]
   readonly outcome: Trial['outcome']
+  readonly counts?: FaultCounts | undefined
 }
 
 /** Returns the faults that can be injected at the steps later than `after`, in order of time. */
@@ -113,8 +117,8 @@ export async function* runWithFaults<F>(
   faults: readonly InjectedFault<F>[],
   maxFaults: number,
 ): AsyncGenerator<FaultRun<F>> {
-  const { outcome, steps } = await subject.run(faults)
-  yield { faults, outcome }
+  const { outcome, steps, counts } = await subject.run(faults)
+  yield { faults, outcome, counts }
   const mayContinue = faults.length === 0 ? outcome.kind === 'passed' : outcome.kind !== 'failed'
   if (!mayContinue || faults.length === maxFaults) return
   for (const next of listFaults(subject, steps, faults.at(-1)?.step.at)) {

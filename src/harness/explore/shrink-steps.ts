@@ -32,7 +32,8 @@ export function withFixedSteps(
     if (isJoinAction(event.action)) joining.add(event.action.machine)
     else if (isPartOfJoin(event.action, joining)) continue
     if (t === 0 && event.action.kind === 'boot' && bootsAtStart.has(event.action.machine)) continue
-    steps.push({ at: t, actions: [event.action] })
+    // Roles can resolve to a fault that a scenario file would reject.
+    if (!hasNoLink(event.action)) steps.push({ at: t, actions: [event.action] })
   }
   const { endsWithWorkload, ...fixed } = {
     ...scenario,
@@ -189,4 +190,10 @@ export function simplerVariants(action: Action): readonly Action[] {
   }
   if (action.kind === 'crash' && action.disk !== 'kept') variants.push({ ...action, disk: 'kept' })
   return variants
+}
+
+function hasNoLink(action: Action): boolean {
+  if (action.kind === 'partition')
+    return action.groups.filter(({ length }) => length > 0).length < 2
+  return 'to' in action && action.from === action.to && action.from !== '*'
 }

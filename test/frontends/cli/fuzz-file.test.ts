@@ -25,6 +25,20 @@ test('lists the faults that leave the bootstrap stuck, and prints a command for 
   expect(again.out).toMatch(/^xfail .* 1 of 1 as expected/s)
 })
 
+test('counts the faults that had an effect, and fails if none had', async () => {
+  const file = writeTempFile('single.yaml', 'cluster: 1\nduration: 5s\n')
+
+  expect(await run(`fuzz ${file} --kind pause`)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('1 of 1 generated fault had an effect'),
+  })
+  expect(await run(`fuzz ${file} --every-step --kind partition-oneway`)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^0 of \d+ generated faults had an effect/m),
+    err: expect.stringContaining('none of its faults had an effect'),
+  })
+})
+
 longTest('shards try every fault once, and merge-reports writes them as JUnit', async () => {
   const [parts, whole, merged] = ['parts', 'whole.xml', 'merged.xml'].map((name) =>
     join(folder, name),

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../base/text/duration.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
@@ -103,6 +104,9 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       if (hasOutput && (!isSummarized || job.isVerbose === true)) {
         out(`${baseline.summary}${formatTotals(count, job)} (${formatVersions(job)})\n`)
       }
+      const { applied = 0, effective } = end.generatedFaults ?? {}
+      if (applied > 0)
+        out(`${effective} of ${formatCount(applied, 'generated fault')} had an effect\n`)
       printEarlyStop(out, job, end)
     },
   }

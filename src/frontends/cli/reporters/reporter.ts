@@ -6,6 +6,7 @@
 // those that `--reporter` selects.
 
 import type { Issue } from '../../../base/errors.ts'
+import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
 import type { SeedRange } from '../seed-range.ts'
 import type { RunReport } from './run-report.ts'
 
@@ -48,6 +49,8 @@ export interface JobResult {
   readonly completed: number
   /** True if some planned runs did not run. */
   readonly stoppedEarly: boolean
+  /** The faults that `fuzz` generated in all runs. Absent for other commands. */
+  readonly generatedFaults?: FaultCounts | undefined
 }
 
 /** Receives the results of runs, ordered by scenario and then by seed. */

@@ -4,6 +4,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
+import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
 import type { RunFailure } from '../../../harness/run/failure.ts'
 import { formatFailures } from '../../../harness/run/format-failures.ts'
 import type { Run } from '../../../harness/run/run.ts'
@@ -27,6 +28,8 @@ export interface RunReport {
   readonly fault?: number | undefined
   /** For `fuzz FILE`, the faults that were added, such as `crash m1 after raft.voted on m2 at 1s`. */
   readonly injected?: string
+  /** For `fuzz FILE`, the counts of those faults. Other runs have theirs in `evidence`. */
+  readonly generatedFaults?: FaultCounts | undefined
   /** For `fuzz FILE`, the name of the check that failed, or of the cause of a stuck cluster. */
   readonly problem?: string
   /**

@@ -63,6 +63,8 @@ export interface RunCommandOptions extends ShrinkOptions {
   readonly update?: boolean
   /** Shrink the failures after the last run. */
   readonly shrink?: boolean
+  /** True for `fuzz`. */
+  readonly isSearch?: boolean
   /** The faults that `fuzz FILE` adds. */
   readonly addedFaults?: FaultSettings
   /** Try every possible fault of `addedFaults`, instead of one fault for each seed. */
@@ -141,6 +143,8 @@ async function runOnce(
   const succeeded = await reportRuns(plan, reports, {
     reporter,
     limits,
+    isSearch: options.isSearch === true,
+    err: terminal.err,
     onRun: (finished) => shrinker?.add(finished),
   }).finally(pool.close)
   await shrinker?.run()

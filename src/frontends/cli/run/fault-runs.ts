@@ -59,14 +59,15 @@ export class FaultRunner {
    * is an expected failure, because real etcd gets stuck in the same cases.
    */
   async report(scenario: Scenario, task: RunTask): Promise<Partial<RunReport>> {
-    const { faults, outcome } = await this.run(scenario, task)
+    const { faults, outcome, counts: generatedFaults } = await this.run(scenario, task)
     const injected = faults.map(describeFault).join(', then ') || 'none'
-    if (outcome.kind === 'passed') return { injected }
+    if (outcome.kind === 'passed') return { injected, generatedFaults }
     const steps = faults
       .flatMap((fault) => fault.steps)
       .map((step) => `  - ${JSON.stringify(step)}`)
     return {
       injected,
+      generatedFaults,
       problem: outcome.name,
       verdict: outcome.kind === 'stuck' ? 'expected-failure' : 'failed',
       reasons: [`${outcome.name}: ${outcome.message}`],

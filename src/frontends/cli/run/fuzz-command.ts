@@ -43,11 +43,11 @@ export function fuzzCommand(
   }
   if (file !== undefined) {
     const addedFaults = toFaultSettings(options)
-    return runCommand([file], { ...options, addedFaults, shrink: true }, terminal)
+    return runCommand([file], { ...options, addedFaults, shrink: true, isSearch: true }, terminal)
   }
   const { etcdVersion = DEFAULT_ETCD_VERSION, allowQuorumLoss = false, ...rest } = options
   const name = formatFuzzName({ etcdVersion, allowQuorumLoss })
-  return runCommand([name], { ...rest, shrink: true }, terminal)
+  return runCommand([name], { ...rest, shrink: true, isSearch: true }, terminal)
 }
 
 function toFaultSettings({ faults, kind, duration, from, to }: FuzzCommandOptions): FaultSettings {

@@ -18,6 +18,8 @@ export interface FaultCounts {
   readonly effective: number
 }
 
+export const NO_FAULTS: FaultCounts = { applied: 0, effective: 0 }
+
 /** Evidence that every fault touched something. */
 export interface FaultEvidence extends FaultCounts {
   /** The share of the faults that a search has generated. */
@@ -72,6 +74,12 @@ export function findFinalFailures(run: RunWithEffects, from: number): readonly F
     .filter((group) => group.effects.every(({ isFinal }) => isFinal))
     .flatMap(describeNoEffect)
 }
+
+/** Returns the sum of two counts. */
+export const addFaultCounts = (a: FaultCounts, b: FaultCounts = NO_FAULTS): FaultCounts => ({
+  applied: a.applied + b.applied,
+  effective: a.effective + b.effective,
+})
 
 const countFaults = (faults: readonly EffectGroup[]): FaultCounts => ({
   applied: faults.length,
