@@ -139,7 +139,12 @@ describe('the clock', () => {
     const app = () => {
       const elector = new Elector()
       setInterval(() => undefined, 1000)
-      return { isLeader: elector.isLeader, nested: { elector }, find: () => elector, data: [{}] }
+      return {
+        isLeader: elector.isLeader,
+        nested: { elector },
+        find: async () => elector,
+        data: [{}],
+      }
     }
 
     const seen = await inWorld(async (world) => {
@@ -148,10 +153,21 @@ describe('the clock', () => {
       const service = world.start<ReturnType<typeof app>>('a', app)
       await world.advance('1s')
       const { isLeader, nested, find, data } = service.exports ?? expect.fail()
-      return [isLeader(), nested.elector.leads, find().leads, structuredClone(data)]
+      return [isLeader(), nested.elector.leads, (await find()).leads, structuredClone(data)]
     })
 
     expect(seen).toEqual([true, true, true, [{}]])
+  })
+
+  test('of the body starts with that of its first applications', async () => {
+    const seen: number[] = []
+
+    await inWorld(async (world) => {
+      await onA(world, () => sleep(500).then(() => seen.push(performance.now())))
+      seen.push(performance.now())
+    })
+
+    expect(seen).toEqual([500, 500])
   })
 })
 
@@ -257,6 +273,11 @@ describe('a body that waits', () => {
       },
     ],
     [
+      'expect.poll',
+      2000,
+      () => expect.poll(() => performance.now(), { timeout: 3000 }).toBeGreaterThanOrEqual(2000),
+    ],
+    [
       'vi.waitFor',
       2000,
       () => {
@@ -341,6 +362,20 @@ describe('the runner', () => {
     expect(elapsedMs).toBe(seconds * 1000)
     expect([...years]).toEqual([new Date().getFullYear()])
     expect(years).not.toContain(2014)
+  })
+
+  test.each<readonly [string, Code]>([
+    ['timer', () => sleep(20)],
+    ['immediate', () => scheduler.yield()],
+  ])('resumes a test that the body woke, and whose %s outlasts the world', async (_, wait) => {
+    const events = new EventEmitter()
+    const run = inWorld(() => void events.emit('started'))
+
+    await once(events, 'started')
+    await wait()
+    await run
+
+    expect(new Date().getFullYear()).not.toBe(2014)
   })
 
   test('shares its environment with the body', async () => {

@@ -2,9 +2,10 @@ import { AsyncResource, createHook, executionAsyncResource } from 'node:async_ho
 import * as timers from 'node:timers'
 import { isPromise } from 'node:util/types'
 import { ms } from '../../../base/time.ts'
-import { setActiveTest, type TaskOwner } from '../runtime/context.ts'
+import { hasAsyncContext, setActiveTest, type TaskOwner } from '../runtime/context.ts'
 import type { RealWork } from '../runtime/event-loop.ts'
 import { type AppProcess, currentSandbox, type Handle } from '../runtime/process.ts'
+import { hasPassed } from '../runtime/test-process.ts'
 import type { Callback } from './shim.ts'
 
 // Save the real functions at load time, because a test's fake timers replace these exports.
@@ -44,7 +45,8 @@ const hook = createHook({
   init(id, type, _, resource: Resource) {
     if (type === 'PROMISE' || type === 'TickObject' || type === 'Microtask') return
     const process = currentSandbox()
-    if (process === undefined || type === CONTEXT_TYPE) return
+    // The hooks that a body registers with `node:test` run in its context, and need real timers.
+    if (process === undefined || hasPassed(process) || type === CONTEXT_TYPE) return
     tests.set(resource, process.runtime.scheduler.test)
     if (type === 'Timeout') {
       adoptTimer(process, resource as NodeTimeout)
@@ -52,7 +54,8 @@ const hook = createHook({
     }
     process.runtime.scheduler.eventLoop.activity += 1
     const description = `${type} on ${process.host}`
-    if (type === 'Immediate') trackImmediate(process, id, resource as NodeJS.Immediate)
+    if (type === 'Immediate' && hasAsyncContext())
+      trackImmediate(process, id, resource as NodeJS.Immediate)
     // One zlib handle is reused for many chunks, so check its buffer instead of waiting for a
     // callback.
     else if (type === 'ZLIB')
@@ -152,7 +155,8 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
   // Leave this timer real: it resets Node's cached Date header, which the whole real process
   // shares.
   if (timer._onTimeout.name === 'resetCache') return
-  const delayUs = ms(Math.trunc(timer._idleTimeout))
+  const { _idleTimeout: delayMs, refresh } = timer
+  const delayUs = ms(Math.trunc(delayMs))
   timer._idleTimeout = MAX_DELAY_MS
   if (!process.isAlive) {
     queueMicrotask(() => clearTimeout(timer))
@@ -163,9 +167,11 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
     if (timer._onTimeout === null) process.handles.delete(handle)
     return timer._onTimeout === null
   }
+  // Code that the world has only woken outlives the test, so its timer returns to the real clock.
+  const restore = () => Object.assign(timer, { _idleTimeout: delayMs, refresh }).refresh()
   const handle: Handle = {
     hasRef: () => !isCleared() && timer.hasRef(),
-    release: () => clearTimeout(timer),
+    release: hasAsyncContext() ? () => clearTimeout(timer) : restore,
   }
   let generation = 0
   const arm = (): NodeTimeout => {

@@ -8,6 +8,7 @@ import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
 import { outsideSandbox } from '../runtime/context.ts'
 import { type AppProcess, currentSandbox } from '../runtime/process.ts'
+import { hasPassed } from '../runtime/test-process.ts'
 import {
   type Callback,
   GLOBALS,
@@ -148,8 +149,7 @@ function catchErrorsOfApps(real: Callback): Callback {
     if (process === undefined || (kind !== 'uncaughtException' && kind !== 'unhandledRejection')) {
       return real.call(this, kind, ...args)
     }
-    if (process.isTest && !process.isAlive && process.runtime.scheduler.failure === undefined)
-      return outsideSandbox(() => real.call(this, kind, ...args))
+    if (hasPassed(process)) return outsideSandbox(() => real.call(this, kind, ...args))
     process.handleUncaught(kind, args[0])
     return true
   }

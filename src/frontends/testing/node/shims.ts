@@ -62,7 +62,7 @@ export function confineGlobals({ scheduler }: Runtime): void {
 }
 
 function shimClocks({ Date: date, performance, process: real }: typeof globalThis): void {
-  const uptimeUs = (process: AppProcess) => process.monotonic() - process.startedAt
+  const uptimeUs = (process: AppProcess) => Math.max(0, process.monotonic() - process.startedAt)
   shim(date, 'now', ({ process }) => Math.floor(process.wallClock() / 1000))
   shim(performance, 'now', ({ process }) => uptimeUs(process) / 1000)
   shimGetter(Object.getPrototypeOf(performance), 'timeOrigin', (_: number, process) =>

@@ -30,6 +30,9 @@ export function currentOwner(): TaskOwner | undefined {
   return activeTest?.isAlive === true ? activeTest : undefined
 }
 
+/** Whether the calling code began in a process, instead of merely being woken by one. */
+export const hasAsyncContext = (): boolean => storage.getStore() !== undefined
+
 /** Runs code, and everything asynchronous that it starts, as a process. */
 export const runAs = <T>(owner: TaskOwner | undefined, code: () => T): T =>
   storage.run(owner ?? null, code)

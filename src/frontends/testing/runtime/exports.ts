@@ -1,7 +1,11 @@
+import { isPromise } from 'node:util/types'
 import type { AppProcess } from './process.ts'
 
 /** The original of each proxy. */
 const originals = new WeakMap<object, object>()
+
+/** Limits the search for code in large data, which an `always` may read after every task. */
+const MAX_INSPECTED = 100
 
 const unwrap = (value: unknown): unknown => originals.get(value as object) ?? value
 
@@ -30,10 +34,12 @@ const createProxy = (process: AppProcess, original: object): object =>
         : bindExports(process, value)
     },
     set: (target, key, value) => process.enter(() => Reflect.set(target, key, unwrap(value))),
-    apply(target, self, args) {
-      const call = () => Reflect.apply(target as () => unknown, unwrap(self), args.map(unwrap))
-      return bindExports(process, process.enter(call))
-    },
+    apply: (target, self, args) =>
+      process.enter(() => {
+        const result = Reflect.apply(target as () => unknown, unwrap(self), args.map(unwrap))
+        const bind = (value: unknown) => bindExports(process, value)
+        return isPromise(result) ? result.then(bind) : bind(result)
+      }),
   })
 
 /** A proxy cannot stand in for a built-in object such as a `Map`, a `Date` or a `Buffer`. */
@@ -43,11 +49,12 @@ const isBindable = (value: unknown): value is object =>
 
 /** Whether a value is or contains a function, a getter or an instance of a class. */
 function hasCode(value: unknown, seen: Set<unknown>): boolean {
-  if (!isBindable(value) || seen.has(value)) return false
+  if (!isBindable(value) || seen.has(value) || seen.size >= MAX_INSPECTED) return false
   seen.add(value)
   const { name = 'Object' } = Object.getPrototypeOf(value)?.constructor ?? {}
   if (name !== 'Object' && name !== 'Array') return true
-  return Object.values(Object.getOwnPropertyDescriptors(value)).some(
-    (property) => property.get !== undefined || hasCode(property.value, seen),
-  )
+  return Object.keys(Array.isArray(value) ? value.slice(0, MAX_INSPECTED) : value).some((key) => {
+    const property = Object.getOwnPropertyDescriptor(value, key)
+    return property?.get !== undefined || hasCode(property?.value, seen)
+  })
 }

@@ -15,6 +15,8 @@ const STEP_FRACTION = 0.05
  */
 export class TestProcess extends AppProcess {
   override readonly isTest = true
+  /** The start of the body, so that `performance.now()` agrees with applications that start then. */
+  override startedAt: SimTime = Number.POSITIVE_INFINITY
   private runningCalls = 0
   /** The time at which the last call of the world ended. */
   private waitingSince: SimTime = 0
@@ -51,6 +53,7 @@ export class TestProcess extends AppProcess {
     const { scheduler } = this.runtime
     // Start in a callback of this world, so that the runner's own code is not taken for the test's.
     await scheduler.settle()
+    this.startedAt = this.monotonic()
     this.waitingSince = scheduler.now
     let isDone = false
     const result = this.enter(async () => {
@@ -103,6 +106,10 @@ export function currentTest(): TestProcess | undefined {
   const process = currentSandbox()
   return process instanceof TestProcess ? process : undefined
 }
+
+/** Whether a process is that of a test which has ended without a failure. */
+export const hasPassed = ({ isTest, isAlive, runtime }: AppProcess): boolean =>
+  isTest && !isAlive && runtime.scheduler.failure === undefined
 
 /** vitest loads a module through its main process, which no async resource reveals. */
 const isVitestImporting = (): boolean =>
