@@ -390,7 +390,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
         at: '8s',
         event: { kind: 'config.rejected', machine },
       })),
-      'ssh-key': [{ never: { journal: 'Authorized SSH keys', on: 'm2' } }],
+      'ssh-key': [{ never: { journal: { contains: 'Authorized SSH keys' }, on: 'm2' } }],
       'log-names-the-line': [
         { at: '8s', journal: { matches: 'line \\d+:' }, on: 'm2' },
         { at: '8s', journal: 'line 13:', on: 'm2' },

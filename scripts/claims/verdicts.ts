@@ -1,6 +1,6 @@
 import type { ClaimVerdict } from '../../src/analysis/render/claims.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../src/base/version.ts'
-import { type Run, runScenario, scenario } from '../../src/index.ts'
+import { type Run, runScenario, SimError, scenario } from '../../src/index.ts'
 import type { ExpectationInput, Experiment } from './experiments.ts'
 import { createPlatform } from './platform.ts'
 
@@ -23,11 +23,25 @@ export function runExperiment(
   const capabilities = capabilitiesOf(version)
   if (appliesTo?.(capabilities) === false) return undefined
   const { expect: setUp = [], ...input } = build(createPlatform(version), capabilities)
+  const toScenario = (expect: ExpectationInput[]) =>
+    scenario({ ...input, title: name, 'etcd-version': version, expect })
+  // A condition about something that this version does not have is false.
+  const isPossible = (condition: ExpectationInput): boolean => {
+    try {
+      toScenario([condition])
+      return true
+    } catch (thrown) {
+      if (thrown instanceof SimError && thrown.issues[0]?.code === 'SCENARIO_IMPOSSIBLE')
+        return false
+      throw thrown
+    }
+  }
   const tested = Object.values(conditions)
     .flat()
     .filter((condition): condition is ExpectationInput => typeof condition !== 'function')
+    .filter(isPossible)
   const expect = [...setUp, ...tested]
-  const run = runScenario(scenario({ ...input, title: name, 'etcd-version': version, expect }))
+  const run = runScenario(toScenario(expect))
   const broken = run.expectations.slice(0, setUp.length).find(({ holds }) => !holds)
   if (broken !== undefined) {
     throw new Error(

@@ -24,6 +24,7 @@ import {
 } from './assertions/evaluate.ts'
 import { advanceHistory, canMatchKind, EMPTY_HISTORY, type History } from './assertions/history.ts'
 import { checkRunLinearizability } from './assertions/linearizable.ts'
+import { findVacuity } from './assertions/vacuous.ts'
 import type { Aliases, RunView } from './run-view.ts'
 
 /** The outcome of one expectation. */
@@ -205,10 +206,15 @@ export class ExpectationMonitor implements WorldSink {
   }
 
   /** Returns the results in file order. Expectations that are still pending count as failed. */
-  results(view: RunView): readonly ExpectationResult[] {
+  results(view: RunView, hasGeneratedFaults: boolean): readonly ExpectationResult[] {
     return this.tracked.map((tracked) => {
       const { expectation, result } = tracked
-      if (result !== null) return failIfPremature(tracked) ?? this.failIfJournalIsEmpty(result)
+      if (result !== null) {
+        return (
+          failIfPremature(tracked) ??
+          this.failIfVacuous(tracked, this.failIfJournalIsEmpty(result), view, hasGeneratedFaults)
+        )
+      }
       const failure = describeFailure(
         tracked,
         createEvaluation(view, expectation.timing, this.aliases),
@@ -252,7 +258,7 @@ export class ExpectationMonitor implements WorldSink {
         if (holdsAll) return describeFailure(tracked, evaluation, now)
         tracked.wasObservable ||= assertions.every((assertion) => canObserve(assertion, evaluation))
         if (!isDeadline) return null
-        return failIfVacuous(tracked, now) ?? createPass(expectation, evaluation, now)
+        return createPass(expectation, evaluation, now)
     }
   }
 
@@ -262,6 +268,40 @@ export class ExpectationMonitor implements WorldSink {
     for (const tracked of this.tracked) {
       if (at < deadlineOf(tracked.expectation.timing)) tracked.lastFault = { at, action }
     }
+  }
+
+  /** Fails an expectation that held only because one of its assertions could not have failed. */
+  private failIfVacuous(
+    tracked: TrackedExpectation,
+    result: ExpectationResult,
+    view: RunView,
+    hasGeneratedFaults: boolean,
+  ): ExpectationResult {
+    const { expectation, holds, at, operations } = result
+    if (!holds) return result
+    const { timing, assertions } = expectation
+    for (const [position, assertion] of assertions.entries()) {
+      const history = historyAt(tracked, position)
+      const subject = {
+        assertion,
+        timing,
+        history,
+        operations,
+        wasObservable: tracked.wasObservable,
+        hasGeneratedFaults,
+      }
+      const vacuity = findVacuity(subject, view, this.aliases)
+      if (vacuity === undefined) continue
+      const actual = `it could not have failed: ${vacuity.reason}`
+      const failure = createFailure(
+        expectation,
+        at,
+        [assertion],
+        [{ actual, received: vacuity.reason }],
+      )
+      return { ...failure, observed: { vacuous: true }, hint: vacuity.hint }
+    }
+    return result
   }
 
   /**
@@ -352,30 +392,6 @@ function failIfPremature({
     observed: { premature: true },
     hint: `Add \`since: ${at}\` to check what happens after the fault, or \`since: 0s\` if any time will do.`,
   }
-}
-
-/** Fails a `never` expectation that held only because its window contained nothing to check. */
-function failIfVacuous(tracked: TrackedExpectation, now: SimTime): ExpectationResult | undefined {
-  const { expectation, histories, wasObservable } = tracked
-  const fail = (actual: string, hint: string): ExpectationResult => ({
-    ...createFailure(expectation, now, expectation.assertions, [{ actual }]),
-    hint,
-  })
-  if (!wasObservable) {
-    return fail(
-      'the member was not running at any time in the window',
-      'Check a machine that runs etcd, or change the window.',
-    )
-  }
-  for (const { request } of histories) {
-    if (request === null || request.endedAt === null) continue
-    if (request.endedAt >= (expectation.timing.from ?? 0)) continue
-    return fail(
-      `"${request.action.id}" had ended at ${formatTimeMs(request.endedAt)}, before the window`,
-      'Remove "since", or make it earlier.',
-    )
-  }
-  return undefined
 }
 
 /**

@@ -1,16 +1,22 @@
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { HealthProblem } from '../../analysis/health/health-problems.ts'
+import type { Checker } from '../../analysis/invariants/checker.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
+import type { SimTime } from '../../base/time.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import type { PendingJoin } from '../../world/runtime/joins.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 
 /** A read-only view of a run at the current time. Assertions are evaluated against it. */
 export interface RunView {
+  readonly scenario: Scenario
+  readonly now: SimTime
+  readonly checks: Pick<Checker, 'results'>
   /** Returns the machines in scenario order. */
   machines(): readonly MachineView[]
   /** Returns the machine with this name, if there is one. */

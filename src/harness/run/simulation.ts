@@ -55,6 +55,7 @@ import { parseSteps, rejectExtraArguments, type StepScope } from '../scenario/pa
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
+import { Vocabulary } from '../scenario/vocabulary.ts'
 import { bugNames, compile, createWorldExtensions } from './compile.ts'
 import { findFinalFailures } from './evidence/faults.ts'
 import { ExpectationMonitor, type ExpectationResult } from './expectation-monitor.ts'
@@ -165,17 +166,21 @@ export class Simulation {
   /**
    * Creates a simulation at time 0, before its first event.
    * @throws {SimError} BAD_ARGUMENT, UNKNOWN_OPTION, BUG_UNKNOWN, BUG_NAME_TAKEN,
-   *   INVARIANT_NAME_TAKEN, INVARIANT_UNKNOWN_KIND, PRNG_MISSING_SEED.
+   *   INVARIANT_NAME_TAKEN, INVARIANT_UNKNOWN_KIND, EVENT_IMPOSSIBLE, PRNG_MISSING_SEED.
    */
   static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
     requireArgument('scenario', scenario, SCENARIO)
     validateOptions('Simulation.start', options, SIMULATION_OPTIONS)
+    const hasCustomPrograms = (options.programs ?? []).length > 0
+    for (const { name, kinds } of hasCustomPrograms ? [] : (options.invariants ?? [])) {
+      requirePossibleKind(scenario, kinds, `The invariant "${name}"`)
+    }
     return new Simulation({
       scenario,
       options,
       trace: new TraceStore(options.retainEvents),
       packets: new PacketLog(options.packets),
-      checker: new Checker(startChecks(options.invariants, (options.programs ?? []).length > 0)),
+      checker: new Checker(startChecks(options.invariants, hasCustomPrograms)),
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       intended: new IntendedMembers(scenario.machines),
@@ -350,7 +355,8 @@ export class Simulation {
   /**
    * Calls `listener` for every future event of a kind (`*` for all kinds). If it throws, `runUntil`
    * or `apply` rethrows after the event is fully handled, so the run can be resumed.
-   * @throws {SimError} BAD_ARGUMENT for a kind that no event has, unless there are custom programs.
+   * @throws {SimError} BAD_ARGUMENT for a kind that no event has, unless there are custom programs;
+   *   EVENT_IMPOSSIBLE for a kind that this scenario cannot produce.
    * @example
    * ```ts
    * run.on('raft.became-leader', ({ t, machine }) => console.log(t, machine))
@@ -380,6 +386,7 @@ export class Simulation {
     const hasCustomEvents = (this.options.programs ?? []).length > 0
     requireArgument('event kind', kind, hasCustomEvents ? STRING : EVENT_KIND)
     requireArgument('listener', listener, FUNCTION)
+    if (!hasCustomEvents) requirePossibleKind(this.scenario, [kind], 'The listener')
   }
 
   /**
@@ -493,7 +500,16 @@ export class Simulation {
 
   /** Returns the results of the expectations. Those still pending count as failed. */
   expectations(): readonly ExpectationResult[] {
-    return this.parts.monitor.results(this)
+    return this.parts.monitor.results(this, false)
+  }
+
+  /**
+   * Like `expectations`, but passes one that a search's faults have left with nothing to check.
+   *
+   * @internal
+   */
+  expectationsUnderFaults(): readonly ExpectationResult[] {
+    return this.parts.monitor.results(this, true)
   }
 
   /**
@@ -780,6 +796,21 @@ export class Simulation {
     }
     return new Simulation({ scenario, options: { ...options, seed }, ...copies }, this)
   }
+}
+
+/** Throws unless the scenario, with any further steps, can produce an event of one of the kinds. */
+function requirePossibleKind(scenario: Scenario, kinds: readonly string[], subject: string): void {
+  const vocabulary = new Vocabulary(scenario, 'open')
+  const problems = kinds.map((kind) => vocabulary.checkKind(kind))
+  if (problems.includes(undefined)) return
+  const [
+    { reason, hint } = { reason: 'it lists no kinds of events', hint: 'Add them to "kinds".' },
+  ] = problems
+  throwIssue({
+    code: 'EVENT_IMPOSSIBLE',
+    message: `${subject} would never be called: ${reason}.`,
+    hint,
+  })
 }
 
 const toTime = (time: Duration | SimTime, name: string): SimTime =>

@@ -29,19 +29,8 @@ export function countChecks({ expectations, checks }: CheckedRun): RunTotals {
   }
 }
 
-/** Describes the checks that passed without examining anything. */
-export function listWarnings(run: CheckedRun): readonly string[] {
-  if (run.expectations.length === 0) {
-    return ['The scenario has no assertions. Add `expect` to say what should happen.']
-  }
-  const { idleInvariants } = countChecks(run)
-  return run.expectations.flatMap(({ expectation, holds, operations }) => {
-    const { text, location, assertions } = expectation
-    const where = location === null ? '' : `${location.file}:${location.line}:${location.column}: `
-    if (operations === 0) return [`${where}{ ${text} } checked 0 operations.`]
-    const isIdle = assertions.some(
-      (assertion) => 'invariant' in assertion && idleInvariants.includes(assertion.invariant),
-    )
-    return holds && isIdle ? [`${where}{ ${text} } had nothing to check.`] : []
-  })
-}
+/** Warns of a scenario that asserts nothing. */
+export const listWarnings = ({ expectations }: CheckedRun): readonly string[] =>
+  expectations.length === 0
+    ? ['The scenario has no assertions. Add `expect` to say what should happen.']
+    : []

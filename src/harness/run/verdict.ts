@@ -68,7 +68,9 @@ export interface Decision {
 export function decideVerdict(simulation: Simulation, options: VerdictOptions = {}): Decision {
   const { end, hasGeneratedFaults = false, allowViolations = [] } = options
   const { scenario, trace, now } = simulation
-  const expectations = simulation.expectations()
+  const expectations = hasGeneratedFaults
+    ? simulation.expectationsUnderFaults()
+    : simulation.expectations()
   const input = { simulation, expectations, hasGeneratedFaults }
   const system = examineSystem(input)
   const faults = examineFaults(input)

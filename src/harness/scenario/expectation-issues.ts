@@ -92,6 +92,16 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `This value can never match: "${d.key}" of ${d.kind} events is ${d.type}.`,
     hint: (d) => `Run \`etcdsim inspect trace FILE --only ${d.kind}\` to see the values.`,
   }),
+  SCENARIO_IMPOSSIBLE: defineIssue<{ reason: string; hint: string }>({
+    message: (d) => `This can never match: ${d.reason}.`,
+    hint: (d) => d.hint,
+  }),
+  SCENARIO_NEVER_JOURNAL: defineIssue<{ text: string }>({
+    message: () =>
+      'Under "never", "journal" must say whether its text is a substring or a regular expression.',
+    hint: (d) =>
+      `Write \`journal: { contains: ${JSON.stringify(d.text)} }\`, or "matches" instead of "contains".`,
+  }),
   SCENARIO_EMPTY_INTERVAL: defineIssue<{ from: string; until: string }>({
     message: (d) => `The interval from ${d.from} until ${d.until} is empty.`,
     hint: () => 'Make "since" earlier than the end.',
@@ -121,10 +131,10 @@ export const EXPECTATION_ISSUES = {
     hint: (d) =>
       `Replace "always" with the time by which it must have happened, such as \`at: ${d.at}\`.`,
   }),
-  SCENARIO_PLAIN_PATTERN: defineIssue<{ text: string }>({
+  SCENARIO_PLAIN_PATTERN: defineIssue<{ key: string; text: string }>({
     message: (d) => `"${d.text}" is matched literally, not as a regular expression.`,
     hint: (d) =>
-      `For a regular expression, write \`journal: { matches: ${JSON.stringify(d.text)} }\`.`,
+      `For a regular expression, write \`${d.key}: { matches: ${JSON.stringify(d.text)} }\`.`,
   }),
   SCENARIO_NEVER_BOOTED: defineIssue<{ name: string }>({
     message: (d) => `${d.name} is never powered on.`,

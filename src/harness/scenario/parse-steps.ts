@@ -29,6 +29,7 @@ import {
 import { resolveTrigger } from './resolve/triggers.ts'
 import type { Scenario, ScenarioStep } from './scenario.ts'
 import { type Step, type StepShape, scenarioSchema } from './schema.ts'
+import { Vocabulary } from './vocabulary.ts'
 import { convertZodIssues } from './zod-issues.ts'
 
 /** The run to which steps are added. */
@@ -121,7 +122,10 @@ function resolveEntries(
   const { scenario, added = [], now = 0 } = scope
   const earlier = [...scenario.steps, ...added]
   const names = new StepNames(earlier, scope.count ?? earlier.length)
-  const context = createContext(scope, earlier)
+  const context = {
+    ...createContext(scope, earlier),
+    vocabulary: new Vocabulary({ ...scenario, steps: earlier }, 'open'),
+  }
   const steps = Array.isArray(value)
     ? value.flatMap((entry, index) => resolveEntry(context, { entry, path: [index], names, now }))
     : resolveEntry(context, { entry: value, path: [], names, now })
@@ -190,9 +194,11 @@ interface StepEntry {
   readonly now: SimTime
 }
 
+type StepContext = ResolveContext & { readonly vocabulary: Vocabulary }
+
 /** Validates one entry as if it were the only step of a scenario. */
 function resolveEntry(
-  context: ResolveContext,
+  context: StepContext,
   { entry, path, names, now }: StepEntry,
 ): readonly ScenarioStep[] {
   const isMapping = typeof entry === 'object' && entry !== null && !Array.isArray(entry)
@@ -210,7 +216,7 @@ function resolveEntry(
 }
 
 function resolveNamedStep(
-  context: ResolveContext,
+  context: StepContext,
   step: StepShape,
   written: Step,
   names: StepNames,
@@ -234,7 +240,11 @@ function resolveNamedStep(
   const isChecked = step['allow-failure'] !== true && actions.some(canFail)
   return {
     at,
-    actions: resolveTrigger({ context, path, name: defaultName }, step, actions),
+    actions: resolveTrigger(
+      { context, path, name: defaultName, vocabulary: context.vocabulary },
+      step,
+      actions,
+    ),
     ...(isChecked ? { check: { location: null } } : {}),
     written: { step: written, defaultName },
   }

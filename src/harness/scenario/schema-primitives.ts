@@ -1,6 +1,5 @@
 import * as z from 'zod'
 import { ETCD_VERSIONS } from '../../base/version.ts'
-import type { ConnectionFailure } from '../../sim/network/http.ts'
 
 /** A string. Integers are converted, so that `seed: 1` needs no quotes. */
 export const stringSchema = z.union([z.string(), z.int()]).transform(String)
@@ -45,19 +44,6 @@ const OCTET_PATTERN = '(25[0-5]|2[0-4]\\d|1?\\d?\\d)'
 export const ipv4Schema = stringSchema.meta({
   pattern: `^(${OCTET_PATTERN}\\.){3}${OCTET_PATTERN}$`,
 })
-
-/** The reasons why a request can fail without a response. */
-export const CONNECTION_FAILURES: readonly ConnectionFailure[] = [
-  'refused',
-  'dial-timeout',
-  'no-route',
-  'unknown-host',
-  'scheme-mismatch',
-  'certificate-required',
-  'header-timeout',
-  'total-timeout',
-  'reset',
-]
 
 export const rateSchema = z.string().describe('The share of packets, such as 5%.')
 

@@ -2,12 +2,11 @@ import * as z from 'zod'
 import { CLAIMS } from '../../analysis/render/claims.ts'
 import { DEFAULT_ETCD_VERSION, ETCD_VERSIONS } from '../../base/version.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
-import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
+import { CONNECTION_FAILURES, EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import { limitsSchema } from './limits.ts'
 import { getRegistryNames } from './registry-names.ts'
 import {
   bootTimeSchema,
-  CONNECTION_FAILURES,
   durationRangeSchema,
   durationSchema,
   enumHintSchema,

@@ -21,6 +21,9 @@ export function serializeAssertions(
     const matcher = fields[key]
     if (typeof matcher === 'string') fields[key] = { equals: matcher }
   }
+  if (timing.kind === 'never' && typeof fields.journal === 'string') {
+    fields.journal = { contains: fields.journal }
+  }
   return fields
 }
 

@@ -67,3 +67,7 @@ const HISTORY_KINDS: ReadonlySet<Assertion['kind']> = new Set<HistoryAssertion['
 
 export const isHistoryAssertion = (assertion: Assertion): assertion is HistoryAssertion =>
   HISTORY_KINDS.has(assertion.kind)
+
+/** Returns true if the assertion is met when the event or state that it describes does not occur. */
+export const isNegative = (assertion: Assertion, timing: Timing): boolean =>
+  timing.kind === 'never' || (assertion.kind === 'event' && assertion.count === 0)

@@ -42,6 +42,7 @@ function findRemainingErrors(
 const MACHINE_CODES: ReadonlySet<string> = new Set([
   'SCENARIO_UNKNOWN_MACHINE',
   'SCENARIO_NO_MACHINES',
+  'SCENARIO_IMPOSSIBLE',
   'SCENARIO_UNUSED_DISCOVERY',
 ])
 
@@ -53,6 +54,7 @@ const DEPENDENT_CODES: ReadonlyMap<string, ReadonlySet<string>> = new Map([
     'steps',
     new Set([
       'SCENARIO_UNKNOWN_RESPONSE',
+      'SCENARIO_IMPOSSIBLE',
       'SCENARIO_BAD_BOUND',
       'SCENARIO_UNKNOWN_FAULT',
       'SCENARIO_UNUSED_DISCOVERY',

@@ -95,6 +95,8 @@ const PROPERTIES = {
   ]
 }
 
+export const ACTION_KINDS: readonly string[] = Object.keys(PROPERTIES)
+
 type KindWith<P extends ActionProperty> = {
   [K in Action['kind']]: P extends (typeof PROPERTIES)[K][number] ? K : never
 }[Action['kind']]

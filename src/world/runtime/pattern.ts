@@ -88,7 +88,7 @@ export function fieldOf(record: ObservedEvent, field: string): unknown {
   return value
 }
 
-function matchesValue(expected: PatternValue, value: unknown): boolean {
+export function matchesValue(expected: PatternValue, value: unknown): boolean {
   if (typeof expected !== 'object' || expected === null) return expected === value
   if ('contains' in expected) return contains(value, expected.contains)
   if ('matches' in expected) {

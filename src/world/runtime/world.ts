@@ -10,6 +10,7 @@
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
+import { findNewestMember } from '../../sim/host/cluster-status.ts'
 import type { MemberView } from '../../sim/host/member-view.ts'
 import { eventRank, STEP_EVENT, STOP_EVENT } from '../../sim/kernel/event-priority.ts'
 import { runLoop, type StepResult, type StopReason } from '../../sim/kernel/run-loop.ts'
@@ -26,7 +27,8 @@ import { startDiscovery } from './discovery-host.ts'
 import { handleNext } from './dispatch.ts'
 import type { Effects } from './effects.ts'
 import { FastForwarder } from './fast-forward/fast-forward.ts'
-import { DISCOVERY, FIRST_MACHINE, OPERATOR } from './hosts.ts'
+import { isDiscoveryHost } from './host-roles.ts'
+import { FIRST_MACHINE, OPERATOR } from './hosts.ts'
 import { isJoinAction, Joins, type PendingJoin } from './joins.ts'
 import { connectMachine } from './power.ts'
 import { ProcessHost } from './process-host.ts'
@@ -408,11 +410,13 @@ export class World {
   }
 
   /**
-   * Returns the view of the etcd that backs the discovery service, or undefined if it is not
-   * running.
+   * Returns what the discovery service has committed: the view of the member of its etcd cluster
+   * that has applied the most entries. Undefined if no member is running.
    */
   discoveryStorage(): MemberView | undefined {
-    return membersOn(this.core, DISCOVERY)[0]
+    const hosts = this.core.machines.filter(({ name }) => isDiscoveryHost(name))
+    const views = hosts.flatMap(({ number }) => membersOn(this.core, number))
+    return findNewestMember(views.map((view) => ({ view })))?.view
   }
 
   private readonly doStep = (stepId: number): void => {

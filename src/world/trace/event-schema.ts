@@ -1,5 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
+import type { Signal } from '../../sim/host/program.ts'
+import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { TraceEvent } from '../runtime/trace-record.ts'
 
 /**
@@ -19,7 +21,7 @@ export type FieldType =
   | 'object'
   | 'optional object'
 
-type EventOf<K extends TraceEvent['kind']> = Extract<TraceEvent, { readonly kind: K }>
+type EventOf<K extends TraceEvent['kind']> = TraceEvent & { readonly kind: K }
 
 /** Maps a TypeScript type to its `FieldType`, so that the compiler checks the table below. */
 type FieldTypeOf<V> = [V] extends [string]
@@ -42,175 +44,474 @@ type FieldTypeOf<V> = [V] extends [string]
                   ? 'optional object'
                   : 'object'
 
+/**
+ * What the strings of a field are. `vocabulary.ts` in harness/scenario knows which of them a
+ * scenario can produce.
+ */
+export type Format =
+  | 'host'
+  | 'member-name'
+  /** The ID of a member, a cluster or a lease. */
+  | 'id'
+  | 'step-name'
+  | 'unit'
+  | 'program'
+  | 'url'
+  | 'key'
+  /** Such as `3.5`. */
+  | 'minor-version'
+  /** Such as `3.5.0`. */
+  | 'cluster-version'
+  /** Another string that the configuration determines, such as a token or a path. */
+  | 'setting'
+
+/** The strings that a field can hold: those of a format, or the listed ones. */
+export type Domain = Format | readonly string[]
+
+/** A property of a scenario without which some kinds of events cannot occur. */
+export type Feature =
+  /** Any etcd process. The next three features also mean that etcd emits the event. */
+  | 'etcd'
+  | 'etcd-0.4'
+  | 'etcd-3'
+  | 'v2-api'
+  | 'discovery'
+  | 'srv'
+  | 'proxy'
+  | 'tls'
+  | 'systemd'
+  | 'user-data'
+  | 'upgrade'
+  | 'fault'
+  | 'crash'
+  | 'pause'
+  | 'wipe'
+  | 'clock-skew'
+  | 'join'
+  | 'workload'
+  | 'etcdctl'
+  | 'snapshot'
+  | 'request'
+  | 'lease'
+  | 'app'
+
+type StringsOf<V> = V extends readonly (infer E)[] ? Extract<E, string> : Extract<V, string>
+
+/** A field of type `V`: its `FieldType`, paired with a `Domain` unless it can hold any string. */
+type FieldSpec<V> =
+  string extends StringsOf<V>
+    ? FieldTypeOf<V> | readonly [FieldTypeOf<V>, Domain]
+    : [StringsOf<V>] extends [never]
+      ? FieldTypeOf<V>
+      : readonly [FieldTypeOf<V>, readonly StringsOf<V>[]]
+
 type FieldTable = {
-  readonly [K in TraceEvent['kind']]: {
-    readonly [F in Exclude<keyof EventOf<K>, 'kind'>]: FieldTypeOf<EventOf<K>[F]>
+  readonly [K in TraceEvent['kind']]: { readonly needs: readonly Feature[] } & {
+    readonly [F in Exclude<keyof EventOf<K>, 'kind'>]: FieldSpec<EventOf<K>[F]>
   }
 }
 
-const MEMBER = { name: 'text', memberId: 'text' } as const
-const PEER = { peerMachine: 'text', peerName: 'text', peerId: 'text' } as const
+/** Returns a function that accepts a list only if it has every member of the union `V`. */
+const allOf =
+  <V extends string>() =>
+  <const L extends readonly V[]>(...values: L & ([V] extends [L[number]] ? unknown : never)): L =>
+    values
+
+type Values<K extends TraceEvent['kind'], F extends keyof EventOf<K>> = StringsOf<EventOf<K>[F]>
+
+const HOST = ['text', 'host'] as const
+const NAME = ['text', 'member-name'] as const
+const ID = ['text', 'id'] as const
+const STEP = ['text', 'step-name'] as const
+const UNIT = ['text', 'unit'] as const
+const PROGRAM = ['text', 'program'] as const
+const URL = ['text', 'url'] as const
+const URLS = ['texts', 'url'] as const
+const KEY = ['text', 'key'] as const
+const SETTING = ['text', 'setting'] as const
+const TOKEN = ['text?', 'setting'] as const
+const MINOR_VERSION = ['text', 'minor-version'] as const
+const CLUSTER_VERSION = ['text', 'cluster-version'] as const
+const METHOD = [
+  'text',
+  ['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'TRACE'],
+] as const
+const SIGNAL = ['text?', allOf<Signal>()('SIGTERM', 'SIGINT', 'SIGKILL')] as const
+
+/** Every reason for which a request can get no response. */
+export const CONNECTION_FAILURES = allOf<ConnectionFailure>()(
+  'refused',
+  'dial-timeout',
+  'no-route',
+  'unknown-host',
+  'scheme-mismatch',
+  'certificate-required',
+  'header-timeout',
+  'total-timeout',
+  'reset',
+)
+
+const MEMBER = { name: NAME, memberId: ID } as const
+const PEER = { peerMachine: HOST, peerName: NAME, peerId: ID } as const
 
 /**
- * The fields of every event kind. A field name has the same meaning in every kind. Machine events
- * come first, because error messages list only the first few kinds.
+ * What each kind of event needs in order to occur, and its fields. A field name has the same meaning
+ * in every kind. Machine events come first, because error messages list only the first few kinds.
  */
 const TABLE: FieldTable = {
-  'machine.powered-on': { boot: 'number', machineId: 'text' },
-  'machine.powered-off': {},
-  'machine.crashed': { disk: 'text' },
-  'machine.paused': {},
-  'machine.resumed': {},
-  'machine.wiped': {},
-  'clock.skewed': { byUs: 'number', driftPpm: 'number' },
-  'config.applied': { format: 'text', units: 'texts' },
-  'config.rejected': { line: 'number', message: 'text' },
-  'config.warning': { issueCode: 'text', line: 'number', data: 'record' },
-  'datasource.awaited': { unit: 'text', sources: 'texts' },
-  'datasource.failed': { unit: 'text', reason: 'text' },
-  'unit.started': { unit: 'text', process: 'number' },
-  'unit.exited': { unit: 'text', code: 'number?', signal: 'text?', restartInUs: 'number?' },
-  'process.started': { process: 'number', program: 'text' },
-  'process.exited': { process: 'number', program: 'text', code: 'number?', signal: 'text?' },
-  'journal.line': { source: 'text', pid: 'number', text: 'text' },
+  'machine.powered-on': { needs: [], boot: 'number', machineId: SETTING },
+  'machine.powered-off': { needs: [] },
+  'machine.crashed': {
+    needs: ['crash'],
+    disk: [
+      'text',
+      allOf<Values<'machine.crashed', 'disk'>>()('kept', 'unsynced-lost', 'torn', 'wiped'),
+    ],
+  },
+  'machine.paused': { needs: ['pause'] },
+  'machine.resumed': { needs: ['pause'] },
+  'machine.wiped': { needs: ['wipe'] },
+  'clock.skewed': { needs: ['clock-skew'], byUs: 'number', driftPpm: 'number' },
+  'config.applied': {
+    needs: ['user-data'],
+    format: ['text', ['cloud-config', 'ignition', 'script', 'none']],
+    units: ['texts', 'unit'],
+  },
+  'config.rejected': { needs: ['user-data'], line: 'number', message: 'text' },
+  'config.warning': { needs: ['user-data'], issueCode: 'text', line: 'number', data: 'record' },
+  'datasource.awaited': { needs: ['user-data'], unit: UNIT, sources: 'texts' },
+  'datasource.failed': { needs: ['user-data'], unit: UNIT, reason: 'text' },
+  'unit.started': { needs: ['systemd'], unit: UNIT, process: 'number' },
+  'unit.exited': {
+    needs: ['systemd'],
+    unit: UNIT,
+    code: 'number?',
+    signal: SIGNAL,
+    restartInUs: 'number?',
+  },
+  'process.started': { needs: [], process: 'number', program: PROGRAM },
+  'process.exited': {
+    needs: [],
+    process: 'number',
+    program: PROGRAM,
+    code: 'number?',
+    signal: SIGNAL,
+  },
+  'journal.line': { needs: [], source: SETTING, pid: 'number', text: 'text' },
   'http.requested': {
+    needs: [],
     exchange: 'number',
-    to: 'text',
+    to: HOST,
     port: 'number',
-    method: 'text',
+    method: METHOD,
     path: 'text',
     headers: 'headers',
     body: 'text',
     grpcPreview: 'optional object',
   },
   'http.responded': {
+    needs: [],
     exchange: 'number',
-    from: 'text',
+    from: HOST,
     status: 'number',
     headers: 'headers',
     body: 'text',
     grpcPreview: 'optional object',
   },
-  'http.failed': { exchange: 'number', to: 'text', port: 'number', failure: 'text' },
-  'link.dropping': { from: 'text', to: 'text', reason: 'text' },
-  'link.delivering': { from: 'text', to: 'text', dropped: 'number' },
-  'dial.blocked': { to: 'text', address: 'text', reason: 'text' },
-  'dial.tls-failed': { to: 'text', address: 'text', scheme: 'text', failure: 'text' },
-  'discovery.registered': { ...MEMBER, token: 'text', peerUrl: 'text' },
-  'discovery.state-created': { ...MEMBER, token: 'text' },
-  'discovery.state-found': { ...MEMBER, token: 'text' },
-  'discovery.peers-listed': { ...MEMBER, token: 'text', peers: 'texts' },
-  'discovery.waiting': { ...MEMBER, token: 'text', missing: 'number' },
-  'discovery.failed': { ...MEMBER, token: 'text', reason: 'text' },
-  'discovery.srv-resolved': { ...MEMBER, domain: 'text', peers: 'texts', own: 'text?' },
-  'discovery.heartbeat-sent': { ...MEMBER, token: 'text' },
+  'http.failed': {
+    needs: [],
+    exchange: 'number',
+    to: HOST,
+    port: 'number',
+    failure: ['text', CONNECTION_FAILURES],
+  },
+  'link.dropping': {
+    needs: [],
+    from: HOST,
+    to: HOST,
+    reason: [
+      'text',
+      allOf<Values<'link.dropping', 'reason'>>()('partition', 'blocked', 'host-down', 'lost'),
+    ],
+  },
+  'link.delivering': { needs: [], from: HOST, to: HOST, dropped: 'number' },
+  'dial.blocked': {
+    needs: [],
+    to: HOST,
+    address: 'text',
+    reason: ['text', allOf<Values<'dial.blocked', 'reason'>>()('no-route', 'firewall')],
+  },
+  'dial.tls-failed': {
+    needs: ['tls'],
+    to: HOST,
+    address: 'text',
+    scheme: ['text', allOf<Values<'dial.tls-failed', 'scheme'>>()('http', 'https')],
+    failure: [
+      'text',
+      allOf<Values<'dial.tls-failed', 'failure'>>()('scheme-mismatch', 'certificate-required'),
+    ],
+  },
+  'discovery.registered': { needs: ['etcd', 'discovery'], ...MEMBER, token: SETTING, peerUrl: URL },
+  'discovery.state-created': { needs: ['etcd-0.4', 'discovery'], ...MEMBER, token: SETTING },
+  'discovery.state-found': { needs: ['etcd-0.4', 'discovery'], ...MEMBER, token: SETTING },
+  'discovery.peers-listed': {
+    needs: ['etcd', 'discovery'],
+    ...MEMBER,
+    token: SETTING,
+    peers: URLS,
+  },
+  'discovery.waiting': {
+    needs: ['etcd-3', 'discovery'],
+    ...MEMBER,
+    token: SETTING,
+    missing: 'number',
+  },
+  'discovery.failed': {
+    needs: ['etcd', 'discovery'],
+    ...MEMBER,
+    token: SETTING,
+    reason: [
+      'text',
+      allOf<Values<'discovery.failed', 'reason'>>()(
+        'no-peer-listed',
+        'no-peer-answers',
+        'service-unreachable',
+        'service-error',
+        'cluster-full',
+        'version-mismatch',
+        'address-taken',
+        'previously-registered',
+        'duplicate-name',
+        'bad-size',
+        'no-size',
+        'bad-registration',
+      ),
+    ],
+  },
+  'discovery.srv-resolved': {
+    needs: ['etcd-3', 'srv'],
+    ...MEMBER,
+    domain: SETTING,
+    peers: URLS,
+    own: ['text?', 'url'],
+  },
+  'discovery.heartbeat-sent': { needs: ['etcd-0.4', 'discovery'], ...MEMBER, token: SETTING },
   'etcd.configured': {
-    name: 'text',
-    dataDir: 'text',
-    storedMemberId: 'text',
-    bootstrapMode: 'text',
-    peerUrls: 'texts',
-    clientUrls: 'texts',
+    needs: ['etcd'],
+    name: NAME,
+    dataDir: SETTING,
+    storedMemberId: ID,
+    bootstrapMode: [
+      'text',
+      allOf<Values<'etcd.configured', 'bootstrapMode'>>()('new', 'existing', 'restart', 'proxy'),
+    ],
+    peerUrls: URLS,
+    clientUrls: URLS,
     peerListen: 'texts',
     clientListen: 'texts',
     cluster: 'text',
     discovery: 'text',
     heartbeatUs: 'number',
     electionUs: 'number',
-    traits: 'texts',
+    traits: [
+      'texts',
+      allOf<Values<'etcd.configured', 'traits'>>()(
+        'v2-off',
+        'force-new-cluster',
+        'tls',
+        'http-proxy',
+        'v3-discovery',
+      ),
+    ],
   },
-  'server.listening': { ...MEMBER, clientUrl: 'text', peerUrl: 'text' },
-  'etcd.failed': { error: 'text' },
-  'etcd.setting-ignored': { flag: 'text', etcdVersion: 'text' },
-  'etcd.version-refused': { reason: 'text', etcdVersion: 'text', clusterVersion: 'text' },
-  'cluster.version-changed': { ...MEMBER, previousVersion: 'text', clusterVersion: 'text' },
-  'cluster.created': { ...MEMBER, clusterId: 'text', token: 'text?' },
-  'cluster.bootstrapped': { ...MEMBER, clusterId: 'text', token: 'text?', memberIds: 'texts' },
-  'membership.applied': { ...MEMBER, clusterId: 'text', index: 'number', membersDigest: 'number' },
-  'cluster.join-accepted': { ...MEMBER, via: 'text', token: 'text?' },
-  'cluster.join-failed': { ...MEMBER, via: 'text', reason: 'text' },
-  'cluster.id-learned': { ...MEMBER, clusterId: 'text', token: 'text?' },
-  'member.added': { ...MEMBER, ...PEER, peerUrl: 'text' },
-  'member.updated': { ...MEMBER, ...PEER, peerUrl: 'text' },
-  'member.removed': { ...MEMBER, ...PEER },
-  'standby.started': { ...MEMBER, leaderUrl: 'text' },
-  'standby.promoted': { ...MEMBER, via: 'text' },
-  'proxy.started': { name: 'text' },
-  'raft.became-follower': { ...MEMBER, clusterId: 'text', term: 'number', previousRole: 'text' },
-  'raft.became-candidate': { ...MEMBER, clusterId: 'text', term: 'number' },
-  'raft.became-leader': { ...MEMBER, clusterId: 'text', term: 'number' },
-  'raft.leader-changed': { ...MEMBER, ...PEER, previousLeaderId: 'text' },
-  'raft.term-started': { ...MEMBER, term: 'number' },
-  'raft.voted': { ...MEMBER, ...PEER, clusterId: 'text', term: 'number' },
-  'raft.heartbeat-late': { ...MEMBER, ...PEER },
-  'raft.peer-unreachable': { ...MEMBER, ...PEER, missed: 'number' },
-  'raft.appended': {
+  'server.listening': { needs: ['etcd'], ...MEMBER, clientUrl: URL, peerUrl: URL },
+  'etcd.failed': { needs: ['etcd'], error: 'text' },
+  'etcd.setting-ignored': { needs: ['etcd-3'], flag: 'text', etcdVersion: MINOR_VERSION },
+  'etcd.version-refused': {
+    needs: ['etcd-3', 'upgrade'],
+    reason: [
+      'text',
+      allOf<Values<'etcd.version-refused', 'reason'>>()(
+        'cluster-newer',
+        'data-too-old',
+        'unknown-request',
+        'v2-data',
+      ),
+    ],
+    etcdVersion: MINOR_VERSION,
+    clusterVersion: MINOR_VERSION,
+  },
+  'cluster.version-changed': {
+    needs: ['etcd-3', 'upgrade'],
     ...MEMBER,
-    clusterId: 'text',
+    previousVersion: CLUSTER_VERSION,
+    clusterVersion: CLUSTER_VERSION,
+  },
+  'cluster.created': { needs: ['etcd-0.4'], ...MEMBER, clusterId: ID, token: TOKEN },
+  'cluster.bootstrapped': {
+    needs: ['etcd-3'],
+    ...MEMBER,
+    clusterId: ID,
+    token: TOKEN,
+    memberIds: ['texts', 'id'],
+  },
+  'membership.applied': {
+    needs: ['etcd-3'],
+    ...MEMBER,
+    clusterId: ID,
+    index: 'number',
+    membersDigest: 'number',
+  },
+  'cluster.join-accepted': { needs: ['etcd-0.4'], ...MEMBER, via: 'text', token: TOKEN },
+  'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: 'text', reason: 'text' },
+  'cluster.id-learned': { needs: ['etcd'], ...MEMBER, clusterId: ID, token: TOKEN },
+  'member.added': { needs: ['etcd'], ...MEMBER, ...PEER, peerUrl: URL },
+  'member.updated': { needs: ['etcd-3'], ...MEMBER, ...PEER, peerUrl: URL },
+  'member.removed': { needs: ['etcd'], ...MEMBER, ...PEER },
+  'standby.started': { needs: ['etcd-0.4'], ...MEMBER, leaderUrl: URL },
+  'standby.promoted': { needs: ['etcd-0.4'], ...MEMBER, via: 'text' },
+  'proxy.started': { needs: ['etcd-3', 'proxy'], name: NAME },
+  'raft.became-follower': {
+    needs: ['etcd'],
+    ...MEMBER,
+    clusterId: ID,
+    term: 'number',
+    previousRole: 'text',
+  },
+  'raft.became-candidate': { needs: ['etcd'], ...MEMBER, clusterId: ID, term: 'number' },
+  'raft.became-leader': { needs: ['etcd'], ...MEMBER, clusterId: ID, term: 'number' },
+  'raft.leader-changed': { needs: ['etcd'], ...MEMBER, ...PEER, previousLeaderId: ID },
+  'raft.term-started': { needs: ['etcd-0.4'], ...MEMBER, term: 'number' },
+  'raft.voted': { needs: ['etcd'], ...MEMBER, ...PEER, clusterId: ID, term: 'number' },
+  'raft.heartbeat-late': { needs: ['etcd-3'], ...MEMBER, ...PEER },
+  'raft.peer-unreachable': { needs: ['etcd-0.4'], ...MEMBER, ...PEER, missed: 'number' },
+  'raft.appended': {
+    needs: ['etcd'],
+    ...MEMBER,
+    clusterId: ID,
     index: 'number',
     term: 'number',
     command: 'text',
     digest: 'number',
   },
-  'raft.truncated': { ...MEMBER, clusterId: 'text', index: 'number' },
+  'raft.truncated': { needs: ['etcd'], ...MEMBER, clusterId: ID, index: 'number' },
   'raft.applied': {
+    needs: ['etcd'],
     ...MEMBER,
-    clusterId: 'text',
+    clusterId: ID,
     index: 'number',
     term: 'number',
     digest: 'number',
     store: 'number',
   },
-  'raft.snapshot-taken': { ...MEMBER, index: 'number' },
-  'raft.snapshot-awaited': MEMBER,
-  'raft.snapshot-sent': { ...MEMBER, ...PEER, index: 'number' },
-  'raft.snapshot-restored': { ...MEMBER, index: 'number' },
-  'store.expired': { ...MEMBER, key: 'text', storeIndex: 'number' },
-  'store.changed': { ...MEMBER, operation: 'text', key: 'text', storeIndex: 'number' },
-  'kv.changed': { ...MEMBER, operation: 'text', key: 'text', revision: 'number' },
-  'lease.expired': { ...MEMBER, lease: 'text', keys: 'texts' },
+  'raft.snapshot-taken': { needs: ['etcd'], ...MEMBER, index: 'number' },
+  'raft.snapshot-awaited': { needs: ['etcd-0.4'], ...MEMBER },
+  'raft.snapshot-sent': { needs: ['etcd'], ...MEMBER, ...PEER, index: 'number' },
+  'raft.snapshot-restored': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
+  'store.expired': { needs: ['v2-api'], ...MEMBER, key: KEY, storeIndex: 'number' },
+  'store.changed': {
+    needs: ['v2-api'],
+    ...MEMBER,
+    operation: [
+      'text',
+      ['create', 'set', 'update', 'delete', 'compareAndSwap', 'compareAndDelete'],
+    ],
+    key: KEY,
+    storeIndex: 'number',
+  },
+  'kv.changed': {
+    needs: ['etcd-3', 'request'],
+    ...MEMBER,
+    operation: ['text', allOf<Values<'kv.changed', 'operation'>>()('put', 'delete')],
+    key: KEY,
+    revision: 'number',
+  },
+  'lease.expired': { needs: ['etcd-3', 'lease'], ...MEMBER, lease: ID, keys: ['texts', 'key'] },
   'client.requested': {
-    id: 'text',
-    method: 'text',
-    url: 'text',
+    needs: ['request'],
+    id: STEP,
+    method: METHOD,
+    url: URL,
     body: 'text',
     grpcPreview: 'optional object',
   },
-  'client.head': { id: 'text', status: 'number', headers: 'headers' },
-  'client.chunk': { id: 'text', body: 'text', grpc: 'optional object' },
+  'client.head': { needs: ['request'], id: STEP, status: 'number', headers: 'headers' },
+  'client.chunk': { needs: ['request'], id: STEP, body: 'text', grpc: 'optional object' },
   'client.responded': {
-    id: 'text',
+    needs: ['request'],
+    id: STEP,
     status: 'number',
     headers: 'headers',
     body: 'text',
     grpcPreview: 'optional object',
   },
-  'client.failed': { id: 'text', failure: 'text' },
-  'etcdctl.started': { id: 'text', args: 'texts', input: 'text' },
-  'etcdctl.output': { id: 'text', text: 'text' },
-  'etcdctl.exited': { id: 'text', code: 'number', output: 'text', result: 'optional object' },
-  'snapshot.saved': { file: 'text', revision: 'number' },
-  'snapshot.restored': { file: 'text', dataDir: 'text', clusterId: 'text', revision: 'number' },
-  'app.requested': { to: 'text', method: 'text', path: 'text', type: 'text' },
-  'app.responded': { to: 'text', method: 'text', path: 'text', type: 'text' },
-  'join.finished': {},
-  'join.failed': { reason: 'text' },
-  'workload.finished': { id: 'text', requests: 'number' },
-  'action.applied': { action: 'object' },
-  'fault.healed': { action: 'object' },
+  'client.failed': { needs: ['request'], id: STEP, failure: ['text', CONNECTION_FAILURES] },
+  'etcdctl.started': { needs: ['etcdctl'], id: STEP, args: 'texts', input: 'text' },
+  'etcdctl.output': { needs: ['etcdctl'], id: STEP, text: 'text' },
+  'etcdctl.exited': {
+    needs: ['etcdctl'],
+    id: STEP,
+    code: 'number',
+    output: 'text',
+    result: 'optional object',
+  },
+  'snapshot.saved': { needs: ['snapshot'], file: SETTING, revision: 'number' },
+  'snapshot.restored': {
+    needs: ['snapshot'],
+    file: SETTING,
+    dataDir: SETTING,
+    clusterId: ID,
+    revision: 'number',
+  },
+  'app.requested': {
+    needs: ['app'],
+    to: HOST,
+    method: 'text',
+    path: 'text',
+    type: ['text', allOf<Values<'app.requested', 'type'>>()('unary', 'stream')],
+  },
+  'app.responded': {
+    needs: ['app'],
+    to: HOST,
+    method: 'text',
+    path: 'text',
+    type: ['text', allOf<Values<'app.responded', 'type'>>()('unary', 'stream')],
+  },
+  'join.finished': { needs: ['join'] },
+  'join.failed': { needs: ['join'], reason: 'text' },
+  'workload.finished': { needs: ['workload'], id: STEP, requests: 'number' },
+  'action.applied': { needs: [], action: 'object' },
+  'fault.healed': { needs: ['fault'], action: 'object' },
 }
 
-const FIELDS: ReadonlyMap<string, ReadonlyMap<string, FieldType>> = new Map(
-  Object.entries(TABLE).map(([kind, fields]) => [kind, new Map(Object.entries(fields))]),
+type Spec = FieldType | readonly [FieldType, Domain]
+
+const ROWS = new Map(
+  Object.entries(TABLE).map(([kind, { needs, ...fields }]) => {
+    const types = new Map<string, FieldType>()
+    const domains = new Map<string, Domain>()
+    for (const [field, spec] of Object.entries<Spec>(fields)) {
+      types.set(field, typeof spec === 'string' ? spec : spec[0])
+      if (typeof spec !== 'string') domains.set(field, spec[1])
+    }
+    return [kind, { needs, types, domains }]
+  }),
 )
 
 /** All event kinds that narration and expectations can match. */
-export const EVENT_KINDS: readonly string[] = [...FIELDS.keys()]
+export const EVENT_KINDS: readonly string[] = [...ROWS.keys()]
 
 /** Returns the field types of an event kind, or undefined for an unknown kind. */
 export function eventFieldsOf(kind: string): ReadonlyMap<string, FieldType> | undefined {
-  return FIELDS.get(kind)
+  return ROWS.get(kind)?.types
 }
+
+/** Returns the domain of each field of an event kind that cannot hold just any string. */
+export const eventDomainsOf = (kind: string): ReadonlyMap<string, Domain> =>
+  ROWS.get(kind)?.domains ?? new Map()
+
+/** Returns the features that a scenario needs for an event of this kind to occur. */
+export const eventNeedsOf = (kind: string): readonly Feature[] => ROWS.get(kind)?.needs ?? []
 
 /**
  * Expands an event kind, or a prefix pattern such as `raft.*`, to the matching kinds.

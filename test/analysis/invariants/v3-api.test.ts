@@ -217,7 +217,7 @@ test.each<readonly [string, string, Tamper, RegExp]>([
   [
     'lease-expires',
     'a lease never expires',
-    (event) => (/lease\.expired|lease-revoke/.test(JSON.stringify(event)) ? [] : [event]),
+    (event) => (/lease\.scanned|lease-revoke/.test(JSON.stringify(event)) ? [] : [event]),
     /the revocation of lease 3 is \d+ us overdue/,
   ],
   [

@@ -371,13 +371,13 @@ describe('traces', () => {
 })
 
 test('prints warnings and still runs the scenario', async () => {
-  const odd = `${IDLE_MACHINE}expect: [{ never: { journal: "became.*leader" } }]\n`
+  const odd = `${IDLE_MACHINE}expect: [{ by: 1s, journal: "became.*leader" }]\nexpected-failure: no match\n`
   const { code, err } = await etcdsim('run', writeTempFile('pattern.yaml', odd))
 
   expect({ code, err: normalizeOutput(err).split('\n')[0] }).toMatchInlineSnapshot(`
     {
       "code": 0,
-      "err": "warning: pattern.yaml:6:30: "became.*leader" is matched literally, not as a regular expression. For a regular expression, write \`journal: { matches: "became.*leader" }\`. [SCENARIO_PLAIN_PATTERN]",
+      "err": "warning: pattern.yaml:6:29: "became.*leader" is matched literally, not as a regular expression. For a regular expression, write \`journal: { matches: "became.*leader" }\`. [SCENARIO_PLAIN_PATTERN]",
     }
   `)
 })

@@ -31,6 +31,7 @@ const oneOff = (yes: Assertions, no: Assertions): Row => ({ yes, no, rejects: ['
 /** The steps of every run. `spare` runs an etcd that exits at once because of an unknown flag. */
 const COMMON_STEPS: Steps = [
   { at: '15s', select: { role: 'leader', as: 'first' } },
+  { at: '15s', select: { role: 'follower', as: 'second' } },
   { at: '15s', select: { role: 'followers', as: 'others' } },
   { at: '20s', start: { machine: 'spare', flags: ['--no-such-flag'] }, as: 'window' },
   { at: '21s', curl: { url: 'http://10.10.10.9:1/' }, as: 'refused' },
@@ -40,7 +41,7 @@ const COMMON_ROWS: readonly Row[] = [
   // The etcd on `spare` has exited.
   state({ healthy: false }, { healthy: true }),
   state({ leader: 'any' }, { leader: 'none' }),
-  state({ leader: 'first' }, { leader: 'spare' }),
+  state({ leader: 'first' }, { leader: 'second' }),
   state({ leaders: ['first'] }, { leaders: ['others'] }),
   state({ followers: ['others'] }, { followers: ['first'] }),
   state({ members: ['m1', 'm2', 'm3'] }, { members: ['m1', 'm2'] }),
@@ -51,11 +52,19 @@ const COMMON_ROWS: readonly Row[] = [
     { store: { '/a': { contains: '1' } }, on: 'followers' },
     { store: { '/a': { matches: '^0' } }, on: 'others' },
   ),
-  oneOff({ journal: 'no-such-flag', on: 'spare' }, { journal: 'no-such-flag', on: 'others' }),
-  oneOff({ journal: { matches: 'no-.+-flag' } }, { journal: { equals: 'no-such-flag' } }),
+  oneOff(
+    { journal: { contains: 'no-such-flag' }, on: 'spare' },
+    { journal: { contains: 'no-such-flag' }, on: 'others' },
+  ),
+  {
+    yes: { journal: 'no-such-flag' },
+    no: { journal: { equals: 'no-such-flag' } },
+    rejects: ['always', 'never'],
+  },
+  oneOff({ journal: { matches: 'no-.+-flag' } }, { journal: { matches: '^no-such-flag' } }),
   oneOff(
     { 'exit-code': 7, program: 'curl', on: 'operator' },
-    { 'exit-code': 7, program: 'curl', on: 'first' },
+    { 'exit-code': 28, program: 'curl', on: 'operator' },
   ),
   oneOff(
     { event: { kind: 'process.exited', machine: 'spare' } },
@@ -79,6 +88,9 @@ const COMMON_ROWS: readonly Row[] = [
 ]
 
 const V2_STEPS: Steps = [
+  { at: '12s', put: { key: '/b', value: '1', from: 'm1', api: 'v2' as const } },
+  { at: '13s', delete: { key: '/b', from: 'm1', api: 'v2' as const } },
+  { at: '14s', put: { key: '/a', value: '01', from: 'm1', api: 'v2' as const } },
   { at: '15s', put: { key: '/a', value: '100', from: 'm1', api: 'v2' as const } },
   { at: '21s', get: { key: '/a', from: 'm1', quorum: true, api: 'v2' as const }, as: 'read' },
 ]
@@ -96,6 +108,9 @@ const V2_ROWS: readonly Row[] = [
 ]
 
 const V3_STEPS: Steps = [
+  { at: '12s', etcdctl: 'put /b 1' },
+  { at: '13s', etcdctl: 'del /b' },
+  { at: '14s', etcdctl: 'put /a 01' },
   { at: '15s', etcdctl: 'put /a 100' },
   { at: '16s', etcdctl: 'watch /w', as: 'watch' },
   { at: '17s', etcdctl: 'put /w early' },
@@ -228,8 +243,8 @@ for (const version of ['3.4', '3.6']) {
 }
 
 const INVARIANT_ROWS: readonly Row[] = [
-  oneOff({ violated: 'election-safety' }, { violated: 'lease-never-early' }),
-  { yes: { holds: 'lease-never-early' }, no: { holds: 'election-safety' }, rejects: ['never'] },
+  oneOff({ violated: 'election-safety' }, { violated: 'log-matching' }),
+  { yes: { holds: 'log-matching' }, no: { holds: 'election-safety' }, rejects: ['never'] },
 ]
 
 describeMatrix(

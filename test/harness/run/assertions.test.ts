@@ -62,10 +62,10 @@ describe('never and always expectations', () => {
 
   test('fails if the journal source wrote nothing, and lists the existing sources', () => {
     expect(
-      reasonsOf([{ never: { source: 'etdc', journal: 'became leader' } }]),
+      reasonsOf([{ never: { source: 'etdc', journal: { contains: 'became leader' } } }]),
     ).toMatchInlineSnapshot(`
       [
-        "Expected { never: { source: etdc, journal: became leader } }, but no journal line has the source "etdc"; the sources are etcd.",
+        "Expected { never: { source: etdc, journal: { contains: became leader } } }, but no journal line has the source "etdc"; the sources are etcd.",
       ]
     `)
   })
@@ -82,7 +82,7 @@ describe('never and always expectations', () => {
       'title: a\netcd-version: "3.4"\nseed: 1\nmachines: [{ name: m1, private-ipv4: 10.0.0.1 }]\n'
     const findings = lintDocument(
       'a.yaml',
-      `${yaml}expect: [{ never: { journal: a.*b } }]\nduration: 1s\n`,
+      `${yaml}expect: [{ at: 1s, journal: a.*b }]\nduration: 1s\n`,
     )
 
     expect(reasonsOf([{ never }])).toMatchInlineSnapshot(`

@@ -135,7 +135,7 @@ describe('an expectation', () => {
       ),
       evaluate({ at: '5.001s', response: 'write', status: 201 }, steps),
       evaluate({ by: '6s', response: 'write', failure: 'refused' }, steps),
-      evaluate({ by: '9s', store: { '/a': 'b', '/c': null }, on: 'm1' }, steps),
+      evaluate({ by: '9s', store: { '/a': 'b' }, on: 'm1' }, steps),
       evaluate({ at: '4s', store: { '/a': 'b' }, on: 'm1' }, steps),
     ]).toEqual([
       'holds',

@@ -85,8 +85,8 @@ describe('store', () => {
 })
 
 test.each([
-  ['{ never: { store: { /a: x }, on: m1 }, since: down }', 'the member was not running'],
-  ['{ never: { journal: panic, on: operator } }', 'the journal of operator is empty'],
+  ['{ never: { store: { /a: null }, on: m1 }, since: down }', 'the member was not running'],
+  ['{ never: { journal: { contains: panic }, on: operator } }', 'the journal of operator is empty'],
   ['{ never: { response: early, exit-code: 1 }, since: 10s }', 'before the window'],
 ])('%s fails because it had nothing to look at', (expectation, reason) => {
   const steps = ['{ at: 5s, etcdctl: get /a, as: early }', DOWN]
@@ -109,7 +109,7 @@ describe('a step', () => {
     ['resume: m1', 'm1 was not paused'],
     ['kill: m3', 'etcd was not running on m3'],
     ['start: { machine: m3 }', 'm3 had not finished booting'],
-    ['when: { kind: machine.paused }, boot: m3', 'never ran'],
+    ['when: { kind: member.removed }, boot: m3', 'never ran'],
     ['when: { kind: action.applied }, after: 1m, boot: m3 }, { at: 11s, kill: m1', 'after the end'],
   ]
   const crash = '{ at: 5s, crash: m3 }'
@@ -197,7 +197,7 @@ test.each([
   ['{ at: 9s, since: 5s, leader: any }', 'SCENARIO_UNUSED_START'],
   ['{ by: 9s, since: 5s, linearizable: true }', 'SCENARIO_UNUSED_START'],
   ['{ never: election-safety }', 'SCENARIO_DOUBLE_NEGATIVE'],
-  ['{ never: { journal: panic, exit-code: 2 } }', 'SCENARIO_NEVER_SEVERAL'],
+  ['{ never: { journal: { contains: panic }, exit-code: 2 } }', 'SCENARIO_NEVER_SEVERAL'],
   ['{ at: 9s, leader: leader }', 'SCENARIO_ROLE_NOT_ALLOWED'],
   ['{ never: { exit-code: 1, on: leader } }', 'SCENARIO_ROLE_NOT_ALLOWED'],
   ['{ never: { event: { kind: raft.voted, term: "2" } } }', 'SCENARIO_FIELD_NEVER_MATCHES'],
@@ -228,12 +228,8 @@ describe('the totals', () => {
     expect(totals.idleInvariants).not.toContain('election-safety')
   })
 
-  test.each([
-    [[], 'The scenario has no assertions.'],
-    [['{ at: 15s, linearizable: true }'], 'checked 0 operations'],
-    [['{ always: lease-never-early }'], 'had nothing to check'],
-  ])('warn about %j', (expectations, warning) => {
-    expect(run([DOWN], expectations).warnings).toEqual([expect.stringContaining(warning)])
+  test('warn about a scenario without assertions', () => {
+    expect(run([DOWN], []).warnings).toEqual([expect.stringContaining('has no assertions')])
   })
 })
 

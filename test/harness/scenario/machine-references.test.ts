@@ -131,7 +131,7 @@ describe('`heal`', () => {
 
   test('resets a skewed clock', () => {
     const steps = ['{ at: 1s, clock-skew: { machine: m1, by: 24h } }', '{ at: 2s, heal: true }']
-    const logsOn = (day: string) => `journal: "2014-08-${day}", on: m1`
+    const logsOn = (day: string) => `journal: { contains: "2014-08-${day}" }, on: m1`
     const expectations = [
       `{ by: 20s, since: 10s, ${logsOn('10')} }`,
       `{ never: { ${logsOn('11')} }, since: 10s }`,

@@ -220,7 +220,9 @@ ExecStart=/usr/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n`,
 
   test('system services such as Docker start without failing', () => {
     const units = [{ name: 'docker.service', command: 'start' }]
-    const expectations: Expectations = [{ never: { journal: 'Failed with result', on: 'm1' } }]
+    const expectations: Expectations = [
+      { never: { journal: { contains: 'Failed with result' }, on: 'm1' } },
+    ]
 
     expect(
       verdictOf('0.4', machines(1, coreos({ update: { group: 'alpha' }, units })), expectations),

@@ -8,6 +8,7 @@ import {
   requestIdOf,
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { matchesPattern } from '../../../world/runtime/pattern.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
@@ -65,9 +66,13 @@ function matchesEvent(
   assertion: Exclude<HistoryAssertion, { readonly id: string }>,
   recorded: TraceRecord,
 ): boolean {
-  if (assertion.kind === 'event') return matchesPattern(assertion.pattern, recorded)
   const { event, machine } = recorded
-  if (assertion.on !== null && assertion.on !== machine) return false
+  // The discovery service runs an etcd of its own. Apart from the changes of its keys, which are
+  // the registrations, its events count only if the assertion names the host.
+  const on = assertion.kind === 'event' ? (assertion.pattern.machine ?? null) : assertion.on
+  if (on === null && isDiscoveryHost(machine) && !('key' in event)) return false
+  if (assertion.kind === 'event') return matchesPattern(assertion.pattern, recorded)
+  if (on !== null && on !== machine) return false
   if (assertion.kind === 'exit') {
     const { program, code } = assertion
     return event.kind === 'process.exited' && event.program === program && event.code === code

@@ -47,9 +47,11 @@ export function evaluateStateAssertion(assertion: StateAssertion, view: RunView)
       return members !== undefined && isSameSet(assertion.machines, members)
     }
     case 'registry':
-      return isSameSet(assertion.machines, registeredMachines(view))
+      return (
+        view.registry() !== undefined && isSameSet(assertion.machines, registeredMachines(view))
+      )
     case 'state':
-      return (view.registry()?.hasState ?? false) === assertion.exists
+      return view.registry()?.hasState === assertion.exists
     case 'store': {
       const value = valueOn(view, assertion.on, assertion.key)
       if (assertion.value === null) return value === null
@@ -58,10 +60,28 @@ export function evaluateStateAssertion(assertion: StateAssertion, view: RunView)
   }
 }
 
-/** Returns false if the member that the assertion inspects is not running. */
+/** Returns false if the members that the assertion inspects are not running, or are paused. */
 export function isObservable(assertion: Assertion, view: RunView): boolean {
-  if (assertion.kind === 'members') return membersOf(view, assertion.on) !== undefined
-  return assertion.kind !== 'store' || valueOn(view, assertion.on, assertion.key) !== undefined
+  const isActive = (machine: string): boolean => memberOn(view, machine) !== undefined
+  switch (assertion.kind) {
+    case 'leader':
+      if (assertion.machine === null) return true
+      return assertion.machine === 'any'
+        ? activeMembers(view).length > 0
+        : isActive(assertion.machine)
+    case 'leaders':
+    case 'followers':
+      return assertion.machines.every(isActive)
+    case 'members':
+      return membersOf(view, assertion.on) !== undefined
+    case 'registry':
+    case 'state':
+      return view.registry() !== undefined
+    case 'store':
+      return valueOn(view, assertion.on, assertion.key) !== undefined
+    default:
+      return true
+  }
 }
 
 /**
@@ -75,13 +95,13 @@ export function observeState(
   since?: string,
 ): Observation {
   const state = describeState(assertion, view, since)
-  const includesTime =
-    since === undefined || ['leader', 'leaders', 'followers'].includes(assertion.kind)
+  const isAboutRoles = ['leader', 'leaders', 'followers'].includes(assertion.kind)
+  const includesTime = since === undefined || isAboutRoles
   const actual = includesTime ? state : `${state} ${since}`
   if (assertion.kind === 'healthy' && assertion.expected) {
     return { actual, values: { healthy: false }, received: `healthy: false (${state})` }
   }
-  return isObservable(assertion, view)
+  return isAboutRoles || isObservable(assertion, view)
     ? { actual, values: readValues(assertion, view) }
     : { actual }
 }
@@ -127,11 +147,14 @@ function describeState(
         : `the members are ${formatNames(members)}`
     }
     case 'registry':
-      return `the registry lists ${formatNames(registeredMachines(view))}`
     case 'state':
+      if (view.registry() === undefined) return 'the store of the discovery service is not running'
+      if (assertion.kind === 'registry')
+        return `the registry lists ${formatNames(registeredMachines(view))}`
       return view.registry()?.hasState === true ? '_state exists' : '_state does not exist'
     case 'store': {
       const value = valueOn(view, assertion.on, assertion.key)
+      if (isPaused(view, assertion.on)) return `${assertion.on} is paused`
       if (value === undefined) return `no etcd member is running on ${assertion.on}`
       if (value === null) return `${assertion.on} has no ${assertion.key}`
       const shown = typeof value === 'string' ? JSON.stringify(value) : 'a directory'
@@ -148,22 +171,30 @@ function describeHealth(view: RunView): string {
   return problems.length === 0 ? 'the cluster is healthy' : formatProblems(problems)
 }
 
-export const leaderOf = (view: RunView): string | null =>
-  findLeader(view.members())?.machine ?? null
+const isPaused = (view: RunView, machine: string): boolean => view.machine(machine)?.paused === true
+
+/** Returns the members that can satisfy an assertion. A paused member only remembers a past state. */
+const activeMembers = (view: RunView): readonly RunningMember[] =>
+  view.members().filter(({ machine }) => !isPaused(view, machine))
+
+/** Returns the leader's machine, or null if there is no leader or it is paused. */
+export function leaderOf(view: RunView): string | null {
+  const machine = findLeader(view.members())?.machine
+  return machine === undefined || isPaused(view, machine) ? null : machine
+}
 
 const isLeader = (member: RunningMember): boolean => member.view.role === 'leader'
 
 const leadersOf = (view: RunView): readonly string[] =>
-  view
-    .members()
+  activeMembers(view)
     .filter(isLeader)
     .map(({ machine }) => machine)
 
 /** Returns the machines that run a follower with a known leader. */
 export function followersOf(view: RunView): readonly string[] {
-  const followers = view
-    .members()
-    .filter(({ view: member }) => member.role === 'follower' && member.leader !== '')
+  const followers = activeMembers(view).filter(
+    ({ view: member }) => member.role === 'follower' && member.leader !== '',
+  )
   return [...new Set(followers.map(({ machine }) => machine))]
 }
 
@@ -175,7 +206,7 @@ const ROLE_PREFERENCE: readonly MemberRole[] = ['leader', 'follower', 'candidate
  * then the oldest.
  */
 function memberOn(view: RunView, machine: string | null): MemberView | undefined {
-  const own = view.members().filter((running) => running.machine === machine)
+  const own = activeMembers(view).filter((running) => running.machine === machine)
   for (const role of ROLE_PREFERENCE) {
     const serving = own.find(({ view: member }) => member.role === role)
     if (serving !== undefined) return serving.view
@@ -234,7 +265,11 @@ function describeLeaders(view: RunView, since: string): string {
 function describeRoles(view: RunView): string {
   const roles = view
     .members()
-    .map(({ machine, view: member }) => `${machine} is ${member.role} in term ${member.term}`)
+    .map(({ machine, view: member }) =>
+      isPaused(view, machine)
+        ? `${machine} is paused`
+        : `${machine} is ${member.role} in term ${member.term}`,
+    )
   if (roles.length > 0) return roles.join(', ')
   const failures = describeEtcdFailures(view)
   return failures === '' ? 'no etcd is running' : failures

@@ -1,6 +1,9 @@
 import type { EvidenceInput, Finding } from './finding.ts'
 
-/** Evidence that every assertion could have failed. */
+/**
+ * Evidence that every assertion could have failed. One that could not is a failed expectation: see
+ * assertions/vacuous.ts.
+ */
 export interface AssertionEvidence {
   /** The number of assertions in the expectations that were decided. */
   readonly decided: number

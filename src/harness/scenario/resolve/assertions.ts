@@ -1,26 +1,22 @@
 import { isKeyRequest } from '../../../analysis/requests/outcome.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { isRequestAction } from '../../../world/runtime/action-properties.ts'
-import {
-  type EventPattern,
-  listMachines,
-  type PatternValue,
-} from '../../../world/runtime/pattern.ts'
+import { listMachines } from '../../../world/runtime/pattern.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
-import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../../world/trace/event-schema.ts'
+import { CONNECTION_FAILURES } from '../../../world/trace/event-schema.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { StartablePrograms } from '../programs.ts'
 import type { Assertion, TextMatcher } from '../scenario.ts'
-import type { AssertionsShape, PatternShape, TextMatcherShape } from '../schema.ts'
-import { CONNECTION_FAILURES } from '../schema-primitives.ts'
+import type { AssertionsShape, TextMatcherShape } from '../schema.ts'
+import type { Vocabulary } from '../vocabulary.ts'
 import {
   isMachineGroup,
   isMachineRole,
-  locateNames,
   type ResolveContext,
   validateHostName,
   validateMachineName,
 } from './context.ts'
+import { isValidRegExp, resolveEventPattern, validateExitCode } from './patterns.ts'
 import type { ResolvedStep } from './steps.ts'
 
 export const ASSERTION_KEYS = [
@@ -62,6 +58,7 @@ export const QUALIFIER_KEYS: readonly (readonly [
 export interface AssertionScope {
   readonly steps: readonly ResolvedStep[]
   readonly programs: StartablePrograms
+  readonly vocabulary: Vocabulary
 }
 
 /** Resolves all assertions of one expectation. Reports an error if there are none. */
@@ -69,7 +66,7 @@ export function resolveAssertions(
   context: ResolveContext,
   path: DocumentPath,
   shape: AssertionsShape,
-  { steps, programs }: AssertionScope,
+  { steps, programs, vocabulary }: AssertionScope,
 ): readonly Assertion[] {
   validateKeys(context, path, shape)
   validateRoles(context, path, shape)
@@ -81,7 +78,7 @@ export function resolveAssertions(
     ...resolveStoreAssertions(input),
     ...resolveResponseAssertions(input, steps),
     ...resolveAnalysisAssertions(input),
-    ...resolveEventAssertions(input),
+    ...resolveEventAssertions(input, vocabulary),
   ]
 }
 
@@ -177,6 +174,11 @@ function resolveRegistryAssertions(input: AssertionSource): readonly Assertion[]
     assertions.push({ kind: 'registry', machines: resolveMachineList(input, 'registry') })
   }
   if (shape['discovery-state'] !== undefined) {
+    if (context.discovery !== null && hasV3Api(context.etcdVersion)) {
+      const reason = 'only the discovery protocol of etcd 0.4 has a _state key'
+      const data = { reason, hint: 'Assert the registrations with "registry".' }
+      context.errors.push(createIssue('SCENARIO_IMPOSSIBLE', [...path, 'discovery-state'], data))
+    }
     assertions.push({ kind: 'state', exists: shape['discovery-state'] === 'started' })
   }
   return assertions
@@ -193,6 +195,8 @@ function resolveProcessAssertions(
     const matcher = resolveJournalMatcher(input, shape.journal)
     assertions.push({ kind: 'journal', on, source: shape.source ?? null, matcher })
   }
+  const program = shape.response === undefined ? (shape.program ?? 'etcd') : 'etcdctl'
+  validateExitCode(context, [...path, 'exit-code'], program, shape['exit-code'])
   // Together with `response`, the exit code refers to that etcdctl step instead.
   if (shape['exit-code'] !== undefined && shape.response === undefined) {
     const { program: name = 'etcd' } = shape
@@ -221,7 +225,7 @@ function resolveJournalMatcher(
   if (typeof value !== 'string') return resolveTextMatcher(context, at, value)
   if (value.includes('.*')) {
     context.warnings.push({
-      ...createIssue('SCENARIO_PLAIN_PATTERN', at, { text: value }),
+      ...createIssue('SCENARIO_PLAIN_PATTERN', at, { key: 'journal', text: value }),
       severity: 'warning',
     })
   }
@@ -382,130 +386,12 @@ function resolveAnalysisAssertions(input: AssertionSource): readonly Assertion[]
   return assertions
 }
 
-function resolveEventAssertions(input: AssertionSource): readonly Assertion[] {
+function resolveEventAssertions(
+  input: AssertionSource,
+  vocabulary: Vocabulary,
+): readonly Assertion[] {
   const { context, path, shape } = input
   if (shape.event === undefined) return []
-  const pattern = resolveEventPattern(context, [...path, 'event'], shape.event)
-  validateEventValues(context, [...path, 'event'], pattern)
+  const pattern = resolveEventPattern(context, [...path, 'event'], shape.event, vocabulary)
   return [{ kind: 'event', pattern, count: shape.count ?? null }]
-}
-
-/**
- * The event kinds that the world records without a machine. The affected machine, if any, is in the
- * `action` field.
- */
-const MACHINELESS_KINDS: ReadonlySet<string> = new Set(['action.applied', 'fault.healed'])
-
-/** Reports values of the wrong type, with which a pattern would match no event. */
-function validateEventValues(
-  context: ResolveContext,
-  path: DocumentPath,
-  { kind, ...fields }: EventPattern,
-): void {
-  const report = (key: string, type: string): void =>
-    void context.errors.push(
-      createIssue('SCENARIO_FIELD_NEVER_MATCHES', [...path, key], { kind, key, type }),
-    )
-  if (MACHINELESS_KINDS.has(kind) && (fields.machine ?? null) !== null) {
-    report('machine', 'always null (use "action.machine")')
-  }
-  for (const [key, value] of Object.entries(fields)) {
-    if (key === 'machine' && Array.isArray(value)) continue
-    const type = key === 'machine' ? 'text?' : eventFieldsOf(kind)?.get(key)
-    const needed = type === undefined ? undefined : findTypeMismatch(type, value)
-    if (needed !== undefined) report(key, needed)
-  }
-}
-
-/**
- * Returns a description of a field's type, such as "a number", if `value` can never match that
- * type. Otherwise returns undefined.
- */
-function findTypeMismatch(type: FieldType, value: PatternValue): string | undefined {
-  const operator = typeof value === 'object' && value !== null ? Object.keys(value)[0] : undefined
-  if (value === null && type.endsWith('?')) return undefined
-  if (type.startsWith('number') && type !== 'numbers') {
-    return typeof value === 'number' || operator === 'matches' ? undefined : 'a number'
-  }
-  if (type === 'text' || type === 'text?') {
-    const isText = typeof value === 'string' || operator === 'matches' || operator === 'contains'
-    return isText ? undefined : 'a string'
-  }
-  if (type === 'texts' || type === 'numbers') {
-    return Array.isArray(value) || operator === 'contains' ? undefined : 'a list'
-  }
-  return 'a nested value (select one of its fields with a dotted name)'
-}
-
-/** Resolves an event pattern. Reports unknown kinds, fields and machines, and invalid values. */
-export function resolveEventPattern(
-  context: ResolveContext,
-  path: DocumentPath,
-  shape: PatternShape,
-): EventPattern {
-  if (!EVENT_KINDS.includes(shape.kind)) {
-    const data = { name: shape.kind, known: EVENT_KINDS }
-    context.errors.push(createIssue('SCENARIO_UNKNOWN_EVENT', [...path, 'kind'], data))
-  }
-  const known = eventFieldsOf(shape.kind)
-  const { machine } = shape
-  if (typeof machine === 'string' || Array.isArray(machine)) {
-    const names = typeof machine === 'string' ? machine : machine.map(String)
-    const located = locateNames([...path, 'machine'], names)
-    for (const [at, name] of located) validateHostName(context, at, name)
-    if (located.length === 0) {
-      context.errors.push(
-        createIssue('SCENARIO_BAD_PATTERN', [...path, 'machine'], { key: 'machine' }),
-      )
-    }
-  }
-  const fields: Record<string, PatternValue> = {}
-  for (const [key, value] of Object.entries(shape)) {
-    if (value === undefined) continue
-    if (known !== undefined)
-      validateEventField(context, [...path, key], { kind: shape.kind, key, known })
-    if (isPatternValue(value)) fields[key] = value
-    else context.errors.push(createIssue('SCENARIO_BAD_PATTERN', [...path, key], { key }))
-  }
-  return { ...fields, kind: shape.kind }
-}
-
-/** A dotted path is only valid for fields that hold an object or a record. */
-function validateEventField(
-  context: ResolveContext,
-  path: DocumentPath,
-  field: { readonly kind: string; readonly key: string; readonly known: EventFields },
-): void {
-  const { kind, key, known } = field
-  const [first = '', ...inner] = key.split('.')
-  if (key === 'kind' || key === 'machine') return
-  const type = known.get(first)
-  if (type !== undefined && (inner.length === 0 || type === 'object' || type === 'record')) return
-  const data = { kind, name: key, known: ['machine', ...known.keys()] }
-  context.errors.push(createIssue('SCENARIO_UNKNOWN_FIELD', path, data, 'key'))
-}
-
-type EventFields = NonNullable<ReturnType<typeof eventFieldsOf>>
-
-function isPatternValue(value: unknown): value is PatternValue {
-  if (value === null || typeof value !== 'object') {
-    return value === null || ['string', 'number', 'boolean'].includes(typeof value)
-  }
-  if (Array.isArray(value)) {
-    return value.every((element) => typeof element === 'string' || typeof element === 'number')
-  }
-  const [entry, ...more] = Object.entries(value)
-  if (entry === undefined || more.length > 0) return false
-  const [operator, operand] = entry
-  if (operator === 'contains') return typeof operand === 'string' || typeof operand === 'number'
-  return operator === 'matches' && typeof operand === 'string' && isValidRegExp(operand)
-}
-
-function isValidRegExp(source: string): boolean {
-  try {
-    new RegExp(source)
-    return true
-  } catch {
-    return false
-  }
 }

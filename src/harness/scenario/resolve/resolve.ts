@@ -35,7 +35,7 @@ import {
 } from '../schema.ts'
 import { resolveFirewallRule } from '../steps/firewall-rule.ts'
 import { resolveUserData } from '../user-data.ts'
-import { resolveEventPattern } from './assertions.ts'
+import { Vocabulary } from '../vocabulary.ts'
 import {
   expandCluster,
   listSrvRecords,
@@ -55,6 +55,7 @@ import {
 import { resolveDiscovery, resolveSrvRecords, validateDiscoveryUse } from './discovery.ts'
 import { resolveExpectations } from './expectations.ts'
 import { findMachinePath, resolveMachines } from './machines.ts'
+import { resolveEventPattern } from './patterns.ts'
 import { resolveSteps } from './steps.ts'
 import { resolveTrigger } from './triggers.ts'
 
@@ -118,10 +119,26 @@ export function resolveScenario(
   const appHosts = (options.appHosts ?? []).map((host) => [host.name, host] as const)
   const stepContext = { ...context, roles, machines: new Map([...machines, ...appHosts]) }
   const steps = resolveSteps(stepContext, stepShapes)
+  const configuration = {
+    etcdVersion,
+    discovery: service,
+    machines: [...stepContext.machines.values()],
+    steps: steps.map(({ step }) => step),
+  }
+  const open = new Vocabulary(configuration, 'open')
+  // A scenario that is built in TypeScript usually gets further steps, and one with errors has lost some.
+  const vocabulary =
+    options.file === null || errors.length > 0 ? open : new Vocabulary(configuration, 'closed')
   const triggered = steps.map(({ step }, index) => ({
     ...step,
     actions: resolveTrigger(
-      { context: stepContext, path: ['steps', index], name: `step-${index + 1}` },
+      {
+        context: stepContext,
+        path: ['steps', index],
+        name: `step-${index + 1}`,
+        // A generated or recorded step may wait for something that was shrunk away.
+        vocabulary: stepShapes[index]?.['allow-failure'] === true ? open : vocabulary,
+      },
       stepShapes[index] ?? {},
       step.actions,
     ),
@@ -154,6 +171,7 @@ export function resolveScenario(
       endsAt,
       steps,
       programs,
+      vocabulary,
     }),
     narration: resolveNarration(context, shape, title),
     endsAt,

@@ -6,7 +6,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { Assertion, Timing } from '../scenario.ts'
 import type { AssertionsShape, SingleExpectation } from '../schema.ts'
-import { deadlineOf, isHistoryAssertion } from '../timing.ts'
+import { deadlineOf, isHistoryAssertion, isNegative } from '../timing.ts'
 import type { ResolveContext } from './context.ts'
 import type { ResolvedStep } from './steps.ts'
 
@@ -30,9 +30,10 @@ export function validateSoundness(
   validateWindow(context, path, expectation)
   if (timing.kind === 'always') validateAlways(context, fieldsPath, fields, timing)
   if (timing.kind === 'never') validateNever(context, fieldsPath, fields, assertions)
-  const startsAtZero = timing.kind === 'by' && (timing.from ?? 0) === 0
-  if (startsAtZero && assertions.every(holdsInitially)) {
-    const data = { at: formatDuration(timing.until) }
+  const isCheckedAtZero =
+    deadlineOf(timing) === 0 || (timing.kind === 'by' && (timing.from ?? 0) === 0)
+  if (isCheckedAtZero && assertions.every(holdsInitially)) {
+    const data = { at: deadlineOf(timing) === 0 ? 'TIME' : formatDuration(deadlineOf(timing)) }
     context.errors.push(createIssue('SCENARIO_HOLDS_INITIALLY', path, data))
   }
 }
@@ -70,6 +71,10 @@ function validateWindow(
     const data = { name: assertion.id, at: formatDuration(sentAt), end: formatDuration(deadline) }
     context.errors.push(createIssue('SCENARIO_STEP_AFTER_WINDOW', path, data))
   }
+  if ((timing.from ?? 0) === deadline && assertions.some((one) => isNegative(one, timing))) {
+    const data = { from: formatDuration(deadline), until: formatDuration(deadline) }
+    context.errors.push(createIssue('SCENARIO_EMPTY_INTERVAL', path, data))
+  }
   if ((timing.from ?? 0) === 0) return
   const ignoresStart = (assertion: Assertion): boolean =>
     assertion.kind === 'diagnosed' || assertion.kind === 'linearizable'
@@ -104,6 +109,9 @@ function validateAlways(
   }
 }
 
+/** Syntax that shows that a substring was meant as a regular expression. */
+const REGEXP_SYNTAX = /\.[*+]|\w\|\w|\\[dsw]|^\^/
+
 function validateNever(
   context: ResolveContext,
   path: DocumentPath,
@@ -114,6 +122,16 @@ function validateNever(
     const text = fields[key]
     if (typeof text !== 'string') continue
     context.errors.push(createIssue('SCENARIO_NEVER_EXACT', [...path, key], { key, text }))
+  }
+  const line = typeof fields.journal === 'string' ? fields.journal : fields.journal?.equals
+  if (line !== undefined) {
+    context.errors.push(createIssue('SCENARIO_NEVER_JOURNAL', [...path, 'journal'], { text: line }))
+  }
+  for (const key of ['journal', 'output', 'body', 'value'] as const) {
+    const matcher = fields[key]
+    const text = typeof matcher === 'object' ? matcher?.contains : undefined
+    if (text === undefined || !REGEXP_SYNTAX.test(text)) continue
+    context.errors.push(createIssue('SCENARIO_PLAIN_PATTERN', [...path, key], { key, text }))
   }
   for (const assertion of assertions) {
     const instead = suggestInsteadOfNever(assertion)

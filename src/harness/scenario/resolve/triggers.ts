@@ -4,8 +4,9 @@ import { type EventPattern, renameMachines } from '../../../world/runtime/patter
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { PatternShape, StepShape } from '../schema.ts'
-import { resolveEventPattern } from './assertions.ts'
+import type { Vocabulary } from '../vocabulary.ts'
 import { createRoleScope, isMachineRole, type ResolveContext, resolveDuration } from './context.ts'
+import { resolveEventPattern } from './patterns.ts'
 
 type TriggerShape = Pick<StepShape, 'when' | 'nth' | 'after' | 'within'>
 
@@ -15,6 +16,7 @@ interface TriggeredStep {
   readonly path: DocumentPath
   /** A name that no other step has. */
   readonly name: string
+  readonly vocabulary: Vocabulary
 }
 
 /**
@@ -22,7 +24,7 @@ interface TriggeredStep {
  * when the step begins to wait.
  */
 export function resolveTrigger(
-  { context, path, name }: TriggeredStep,
+  { context, path, name, vocabulary }: TriggeredStep,
   shape: TriggerShape,
   actions: readonly Action[],
 ): readonly Action[] {
@@ -39,8 +41,9 @@ export function resolveTrigger(
   for (const alias of [EVENT_MACHINE, EVENT_PEER]) roles.aliases.delete(alias)
   const aliasOf = (role: string): string => `${role}-when-${name}`
   const resolvePattern = (at: DocumentPath, pattern: PatternShape): EventPattern =>
-    renameMachines(resolveEventPattern({ ...context, roles }, at, pattern), (machine) =>
-      isMachineRole(machine) ? aliasOf(machine) : machine,
+    renameMachines(
+      resolveEventPattern({ ...context, roles }, at, pattern, vocabulary),
+      (machine) => (isMachineRole(machine) ? aliasOf(machine) : machine),
     )
   const trigger = {
     kind: 'trigger',

@@ -1,0 +1,218 @@
+// Assertions that could not have failed, each beside a similar one that could.
+
+import { describe, expect, test } from 'vitest'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import {
+  runScenario,
+  type ScenarioInput,
+  SimError,
+  Simulation,
+  scenario,
+} from '../../../src/index.ts'
+
+/** Returns "passed", or "rejected: " or "failed: " with the reasons. */
+function outcomeOf(text: string): string {
+  try {
+    const { verdict } = runScenario(
+      parseScenario(`${text}\nduration: 25s`, { file: 'a.yaml', read: () => undefined }),
+    )
+    return verdict.kind === 'passed' ? 'passed' : `failed: ${verdict.reasons.join(' ')}`
+  } catch (thrown) {
+    if (thrown instanceof SimError) return `rejected: ${thrown.message}`
+    throw thrown
+  }
+}
+
+type Case = readonly [expectation: string, outcome: RegExp]
+
+const PASSED = /^passed$/
+
+function describeCases(name: string, base: string, cases: readonly Case[]): void {
+  describe(name, () => {
+    test.each(cases)('%s', (expectation, outcome) => {
+      expect(outcomeOf(`${base}\nexpect: [{ ${expectation} }]`)).toMatch(outcome)
+    })
+  })
+}
+
+const never = (pattern: string, rest = ''): string =>
+  `never: { event: { kind: ${pattern} } }${rest}`
+
+describeCases(
+  'a cluster with a write and a crash',
+  `cluster: 3
+steps:
+  - { at: 10s, etcdctl: put /colour green, as: write }
+  - { at: 11s, etcdctl: watch /colour, as: w }
+  - { at: 12s, etcdctl: del /colour }
+  - { at: 15s, crash: m3 }`,
+  [
+    [never('store.expired'), /^rejected.*need the v2 API.*lease\.expired/],
+    [never('discovery.failed'), /^rejected.*need discovery/],
+    [never('cluster.created'), /^rejected.*need etcd 0\.4/],
+    [never('config.rejected'), /^rejected.*user-data/],
+    [never('machine.paused'), /^rejected.*`pause` step/],
+    [never('lease.expired'), /^failed.*need a lease/],
+    [never('raft.became-leader, name: n1'), /^rejected.*"n1" is not the name of a member/],
+    [never('raft.became-leader, name: m1', ', since: 22s'), PASSED],
+    [never('raft.became-leader, memberId: m1'), /^rejected.*hexadecimal/],
+    [never('raft.became-leader, memberId: abc123'), /^failed.*not an ID/],
+    [never('raft.became-leader, machine: { matches: "^n" }'), /^rejected.*not a host/],
+    [never('member.removed, peerMachine: m4'), /^rejected.*not a host/],
+    [never('member.removed, peerMachine: m3'), PASSED],
+    [never('member.added, peerUrl: "http://10.10.10.1:2381"'), /^failed.*not a URL/],
+    [never('machine.crashed, disk: lost'), /^rejected.*unsynced-lost/],
+    [never('unit.exited, unit: etcd'), /^rejected.*etcd\.service/],
+    [never('unit.exited, unit: etcd.service'), PASSED],
+    [never('process.exited, program: etdc'), /^failed.*not a program/],
+    [never('etcdctl.exited, id: wirte'), /^rejected.*Did you mean "write"/],
+    [never('action.applied, action.kind: crahs'), /^rejected.*Did you mean "crash"/],
+    [never('action.applied, action.disc: torn'), /^failed.*Did you mean "disk"/],
+    [never('kv.changed, key: /colur'), /^failed.*Did you mean "\/colour"/],
+    [never('kv.changed, key: /colour', ', since: 13s'), PASSED],
+    [
+      never('raft.became-leader, machine: m3', ', since: 15s'),
+      /^failed.*no etcd was running on m3/,
+    ],
+    [never('raft.became-leader', ', since: 25s'), /^rejected.*is empty/],
+    [
+      'at: 20s, since: 16s, event: { kind: raft.voted, machine: m3 }, count: 0',
+      /^failed.*no etcd was running/,
+    ],
+    ['never: { exit-code: 137 }', /^rejected.*signal/],
+    ['never: { exit-code: 3 }', /^rejected.*never exits with code 3/],
+    ['never: { exit-code: 1, on: m3 }, since: 16s', /^failed.*no etcd was running/],
+    ['never: { exit-code: 1, on: m3 }', PASSED],
+    ['never: { journal: "panic|fatal" }', /^rejected.*substring or a regular expression/],
+    ['never: { journal: { contains: "panic|fatal" } }', /^rejected.*matched literally/],
+    [
+      'never: { journal: { contains: panic }, on: m3 }, since: 16s',
+      /^failed.*no process was running/,
+    ],
+    ['never: { journal: { matches: "panic|fatal" } }', PASSED],
+    ['never: { leader: m3 }, since: 16s', /^failed.*not running/],
+    ['at: 20s, store: { /colur: null }, on: m1', /^failed.*Did you mean "\/colour"/],
+    ['at: 20s, store: { colour: null }, on: m1', /^failed.*not a key/],
+    ['at: 20s, store: { /colour: null }, on: m1', PASSED],
+    ['never: { store: { /colour: gren }, on: m1 }', /^failed.*Did you mean "green"/],
+    ['never: { store: { /colour: green }, on: m1 }, since: 13s', PASSED],
+    ['never: { response: w, output: { contains: PUT } }', PASSED],
+    ['at: 9s, linearizable: true', /^failed.*no client operation/],
+    ['at: 20s, linearizable: true', PASSED],
+    ['always: one-cluster-per-token', /^failed.*nothing to check/],
+    ['always: election-safety', PASSED],
+  ],
+)
+
+describeCases(
+  'a paused cluster',
+  `cluster: 3
+steps:
+  - { at: 10s, etcdctl: put /a 1 }
+  - { at: 11s, select: { role: followers, as: others } }
+  - { at: 15s, pause: [m1, m2, m3] }`,
+  [
+    ['at: 20s, leader: any', /^failed.*m1 is paused/],
+    ['at: 20s, followers: [others]', /^failed.*m1 is paused/],
+    ['at: 20s, store: { /a: "1" }, on: m1', /^failed.*m1 is paused/],
+    ['at: 20s, members: [m1, m2, m3], on: m1', /^failed.*no member list/],
+    ['never: { leader: any }, since: 16s', /^failed.*not running/],
+    [never('raft.became-candidate', ', since: 16s'), /^failed.*only while paused/],
+  ],
+)
+
+describeCases(
+  'a watch that cannot connect',
+  `cluster: 3
+steps:
+  - { at: 10s, partition: [[operator], [m1, m2, m3]] }
+  - { at: 11s, etcdctl: watch /a, as: w, allow-failure: true }`,
+  [['never: { response: w, output: { contains: DELETE } }', /^failed.*"w" never connected/]],
+)
+
+describeCases(
+  'an upgrade',
+  `etcd-version: "3.5"
+cluster: 1
+steps: [{ at: 10s, upgrade: { machine: m1, to: "3.6" } }]`,
+  [
+    [never('cluster.version-changed, clusterVersion: "3.6"'), /^rejected.*Did you mean "3\.6\.0"/],
+    [never('cluster.version-changed, clusterVersion: "3.7.0"'), /^rejected/],
+    [
+      'by: 25s, since: 10s, event: { kind: cluster.version-changed, clusterVersion: "3.6.0" }',
+      PASSED,
+    ],
+  ],
+)
+
+const TOKEN_URL = 'http://10.10.10.202:4001/v2/keys/_etcd/registry/6a28e078895c5ec737174db2419bb2f3'
+
+describeCases(
+  'a discovery service whose first member is cut off',
+  `etcd-version: "0.4"
+discovery: { url: "${TOKEN_URL}", ip: 10.10.10.200, members: 3 }
+machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
+steps:
+  - { at: 5s, partition: [[discovery], [discovery-2, discovery-3, m1]] }
+  - { at: 10s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, "-discovery=${TOKEN_URL}"] } }`,
+  [
+    ['at: 20s, discovery-state: started, registry: [m1]', PASSED],
+    ['at: 20s, discovery-state: none, registry: []', /^failed/],
+    ['at: 9s, event: { kind: raft.became-leader }', /^failed/],
+    ['at: 9s, event: { kind: raft.became-leader, machine: discovery }', PASSED],
+  ],
+)
+
+test.each([
+  ['m1', 'passed'],
+  ['n1', 'failed'],
+])('generated faults excuse an idle window, but not a wrong name: %s', (name, kind) => {
+  const never = { event: { kind: 'raft.voted', name } }
+  const run = Simulation.start(
+    scenario({ cluster: 1, expect: [{ never, since: '10s' }], duration: '20s' }),
+  )
+  run.apply({ at: '9s', pause: 'm1', duration: '1m' })
+  run.runToEnd()
+
+  expect(run.expectationsUnderFaults().map(({ holds }) => (holds ? 'passed' : 'failed'))).toEqual([
+    kind,
+  ])
+})
+
+describe('the library', () => {
+  const start = (more: Partial<ScenarioInput> = {}) =>
+    Simulation.start(scenario({ cluster: 1, duration: '20s', ...more }))
+
+  test('rejects a listener, an invariant and a trigger for events that cannot occur', () => {
+    const invariant = {
+      name: 'mine',
+      description: '',
+      kinds: ['store.changed' as const],
+      create: () => 0,
+      clone: () => 0,
+      onEvent: () => undefined,
+    }
+
+    expect(() => start().on('store.expired', () => {})).toThrow(/never be called.*v2 API/)
+    expect(() => Simulation.start(start().scenario, { invariants: [invariant] })).toThrow(
+      /"mine" would never be called/,
+    )
+    expect(() =>
+      start().apply({ when: { kind: 'process.exited', code: '1' }, crash: 'm1' }),
+    ).toThrow(/is a number/)
+    expect(() => start().apply({ when: { kind: 'standby.started' }, crash: 'm1' })).toThrow(
+      /etcd 0\.4/,
+    )
+  })
+
+  test.each([
+    [[{ at: '15s', pause: 'm1' }], true],
+    [[], false],
+  ])('counts the steps that were applied later: %j', (steps, holds) => {
+    const run = start({ expect: [{ never: { event: { kind: 'machine.paused' } }, until: '10s' }] })
+    run.apply(steps)
+    run.runToEnd()
+
+    expect(run.expectations()).toMatchObject([{ holds }])
+  })
+})
