@@ -65,6 +65,12 @@ export interface AppOptions {
    * promises never settle. Default: true.
    */
   readonly restarts?: boolean
+  /**
+   * Outcomes that do not fail the test. `exit`: the application exits by itself, with any code, or
+   * keeps crashing under `restartsOnExit`. `no-etcd`: it reaches neither etcd nor another
+   * application. Default: none.
+   */
+  readonly allow?: readonly ('exit' | 'no-etcd')[]
 }
 
 /** Options of `World.runApp`. */
@@ -82,7 +88,7 @@ export interface RunAppOptions extends AppOptions {
 export interface ServiceOptions extends AppOptions {
   /**
    * If true, the application restarts one second after it exits or throws, as under a supervisor.
-   * Otherwise an uncaught error or a non-zero exit code fails the test. Default: false.
+   * It must still start, and must not keep crashing without a fault. Default: false.
    */
   readonly restartsOnExit?: boolean
 }
@@ -97,7 +103,12 @@ const ENV: Rule = {
   accepts: (env) =>
     OBJECT.accepts(env) && Object.values(Object(env)).every((value) => Object(value) !== value),
 }
-const APP_OPTIONS: OptionRules<AppOptions> = { env: ENV, args: listOf(STRING), restarts: BOOLEAN }
+const APP_OPTIONS: OptionRules<AppOptions> = {
+  env: ENV,
+  args: listOf(STRING),
+  restarts: BOOLEAN,
+  allow: listOf(oneOf('exit', 'no-etcd')),
+}
 export const RUN_APP_OPTIONS: OptionRules<RunAppOptions> = {
   ...APP_OPTIONS,
   on: listOf(STRING),
@@ -136,10 +147,10 @@ export function toAppSpec(
   host: string,
   app: App,
   options: ServiceOptions,
-  finishes: AppSpec['finishes'],
+  { finishes, origin }: Pick<AppSpec, 'finishes' | 'origin'>,
 ): AppSpec {
   requireArgument('application', app, APP)
-  const { env = {}, args = [], restarts = true, restartsOnExit = false } = options
+  const { env = {}, args = [], restarts = true, restartsOnExit = false, allow = [] } = options
   // Like Node, convert environment values to strings.
   const variables = Object.entries(env).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, String(value)] as const],
@@ -150,6 +161,9 @@ export function toAppSpec(
     finishes,
     restarts,
     restartsOnExit,
+    allow,
+    origin,
+    isFunction: typeof app === 'function',
     isPoll: false,
   }
   if (typeof app !== 'function') {

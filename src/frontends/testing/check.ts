@@ -161,6 +161,8 @@ export async function check(
   const run: Run = (list, worldSeed) =>
     runWorld(cluster, { echo: false, ...shared, invariants, faults: list, seed: worldSeed }, body, {
       test,
+      isSearch: true,
+      hasGeneratedFaults: list.length > 0,
     })
   const baseline = await run([], seed)
   const difference = findDifference(baseline, await run([], seed))

@@ -4,11 +4,19 @@ import { fileURLToPath } from 'node:url'
 import { inspect, stripVTControlCharacters } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
+import { SimError } from '../../base/errors.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
-import type { RunFailure } from '../../harness/run/failure.ts'
-import { addLeadingEvents } from '../../harness/run/failure.ts'
+import {
+  addLeadingEvents,
+  type FailureFacts,
+  formatFailureDetails,
+  formatReason,
+  type RunFailure,
+  signatureOf,
+} from '../../harness/run/failure.ts'
 import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import type { Decision } from '../../harness/run/verdict.ts'
 import { renderLastRows } from '../../harness/run/view/last-rows.ts'
 import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -39,6 +47,8 @@ export interface FailedRun {
   readonly replay: Replay
   /** The steps of the `faults` option that have started, with times as in a scenario. */
   readonly steps: readonly Step[]
+  /** A sentence for each application that restarted again and again without ever starting. */
+  readonly loadFailures: readonly string[]
   /** Whether the test is being replayed, in which case the whole timeline is shown. */
   readonly isReplay: boolean
 }
@@ -60,23 +70,69 @@ export const toError = (thrown: unknown): Error =>
 
 export function createFailure(failed: FailedRun, thrown: unknown): Failure {
   const error = toError(thrown)
-  const frames = error.stack?.match(/^ {4}at .*/gm) ?? []
-  const origin = frames.find((frame) => !/node_modules|node:/.test(frame)) ?? frames[0]
+  const frames = listFrames(error)
+  const origin = `${error.name} ${frames.find(isUserFrame) ?? frames[0]}`
   const signature =
-    error instanceof InvariantViolationError ? error.invariant : `${error.name} ${origin}`
-  return { signature, annotate: (note) => annotateFailure(failed, error, note) }
+    error instanceof InvariantViolationError || error instanceof VerdictError
+      ? error.signature
+      : origin
+  // An invalid argument needs no report, unless generated faults may have led to it.
+  const isPlain = isArgumentError(error) && !failed.replay.hasGeneratedFaults
+  return { signature, annotate: (note) => (isPlain ? error : annotateFailure(failed, error, note)) }
 }
+
+/** The codes of a `SimError` that depend on what happened in the run. */
+const RUN_TIME_CODES = ['TESTING_NO_SUCH_ROLE', 'TESTING_NOT_SIMULATED', 'TESTING_BODY_STUCK']
+
+const isArgumentError = (error: Error): boolean =>
+  error instanceof SimError && !error.issues.some(({ code }) => RUN_TIME_CODES.includes(code))
+
+const listFrames = ({ stack }: Pick<Error, 'stack'>): readonly string[] =>
+  stack?.match(/^ {4}at .*/gm) ?? []
+
+const OWN_FOLDER = toPortablePath(dirname(fileURLToPath(import.meta.url)))
+
+const isUserFrame = (frame: string): boolean =>
+  /:\d+:\d+\)?$/.test(frame) &&
+  !/node_modules|node:/.test(frame) &&
+  !toPortablePath(frame).includes(`${OWN_FOLDER}/`)
+
+/** Thrown for a failed verdict, with each of its reasons. */
+export class VerdictError extends Error {
+  readonly #signature: string
+
+  constructor({ verdict, failures }: Decision) {
+    const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
+    super([...failures.flatMap(formatVerdictFailure), ...remarks].join('\n'))
+    this.#signature = failures[0] === undefined ? 'verdict' : signatureOf(failures[0])
+  }
+
+  get signature(): string {
+    return this.#signature
+  }
+}
+
+/** Formats a failure so that it begins with its cause, and ends with its source line. */
+function formatVerdictFailure(failure: FailureFacts): readonly string[] {
+  const facts = { ...failure, location: null }
+  return [formatReason(facts), ...formatFailureDetails(facts), ...formatSource(failure.location)]
+}
+
+const formatSource = (location: RunFailure['location']): readonly string[] =>
+  location === null
+    ? []
+    : [`At ${location.file}:${location.line}:${location.column}:`, location.excerpt]
 
 /** Thrown for an invariant violation. The simulation may have run past it by then. */
 export class InvariantViolationError extends Error {
   /** Sequence number of the event at which the violation was detected. */
   readonly seq: number
-  readonly invariant: string
+  readonly signature: string
 
   constructor({ invariant, message, seq }: Violation) {
     super(`${invariant}: ${message}`)
     this.seq = seq
-    this.invariant = invariant
+    this.signature = invariant
   }
 }
 
@@ -96,11 +152,9 @@ function annotateFailure(failed: FailedRun, error: Error, note: string | undefin
   const read = (): string => {
     const upTo = error instanceof InvariantViolationError ? { upTo: error.seq } : {}
     fullMessage ??= [
+      ...(error instanceof VerdictError ? [] : failed.loadFailures),
       message,
-      ...(note === undefined ? [] : [note]),
-      formatFailureReport(failed, { message, ...upTo }, () =>
-        describeError(error, message, frames),
-      ),
+      ...formatFailureReport(failed, describeError(error, message, { stack }), { note, ...upTo }),
     ].join('\n')
     return fullMessage
   }
@@ -117,9 +171,10 @@ function annotateFailure(failed: FailedRun, error: Error, note: string | undefin
 
 function formatFailureReport(
   failed: FailedRun,
-  { message, ...upTo }: { readonly message: string; readonly upTo?: number },
-  describe: () => TestError,
-): string {
+  error: TestError,
+  { note, ...upTo }: { readonly note: string | undefined; readonly upTo?: number },
+): readonly string[] {
+  const { message, expected, received, location } = error
   const { run, timeline, replay, steps, isReplay, test } = failed
   const isTestAssertion = upTo.upTo === undefined
   const hasApps = timeline.rows.some(({ kind }) => kind === 'process')
@@ -127,7 +182,15 @@ function formatFailureReport(
     isTestAssertion && hasApps
       ? timeline.format(isReplay)
       : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, ...upTo })
-  const lines = [`Scenario: ${formatLiteral({ seed: replay.seed, steps })}`, ...rows]
+  const hasValues =
+    expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
+  const lines = [
+    ...(hasValues ? [`  Expected: ${toLine(expected)}`, `  Received: ${toLine(received)}`] : []),
+    ...rows,
+    ...(/^At .*:$/m.test(message) ? [] : formatSource(location)),
+    ...(note === undefined ? [] : [note]),
+    `Scenario: ${formatLiteral({ seed: replay.seed, steps })}`,
+  ]
   const baseName = toBaseName(
     failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,
   )
@@ -142,7 +205,7 @@ function formatFailureReport(
     const trace = writeTrace(
       failed,
       options,
-      isTestAssertion ? { ...describe(), hint: `Rerun the test with: ${rerun}` } : undefined,
+      isTestAssertion ? { ...error, hint: `Rerun the test with: ${rerun}` } : undefined,
     )
     const file = usesCustomCode(run) ? trace : writeScenario(failed, options)
     lines.push(`Open in the browser: npx etcdsim playground ${trace}`)
@@ -152,7 +215,12 @@ function formatFailureReport(
   } catch (thrown) {
     lines.push(`Could not save the run: ${thrown instanceof Error ? thrown.message : thrown}`)
   }
-  return lines.join('\n')
+  return lines
+}
+
+function toLine(value: string): string {
+  const line = value.replace(/\s*\n\s*/g, ' ')
+  return line.length > MAX_TITLE_LENGTH ? `${line.slice(0, MAX_TITLE_LENGTH)}…` : line
 }
 
 const toBaseName = (name: string): string =>
@@ -250,9 +318,9 @@ type TestError = Pick<RunFailure, 'message' | 'expected' | 'received' | 'locatio
 /**
  * Extracts the compared values and the source line from an error of `node:assert`, Vitest or Jest.
  * @param message The original message.
- * @param frames The frames of the original stack trace.
+ * @param original Has the original stack trace.
  */
-function describeError(error: Error, message: string, frames: string): TestError {
+function describeError(error: Error, message: string, original: Pick<Error, 'stack'>): TestError {
   const compared: unknown = 'matcherResult' in error ? error.matcherResult : error
   const values =
     typeof compared === 'object' &&
@@ -264,7 +332,7 @@ function describeError(error: Error, message: string, frames: string): TestError
   return {
     message: stripVTControlCharacters(message).trim(),
     ...values,
-    location: findSourceLocation(frames),
+    location: findSourceLocation(original),
   }
 }
 
@@ -274,10 +342,8 @@ const formatValue = (value: unknown): string => inspect(value, { depth: 4, break
  * Returns the source location of the first stack frame outside libraries, or null if its file
  * cannot be read.
  */
-function findSourceLocation(frames: string): TestError['location'] {
-  const frame = frames
-    .split('\n')
-    .find((text) => /:\d+:\d+\)?$/.test(text) && !/node_modules|node:/.test(text))
+export function findSourceLocation(error: Pick<Error, 'stack'>): RunFailure['location'] {
+  const frame = listFrames(error).find(isUserFrame)
   const [, path = '', row, col] = /at (?:.* \(|async )?(.+):(\d+):(\d+)\)?$/.exec(frame ?? '') ?? []
   const position = { line: Number(row), column: Number(col) }
   try {

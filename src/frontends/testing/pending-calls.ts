@@ -26,10 +26,6 @@ export class PendingCalls {
   /** For each call that has not been awaited, an error whose stack shows the call. */
   private readonly unawaited = new Set<SimError>()
 
-  get isAnyRunning(): boolean {
-    return this.running.size > 0
-  }
-
   /**
    * Runs a method of the world. An exception from `run` rejects the returned promise.
    * @param method The name of the method, for the error message.
@@ -59,6 +55,6 @@ export class PendingCalls {
    */
   async finish(): Promise<void> {
     for (const error of this.unawaited) throw error
-    while (this.isAnyRunning) await Promise.all(this.running)
+    while (this.running.size > 0) await Promise.all(this.running)
   }
 }

@@ -19,6 +19,7 @@ export interface Replay {
   readonly test: string
   readonly seed: string
   readonly faults: readonly Step[]
+  readonly hasGeneratedFaults: boolean
 }
 
 interface MatcherState {

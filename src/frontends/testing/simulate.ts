@@ -13,19 +13,22 @@ import {
 } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
+import type { SimTime } from '../../base/time.ts'
 import { listExpectedViolations } from '../../harness/run/failure.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
+import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { listLoadFailures } from './app-evidence.ts'
 import { loadWithAppHosts } from './cluster.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { extendStepsToApps } from './faults/effects.ts'
-import { violatedInvariants } from './faults/format.ts'
+import { generatedSteps, violatedInvariants } from './faults/format.ts'
 import { FaultSchedule } from './faults/schedule.ts'
 import type { Call } from './network/calls.ts'
 import { AppNetwork } from './network/network.ts'
@@ -39,7 +42,13 @@ import type { Runtime } from './runtime/process.ts'
 import { Scheduler } from './runtime/scheduler.ts'
 import { TestProcess } from './runtime/test-process.ts'
 import { Timeline } from './timeline.ts'
-import { DEFAULT_TIMEOUT_US, World, type WorldParts, waitForCluster } from './world.ts'
+import {
+  DEFAULT_TIMEOUT_US,
+  type TestResult,
+  World,
+  type WorldParts,
+  waitForCluster,
+} from './world.ts'
 
 /** Options of `simulate`. */
 export interface WorldOptions {
@@ -53,7 +62,9 @@ export interface WorldOptions {
    */
   readonly echo?: boolean
   /**
-   * Steps whose `at` counts from the start of the test body, such as those that `faults()` generates. A `heal: true` of the test cancels those that have not started. Default: none.
+   * Steps whose `at` counts from the start of the test body. A `heal: true` of the test cancels
+   * those that have not started. Each must start and have an effect, unless `faults()` generated
+   * the list. Default: none.
    */
   readonly faults?: readonly Step[]
   /**
@@ -96,11 +107,17 @@ export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
 export interface RunSettings {
   readonly test: TestIdentity
   readonly isReplay?: boolean
+  /** True for a run of `check`. */
+  readonly isSearch?: boolean
+  /** Default: true if `faults()` generated a step of the `faults` option. */
+  readonly hasGeneratedFaults?: boolean
 }
 
 /** The result of one run, whether or not it passed. */
 export interface Outcome<T> {
   readonly value: T | undefined
+  /** Undefined if the run failed. */
+  readonly result: TestResult | undefined
   readonly failure: Failure | undefined
   readonly fingerprint: string
   readonly timeline: Timeline
@@ -109,6 +126,8 @@ export interface Outcome<T> {
   readonly machines: readonly string[]
   /** The calls that applications made. */
   readonly calls: readonly Call[]
+  /** The time until which a fault of the `faults` option could start while the body ran. */
+  readonly faultsEndAt: SimTime
 }
 
 // Install the shims on import, so that a module that is loaded later and saves a reference to a
@@ -117,10 +136,12 @@ installShims()
 
 /**
  * Boots a simulated cluster, schedules the faults and calls `body` with the world. Returns the
- * result of `body`. It needs no particular test framework.
+ * result of `body`, so it can be the predicate of a property. `World.result` then has the evidence
+ * for the pass. It needs no particular test framework.
  *
  * When `body` has returned, the run continues to the scenario's `duration` or, without one, past its
- * last step and expectation. These are then checked as `etcdsim run` checks them.
+ * last expectation. It then gets the verdict of `etcdsim run`, and its applications must have
+ * started, kept running and reached etcd. A `body` that returns false fails.
  *
  * @param cluster A scenario, or a number N for `{ cluster: N }`. Its times count from power-on.
  * @throws {SimError} If an argument is invalid.
@@ -156,9 +177,10 @@ export async function replayWorld<T>(
   cluster: ScenarioArgument,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
-  { test, replay: { seed, faults } }: { readonly test: TestIdentity; readonly replay: Replay },
+  { test, replay }: { readonly test: TestIdentity; readonly replay: Replay },
 ): Promise<T> {
-  const settings = { test, isReplay: true }
+  const { seed, faults, hasGeneratedFaults } = replay
+  const settings = { test, isReplay: true, hasGeneratedFaults }
   return unwrap(await runWorld(cluster, { ...options, seed, faults }, body, settings))
 }
 
@@ -175,9 +197,12 @@ export async function runWorld<T>(
   cluster: ScenarioArgument,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
-  { test, isReplay = false }: RunSettings,
+  settings: RunSettings,
 ): Promise<Outcome<T>> {
   const { allowViolations = [], name, faults = [], hosts = [] } = options
+  const { test, isReplay = false, isSearch = false } = settings
+  const hasGeneratedFaults =
+    settings.hasGeneratedFaults ?? faults.some((step) => generatedSteps.has(step))
   validateAllowedViolations(options)
   installShims()
   const run = startInSandbox(cluster, options)
@@ -193,36 +218,39 @@ export async function runWorld<T>(
   const parts: WorldParts = {
     runtime,
     apps,
-    faults: new FaultSchedule(scheduler),
+    faults: new FaultSchedule(scheduler, hasGeneratedFaults),
     machines,
     mayHaveFaults:
       options.faults !== undefined || (typeof cluster === 'object' && 'steps' in cluster),
   }
   const world = new World(parts)
-  scheduler.observers.add(() => checkInvariants(run, options))
+  scheduler.observers.add(createInvariantObserver(run, options))
   const disableAsyncHook = enableAsyncHook()
   let value: T | undefined
+  let bodyEndedAt = 0
   try {
     if (options.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
     timeline.start()
     parts.faults.start(faults)
-    value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
+    value = await testProcess.run(
+      () => body(world),
+      DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs,
+    )
     if (value === false) throw new Error('The body of the test returned false.')
-    // Check that triggers have fired only in runs without generated faults. Those faults may wait
-    // for events that never come, and may prevent the events that the test's own steps wait for.
-    await world.finish({ hasGeneratedFaults: faults.length > 0, allowViolations })
-    checkInvariants(scheduler.simulation, options)
+    bodyEndedAt = scheduler.now
+    await world.finish({ hasGeneratedFaults, isSearch, allowViolations })
   } catch (thrown) {
     scheduler.fail(thrown)
   }
   const { fingerprint } = world
+  const loadFailures = scheduler.failure ? listLoadFailures(apps.started) : []
   timeline.stop()
   scheduler.stop()
   apps.stopAll()
   ports.closeAll()
   testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
-  const replay = { test: test.name, seed: run.seed, faults }
+  const replay = { test: test.name, seed: run.seed, faults, hasGeneratedFaults }
   const failed = {
     run,
     name,
@@ -232,16 +260,19 @@ export async function runWorld<T>(
     replay,
     isReplay,
     steps: parts.faults.started,
+    loadFailures,
   }
   const failure = scheduler.failure && createFailure(failed, scheduler.failure.value)
   return {
     value,
+    result: world.result,
     failure,
     fingerprint,
     timeline,
     simulation: run,
     machines,
     calls: network.calls.all,
+    faultsEndAt: parts.faults.cancelledAt ?? bodyEndedAt,
   }
 }
 
@@ -279,16 +310,22 @@ function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simu
   })
 }
 
-function checkInvariants(
+/** Returns a function that ends the test at a violation, unless the verdict excuses it. */
+function createInvariantObserver(
   run: Simulation,
   { allowViolations = [], faults = [] }: WorldOptions,
-): void {
-  const isAllowed = (name: string): boolean =>
-    allowViolations.includes(name) || listExpectedViolations(run.scenario).includes(name)
-  const violation = run.violations().find(({ invariant }) => !isAllowed(invariant))
-  if (violation === undefined) return
-  violatedInvariants.set(faults, violation.invariant)
-  throw new InvariantViolationError(violation)
+): () => void {
+  const excused = new Set([...allowViolations, ...listExpectedViolations(run.scenario)])
+  return () => {
+    for (const violation of run.violations()) {
+      if (excused.has(violation.invariant)) continue
+      if (decideVerdict(run, { allowViolations }).verdict.kind === 'failed') {
+        violatedInvariants.set(faults, violation.invariant)
+        throw new InvariantViolationError(violation)
+      }
+      excused.add(violation.invariant)
+    }
+  }
 }
 
 function validateAllowedViolations({ allowViolations = [], invariants = [] }: WorldOptions): void {

@@ -16,6 +16,7 @@ export type { Message, MessageInit } from '../../etcd/api/schema.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
 export type { RequestStep } from '../steps/step-runner.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
+export type { AppEvidence } from './app-evidence.ts'
 export { type CheckOptions, type CheckResult, check } from './check.ts'
 export { type Condition, passes } from './condition.ts'
 export { type Coverage, coverage } from './coverage.ts'
@@ -31,4 +32,4 @@ export {
   type V3Options,
   type WatchEvent,
 } from './v3.ts'
-export type { World } from './world.ts'
+export type { TestResult, World } from './world.ts'

@@ -14,15 +14,26 @@ import {
   validateOptions,
 } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
-import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
+import {
+  type Duration,
+  formatDuration,
+  MAX_DURATION_US,
+  requireDuration,
+} from '../../base/text/duration.ts'
 import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import type { VerdictOptions } from '../../harness/run/verdict.ts'
+import {
+  decideVerdict,
+  type Evidence,
+  type Verdict,
+  type VerdictOptions,
+} from '../../harness/run/verdict.ts'
 import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
 import { type RequestStep, StepRunner } from '../steps/step-runner.ts'
@@ -36,9 +47,10 @@ import {
   type ServiceOptions,
   toAppSpec,
 } from './app.ts'
+import { type AppEvidence, type AppEvidenceOptions, examineApps } from './app-evidence.ts'
 import { clientUrl, formatClusterStatus, isClusterUp, requireHost } from './cluster.ts'
 import { type Condition, requireHolds } from './condition.ts'
-import { toError } from './failure.ts'
+import { toError, VerdictError } from './failure.ts'
 import type { FaultSchedule } from './faults/schedule.ts'
 import { PendingCalls } from './pending-calls.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
@@ -73,6 +85,14 @@ const ROLE_CHANGES: readonly EventKind[] = [
   'member.removed',
   'process.exited',
 ]
+
+/** The verdict on a test that did not fail, and the counts on which it rests. */
+export interface TestResult {
+  /** `passed`, or `expected-failure` as for a scenario. */
+  readonly verdict: Verdict
+  /** The evidence of a scenario, and one entry for each application on each host. */
+  readonly evidence: Evidence & { readonly applications: readonly AppEvidence[] }
+}
 
 /** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
@@ -122,9 +142,10 @@ export class World {
   private readonly scheduler: Scheduler
   private readonly steps: StepRunner
   private readonly calls = new PendingCalls()
-  /** The services that have not run yet, because no virtual time has passed since `start`. */
-  private waitingServices: RunningApp[] = []
+  /** The steps that `apply` has scheduled, each with an error whose stack shows the call. */
+  private readonly applied = new Map<ScenarioStep, Error>()
   private lastAlways: { readonly at: SimTime; readonly error: Error } | undefined
+  private decided: TestResult | undefined
 
   /** @internal */
   constructor(parts: WorldParts) {
@@ -138,6 +159,17 @@ export class World {
   /** The underlying simulation, for inspecting its state and subscribing to its events. */
   get simulation(): Simulation {
     return this.scheduler.simulation
+  }
+
+  /**
+   * The verdict and its evidence. Undefined until the test has ended without failing.
+   * @example
+   * ```ts
+   * const { result } = await simulate(3, {}, (world) => world.advance('1s').then(() => world))
+   * ```
+   */
+  get result(): TestResult | undefined {
+    return this.decided
   }
 
   /** The machine that is the leader with the highest term, or null if there is none. */
@@ -198,7 +230,7 @@ export class World {
    * A request resolves with its result when it has ended,
    * or when a command such as `lock` has printed, but after five minutes at the latest. The steps of
    * a list start together, and the result is that of the last request. A step with `when`, or with
-   * an `at` (counted from power-on), is only scheduled, and is checked at the end of the test.
+   * an `at` (counted from power-on), is only scheduled, and must run before the test ends.
    *
    * `{ heal: true }` also cancels the generated faults that have not started.
    * @throws {SimError} A `SCENARIO_*` code if a step is invalid. No step is then applied.
@@ -215,9 +247,10 @@ export class World {
   apply(step: Step | readonly Step[]): Promise<RequestResult | undefined>
   apply(step: Step | readonly Step[], ...extra: unknown[]): Promise<RequestResult | undefined> {
     const error = new Error()
-    return this.track('apply', () => {
+    return this.calls.track('apply', () => {
       rejectExtraArguments(extra)
       const steps = parseSteps(step, this.simulation.stepScope)
+      for (const parsed of steps) this.applied.set(parsed, error)
       return this.steps.apply(
         steps.map((parsed) => this.extendHealToGeneratedFaults(parsed)),
         error,
@@ -237,7 +270,7 @@ export class World {
    */
   advance(duration: Duration): Promise<void> {
     const { scheduler } = this
-    return this.track('advance', async () => {
+    return this.calls.track('advance', async () => {
       const by = scheduler.now + requireDuration(duration, 'duration')
       // Advance in slices of time, and check the invariants between them. The slices grow quickly,
       // because fast-forwarding has to start over in each one.
@@ -264,7 +297,7 @@ export class World {
   runApp(app: App, options: RunAppOptions = {}): Promise<void> {
     // Create the error now, so that its stack shows the call in the test.
     const error = new Error()
-    return this.track('runApp', () => this.runToCompletion(app, options, error))
+    return this.calls.track('runApp', () => this.runToCompletion(app, options, error))
   }
 
   private runToCompletion(app: App, options: RunAppOptions, error: Error): Promise<void> {
@@ -283,7 +316,9 @@ export class World {
     }
     const finishes = typeof app === 'function' ? 'on-return' : 'on-exit'
     const hosts = on.flatMap((host) => this.resolveRole(host))
-    const specs = hosts.map((host) => this.createSpec(host, app, options, finishes))
+    const specs = hosts.map((host) =>
+      this.createSpec(host, app, options, { finishes, origin: error }),
+    )
     return this.runClients(specs, limitUs, (unfinished) => {
       const names = unfinished.map(({ spec }) => spec.host).join(', ')
       return withMessage(error, [
@@ -312,9 +347,9 @@ export class World {
   ): Service<Exports> {
     validateOptions('start', options, SERVICE_OPTIONS)
     const { apps } = this.parts
-    const running = apps.start(this.createSpec(this.resolveRole(host)[0], app, options, 'never'))
-    if (!this.calls.isAnyRunning) this.waitingServices.push(running)
-    return createService(apps, running)
+    const role = { finishes: 'never', origin: new Error() } as const
+    const spec = this.createSpec(this.resolveRole(host)[0], app, options, role)
+    return createService(apps, apps.start(spec))
   }
 
   /**
@@ -332,7 +367,7 @@ export class World {
    */
   eventually(condition: Condition, options: { readonly within?: Duration } = {}): Promise<void> {
     const error = new Error()
-    return this.track('eventually', () => this.retry(condition, options, error))
+    return this.calls.track('eventually', () => this.retry(condition, options, error))
   }
 
   private retry(
@@ -352,7 +387,8 @@ export class World {
           last = toError(thrown)
         },
       )
-    const spec = { ...this.createSpec('operator', poll, {}, 'on-return'), isPoll: true }
+    const role = { finishes: 'on-return', origin: error } as const
+    const spec = { ...this.createSpec('operator', poll, {}, role), isPoll: true }
     return this.runClients([spec], withinUs, (unfinished) => {
       const cause = `eventually() timed out after ${formatDuration(withinUs)}`
       if (last !== undefined) return withMessage(last, [`${cause}: ${last.message}`])
@@ -382,31 +418,45 @@ export class World {
   }
 
   /**
-   * Ends the test: checks that its calls were awaited, and that the scenario's steps and
-   * expectations succeed.
+   * Ends the test, once its body has returned, and decides the verdict.
+   * @throws {Error} If the test has failed.
    * @internal
    */
-  async finish(options: VerdictOptions): Promise<void> {
+  async finish(options: VerdictOptions & AppEvidenceOptions): Promise<void> {
+    const { scheduler, parts } = this
+    const { hasGeneratedFaults } = options
     await this.calls.finish()
     // Rethrow the test's failure, in case the error was caught where it was first thrown.
-    if (this.scheduler.failure !== undefined) throw this.scheduler.failure.value
-    const unused = this.waitingServices.find((app) => !app.isStopped && !app.hasStarted)
-    if (unused !== undefined) {
-      throwIssue({
-        code: 'TESTING_APP_NEVER_RAN',
-        message: `The test ended before the application on ${unused.spec.host} could run.`,
-        hint: "After world.start(), let time pass: await world.advance('10s').",
-      })
-    }
+    if (scheduler.failure !== undefined) throw scheduler.failure.value
+    if (!hasGeneratedFaults) this.requireNoLateStep()
     await this.steps.runToEnd()
-    if (this.lastAlways?.at === this.scheduler.now) {
+    parts.faults.requireStarted()
+    const apps = examineApps(parts.apps.started, parts.runtime, options)
+    if (!hasGeneratedFaults && apps.failures.length === 0)
+      parts.runtime.network.calls.requireTriggersFired()
+    this.simulation.decideExpectations()
+    const decision = decideVerdict(this.simulation, { ...options, appFailures: apps.failures })
+    const { verdict, evidence } = decision
+    if (verdict.kind === 'failed') throw new VerdictError(decision)
+    if (this.lastAlways?.at === scheduler.now && !hasGeneratedFaults) {
       throw withMessage(this.lastAlways.error, [
         'The test ended before always() could watch anything. Call it before the test lets time pass, or use assert() to check once.',
       ])
     }
-    if (options.hasGeneratedFaults !== true)
-      this.parts.runtime.network.calls.requireTriggersMatched()
-    this.steps.requireSuccess(options)
+    this.decided = { verdict, evidence: { ...evidence, applications: apps.counts } }
+  }
+
+  /** Fails if a step is due when neither the body nor the scenario is left to check its effect. */
+  private requireNoLateStep(): void {
+    const { now, lagging } = this.scheduler
+    const { steps, expect, endsAt } = lagging.scenario
+    const deadlines = expect.map(({ timing }) => deadlineOf(timing))
+    const end = Math.max(now, endsAt < MAX_DURATION_US ? endsAt : 0, ...deadlines)
+    const late = [...steps, ...this.applied.keys()].find(({ at }) => at > end)
+    if (late === undefined) return
+    throw withMessage(this.applied.get(late) ?? new Error(), [
+      `The step at ${formatDuration(late.at)} never ran, because the test ended at ${formatDuration(end)}. Let more time pass with world.advance(), or give the scenario a duration.`,
+    ])
   }
 
   /**
@@ -471,10 +521,10 @@ export class World {
     host: string,
     app: App,
     options: RunAppOptions & ServiceOptions,
-    finishes: AppSpec['finishes'],
+    role: Pick<AppSpec, 'finishes' | 'origin'>,
   ): AppSpec {
     requireHost(this.scheduler.lagging.scenario, host)
-    return outsideApps(() => toAppSpec(host, app, options, finishes))
+    return outsideApps(() => toAppSpec(host, app, options, role))
   }
 
   /** Runs applications until all have exited. Fails the test if one has not finished in time. */
@@ -492,11 +542,6 @@ export class World {
     if (unfinished.length > 0) scheduler.fail(describeFailure(unfinished))
     for (const client of clients) parts.apps.stop(client, 'its time limit')
     if (scheduler.failure !== undefined) throw scheduler.failure.value
-  }
-
-  private track<T>(method: string, run: () => Promise<T>): Promise<T> {
-    this.waitingServices = []
-    return this.calls.track(method, run)
   }
 
   /** A test cannot know whether its run has faults to heal, so `heal: true` may have no effect. */

@@ -53,6 +53,8 @@ export interface VerdictOptions {
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
   readonly hasGeneratedFaults?: boolean
+  /** The failures of a test's applications, which a simulation cannot see. Default: none. */
+  readonly appFailures?: readonly FailureFacts[]
   /** The invariants that a test allows to be violated. Default: none. */
   readonly allowViolations?: readonly string[] | undefined
 }
@@ -80,6 +82,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const failures = [
     ...(end?.kind === 'max-events' ? [describeLimit('maxEvents', eventLimit, simulation)] : []),
     ...system.failures,
+    ...(options.appFailures ?? []),
     ...[...faults.failures, ...simulation.stepFailures(expectations)].sort((a, b) => a.at - b.at),
     ...pending.failures,
     ...expectations

@@ -19,3 +19,6 @@ export function formatLiteral(value: unknown): string {
  * counterexamples.
  */
 export const violatedInvariants = new WeakMap<readonly Step[], string>()
+
+/** The steps that `faults()` has generated. Any other step counts as written by hand. */
+export const generatedSteps = new WeakSet<Step>()

@@ -27,7 +27,7 @@ import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import type { Call } from '../network/calls.ts'
 import { type EncodedFault, FaultListArbitrary, TRIGGERS } from './arbitrary.ts'
-import { formatLiteral, violatedInvariants } from './format.ts'
+import { formatLiteral, generatedSteps, violatedInvariants } from './format.ts'
 import {
   DEFAULT_FAULT_KINDS,
   FAULT_KINDS,
@@ -186,6 +186,7 @@ export function createFaultArbitrary(
     const list = limitToMinority(allowed, minority, appHosts).flatMap((fault) =>
       decode(fault, machines, keepQuorum),
     )
+    for (const step of list) generatedSteps.add(step)
     return Object.defineProperty(list, fc.toStringMethod, {
       value: () => formatCounterexample(list),
     })

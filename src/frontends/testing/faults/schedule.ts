@@ -7,6 +7,7 @@ import type { Step } from '../../../harness/scenario/schema.ts'
 import { isDisruptive, isFault } from '../../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
+import { formatLiteral } from './format.ts'
 
 /**
  * Applies the steps of the `faults` option. Their times count from the start of the test body,
@@ -19,11 +20,16 @@ export class FaultSchedule {
    */
   readonly started: Step[] = []
   private readonly scheduler: Scheduler
-  private isCancelled = false
+  /** The time at which the test cancelled the remaining steps. */
+  cancelledAt: SimTime | undefined
+  private readonly areGenerated: boolean
+  private readonly waiting = new Set<Step>()
   private extraUs = 0
 
-  constructor(scheduler: Scheduler) {
+  /** @param areGenerated If true, a step may have no effect, or never start. */
+  constructor(scheduler: Scheduler, areGenerated: boolean) {
     this.scheduler = scheduler
+    this.areGenerated = areGenerated
   }
 
   /**
@@ -42,8 +48,10 @@ export class FaultSchedule {
       // The events of the current microsecond have already run, and a step precedes all events.
       const at = scheduler.now + Math.max(1, parsed[index]?.at ?? 0)
       const run = () => this.apply(step, at)
+      this.waiting.add(step)
       if (at === scheduler.now + 1) run()
-      else scheduler.schedule({ at: at - 1, run, isCancelled: () => this.isCancelled })
+      else
+        scheduler.schedule({ at: at - 1, run, isCancelled: () => this.cancelledAt !== undefined })
     }
   }
 
@@ -60,15 +68,28 @@ export class FaultSchedule {
    * `heal: true`.
    */
   cancel(): void {
-    this.isCancelled = true
+    this.cancelledAt ??= this.scheduler.now
   }
 
-  private apply({ at: _, ...untimed }: Step, at: SimTime): void {
+  /** @throws {Error} If a step that was written by hand has not started. */
+  requireStarted(): void {
+    const step = [...this.waiting].find((one) => one['allow-failure'] !== true)
+    if (step === undefined || this.areGenerated) return
+    const reason = this.cancelledAt === undefined ? 'ended' : 'applied heal: true'
+    throw new Error(
+      `The fault ${formatLiteral(step)} never started, because the test ${reason} first. Let more time pass, or add 'allow-failure': true to the step.`,
+    )
+  }
+
+  private apply(written: Step, at: SimTime): void {
+    this.waiting.delete(written)
+    const { at: _, ...untimed } = written
     const { simulation } = this.scheduler
     const step = { at: formatDuration(at), ...untimed }
     this.started.push(step)
     // A generated fault may have no effect, for example on a machine that another one has crashed.
-    simulation.scheduleSteps(markGenerated(parseSteps(step, simulation.stepScope)))
+    const parsed = parseSteps(step, simulation.stepScope)
+    simulation.scheduleSteps(this.areGenerated ? markGenerated(parsed) : parsed)
   }
 }
 

@@ -1,9 +1,9 @@
-import { throwIssue } from '../../../base/errors.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { type AppCallEvent, isAppCall } from '../../../world/runtime/app-call.ts'
-import { type EventPattern, formatPattern, matchesPattern } from '../../../world/runtime/pattern.ts'
+import { formatPattern } from '../../../world/runtime/pattern.ts'
+import type { ArmedTrigger } from '../../../world/runtime/triggers.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
 /** An application's request that has reached its server. */
@@ -38,17 +38,15 @@ export class Calls {
   private readonly tamperings = new Set<{ readonly fault: Tampering; remaining: number }>()
   private readonly responseEffects = new WeakMap<Call, Tampering['effect']>()
   private readonly responded = new WeakSet<Call>()
-  /**
-   * The `when` patterns of the steps that wait for a call and have no `within`. Each must match
-   * some call of the run.
-   */
-  private readonly required: EventPattern[] = []
+  /** The steps that still waited for a call when `heal: true` cancelled them. */
+  private readonly cancelled: ArmedTrigger[] = []
 
   constructor(scheduler: Scheduler) {
     this.scheduler = scheduler
+    // An action is recorded before it takes effect.
     scheduler.on('action.applied', ({ event: { action } }) => {
-      if (action.kind !== 'trigger' || action.withinUs !== undefined) return
-      this.required.push(...action.when.filter((pattern) => isAppCall(pattern)))
+      if (action.kind === 'heal' && action.id === undefined)
+        this.cancelled.push(...scheduler.lagging.armedTriggers)
     })
   }
 
@@ -90,27 +88,23 @@ export class Calls {
     return () => this.tamperings.delete(tampering)
   }
 
-  /** @throws {SimError} TESTING_UNUSED_TRIGGER if a step's `when` matches none of the run's calls. */
-  requireTriggersMatched(): void {
-    const matches = (pattern: EventPattern, call: Call) =>
-      isAppCall(pattern) &&
-      matchesPattern(pattern, { machine: call.caller, event: toEvent(pattern.kind, call) })
-    // Also accept the event of an `app-call` step, which takes the place of a real call in the
-    // recording of a test.
-    const matchesStep = (pattern: EventPattern) =>
-      [...this.scheduler.lagging.eventsOfKind(new Set([pattern.kind]))].some((record) =>
-        matchesPattern(pattern, record),
-      )
-    const unused = this.required.find(
-      (pattern) => !this.all.some((call) => matches(pattern, call)) && !matchesStep(pattern),
+  /** @throws {Error} If a step without `allow-failure` waited for a call that never came. */
+  requireTriggersFired(): void {
+    const { armedTriggers, steps } = this.scheduler.lagging
+    const unfired = [...this.cancelled, ...armedTriggers].find(
+      (armed) =>
+        armed.dueAt === undefined &&
+        armed.trigger.when.some(isAppCall) &&
+        steps.some((step) => step.check !== undefined && isArmedBy(step, armed)),
     )
-    if (unused === undefined) return
+    if (unfired === undefined) return
+    const { matched, trigger } = unfired
+    const count =
+      matched === 0 ? 'no call' : `only ${matched} of ${trigger.nth * trigger.when.length} calls`
     const paths = [...new Set(this.all.map(({ path }) => path))].slice(0, MAX_LISTED_PATHS)
-    throwIssue({
-      code: 'TESTING_UNUSED_TRIGGER',
-      message: `A step never ran, because no call matched ${formatPattern(unused)}.`,
-      hint: `Match a part of a path, as in path: { contains: 'Put' }. The test called: ${paths.join(', ') || 'nothing'}.`,
-    })
+    throw new Error(
+      `A step never ran, because ${count} matched ${trigger.when.map(formatPattern).join(', then ')}. Match a part of a path, as in path: { contains: 'Put' }. The test called: ${paths.join(', ') || 'nothing'}.`,
+    )
   }
 
   /**

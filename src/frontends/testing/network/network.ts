@@ -15,6 +15,7 @@ import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
 import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
 import type { Hosts } from '../runtime/hosts.ts'
+import { currentProcess } from '../runtime/process.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 import type { Timeline } from '../timeline.ts'
 import { Calls } from './calls.ts'
@@ -67,7 +68,10 @@ export class AppNetwork {
     const bare = name.toLowerCase().replace(/\.$/, '')
     if (bare === 'localhost') return '127.0.0.1'
     const { hosts, names } = this.state
-    return hosts[names.get(bare) ?? this.numberOf(name.replace(/\.$/, ''))]?.addresses[0]
+    const address = hosts[names.get(bare) ?? this.numberOf(name.replace(/\.$/, ''))]?.addresses[0]
+    const contacts = currentProcess()?.options.contacts
+    if (address === undefined && contacts !== undefined) contacts.firstTarget ??= name
+    return address
   }
 
   /** Returns the server-side sockets of the open connections from or to a host. */
@@ -92,7 +96,16 @@ export class AppNetwork {
     const conflicts = (open: TcpAddress) => isTaken(open) && (isWildcard || covers(open, address))
     if ([...this.listeners.keys()].some(conflicts)) return 'EADDRINUSE'
     if (this.scheduler.simulation.openPorts().some(isTaken)) return 'EADDRINUSE'
-    this.listeners.set(bound, accept)
+    const contacts = currentProcess()?.options.contacts
+    this.listeners.set(bound, (socket) => {
+      const client = socket.peer?.contacts
+      // A connection of an application to itself, such as a health check, proves nothing.
+      if (client !== undefined && contacts !== undefined && client !== contacts) {
+        client.opened += 1
+        contacts.accepted += 1
+      }
+      accept(socket)
+    })
     return bound
   }
 
@@ -115,6 +128,9 @@ export class AppNetwork {
     const name = state.hosts[to]?.name ?? address
     const remote = { host: name, address: destinationAddress(state, to, address), port }
     const socket = this.createSocket({ local, remote, isServer: false })
+    socket.contacts = currentProcess()?.options.contacts
+    if (socket.contacts?.hasDialled === false)
+      Object.assign(socket.contacts, { hasDialled: true, firstTarget: `${address}:${port}` })
     const isAbsent = state.hosts[to]?.mode === 'absent'
     this.scheduler.schedule({
       at: this.scheduler.now + (isAbsent ? NO_ROUTE_TIMEOUT_US : CONNECT_TIMEOUT_US),

@@ -125,7 +125,8 @@ export class SimulatedPorts {
   }
 
   private submit(connection: Connection, upstream: UpstreamRequest): Exchange {
-    const { local, remote } = connection.socket
+    const { local, remote, peer } = connection.socket
+    if (peer?.contacts !== undefined) peer.contacts.etcdCalls += 1
     const { method, path } = upstream.request
     const ends = { caller: remote.host, callee: local.host }
     const call = this.runtime.network.calls.request({

@@ -1,6 +1,7 @@
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { seconds } from '../../../base/time.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
+import type { Contacts } from '../runtime/process.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
 /** The network path from one host to another, in one direction. */
@@ -56,6 +57,8 @@ export class TcpSocket {
   listener: TcpListener | undefined
   /** Undefined until the server has accepted the connection. */
   peer: TcpSocket | undefined
+  /** The activity of the application that opened the connection. Undefined for a server's end. */
+  contacts: Contacts | undefined
   isClosed = false
   lastActiveAt: SimTime
   /**

@@ -1,6 +1,6 @@
-import { seconds } from '../../../base/time.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
+import { AppProcess, type Contacts, type Exit, type Runtime } from './process.ts'
 import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
-import { AppProcess, type Exit, type Runtime } from './process.ts'
 
 /**
  * The specification of an application on one host. Each time the application starts, it gets a new
@@ -25,6 +25,25 @@ export interface AppSpec {
    * Whether the application restarts when it exits or throws. Otherwise an error fails the test.
    */
   readonly restartsOnExit: boolean
+  /** See `AppOptions.allow`. */
+  readonly allow: readonly ('exit' | 'no-etcd')[]
+  /** False for an entry module. */
+  readonly isFunction: boolean
+  /** An error whose stack shows where the test started the application. */
+  readonly origin: Error
+}
+
+/** The history of one process of an application. */
+export interface ProcessRecord {
+  readonly startedAt: SimTime
+  /** True once `main` has returned. */
+  hasLoaded?: boolean
+  exit?: Exit
+  endedAt?: SimTime
+  /** True if the process ended because it had no timer or socket left. */
+  wasIdle?: boolean
+  wasSignalled?: boolean
+  endedDuringFault?: boolean
 }
 
 /** The delay before an application that exited is started again. */
@@ -35,12 +54,19 @@ export class RunningApp {
   readonly spec: AppSpec
   /** The lines that the application has written, across restarts. */
   readonly output: string[] = []
+  /** The application's processes so far. The last one may be running. */
+  readonly processes: ProcessRecord[] = []
+  readonly contacts: Contacts = {
+    firstTarget: undefined,
+    hasDialled: false,
+    etcdCalls: 0,
+    opened: 0,
+    accepted: 0,
+  }
   /** Undefined while the application is not running. */
   process: AppProcess | undefined
   /** The result of `main` in the current process. Undefined until `main` has returned. */
   returned: { readonly exports: unknown } | undefined
-  /** True once the application has had a process. */
-  hasStarted = false
   isFinished = false
   /** True once the application has been stopped permanently. */
   isStopped = false
@@ -67,6 +93,8 @@ export class RunningApp {
  * when it boots.
  */
 export class Apps {
+  /** The applications that the test has started, without the polls of `eventually`. */
+  readonly started: RunningApp[] = []
   private readonly runtime: Runtime
   private readonly apps = new Set<RunningApp>()
   private nextPid = FIRST_PID
@@ -89,6 +117,7 @@ export class Apps {
   start(spec: AppSpec): RunningApp {
     const app = new RunningApp(spec)
     this.apps.add(app)
+    if (!spec.isPoll) this.started.push(app)
     this.runtime.scheduler.after(0, () => this.startProcess(app))
     return app
   }
@@ -128,22 +157,32 @@ export class Apps {
     if (app.isStopped || app.process !== undefined || !runtime.network.isPowered(host)) return
     this.nextPid += 1
     runtime.scheduler.lagging.effects.countProcess(host, APP_PROGRAM)
-    const process = new AppProcess(runtime, {
+    const record: ProcessRecord = { startedAt: runtime.scheduler.now }
+    app.processes.push(record)
+    const process: AppProcess = new AppProcess(runtime, {
       host,
       pid: this.nextPid,
       env,
       argv,
-      onExit: (exit) => this.handleExit(app, exit),
+      contacts: app.contacts,
+      onExit: (exit) => {
+        const { now, lagging } = runtime.scheduler
+        record.exit = exit
+        record.endedAt = now
+        record.wasSignalled = process.wasSignalled
+        record.endedDuringFault = lagging.activeFaults.length > 0
+        this.handleExit(app, exit)
+      },
       onOutput: (line) => app.output.push(line),
     })
     app.process = process
-    app.hasStarted = true
     runtime.timeline.add('process', host, 'starts')
     const run = async (): Promise<void> => {
       try {
         const returned = await main(process)
         if (!process.isAlive) return
         app.returned = returned
+        record.hasLoaded = true
         app.isFinished ||= finishes === 'on-return'
         if (app.isFinished && isPoll) this.stop(app, 'the end of its work')
       } catch (value) {
@@ -156,11 +195,14 @@ export class Apps {
   /** Ends each process that has no referenced timer or socket left, as Node does. */
   private reapIdleProcesses(): void {
     if (this.runtime.scheduler.eventLoop.busyUs > 0) return
-    for (const { process, returned } of this.apps) {
+    for (const { process, returned, processes } of this.apps) {
       if (process === undefined || returned === undefined || process.hasRef) continue
       process.schedule(
         0,
-        () => process.exit(process.exitCode),
+        () => {
+          for (const record of processes.slice(-1)) record.wasIdle = true
+          process.exit(process.exitCode)
+        },
         () => process.hasRef,
       )
     }
@@ -168,25 +210,27 @@ export class Apps {
 
   private handleExit(app: RunningApp, exit: Exit): void {
     const { scheduler, timeline } = this.runtime
-    const { host, finishes, restarts, restartsOnExit } = app.spec
+    const { host, finishes, restarts, restartsOnExit, allow } = app.spec
     app.process = undefined
     app.returned = undefined
     if (scheduler.failure === undefined && !app.isStopped)
       timeline.add('process', host, formatExit(exit))
     const isOwn = exit.kind !== 'killed'
+    const isSuccess = exit.kind === 'exited' && (exit.code === 0 || allow.includes('exit'))
     if (isOwn && !restartsOnExit) {
       if (exit.kind === 'threw') scheduler.fail(exit.value)
-      else if (exit.code !== 0)
-        scheduler.fail(new Error(`The application on ${host} ${formatExit(exit)}.`))
+      else if (!isSuccess) {
+        const message = `The application on ${host} ${formatExit(exit)}. If that is intended, pass allow: ['exit'].`
+        scheduler.fail(Object.assign(app.spec.origin, { message }))
+      }
     }
-    const isSuccess = exit.kind === 'exited' && exit.code === 0
     app.isFinished ||= isOwn ? isSuccess && finishes !== 'never' : !restarts
     if (app.isFinished || (isOwn && !restartsOnExit)) this.stop(app, '')
     else scheduler.after(RESTART_DELAY_US, () => this.startProcess(app))
   }
 }
 
-function formatExit(exit: Exit): string {
+export function formatExit(exit: Exit): string {
   if (exit.kind === 'killed') return `is killed by ${exit.reason}`
   if (exit.kind === 'exited') return `exited with code ${exit.code}`
   // Use only the first line, because a failure report is appended to the message later.

@@ -37,11 +37,25 @@ export type Exit =
   | { readonly kind: 'threw'; readonly value: unknown }
   | { readonly kind: 'killed'; readonly reason: string }
 
+/** The network activity of an application, across its restarts. */
+export interface Contacts {
+  /** The first name that it failed to resolve, or the first address that it dialled. */
+  firstTarget: string | undefined
+  hasDialled: boolean
+  /** The number of its requests that reached a simulated program. */
+  etcdCalls: number
+  /** The number of connections that it opened to an application. */
+  opened: number
+  /** The number of connections that it accepted. */
+  accepted: number
+}
+
 export interface ProcessOptions {
   readonly host: string
   readonly pid: number
   readonly env?: Readonly<Record<string, string>>
   readonly argv?: readonly string[]
+  readonly contacts?: Contacts
   readonly onExit: (exit: Exit) => void
   readonly onOutput?: (line: string) => void
 }
@@ -74,6 +88,8 @@ export class AppProcess implements TaskOwner {
   pauses = 0
   /** The value of `process.exitCode`. */
   exitCode = 0
+  /** True once the test has sent the process a signal. */
+  wasSignalled = false
   private readonly abortController = new AbortController()
   private readonly locals = new Map<unknown, unknown>()
   private readonly streams = new Map<string, () => number>()
@@ -179,6 +195,7 @@ export class AppProcess implements TaskOwner {
 
   /** Delivers a signal. A signal that has no listener kills the process. */
   kill(signal: string): void {
+    this.wasSignalled = true
     const isHandled = signal !== 'SIGKILL' && this.events.listenerCount(signal) > 0
     if (isHandled) this.schedule(0, () => this.events.emit(signal, signal))
     else this.end({ kind: 'killed', reason: signal })

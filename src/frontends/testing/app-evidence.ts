@@ -1,0 +1,179 @@
+// Evidence that the applications of a test ran. It joins the verdict beside the kinds of evidence
+// in harness/run/evidence, which cannot see applications.
+
+import { seconds } from '../../base/time.ts'
+import type { Finding } from '../../harness/run/evidence/finding.ts'
+import type { FailureFacts } from '../../harness/run/failure.ts'
+import { findSourceLocation } from './failure.ts'
+import { formatExit, type ProcessRecord, type RunningApp } from './runtime/apps.ts'
+import type { Runtime } from './runtime/process.ts'
+
+/** What one application did on one host, across its restarts. */
+export interface AppEvidence {
+  /** The host that it ran on. */
+  readonly host: string
+  /** The number of processes that it has had. */
+  readonly starts: number
+  /** The number of those that threw or exited with an error code. */
+  readonly crashes: number
+  /** The number of its requests that reached etcd or another simulated program. */
+  readonly etcdCalls: number
+  /** The number of its connections to and from other applications. */
+  readonly connections: number
+}
+
+/** Fewer crashes than this are what `restartsOnExit` is for. */
+const MIN_CRASH_LOOP = 3
+/** A fault still explains a crash this long afterwards: etcd restarts and elects a leader. */
+const RECOVERY_US = seconds(15)
+
+export interface AppEvidenceOptions {
+  /** If true, only the problems that no fault can cause are failures. */
+  readonly hasGeneratedFaults: boolean
+  /** True under `check`, whose faults test nothing of applications that use no network. */
+  readonly isSearch: boolean
+}
+
+/** Examines the applications at the end of a test. */
+export function examineApps(
+  apps: readonly RunningApp[],
+  runtime: Runtime,
+  { hasGeneratedFaults, isSearch }: AppEvidenceOptions,
+): Finding<readonly AppEvidence[]> {
+  const allowsOfflineCode = !isSearch || apps.some(({ contacts }) => contacts.hasDialled)
+  const failures = apps.flatMap((app): readonly FailureFacts[] => {
+    const problem =
+      findLoadFailure(app) ??
+      findExit(app) ??
+      (hasGeneratedFaults ? undefined : findCrashLoop(app, runtime)) ??
+      findMissingContact(app, hasGeneratedFaults, allowsOfflineCode)
+    if (problem === undefined) return []
+    const { name, text, ...details } = problem
+    const message = `The application on ${app.spec.host} ${text}`.replace(/\.?$/, '.')
+    const location = findSourceLocation(app.spec.origin)
+    return [{ kind: 'test', name, message, ...details, at: runtime.scheduler.now, location }]
+  })
+  const counts = apps.map(({ spec, processes, contacts }) => ({
+    host: spec.host,
+    starts: processes.length,
+    crashes: processes.filter(hasCrashed).length,
+    etcdCalls: contacts.etcdCalls,
+    connections: contacts.opened + contacts.accepted,
+  }))
+  return { counts, failures }
+}
+
+/** Describes the applications that never started, which may explain why a test's body failed. */
+export const listLoadFailures = (apps: readonly RunningApp[]): readonly string[] =>
+  apps.flatMap((app) => {
+    const problem = app.spec.restartsOnExit ? findLoadFailure(app) : undefined
+    return problem === undefined ? [] : [`The application on ${app.spec.host} ${problem.text}`]
+  })
+
+interface Problem extends Required<Pick<FailureFacts, 'name' | 'expected' | 'received' | 'hint'>> {
+  /** Completes the sentence "The application on m1 ...". */
+  readonly text: string
+}
+
+const hasCrashed = ({ exit, wasSignalled }: ProcessRecord): boolean =>
+  !wasSignalled && (exit?.kind === 'threw' || (exit?.kind === 'exited' && exit.code !== 0))
+
+/** Finds an application that never got past its start, although it had not used the network. */
+function findLoadFailure({ processes, contacts, spec }: RunningApp): Problem | undefined {
+  const exit = processes.findLast(hasCrashed)?.exit
+  const hasWorked = contacts.firstTarget !== undefined || processes.some((one) => one.hasLoaded)
+  if (exit === undefined || hasWorked || (exit.kind === 'exited' && spec.allow.includes('exit')))
+    return undefined
+  return {
+    name: 'app-load',
+    text: `failed to start: it ${formatExit(exit)}`,
+    expected: 'the application to start',
+    received: `it failed in ${processes.filter(hasCrashed).length} of ${processes.length} attempts`,
+    hint: 'Correct the application, or its `env` and `args`.',
+  }
+}
+
+/** Finds a service that has exited with code 0. An error has already failed the test. */
+function findExit({ processes, spec }: RunningApp): Problem | undefined {
+  const last = processes.at(-1)
+  if (spec.finishes !== 'never' || spec.restartsOnExit || spec.allow.includes('exit'))
+    return undefined
+  if (last?.exit?.kind !== 'exited' || last.wasSignalled) return undefined
+  // A function that has returned and left nothing running has simply finished.
+  if (spec.isFunction && last.wasIdle) return undefined
+  return {
+    name: 'app-exit',
+    text: `exited by itself${last.wasIdle ? ', because it had no timer or socket left' : ''}`,
+    expected: 'a service that keeps running',
+    received: `it ${formatExit(last.exit)}`,
+    hint: "Use runApp() for a program that finishes, or pass allow: ['exit'].",
+  }
+}
+
+/** Finds repeated crashes that no fault explains, after which no process has lived any longer. */
+function findCrashLoop(
+  { processes, spec }: RunningApp,
+  { scheduler, timeline }: Runtime,
+): Problem | undefined {
+  const endOf = ({ endedAt }: ProcessRecord) => endedAt ?? scheduler.now
+  const lifetimeOf = (record: ProcessRecord) => endOf(record) - record.startedAt
+  const faults = timeline.rows.filter(({ kind }) => kind === 'fault')
+  const isExplained = (record: ProcessRecord): boolean =>
+    record.endedDuringFault ||
+    faults.some(({ at }) => at >= record.startedAt - RECOVERY_US && at <= endOf(record))
+  const crashes = processes.filter((record) => hasCrashed(record) && !isExplained(record))
+  const last = crashes.at(-1)
+  if (last?.exit === undefined || crashes.length < MIN_CRASH_LOOP || spec.allow.includes('exit'))
+    return undefined
+  const longest = crashes.reduce((most, record) => Math.max(most, lifetimeOf(record)), 0)
+  const later = processes.slice(processes.indexOf(last) + 1)
+  if (later.some((record) => !hasCrashed(record) && lifetimeOf(record) > longest)) return undefined
+  return {
+    name: 'app-crash-loop',
+    text: `kept crashing without a fault: it ${formatExit(last.exit)}`,
+    expected: 'a service that keeps running',
+    received: `${crashes.length} crashes`,
+    hint: "If that is intended, pass allow: ['exit'].",
+  }
+}
+
+/**
+ * Finds an application that took no part in the test. It must reach etcd or, as a helper, connect
+ * to another application. Accepting a connection is enough only if it tried to open none.
+ */
+function findMissingContact(
+  { spec, contacts, processes }: RunningApp,
+  hasGeneratedFaults: boolean,
+  allowsOfflineCode: boolean,
+): Problem | undefined {
+  const { etcdCalls, opened, accepted, firstTarget, hasDialled } = contacts
+  const hasUnknownTarget = firstTarget !== undefined && !hasDialled
+  if (hasGeneratedFaults && !hasUnknownTarget) return undefined
+  if (processes.length === 0) {
+    return {
+      name: 'app-never-ran',
+      text: 'never ran',
+      expected: 'the application to start',
+      received: 'its host was off, or no time passed',
+      hint: "After world.start(), let time pass: await world.advance('10s').",
+    }
+  }
+  if (etcdCalls + opened > 0 || spec.allow.includes('no-etcd')) return undefined
+  // A function that `runApp` has run to its end may be a part of the test that needs no network.
+  const isTestCode = allowsOfflineCode && spec.isFunction && spec.finishes !== 'never'
+  if (firstTarget === undefined && (accepted > 0 || isTestCode)) return undefined
+  const exit = processes.findLast(hasCrashed)?.exit
+  const reason =
+    firstTarget === undefined
+      ? 'it opened no connection and accepted none'
+      : hasDialled
+        ? `it tried ${firstTarget}, but no request arrived`
+        : `no host is named "${firstTarget}"`
+  return {
+    name: 'app-no-etcd',
+    text: `never reached etcd: ${reason}${exit === undefined ? '' : `. It ${formatExit(exit)}`}`,
+    expected: 'a request to etcd, or a connection to another application',
+    received: 'none',
+    hint: "Give it world.endpoints and enough time or, if that is intended, pass allow: ['no-etcd'].",
+  }
+}
