@@ -11,6 +11,7 @@ import * as node from '../../src/node.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 
 const noop = () => undefined
+const holds = () => true
 const cyclic: Record<string, unknown> = {}
 cyclic.self = cyclic
 
@@ -90,7 +91,7 @@ const callsOf = (calls: Calls) =>
 
 /** Failures of the simulated cluster or of an assertion, which valid arguments can cause too. */
 const OUTCOMES =
-  /^(A step|The step|.*\n {2}Expected: |No cluster formed|The (condition|application|assertion)|".*" occurred in)/
+  /^(A step|The (step|fault|test|body)|eventually|No fault|.*\n {2}Expected: |No cluster formed|The (condition|application|assertion)|".*" occurred in)/
 
 function expectUsefulError(error: unknown): void {
   if (error instanceof testing.RpcError) return
@@ -154,6 +155,7 @@ const FUNCTIONS: Calls = {
   simulate: [INPUT, { ...WORLD_OPTIONS, faults: [{ at: '1s', kill: 'm1' }] }, noop],
   check: [1, { ...WORLD_OPTIONS, runs: 1, everyStep: false, faults: FAULT_OPTIONS }, advance],
   faults: [['m1'], FAULT_OPTIONS],
+  passes: [noop],
   coverage: [],
   record: ['a', true],
   atLeast: [{ a: 0 }],
@@ -178,10 +180,10 @@ const WORLD_METHODS: Calls = {
   url: ['m1'],
   v3: ['m1', { timeout: '1s', token: 'a' }],
   runApp: [noop, { ...APP_OPTIONS, on: ['m1'], duration: '1s' }],
-  start: ['m1', noop, { ...APP_OPTIONS, restartsOnExit: false }],
-  eventually: [noop, { within: '1s' }],
-  always: [noop],
-  assert: [noop],
+  start: ['m1', noop, { ...APP_OPTIONS, restartsOnExit: false, allow: ['no-etcd'] }],
+  eventually: [holds, { within: '1s' }],
+  always: [holds],
+  assert: [holds],
   linearizability: [{ staleReads: true }],
 }
 

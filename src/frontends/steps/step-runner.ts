@@ -8,7 +8,7 @@ import { minutes, type SimTime } from '../../base/time.ts'
 import type { FailureFacts } from '../../harness/run/failure.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
-import { decideVerdict, type VerdictOptions } from '../../harness/run/verdict.ts'
+import { decideVerdict } from '../../harness/run/verdict.ts'
 import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -104,10 +104,10 @@ export class StepRunner {
    * Ends the run, with the verdict of `etcdsim run`.
    * @throws {Error} With the reasons, if the run has failed.
    */
-  requireSuccess(options: VerdictOptions = {}): void {
+  requireSuccess(): void {
     const { simulation } = this.clock
     simulation.decideExpectations()
-    const { verdict, failures } = decideVerdict(simulation, options)
+    const { verdict, failures } = decideVerdict(simulation)
     if (verdict.kind !== 'failed') return
     throwIfAny(failures, new Error())
     throw new Error(verdict.reasons.join('\n'))

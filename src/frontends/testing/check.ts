@@ -12,6 +12,7 @@ import {
 } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
+import { formatCount } from '../../base/text/format-count.ts'
 import { ms, seconds } from '../../base/time.ts'
 import {
   createStepFaults,
@@ -21,6 +22,7 @@ import {
   type Trial,
 } from '../../harness/explore/enumerate.ts'
 import { listRunSteps } from '../../harness/explore/enumerate-scenario.ts'
+import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import {
@@ -34,11 +36,12 @@ import { findReplay, identifyTest } from './replay.ts'
 import {
   type Outcome,
   replayWorld,
+  requirePass,
   runWorld,
   WORLD_OPTIONS,
   type WorldOptions,
 } from './simulate.ts'
-import type { World } from './world.ts'
+import type { TestResult, World } from './world.ts'
 
 /** Options of `check`. */
 export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
@@ -51,7 +54,7 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
   readonly seed?: number
   /**
    * Options for the `faults` arbitrary, or a custom arbitrary. By default, faults start while the
-   * applications are making calls, and within the first 30 s.
+   * test runs and its applications are making calls, and within the first 30 s.
    */
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]>
   /**
@@ -85,6 +88,10 @@ export interface CheckResult {
   readonly runs: number
   /** The value of `CheckOptions.seed` that repeats the same runs. */
   readonly seed: number
+  /** The generated faults of all runs: how many were injected, and how many touched something. */
+  readonly faults: FaultCounts
+  /** The evidence of the run without faults, or of the replay. */
+  readonly evidence: TestResult['evidence']
 }
 
 type Run = (faults: readonly Step[], seed: number) => Promise<Outcome<unknown>>
@@ -104,12 +111,15 @@ interface FailedWorld {
 
 const SEEDS_PER_REMOVAL = 5
 const MAX_FAULT_WINDOW_US = seconds(30)
-const MIN_FAULT_WINDOW_US = ms(100)
+const MIN_CALL_WINDOW_US = ms(100)
+/** A shorter search is extended to this many runs before it fails because no fault had an effect. */
+const MIN_RUNS_WITHOUT_EFFECT = 30
 
 /**
  * Checks that `body` passes in many worlds, with generated faults. The first run has no faults. A
  * run that fails is repeated, to make sure that it is deterministic, and then shrunk to the fewest
- * and mildest faults that fail in the same way. Prints the number of runs to standard error.
+ * and mildest faults that fail in the same way. Prints the number of runs and of effective
+ * faults to standard error. A search in which no fault had an effect fails.
  *
  * The error lists the faults as steps. With the printed seed, they reproduce the failure as the
  * `steps` of a scenario that is passed to `simulate`.
@@ -147,8 +157,8 @@ export async function check(
   const test = identifyTest(options.name)
   const replay = findReplay(test)
   if (replay !== undefined) {
-    await replayWorld(cluster, shared, body, { test, replay })
-    return { runs: 1, seed }
+    const { evidence } = requirePass(await replayWorld(cluster, shared, body, { test, replay }))
+    return { runs: 1, seed, faults: evidence.faults.generated, evidence }
   }
   const idle = new Set(shared.invariants)
   const invariants = [...idle].map((invariant): typeof invariant => ({
@@ -158,31 +168,55 @@ export async function check(
       return invariant.onEvent(...args)
     },
   }))
-  const run: Run = (list, worldSeed) =>
-    runWorld(cluster, { echo: false, ...shared, invariants, faults: list, seed: worldSeed }, body, {
-      test,
-      isSearch: true,
-      hasGeneratedFaults: list.length > 0,
-    })
+  const faults = { applied: 0, effective: 0 }
+  const run: Run = async (list, worldSeed) => {
+    const worldOptions = { echo: false, ...shared, invariants, faults: list, seed: worldSeed }
+    const settings = { test, isSearch: true, hasGeneratedFaults: list.length > 0 }
+    const outcome = await runWorld(cluster, worldOptions, body, settings)
+    faults.applied += outcome.result?.evidence.faults.generated.applied ?? 0
+    faults.effective += outcome.result?.evidence.faults.generated.effective ?? 0
+    return outcome
+  }
   const baseline = await run([], seed)
   const difference = findDifference(baseline, await run([], seed))
-  if (baseline.failure !== undefined)
-    throw baseline.failure.annotate(difference ?? 'Failed without any fault.')
+  const { evidence } = requirePass(baseline, difference ?? 'Failed without any fault.')
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
-  const result = everyStep
-    ? await tryEveryStep(run, baseline, { ...options, seed })
-    : await tryGeneratedFaults(run, createArbitrary(baseline, options), { runs, seed })
+  const search = (count: number) =>
+    tryGeneratedFaults(run, createArbitrary(baseline, options), { runs: count, seed })
+  let result = await (everyStep ? tryEveryStep(run, baseline, { ...options, seed }) : search(runs))
+  if (!everyStep && result === runs && faults.effective === 0 && runs < MIN_RUNS_WITHOUT_EFFECT) {
+    faults.applied = 0
+    result = await search(MIN_RUNS_WITHOUT_EFFECT)
+  }
   if (typeof result !== 'number') {
     const note = result.note ?? `Failed in run ${result.runs} of check with seed ${seed}.`
     throw result.outcome.failure?.annotate(note)
   }
+  if (faults.effective === 0) throw new Error(describeIdleSearch(baseline, result, faults, seed))
   for (const { name, kinds } of idle) {
     console.error(
       `etcdsim: the invariant "${name}" checked nothing: no run had ${kinds.join(' or ')}.`,
     )
   }
-  console.error(`etcdsim: "${test.name}" passed ${result} runs with faults (seed ${seed}).`)
-  return { runs: result, seed }
+  const counts = `${faults.effective} of ${formatCount(faults.applied, 'fault')} took effect`
+  console.error(
+    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${counts} (seed ${seed}).`,
+  )
+  return { runs: result, seed, faults, evidence }
+}
+
+function describeIdleSearch(
+  { faultsEndAt, timeline }: Outcome<unknown>,
+  runs: number,
+  { applied }: FaultCounts,
+  seed: number,
+): string {
+  return [
+    `No fault took effect in ${formatCount(runs, 'run')}, so check tested nothing (seed ${seed}).`,
+    '  Expected: a fault that touches a packet, a connection, a process or a disk',
+    `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or heals all faults`,
+    '  Hint:     Let the test do its work before `heal: true`, or choose other `faults`.',
+  ].join('\n')
 }
 
 function createArbitrary(
@@ -190,13 +224,14 @@ function createArbitrary(
   { faults: given = {}, hosts = [] }: CheckOptions,
 ) {
   if ('generate' in given) return given
-  const { calls, machines, timeline, simulation } = baseline
+  const { calls, machines, timeline, simulation, faultsEndAt } = baseline
   const lastCallAt = calls.at(-1)?.at ?? Number.POSITIVE_INFINITY
-  const windowUs = Math.min(lastCallAt - timeline.origin, MAX_FAULT_WINDOW_US)
+  const callWindowUs = Math.max(lastCallAt - timeline.origin, MIN_CALL_WINDOW_US)
+  const windowUs = Math.min(faultsEndAt - timeline.origin, callWindowUs, MAX_FAULT_WINDOW_US)
   const options = {
     appHosts: hosts,
     etcdVersion: simulation.scenario.etcdVersion,
-    within: formatDuration(Math.max(windowUs, MIN_FAULT_WINDOW_US)) as Duration,
+    within: formatDuration(windowUs) as Duration,
     ...given,
   }
   return createFaultArbitrary(machines, options, [...new Set(calls.map(({ caller }) => caller))])
@@ -209,7 +244,7 @@ function createArbitrary(
 async function tryGeneratedFaults(
   run: Run,
   arbitrary: fc.Arbitrary<readonly Step[]>,
-  { runs, seed }: CheckResult,
+  { runs, seed }: Pick<CheckResult, 'runs' | 'seed'>,
 ): Promise<number | Counterexample> {
   let smallest: FailedWorld | undefined
   let difference: string | undefined

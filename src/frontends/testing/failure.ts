@@ -6,14 +6,8 @@ import { isNativeError } from 'node:util/types'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { SimError } from '../../base/errors.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
-import {
-  addLeadingEvents,
-  type FailureFacts,
-  formatFailureDetails,
-  formatReason,
-  type RunFailure,
-  signatureOf,
-} from '../../harness/run/failure.ts'
+import { addLeadingEvents, type RunFailure, signatureOf } from '../../harness/run/failure.ts'
+import { formatFailure, formatFailures } from '../../harness/run/format-failures.ts'
 import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Decision } from '../../harness/run/verdict.ts'
@@ -103,7 +97,7 @@ export class VerdictError extends Error {
 
   constructor({ verdict, failures }: Decision) {
     const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
-    super([...failures.flatMap(formatVerdictFailure), ...remarks].join('\n'))
+    super([...formatFailures(failures), ...remarks].join('\n'))
     this.#signature = failures[0] === undefined ? 'verdict' : signatureOf(failures[0])
   }
 
@@ -112,16 +106,8 @@ export class VerdictError extends Error {
   }
 }
 
-/** Formats a failure so that it begins with its cause, and ends with its source line. */
-function formatVerdictFailure(failure: FailureFacts): readonly string[] {
-  const facts = { ...failure, location: null }
-  return [formatReason(facts), ...formatFailureDetails(facts), ...formatSource(failure.location)]
-}
-
 const formatSource = (location: RunFailure['location']): readonly string[] =>
-  location === null
-    ? []
-    : [`At ${location.file}:${location.line}:${location.column}:`, location.excerpt]
+  formatFailure({ kind: 'test', name: '', message: '', at: 0, location }).slice(1)
 
 /** Thrown for an invariant violation. The simulation may have run past it by then. */
 export class InvariantViolationError extends Error {
@@ -187,7 +173,7 @@ function formatFailureReport(
   const lines = [
     ...(hasValues ? [`  Expected: ${toLine(expected)}`, `  Received: ${toLine(received)}`] : []),
     ...rows,
-    ...(/^At .*:$/m.test(message) ? [] : formatSource(location)),
+    ...(/^ {2}Source: /m.test(message) ? [] : formatSource(location)),
     ...(note === undefined ? [] : [note]),
     `Scenario: ${formatLiteral({ seed: replay.seed, steps })}`,
   ]

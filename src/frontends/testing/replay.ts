@@ -20,6 +20,8 @@ export interface Replay {
   readonly seed: string
   readonly faults: readonly Step[]
   readonly hasGeneratedFaults: boolean
+  /** True for a run of `check`. */
+  readonly isSearch: boolean
 }
 
 interface MatcherState {

@@ -168,25 +168,29 @@ export async function simulate<T>(
   requireArgument('body of simulate', body, FUNCTION)
   const test = identifyTest(options.name)
   const replay = findReplay(test)
-  if (replay !== undefined) return replayWorld(cluster, options, body, { test, replay })
-  return unwrap(await runWorld(cluster, options, body, { test }))
+  const outcome = await (replay === undefined
+    ? runWorld(cluster, options, body, { test })
+    : replayWorld(cluster, options, body, { test, replay }))
+  requirePass(outcome)
+  return outcome.value as T
 }
 
 /** Runs a test with the seed and the faults from a replay file. */
-export async function replayWorld<T>(
+export function replayWorld<T>(
   cluster: ScenarioArgument,
   options: WorldOptions,
   body: (world: World) => T | Promise<T>,
   { test, replay }: { readonly test: TestIdentity; readonly replay: Replay },
-): Promise<T> {
-  const { seed, faults, hasGeneratedFaults } = replay
-  const settings = { test, isReplay: true, hasGeneratedFaults }
-  return unwrap(await runWorld(cluster, { ...options, seed, faults }, body, settings))
+): Promise<Outcome<T>> {
+  const { seed, faults, hasGeneratedFaults, isSearch } = replay
+  const settings = { test, isReplay: true, hasGeneratedFaults, isSearch }
+  return runWorld(cluster, { ...options, seed, faults }, body, settings)
 }
 
-function unwrap<T>({ value, failure }: Outcome<T>): T {
-  if (failure !== undefined) throw failure.annotate()
-  return value as T
+/** @throws The run's failure, with its report and the note. */
+export function requirePass({ result, failure }: Outcome<unknown>, note?: string): TestResult {
+  if (failure !== undefined || result === undefined) throw failure?.annotate(note)
+  return result
 }
 
 /**
@@ -232,10 +236,7 @@ export async function runWorld<T>(
     if (options.from !== 'power-on') testProcess.enter(() => waitForCluster(scheduler))
     timeline.start()
     parts.faults.start(faults)
-    value = await testProcess.run(
-      () => body(world),
-      DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs,
-    )
+    value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
     if (value === false) throw new Error('The body of the test returned false.')
     bodyEndedAt = scheduler.now
     await world.finish({ hasGeneratedFaults, isSearch, allowViolations })
@@ -250,7 +251,7 @@ export async function runWorld<T>(
   ports.closeAll()
   testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
-  const replay = { test: test.name, seed: run.seed, faults, hasGeneratedFaults }
+  const replay = { test: test.name, seed: run.seed, faults, hasGeneratedFaults, isSearch }
   const failed = {
     run,
     name,

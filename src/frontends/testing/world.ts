@@ -452,7 +452,9 @@ export class World {
     const { steps, expect, endsAt } = lagging.scenario
     const deadlines = expect.map(({ timing }) => deadlineOf(timing))
     const end = Math.max(now, endsAt < MAX_DURATION_US ? endsAt : 0, ...deadlines)
-    const late = [...steps, ...this.applied.keys()].find(({ at }) => at > end)
+    const late = [...steps, ...this.applied.keys()].find(
+      ({ at, written }) => at > end && written?.step['allow-failure'] !== true,
+    )
     if (late === undefined) return
     throw withMessage(this.applied.get(late) ?? new Error(), [
       `The step at ${formatDuration(late.at)} never ran, because the test ended at ${formatDuration(end)}. Let more time pass with world.advance(), or give the scenario a duration.`,

@@ -70,8 +70,14 @@ const writesOnce = (isConditional: boolean) => async (world: World) => {
 
 describe('check', () => {
   test('reports the number of runs of a property that holds', async () => {
-    expect(await check(1, { ...OPTIONS, runs: 3 }, writesOnce(true))).toEqual({ runs: 3, seed: 1 })
-    expect(printed).toEqual(['etcdsim: "retry" passed 3 runs with faults (seed 1).'])
+    expect(await check(1, { ...OPTIONS, runs: 3 }, writesOnce(true))).toMatchObject({
+      runs: 3,
+      seed: 1,
+      evidence: { applications: [{ host: 'app', etcdCalls: 1 }] },
+    })
+    expect(printed.join('\n')).toMatch(
+      /^etcdsim: "retry" passed 3 runs with faults: [1-9] of \d faults took effect \(seed 1\)\.$/,
+    )
   })
 
   test('shrinks a failure to one fault, shows one timeline and can rerun the test', async () => {
@@ -135,7 +141,8 @@ describe('check', () => {
       const states = world.simulation.machines().map(({ power }) => power)
       expect(states, 'a machine is off').not.toContain('off')
     }
-    const timelineOf = (message: string) => /^Scenario: .*\n([\s\S]*?)^Open in/m.exec(message)?.[1]
+    const timelineOf = (message: string) =>
+      /^ {2}Received: .*\n([\s\S]*?)^ {2}Source:/m.exec(message)?.[1]
 
     test.each([
       ['at a time', { faults: { kinds: ['drop-response'] } }, writesOnce(false), /'drop-response'/],
@@ -213,8 +220,8 @@ duration: 1m
       1,
       {
         faults: [
-          { at: '2s', crash: 'm1' },
-          { when: { kind: 'app.requested' }, crash: 'm1' },
+          { at: '2s', crash: 'm1', 'allow-failure': true },
+          { when: { kind: 'app.requested' }, crash: 'm1', 'allow-failure': true },
         ],
       },
       async (world) => {

@@ -165,10 +165,7 @@ describe('no vacuous pass:', () => {
   const getVersion = (world: World) => runOnA(world, () => get(`${world.url('m1')}/version`))
 
   test.each<readonly [string, (world: World) => unknown]>([
-    [
-      'ended before the application on a could run',
-      (world) => world.start('a', () => expect.fail()),
-    ],
+    ['The application on a never ran', (world) => world.start('a', () => expect.fail())],
     [
       'Unknown option "lasts" of runApp',
       (world) => world.runApp(() => 0, untyped({ lasts: '1s' })),

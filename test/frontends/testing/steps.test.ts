@@ -43,10 +43,14 @@ describe('the scenario of a test', () => {
   test.each<readonly [string, ScenarioArgument, RegExp]>([
     ['an expectation', scenario({ ...noLeader, duration: '20s' }), /^Expected .*leader: none/],
     ['an expectation after the body', noLeader, /^Expected .*leader: none/],
-    ['a step', { cluster: 3, steps: [{ at: '20s', resume: 'm1' }] }, /m1 was not paused/],
+    [
+      'a step',
+      { cluster: 3, steps: [{ at: '20s', resume: 'm1' }], duration: '21s' },
+      /m1 was not paused/,
+    ],
     [
       'a request',
-      { cluster: 3, steps: [{ at: '20s', etcdctl: 'get a --rev=9' }] },
+      { cluster: 3, steps: [{ at: '20s', etcdctl: 'get a --rev=9' }], duration: '21s' },
       /^A step failed/,
     ],
     [
@@ -93,7 +97,7 @@ describe('world.apply', () => {
     [failing, /^A step failed/],
     [{ resume: 'm1' }, /had no effect, because m1 was not paused/],
     [{ heal: true }, /had no effect/],
-    [{ at: '1m', resume: 'm1' }, /had no effect/],
+    [{ at: '1m', resume: 'm1' }, /^The step at 1m never ran/],
     [{ when: { kind: 'machine.crashed' }, kill: 'm1' }, /never ran/],
   ])('fails the test for %j', (step, message) =>
     expect(run((world) => world.apply(step))).rejects.toThrow(message),

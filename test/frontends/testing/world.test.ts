@@ -46,7 +46,9 @@ describe('a failed test saves', () => {
       }),
     )
 
-    expect(message).toMatch(/^expected .*\nScenario: \{ seed: '4', steps: \[\] \}\nTimeline/)
+    expect(message).toMatch(
+      /^expected .*\n {2}Expected: ''\n {2}Received: '\w+'\nTimeline.*\n( .*\n)+ {2}Source: +test.*world.test.ts:\d+:\d+\n( .*\n)+Scenario: \{ seed: '4', steps: \[\] \}/,
+    )
     expect(message).toMatch(/m3 +FAILED +m3 GET \/v2\/keys\/m3: 404 .*Key not found/)
     expect(message).toContain('npx etcdsim walk .etcdsim/assertion.yaml')
     const saved = loadScenario('.etcdsim/assertion.yaml')

@@ -1,0 +1,274 @@
+// A test of the library passes only with evidence. Each failing body has a correct counterpart.
+
+import assert from 'node:assert'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import http from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Etcd3 } from 'etcd3'
+import fc from 'fast-check'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import {
+  type App,
+  type CheckOptions,
+  check,
+  faults,
+  passes,
+  type ScenarioArgument,
+  type ServiceOptions,
+  simulate,
+  type World,
+  type WorldOptions,
+} from '../../../src/frontends/testing/testing.ts'
+
+type Body = (world: World) => unknown
+
+const OPTIONS = { seed: 1, hosts: ['a', 'b'], echo: false, name: 'evidence' }
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-evidence-'))
+
+beforeAll(() => void vi.spyOn(console, 'error').mockImplementation(() => undefined))
+
+afterAll(() => {
+  vi.restoreAllMocks()
+  rmSync(folder, { recursive: true })
+  for (const type of ['json', 'ndjson', 'yaml'])
+    rmSync(`.etcdsim/evidence.${type}`, { force: true })
+})
+
+const messageOf = (result: Promise<unknown>): Promise<string> =>
+  result.then(
+    () => 'passed',
+    (error: Error) => error.message,
+  )
+const run = (body: Body, options: WorldOptions = {}, cluster: ScenarioArgument = 1) =>
+  messageOf(simulate(cluster, { ...OPTIONS, ...options }, body))
+const PASSED = /^passed$/
+
+function entry(name: string, source: string): string {
+  writeFileSync(join(folder, name), source)
+  return join(folder, name)
+}
+
+const put = (world: World) => world.v3('m1').put('a', '1')
+const serveHello = () => http.createServer((_, response) => response.end('hi')).listen(80)
+
+describe('a condition', () => {
+  const results = [false, null, undefined, 0, '', [], () => true, { ok: false }]
+
+  test.each(results.map((result) => [result]))('does not hold if it returns %o', async (result) => {
+    const cause = /The condition of \w+\(\) is false/
+    expect(await run((world) => world.eventually(async () => result, { within: '1s' }))).toMatch(
+      cause,
+    )
+    expect(await run((world) => world.always(() => result))).toMatch(cause)
+    expect(await run((world) => world.assert(() => result))).toMatch(cause)
+  })
+
+  test.each<readonly [string, Body, RegExp]>([
+    [
+      'an assertion in passes',
+      (world) => world.eventually(passes(async () => assert.equal(1, 1))),
+      PASSED,
+    ],
+    ['false in passes', (world) => world.assert(passes(() => false)), /is false/],
+    [
+      'a thenable in always',
+      (world) => world.always(() => new Etcd3().get('a')),
+      /synchronous|outside an app/,
+    ],
+    ['always at the end', (world) => world.always(() => true), /^The test ended before always/],
+    ['a body that returns false', async () => false, /^The body of the test returned false/],
+    [
+      'an attempt that times out',
+      (world) => {
+        world.start('a', () => http.createServer().listen(80))
+        return world.eventually(() => fetch('http://a', { signal: AbortSignal.timeout(100) }), {
+          within: '1s',
+        })
+      },
+      /^eventually\(\) timed out after 1s: .*timeout/,
+    ],
+    ['a slow attempt', (world) => world.eventually(() => sleep(50_000, true)), PASSED],
+  ])('%s', async (_, body, message) => expect(await run(body)).toMatch(message))
+
+  test('of always is checked during an election that no step or application accompanies', async () => {
+    const body: Body = async (world) => {
+      await world.apply({ isolate: 'leader' })
+      const { leader } = world
+      world.always(() => world.leader === leader || world.simulation.now > 20e6)
+      await world.advance('1m')
+    }
+
+    expect(await run(body, {}, 3)).toMatch(/^The condition of always/)
+  })
+
+  test('of eventually is tried again while an attempt hangs', async () => {
+    const body: Body = async (world) => {
+      world.start('a', () =>
+        http.createServer((_, response) => process.uptime() > 3 && response.end()).listen(80),
+      )
+      await world.advance('1s')
+      await world.eventually(() => fetch('http://a/'))
+    }
+
+    expect(await run(body)).toBe('passed')
+  })
+
+  test("of eventually leaves the application's calls in the timeline", async () => {
+    const message = await run(async (world) => {
+      await world.runApp(() => put(world), { on: ['a'] })
+      await world.eventually(async () => (await world.v3('m1').get('b')).count, { within: '5s' })
+    })
+
+    expect(message).toMatch(/ a +call +m1 KV\/Put/)
+    expect(message.match(/.*KV\/Range.*/g)).toEqual([expect.stringContaining('20 times: ')])
+  })
+})
+
+describe('a service', () => {
+  const RESTARTS = { restartsOnExit: true }
+  const crashes = (world: World) => () => put(world).then(() => assert.fail('Broken'))
+  const exits = (world: World) => () => put(world).then(() => process.exit(0))
+  const misdials = (hosts: string) => () => () =>
+    new Etcd3({ hosts }).put('a').value('1').exec().catch(String)
+  const idles = () => () => setInterval(() => undefined, 1000)
+
+  test.each<readonly [string, (world: World) => App, ServiceOptions, RegExp]>([
+    [
+      'that cannot load',
+      () => entry('nope.cjs', "require('nope')"),
+      RESTARTS,
+      /^The application on a failed to start: .*Cannot find module 'nope'/,
+    ],
+    ['that keeps crashing', crashes, RESTARTS, /^The application on a kept crashing .*Broken/],
+    ['that may keep crashing', crashes, { ...RESTARTS, allow: ['exit'] }, PASSED],
+    ['that exits', exits, {}, /^The application on a exited by itself/],
+    ['that may exit', exits, { allow: ['exit'] }, PASSED],
+    ['whose module has nothing to do', () => entry('empty.cjs', ''), {}, /no timer or socket left/],
+    ['whose function finishes', (world) => () => put(world), {}, PASSED],
+    [
+      'with an unknown host',
+      misdials('etcd:2379'),
+      {},
+      /never reached etcd: no host is named "etcd"/,
+    ],
+    ['with a wrong port', misdials('m1:4001'), {}, /never reached etcd: it tried 10.10.10.1:4001/],
+    ['that uses no network', idles, {}, /never reached etcd: it opened no connection/],
+    ['that need not use the network', idles, { allow: ['no-etcd'] }, PASSED],
+    ['that no client calls', () => serveHello, {}, /never reached etcd/],
+  ])('%s', async (_, createApp, options, message) => {
+    const body: Body = async (world) => {
+      world.start('a', createApp(world), options)
+      await world.advance('5s')
+    }
+
+    expect(await run(body)).toMatch(message)
+  })
+
+  test('may crash until its dependency is ready, and because of a fault', async () => {
+    const body: Body = async (world) => {
+      const app = async () => {
+        await fetch('http://b')
+        for (;;) await put(world).then(() => sleep(100))
+      }
+      world.start('a', app, RESTARTS)
+      await world.advance('5s')
+      world.start('b', serveHello)
+      await world.advance('5s')
+      await world.apply({ kill: 'm1' })
+      await world.advance('30s')
+    }
+
+    expect(await run(body)).toBe('passed')
+  })
+
+  test('has its counts in the result', async () => {
+    const { result } = await simulate(1, OPTIONS, async (world) => {
+      world.start('b', serveHello)
+      await world.runApp(() => put(world).then(() => fetch('http://b')), { on: ['a'] })
+      return world
+    })
+
+    expect(result?.evidence.applications).toEqual([
+      { host: 'b', starts: 1, crashes: 0, etcdCalls: 0, connections: 1 },
+      { host: 'a', starts: 1, crashes: 0, etcdCalls: 1, connections: 1 },
+    ])
+  })
+})
+
+describe('a fault that never happened fails the test', () => {
+  const write: Body = (world) => world.runApp(() => put(world), { on: ['a'] })
+  const writeAndHeal: Body = async (world) => {
+    await write(world)
+    await world.apply({ heal: true })
+  }
+  const when = { kind: 'app.requested' } as const
+
+  test.each<readonly [WorldOptions['faults'] & {}, Body, RegExp]>([
+    [[{ at: '5m', crash: 'm1' }], write, /^The fault .* never started, because the test ended/],
+    [[{ at: '5m', crash: 'm1' }], writeAndHeal, /never started, because the test applied heal/],
+    [[{ when: { ...when, path: { contains: 'Putt' } }, kill: 'm1' }], write, /no call matched/],
+    [[{ when, nth: 2, kill: 'm1' }], writeAndHeal, /only 1 of 2 calls matched/],
+    [[{ 'drop-response': { from: 'b' } }], write, /had no effect/],
+  ])('%j', async (list, body, message) =>
+    expect(await run(body, { faults: list })).toMatch(message),
+  )
+
+  test('in a scenario without a duration', async () => {
+    const scenario = { cluster: 1, steps: [{ at: '5m', kill: 'm1' }] }
+
+    expect(await run(write, {}, scenario)).toMatch(/^The step at 5m never ran/)
+  })
+
+  test('unless faults() generated it', () =>
+    fc.assert(
+      fc.asyncProperty(faults(1), (list) => simulate(1, { faults: list }, () => undefined)),
+      { numRuns: 3 },
+    ))
+})
+
+describe('check', () => {
+  const search = (body: Body, options: CheckOptions = {}, cluster: ScenarioArgument = 1) =>
+    messageOf(check(cluster, { ...OPTIONS, runs: 2, ...options }, body))
+  const wait: Body = (world) => world.advance('10s')
+
+  test('places its faults within a test that lasts milliseconds', async () => {
+    const { faults: counts } = await check(3, { seed: 1, runs: 5 }, (world) =>
+      world.apply({ etcdctl: 'put /a 1', 'allow-failure': true }),
+    )
+
+    expect(counts.effective).toBeGreaterThanOrEqual(4)
+  })
+
+  test.each<readonly [string, Body, CheckOptions, RegExp]>([
+    ['no time passes', () => undefined, {}, /^No fault took effect in 30 runs/],
+    [
+      'no fault touches anything',
+      (world) => world.advance('1s'),
+      { faults: { kinds: ['drop-response'] } },
+      /^No fault took effect/,
+    ],
+    [
+      'no application uses the network',
+      (world) => world.runApp(() => sleep(1000)),
+      {},
+      /never reached etcd/,
+    ],
+  ])('fails if %s', async (_, body, options, message) =>
+    expect(await search(body, options)).toMatch(message),
+  )
+
+  test('fails from power-on if etcd cannot start', async () => {
+    const cluster = { cluster: { size: 3, flags: ['--prevote=false'] } }
+
+    expect(await search(wait, { from: 'power-on' }, cluster)).toMatch(/^etcd exited/)
+  })
+})
+
+test('an invalid argument has no report, and writes no file', async () => {
+  const message = await run((world) => world.apply({ crash: 'm9' }), { name: 'argument' })
+
+  expect(message).toMatch(/^[^\n]*"m9"[^\n]*$/)
+  expect(existsSync('.etcdsim/argument.json')).toBe(false)
+})
