@@ -89,7 +89,7 @@ test('runs clients, servers and entry modules in virtual time, deterministically
         console.log(Math.random())
         expect((await fetch(world.url('m1') + '/version')).status).toBe(200)
       })
-      const client = world.start('operator', 'client.mjs')
+      const client = world.start('operator', 'client.mjs', { allow: ['exit'] })
       await world.eventually(() => client.output.includes('hi'))
       return world.fingerprint
     })
@@ -168,7 +168,7 @@ function checkNodeTest(project: string): void {
   writeFileSync(join(project, 'app.test.js'), NODE_TEST)
   const run = (command: string) => exec(project, 'sh', '-c', `! ${command}`)
   const [command] = /ETCDSIM_REPLAY=.*/.exec(run('node --test app.test.js')) ?? ['true']
-  assert.match(run(command), /status 200\s+Scenario: \{ seed: '1'/)
+  assert.match(run(command), /status 200[\s\S]+Scenario: \{ seed: '1'/)
 }
 
 function checkJest(project: string): void {

@@ -22,7 +22,7 @@ import {
   type Trial,
 } from '../../harness/explore/enumerate.ts'
 import { listRunSteps } from '../../harness/explore/enumerate-scenario.ts'
-import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
+import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../../harness/run/evidence/faults.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import {
@@ -168,13 +168,12 @@ export async function check(
       return invariant.onEvent(...args)
     },
   }))
-  const faults = { applied: 0, effective: 0 }
+  let faults = NO_FAULTS
   const run: Run = async (list, worldSeed) => {
     const worldOptions = { echo: false, ...shared, invariants, faults: list, seed: worldSeed }
     const settings = { test, isSearch: true, hasGeneratedFaults: list.length > 0 }
     const outcome = await runWorld(cluster, worldOptions, body, settings)
-    faults.applied += outcome.result?.evidence.faults.generated.applied ?? 0
-    faults.effective += outcome.result?.evidence.faults.generated.effective ?? 0
+    faults = addFaultCounts(faults, outcome.result?.evidence.faults.generated)
     return outcome
   }
   const baseline = await run([], seed)
@@ -185,7 +184,7 @@ export async function check(
     tryGeneratedFaults(run, createArbitrary(baseline, options), { runs: count, seed })
   let result = await (everyStep ? tryEveryStep(run, baseline, { ...options, seed }) : search(runs))
   if (!everyStep && result === runs && faults.effective === 0 && runs < MIN_RUNS_WITHOUT_EFFECT) {
-    faults.applied = 0
+    faults = NO_FAULTS
     result = await search(MIN_RUNS_WITHOUT_EFFECT)
   }
   if (typeof result !== 'number') {

@@ -30,7 +30,7 @@ test('an application runs on the machines that have a role or an alias', () =>
     }
     const { leader } = world
     const followers = world.machines.filter((machine) => machine !== leader)
-    await world.apply({ isolate: 'leader', as: 'old', duration: '1ms' })
+    await world.apply({ isolate: 'leader', as: 'old', duration: '1ms', 'allow-failure': true })
 
     expect(await listHosts('leader')).toEqual([leader])
     expect(await listHosts('old')).toEqual([leader])
@@ -38,9 +38,13 @@ test('an application runs on the machines that have a role or an alias', () =>
     expect(await listHosts('followers')).toEqual(followers)
 
     let started: string | undefined
-    world.start('leader', (machine) => {
-      started = machine
-    })
+    world.start(
+      'leader',
+      (machine) => {
+        started = machine
+      },
+      { allow: ['no-etcd'] },
+    )
     await world.advance('1s')
     expect(started).toBe(leader)
   }))

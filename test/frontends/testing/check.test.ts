@@ -197,7 +197,7 @@ duration: 1m
     const options = {
       ...OPTIONS,
       runs: 4,
-      faults: { max: 12, within: '5s', maxDuration: '5s' },
+      faults: { max: 12, maxDuration: '5s' },
     } as const
     const scope = { scenario: loadWithAppHosts(3, ['app']) }
     const lists = fc.sample(faults(3, { kinds: FAULT_KINDS, appHosts: ['app'] }), {
@@ -244,7 +244,7 @@ duration: 1m
     let runs = 0
     const body = async (world: World) => {
       runs += 1
-      await world.runApp(() => console.log(`run ${runs}`))
+      await world.runApp(() => console.log(`run ${runs}`), { allow: ['no-etcd'] })
       expect(runs).toBeLessThan(3)
     }
 
@@ -275,8 +275,10 @@ describe('a fault', () => {
           .put('a', '1')
           .then(() => sleep(60_000)),
       )
-      const slow = world.start('m1', () =>
-        sleep(1000).then(() => console.log(Math.floor(process.uptime()))),
+      const slow = world.start(
+        'm1',
+        () => sleep(1000).then(() => console.log(Math.floor(process.uptime()))),
+        { allow: ['no-etcd'] },
       )
       await world.eventually(async () => (await world.v3('m1').get('a')).count === 1, {
         within: '1s',

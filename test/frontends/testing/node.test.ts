@@ -24,7 +24,11 @@ const inWorld = <T>(body: (world: World) => T | Promise<T>, options: WorldOption
 /** Returns what `code` returns as an application on host a. */
 async function runOnA<T>(world: World, code: () => T | Promise<T>, duration: Duration = '1m') {
   const results: T[] = []
-  await world.runApp(async () => results.push(await code()), { on: ['a'], duration })
+  await world.runApp(async () => results.push(await code()), {
+    on: ['a'],
+    duration,
+    allow: ['no-etcd'],
+  })
   return results[0]
 }
 
@@ -181,8 +185,8 @@ describe('no vacuous pass:', () => {
       'Invalid option "on" of runApp: "a". Pass an array',
       (world) => world.runApp(() => 0, untyped({ on: 'a' })),
     ],
-    ['Unknown key "for"', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
-    ['Unknown key "explode"', (world) => world.apply(untyped({ explode: 'a' }))],
+    ['"for" does not exist here', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
+    ['"explode" is neither a step type', (world) => world.apply(untyped({ explode: 'a' }))],
     ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
     ['The condition of assert() is false', (world) => world.assert(() => false)],
     ['assert() must be synchronous', (world) => world.assert(async () => expect.fail())],
@@ -441,11 +445,13 @@ describe('every process has its own', () => {
     ['main.cjs', '1'],
   ])('instance of %s and its imports, also after a crash', async (name, line) => {
     const output = await inWorld(async (world) => {
-      world.start('b', entry(name))
+      const allow = ['exit', 'no-etcd'] as const
+      world.start('b', entry(name), { allow })
       const service = world.start('a', entry(name), {
         env: { ROLE: 'writer' },
         args: ['--fast'],
         restartsOnExit: true,
+        allow,
       })
       await world.advance('500ms')
       await world.apply({ crash: 'a', duration: '5s' })
@@ -459,7 +465,7 @@ describe('every process has its own', () => {
   test('ES modules, which are linked as in Node: live, hoisted and in cycles', async () => {
     const exports = await inWorld(async (world) => {
       const seen: unknown[] = []
-      const service = world.start('a', entry('cycle/main.mjs'))
+      const service = world.start('a', entry('cycle/main.mjs'), { allow: ['exit', 'no-etcd'] })
       world.always(() => !service.exports || seen.push({ ...service.exports }))
       await world.advance('1s')
       return seen[0]

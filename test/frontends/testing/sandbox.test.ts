@@ -150,7 +150,7 @@ describe('the clock', () => {
     const seen = await inWorld(async (world) => {
       await world.advance('10s')
       await world.apply({ 'clock-skew': { machine: 'a', by: '-1h' } })
-      const service = world.start<ReturnType<typeof app>>('a', app)
+      const service = world.start<ReturnType<typeof app>>('a', app, { allow: ['no-etcd'] })
       await world.advance('1s')
       const { isLeader, nested, find, data } = service.exports ?? expect.fail()
       return [isLeader(), nested.elector.leads, (await find()).leads, structuredClone(data)]
@@ -262,7 +262,10 @@ describe('a body that waits', () => {
     [
       'an application',
       2000,
-      (world) => new Promise((done) => world.start('a', () => setTimeout(done, 2000))),
+      (world) =>
+        new Promise((done) =>
+          world.start('a', () => setTimeout(done, 2000), { allow: ['no-etcd'] }),
+        ),
     ],
     [
       'a listener',

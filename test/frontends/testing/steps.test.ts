@@ -41,8 +41,8 @@ describe('the scenario of a test', () => {
   const noLeader = { cluster: 3, expect: [{ at: '10s', leader: 'none' }] }
 
   test.each<readonly [string, ScenarioArgument, RegExp]>([
-    ['an expectation', scenario({ ...noLeader, duration: '20s' }), /^Expected .*leader: none/],
-    ['an expectation after the body', noLeader, /^Expected .*leader: none/],
+    ['an expectation', scenario({ ...noLeader, duration: '20s' }), /Expected: leader: "none"/],
+    ['an expectation after the body', noLeader, /Expected: leader: "none"/],
     [
       'a step',
       { cluster: 3, steps: [{ at: '20s', resume: 'm1' }], duration: '21s' },
@@ -63,7 +63,7 @@ describe('the scenario of a test', () => {
         ],
         expect: [{ never: { event: { kind: 'process.exited' } }, since: '7s' }],
       },
-      /^Expected .*never/,
+      /Expected: never/,
     ],
   ])('fails it through %s', (_, cluster, message) =>
     expect(run(() => undefined, cluster)).rejects.toThrow(message),

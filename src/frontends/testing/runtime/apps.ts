@@ -110,10 +110,6 @@ export class Apps {
     runtime.scheduler.observers.add(() => this.reapIdleProcesses())
   }
 
-  get isAnyRunning(): boolean {
-    return this.apps.size > 0
-  }
-
   start(spec: AppSpec): RunningApp {
     const app = new RunningApp(spec)
     this.apps.add(app)
