@@ -136,10 +136,15 @@ export class Effects {
 function meetsPacket(fault: Fault, packet: CountedPacket, { hosts }: Network): boolean {
   if (fault.kind !== 'firewall' && fault.kind !== 'host' && fault.kind !== 'discovery') return false
   const [sender, receiver] = [hosts[packet.from], hosts[packet.to]]
-  if (sender === undefined || receiver === undefined || sender === receiver) return false
+  if (sender === undefined || receiver === undefined) return false
   const [from, to, port] = [sender.name, receiver.name, packet.dialedPort]
   if (fault.kind === 'firewall') {
-    return receiver.powered && port !== undefined && matchesDial(fault, { from, to, port })
+    return (
+      from !== to &&
+      receiver.powered &&
+      port !== undefined &&
+      matchesDial(fault, { from, to, port })
+    )
   }
   // The members of the service's own cluster always exchange packets.
   if (fault.kind === 'discovery' && isDiscoveryHost(from) === isDiscoveryHost(to)) return false
@@ -149,7 +154,7 @@ function meetsPacket(fault: Fault, packet: CountedPacket, { hosts }: Network): b
   switch (fault.state) {
     case 'silent':
     case 'absent':
-      return from === host || to === host
+      return from !== to && (from === host || to === host)
     case 'refusing':
       return to === host && port !== undefined
     case 'hanging':

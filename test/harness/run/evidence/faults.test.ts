@@ -45,6 +45,12 @@ describe('a fault fails the run unless it touches something', () => {
     [{ host: { host: 'm2', state: 'silent' } }, [CRASH], [], 'no packet reached m2'],
     [{ host: { host: 'm2', state: 'refusing' } }, [], [REBOOT], 'no new connection reached m2'],
     [{ host: { host: 'm2', state: 'hanging' } }, [], [REBOOT], 'no new request reached m2'],
+    [
+      { host: { host: 'm2', state: 'refusing' } },
+      [],
+      [{ at: '9s', etcdctl: { run: 'get a', from: 'm2' } }],
+      'no new connection reached m2',
+    ],
     [{ 'reset-connections': 'operator' }, [], [{ at: '7s', etcdctl: 'watch a' }], 'no connection'],
     [{ 'half-open': 'operator' }, [], [{ at: '7s', etcdctl: 'watch a' }], 'no connection'],
     [{ 'idle-drop': 'operator' }, [], [{ at: '6s', etcdctl: 'watch a' }], 'no idle connection'],
