@@ -1,7 +1,8 @@
 import type { Action } from '../../world/runtime/action.ts'
-import { hasProperty } from '../../world/runtime/action-properties.ts'
+import { hasProperty, isDisruptive } from '../../world/runtime/action-properties.ts'
 import { addressOf, latestBootOf } from '../../world/runtime/config.ts'
 import { isJoinAction, isPartOfJoin } from '../../world/runtime/joins.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import { isRecoveryAssertion } from '../run/known-upstream-bugs.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
@@ -47,6 +48,11 @@ export function withFixedSteps(
   }
   return endsWithWorkload === true ? truncateAt(fixed, now) : fixed
 }
+
+export const withoutFaults = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  steps: scenario.steps.filter(({ actions }) => !actions.map(withoutTrigger).some(isDisruptive)),
+})
 
 /**
  * Removes a machine and all references to it.

@@ -1,7 +1,8 @@
 // Analysis of fuzz runs. `shrink` reduces a failing scenario to a minimal one that fails the same
 // check, by delta debugging. shrinker.ts drives the search, shrink-steps.ts has the
 // transformations, scenario-size.ts defines the size to minimize, and failure.ts decides whether
-// two runs fail in the same way.
+// two runs fail in the same way. A scenario that someone wrote is shrunk as text instead, by
+// shrink-text.ts.
 //
 // bug-detection.ts and coverage.ts measure the fuzzer itself: which injected bugs it detects, and
 // which faults and events it reaches.

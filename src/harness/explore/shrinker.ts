@@ -1,7 +1,6 @@
 import { SimError } from '../../base/errors.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { ms, seconds } from '../../base/time.ts'
-import { isDisruptive } from '../../world/runtime/action-properties.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { FailureFacts } from '../run/failure.ts'
@@ -24,6 +23,7 @@ import {
   shiftEarlier,
   simplerVariants,
   truncateAt,
+  withoutFaults,
   withoutMachine,
 } from './shrink-steps.ts'
 
@@ -153,10 +153,7 @@ export class Shrinker {
    * causes a different problem, such as removing so many machines that there is never a quorum.
    */
   private failsWithoutFaults(scenario: Scenario): boolean {
-    const steps = scenario.steps.filter(
-      ({ actions }) => !actions.map(withoutTrigger).some(isDisruptive),
-    )
-    return this.reproduce({ ...scenario, steps }) !== undefined
+    return this.reproduce(withoutFaults(scenario)) !== undefined
   }
 
   /**

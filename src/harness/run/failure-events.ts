@@ -58,6 +58,28 @@ export function listChanges(
   at: SimTime,
   view: Events,
 ): readonly TimelineEvent[] {
+  const { changes, steps } = collectChanges(assertions, at, view)
+  const latest = changes.slice(-MAX_TIMELINE_EVENTS / 2).map(toTimelineEvent)
+  return [...steps.slice(latest.length - MAX_TIMELINE_EVENTS), ...latest].sort(
+    (a, b) => a.seq - b.seq,
+  )
+}
+
+/** Names the kind of the last change of the asserted values up to `at`. Empty if there was none. */
+export function findLastChange(
+  assertions: readonly Assertion[],
+  at: SimTime,
+  view: Events,
+): string {
+  const event = collectChanges(assertions, at, view).changes.at(-1)?.event
+  return event === undefined ? '' : `${event.kind} ${'operation' in event ? event.operation : ''}`
+}
+
+function collectChanges(
+  assertions: readonly Assertion[],
+  at: SimTime,
+  view: Events,
+): { readonly changes: readonly TraceRecord[]; readonly steps: readonly TimelineEvent[] } {
   const kinds = new Set<string>(assertions.flatMap(({ kind }) => CHANGED_BY[kind] ?? []))
   const keys = listKeys(assertions, view)
   const changes = new Map<string, TraceRecord>()
@@ -81,10 +103,7 @@ export function listChanges(
       if (!changes.has(id)) changes.set(id, record)
     }
   }
-  const latest = [...changes.values()].slice(-MAX_TIMELINE_EVENTS / 2).map(toTimelineEvent)
-  return [...steps.slice(latest.length - MAX_TIMELINE_EVENTS), ...latest].sort(
-    (a, b) => a.seq - b.seq,
-  )
+  return { changes: [...changes.values()], steps }
 }
 
 /** Returns false for an event that is about other keys. */

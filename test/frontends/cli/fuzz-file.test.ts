@@ -66,7 +66,7 @@ longTest(
     const shrunk = await run(`run ${folder}/new-cluster-1/shrunk.yaml`)
 
     expect(out).toMatch(/^FAILED .* crash m\d .*\n {2}second-cluster: /m)
-    expect(out).toContain('"crash":')
+    expect(out).toMatch(/- \{ at: .*, crash: m\d/)
     expect(code).toBe(1)
     expect(err).toContain('Shrinking the failure for up to 2s.')
     expect(shrunk.out).toContain('Invariant one-bootstrap-per-token was violated')

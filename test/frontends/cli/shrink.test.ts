@@ -15,7 +15,7 @@ test('shrinks one of many equal failures, to a scenario that still fails', async
 
   expect([code, out]).toEqual([1, (await etcdsim(...args)).out])
   expect(readdirSync(output)).toEqual(['shrink-bad-1'])
-  expect(err).toMatch(/shrunk\.yaml: size \d+ .*; minimal /)
+  expect(err).toMatch(/shrunk\.yaml: 0 of 0 steps; minimal /)
   const [, path = ''] = /Reproduce: etcdsim run (.*)/.exec(err) ?? []
   expect(await etcdsim('run', path)).toMatchObject({ code: 1 })
 })

@@ -10,6 +10,8 @@ import {
   type ScenarioSearchOptions,
 } from '../../../harness/explore/enumerate-scenario.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import type { Step } from '../../../harness/scenario/schema.ts'
+import { formatFields } from '../../../harness/scenario/serialize-assertions.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import { iterateSeeds, type SeedRange } from '../seed-range.ts'
@@ -64,7 +66,7 @@ export class FaultRunner {
     if (outcome.kind === 'passed') return { injected, generatedFaults }
     const steps = faults
       .flatMap((fault) => fault.steps)
-      .map((step) => `  - ${JSON.stringify(step)}`)
+      .map((step) => `  - { ${formatFields(step)} }`)
     return {
       injected,
       generatedFaults,
@@ -78,10 +80,16 @@ export class FaultRunner {
     }
   }
 
-  /** Returns a run as a scenario that contains its faults. */
-  async toScenario(scenario: Scenario, task: RunTask): Promise<Scenario> {
+  /** Returns a run as a scenario that contains its faults, and the steps of those faults. */
+  async toScenario(
+    scenario: Scenario,
+    task: RunTask,
+  ): Promise<{ readonly scenario: Scenario; readonly addedSteps: readonly Step[] }> {
     const { faults } = await this.run(scenario, task)
-    return this.createSearch(scenario, task).toScenario(faults)
+    return {
+      scenario: this.createSearch(scenario, task).toScenario(faults),
+      addedSteps: faults.flatMap(({ steps }) => steps),
+    }
   }
 
   private run(scenario: Scenario, task: RunTask): ReturnType<ScenarioSearch['try']> {

@@ -3,21 +3,18 @@
 // its cost does not depend on the number of failed runs. It writes to stderr, because its result
 // depends on the speed of the computer and stdout may be a report.
 
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { formatScenarioSize } from '../../../harness/explore/scenario-size.ts'
-import { serializeScenario } from '../../../harness/scenario/serialize.ts'
 import { quotePath, toPortablePath } from '../../../platform.ts'
 import { failureKey, formatRunName } from '../reporters/run-report.ts'
 import type { Terminal } from '../terminal.ts'
 import { openTaskPool, type TaskKind, TaskLostError, type TaskPool } from '../worker-pool.ts'
-import { writeWithDirectory } from '../write-file.ts'
-import { FaultRunner } from './fault-runs.ts'
-import type { RunPlan, RunTask } from './plan.ts'
+import type { RunPlan } from './plan.ts'
 import { LOG_INTERVAL_MS } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'
 import { createScenarioLookup, type RunSettings, toTask } from './run-task.ts'
+import type { ShrinkTask } from './shrink-task.ts'
 import { toFileName } from './trace-folder.ts'
 
 export interface ShrinkOptions {
@@ -37,14 +34,6 @@ const DEFAULT_SHRINK_TIME_US = 30_000_000
  */
 const MAX_FAILURES = 3
 
-interface ShrinkTask extends RunTask {
-  /** Names the run, for the `source` of the shrunk scenario. */
-  readonly label: string
-  /** The scenario file to write. */
-  readonly path: string
-  readonly timeoutMs: number
-}
-
 /**
  * Each task shrinks one run and writes the resulting scenario. The task's result and progress
  * reports are short texts to print.
@@ -52,29 +41,11 @@ interface ShrinkTask extends RunTask {
 export const SHRINK_TASKS: TaskKind<RunSettings, ShrinkTask, string, string> = {
   name: 'shrink',
   createHandler(settings) {
-    const { bugs, faults } = settings
     const findScenario = createScenarioLookup(settings)
     return async (task, onProgress) => {
       // Import the shrinker on demand, because it loads the fuzzer, which most jobs do not need.
-      const { labelShrunkScenario, shrink } = await import('../../../harness/explore/shrink.ts')
-      const deadline = Date.now() + task.timeoutMs
-      const original = await findScenario(task)
-      const scenario =
-        faults === undefined
-          ? original
-          : await new FaultRunner(faults, bugs).toScenario(original, task)
-      const shrunk = shrink(scenario, {
-        seed: task.seed,
-        bugs,
-        shouldStop: () => Date.now() > deadline,
-        onProgress: (size, tries) => onProgress(`size ${size} after ${tries} attempts`),
-      })
-      const { yaml, files } = serializeScenario(labelShrunkScenario(shrunk, task.label))
-      for (const [name, text] of [[basename(task.path), yaml] as const, ...files]) {
-        writeWithDirectory({ path: join(dirname(task.path), name), example: '--output out' }, text)
-      }
-      const status = shrunk.isMinimal ? 'minimal' : 'time limit reached, may not be minimal'
-      return `size ${shrunk.size} (${formatScenarioSize(shrunk.scenario)}); ${status} (${shrunk.tries} attempts)`
+      const { shrinkToFile } = await import('./shrink-task.ts')
+      return shrinkToFile(await findScenario(task), task, settings, onProgress)
     }
   },
 }

@@ -1,0 +1,88 @@
+// Edits YAML as text, so that everything else keeps its spelling, quotes and layout. An edit of an
+// unusual layout may give invalid YAML, so the caller must parse the result.
+
+import { createSourceText } from './source.ts'
+import { findYamlEntry, parseYaml, type YamlNode, type YamlPath } from './yaml.ts'
+
+/** Returns the node at a path, or undefined if there is none. */
+export function findYamlNode(text: string, path: YamlPath): YamlNode | undefined {
+  let node: YamlNode | undefined = parseYaml(createSourceText('', text)).document
+  for (const step of path) {
+    if (typeof step === 'string') node = node && findYamlEntry(node, step)?.value
+    else node = node?.kind === 'list' ? node.items[step] : undefined
+  }
+  return node
+}
+
+const splice = (text: string, from: number, to: number, inserted = ''): string =>
+  text.slice(0, from) + inserted + text.slice(to)
+
+/** Returns the offset after the last character of a node that is not white space. */
+function endOf(text: string, node: YamlNode): number {
+  const last =
+    node.kind === 'list'
+      ? node.items.at(-1)
+      : node.kind === 'map'
+        ? node.entries.at(-1)?.value
+        : undefined
+  if (last !== undefined && !isFlow(text, node)) return endOf(text, last)
+  return text.slice(0, node.at.to).trimEnd().length
+}
+
+const isFlow = (text: string, { at }: YamlNode): boolean => '[{'.includes(text.charAt(at.from))
+
+const lineStart = (text: string, offset: number): number =>
+  text.slice(0, offset).lastIndexOf('\n') + 1
+
+const nextLine = (text: string, offset: number): number =>
+  text.indexOf('\n', offset) + 1 || text.length
+
+/**
+ * Removes a key from a map, or `count` items from a list, with the comments directly above. Returns
+ * the text unchanged if the path does not exist.
+ */
+export function removeYaml(text: string, path: YamlPath, count = 1): string {
+  const parent = findYamlNode(text, path.slice(0, -1))
+  if (parent?.kind !== 'list' && parent?.kind !== 'map') return text
+  const children =
+    parent.kind === 'list'
+      ? parent.items.map((value, key) => ({ key, keyAt: value.at, value }))
+      : parent.entries
+  const spans = children.map(({ keyAt, value }) => ({ from: keyAt.from, to: endOf(text, value) }))
+  const index = children.findIndex(({ key }) => key === path.at(-1))
+  const [previous, first, last, next] = [index - 1, index, index + count - 1, index + count].map(
+    (at) => spans[at],
+  )
+  if (first === undefined || last === undefined) return text
+  const start = lineStart(text, first.from)
+  const followsDash = parent.kind === 'map' && text.slice(start, first.from).trim() !== ''
+  if (isFlow(text, parent) || followsDash) {
+    return next === undefined
+      ? splice(text, previous?.to ?? first.from, last.to)
+      : splice(text, first.from, next.from)
+  }
+  const floor = previous === undefined ? start : nextLine(text, previous.to)
+  const comments = /(?:^[ \t]*#.*\r?\n)*$(?!\n)/m.exec(text.slice(floor, start))?.[0] ?? ''
+  return splice(text, start - comments.length, nextLine(text, last.to))
+}
+
+/** Replaces a scalar, or adds it to the end of the document if the path is a missing top-level key. */
+export function setYaml(text: string, path: YamlPath, value: string): string {
+  const node = findYamlNode(text, path)
+  if (node !== undefined) return splice(text, node.at.from, endOf(text, node), value)
+  return `${text.trimEnd()}\n${path[0]}: ${value}\n`
+}
+
+/** Appends an item, given in flow style, to the list under a top-level key, which may be missing. */
+export function appendYaml(text: string, key: string, item: string): string {
+  const list = findYamlNode(text, [key])
+  const last = list?.kind === 'list' ? list.items.at(-1) : undefined
+  if (list === undefined || last === undefined) {
+    return `${removeYaml(text, [key]).trimEnd()}\n${key}:\n  - ${item}\n`
+  }
+  const end = endOf(text, last)
+  if (isFlow(text, list)) return splice(text, end, end, `, ${item}`)
+  const indent = /^ */.exec(text.slice(lineStart(text, last.at.from)))?.[0]
+  const after = nextLine(text, end)
+  return `${text.slice(0, after).trimEnd()}\n${indent}- ${item}\n${text.slice(after)}`
+}

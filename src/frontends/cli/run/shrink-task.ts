@@ -1,0 +1,113 @@
+import { basename, dirname, join } from 'node:path'
+import { SimError } from '../../../base/errors.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
+import { formatScenarioSize } from '../../../harness/explore/scenario-size.ts'
+import { labelShrunkScenario, shrink } from '../../../harness/explore/shrink.ts'
+import {
+  includeOverrides,
+  type ScenarioText,
+  shrinkText,
+} from '../../../harness/explore/shrink-text.ts'
+import type { ShrinkerOptions } from '../../../harness/explore/shrinker.ts'
+import { parseScenario, stripByteOrderMark } from '../../../harness/scenario/parse.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import type { Step } from '../../../harness/scenario/schema.ts'
+import { serializeScenario } from '../../../harness/scenario/serialize.ts'
+import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
+import { resolveScenarioFile } from '../scenario-files.ts'
+import { writeWithDirectory } from '../write-file.ts'
+import { FaultRunner } from './fault-runs.ts'
+import type { RunTask } from './plan.ts'
+import type { RunSettings } from './run-task.ts'
+
+export interface ShrinkTask extends RunTask {
+  /** Names the run, for the `source` of a shrunk fuzz run. */
+  readonly label: string
+  /** The scenario file to write. */
+  readonly path: string
+  readonly timeoutMs: number
+}
+
+interface Shrunk {
+  readonly yaml: string
+  /** The files that the scenario includes, by name, with one character per byte. */
+  readonly files: ReadonlyMap<string, string>
+  readonly size: string
+  readonly tries: number
+  readonly isMinimal: boolean
+}
+
+/** Shrinks one run, writes the resulting scenario and returns a summary. */
+export async function shrinkToFile(
+  original: Scenario,
+  task: ShrinkTask,
+  { bugs, faults }: RunSettings,
+  onProgress: (text: string) => void,
+): Promise<string> {
+  const deadline = Date.now() + task.timeoutMs
+  const options: ShrinkerOptions = {
+    shouldStop: () => Date.now() > deadline,
+    onProgress: (size, tries) => onProgress(`size ${size} after ${tries} attempts`),
+  }
+  const { scenario, addedSteps } =
+    faults === undefined
+      ? { scenario: original, addedSteps: undefined }
+      : await new FaultRunner(faults, bugs).toScenario(original, task)
+  const run = { ...scenario, seed: task.seed, bugs: [...new Set([...scenario.bugs, ...bugs])] }
+  const file = original.fuzz === undefined ? original.file : null
+  const { yaml, files, size, tries, isMinimal } =
+    (file === null ? undefined : shrinkFile(file, run, addedSteps, options)) ??
+    shrinkGenerated(run, task.label, options)
+  const write = (name: string, content: string | Buffer): void =>
+    writeWithDirectory({ path: join(dirname(task.path), name), example: '--output out' }, content)
+  write(basename(task.path), yaml)
+  for (const [name, bytes] of files) write(name, Buffer.from(bytes, 'latin1'))
+  return `${size}; ${isMinimal ? 'minimal' : 'time limit reached, may not be minimal'} (${tries} attempts)`
+}
+
+function shrinkGenerated(run: Scenario, label: string, options: ShrinkerOptions): Shrunk {
+  const shrunk = shrink(run, options)
+  return {
+    ...shrunk,
+    ...serializeScenario(labelShrunkScenario(shrunk, label)),
+    size: `size ${shrunk.size} (${formatScenarioSize(shrunk.scenario)})`,
+  }
+}
+
+/**
+ * Shrinks the text of a scenario file. Returns undefined if the steps are not in that text, as in a
+ * long recording, or if the file cannot be read again, as with a pipe.
+ */
+function shrinkFile(
+  file: string,
+  run: Scenario,
+  addedSteps: readonly Step[] | undefined,
+  options: ShrinkerOptions,
+): Shrunk | undefined {
+  const { path } = resolveScenarioFile(file)
+  const { read, readBytes, paths } = new IncludedFiles(path)
+  const parse = (text: string): Scenario => parseScenario(text, { file, read, readBytes })
+  let source: ScenarioText
+  try {
+    const text = stripByteOrderMark(readDocument(path))
+    source = { parse, text: includeOverrides({ parse, text }, run, addedSteps) }
+  } catch (thrown) {
+    if (thrown instanceof SimError) return undefined
+    throw thrown
+  }
+  const shrunk = /^steps-file:/m.test(source.text) ? undefined : shrinkText(source, options)
+  if (shrunk === undefined) return undefined
+  paths.clear()
+  parse(shrunk.text)
+  let yaml = shrunk.text
+  const files = new Map<string, string>()
+  for (const name of [...paths.keys()]) {
+    // A file from outside the scenario's directory is copied into the output directory too.
+    const copy = name.replace(/^(?:[a-z]:)?[/\\]|\.\.[/\\]/gi, '_')
+    const bytes = readBytes(name)
+    if (bytes !== undefined) files.set(copy, bytes)
+    yaml = yaml.replaceAll(name, () => copy)
+  }
+  const { before, after } = shrunk.steps
+  return { ...shrunk, yaml, files, size: `${after} of ${formatCount(before, 'step')}` }
+}
