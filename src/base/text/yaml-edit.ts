@@ -61,8 +61,10 @@ export function removeYaml(text: string, path: YamlPath, count = 1): string {
       ? splice(text, previous?.to ?? first.from, last.to)
       : splice(text, first.from, next.from)
   }
-  const floor = previous === undefined ? start : nextLine(text, previous.to)
-  const comments = /(?:^[ \t]*#.*\r?\n)*$(?!\n)/m.exec(text.slice(floor, start))?.[0] ?? ''
+  // A comment at the start of the document is about the whole file.
+  const floor =
+    previous === undefined ? (path.length === 1 ? start : 0) : nextLine(text, previous.to)
+  const comments = /(?<=^|\n)(?:[ \t]*#.*\r?\n)*$/.exec(text.slice(floor, start))?.[0] ?? ''
   return splice(text, start - comments.length, nextLine(text, last.to))
 }
 

@@ -75,10 +75,15 @@ export function shrinkText(
   const target = failures.find((failure) => failure.facts === facts)
   if (scenario === undefined || target === undefined) return undefined
   const controls = [withoutFaults, withoutBugs].filter((control) => !has(control(scenario), target))
+  // The same assertion could fail for another reason if etcd no longer failed as it did.
+  const required = [
+    target,
+    ...failures.filter(({ facts }) => signatureOf(facts).startsWith('system')).slice(0, 1),
+  ]
   const isAccepted = (candidate: Scenario): boolean => {
     const found = listFailures(candidate)
     return (
-      found.some(({ key }) => key === target.key) &&
+      required.every((known) => found.some(({ key }) => key === known.key)) &&
       found.every(({ key }) => failures.some((known) => known.key === key)) &&
       !controls.some((control) => has(control(candidate), target))
     )

@@ -42,7 +42,7 @@ export interface RunFailure {
   /** Null if the failure has no line in a scenario file. */
   readonly location: SourceLocation | null
   /**
-   * Up to eight events that led to the failure, oldest first. Empty for all but the first ten
+   * Up to eight events that led to the failure, oldest first. Empty for all but the earliest 20
    * failures of a run.
    */
   readonly events: readonly TimelineEvent[]
@@ -62,17 +62,19 @@ export interface FailureFacts extends Omit<RunFailure, 'events' | 'signature'> {
 export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
   signature ?? `${kind} ${name}`
 
-const MAX_TIMELINES = 10
+const MAX_TIMELINES = 20
 
 export function addLeadingEvents(
   failures: readonly FailureFacts[],
   view: Pick<RunView, 'eventsOfKind'> & { readonly trace: Trace },
 ): readonly RunFailure[] {
-  return failures.map(({ data = {}, causes = [], expectation, ...facts }, position) => {
+  const earliest = failures.toSorted((a, b) => a.at - b.at).slice(0, MAX_TIMELINES)
+  return failures.map((original) => {
+    const { data = {}, causes = [], expectation, ...facts } = original
     const failure = { ...facts, signature: signatureOf(facts) }
     const { at } = failure
     const { assertions = [] } = expectation ?? {}
-    if (position >= MAX_TIMELINES) return { ...failure, events: [] }
+    if (!earliest.includes(original)) return { ...failure, events: [] }
     if (causes.length > 0 || assertions.some(({ kind }) => kind === 'linearizable')) {
       const events =
         causes.length === 0 ? view.eventsOfKind(TIMELINE_KINDS) : view.trace.from(view.trace.first)

@@ -15,9 +15,6 @@ const MAX_DETAILED = 3
 const MAX_LISTED = 5
 const LABEL_WIDTH = 'Expected: '.length
 
-/** The kinds of failure after which other failures are usually mere consequences. */
-const ROOT_KINDS: ReadonlySet<string> = new Set(['system', 'invariant', 'limit'])
-
 /**
  * Formats the failures of one run, causes first. A failure is shown in detail unless it repeats an
  * earlier one or follows from it. A last line says where the remaining failures are.
@@ -28,7 +25,12 @@ export function formatFailures(
   failures: readonly PrintedFailure[],
   isVerbose = false,
 ): readonly string[] {
-  const isRoot = ({ kind }: PrintedFailure): boolean => ROOT_KINDS.has(kind)
+  // One violation usually leads to others, so only the earliest counts as a cause.
+  const violation = failures
+    .toSorted((a, b) => a.at - b.at)
+    .find(({ kind }) => kind === 'invariant')
+  const isRoot = (failure: PrintedFailure): boolean =>
+    failure === violation || ['system', 'limit'].includes(failure.kind)
   const sorted = failures.toSorted((a, b) => Number(isRoot(b)) - Number(isRoot(a)) || a.at - b.at)
   // After a root cause, one assertion is enough to show the effect on the test.
   const firstAssertion = sorted.find(({ kind }) => kind === 'expectation' || kind === 'test')
@@ -41,10 +43,12 @@ export function formatFailures(
     if (isVerbose || isShown) detailed.push(failure)
   }
   const printed = new Set<number>()
-  const blocks = detailed.flatMap((failure) => {
+  const blocks = detailed.flatMap((failure, index) => {
     const events = (failure.events ?? []).filter(({ seq }) => !printed.has(seq))
     for (const { seq } of events) printed.add(seq)
-    return formatFailure({ ...failure, events })
+    const isSaid = detailed.slice(0, index).some(({ message }) => message === failure.message)
+    const message = isSaid ? `For the same reason, this ${failure.kind} fails.` : failure.message
+    return formatFailure({ ...failure, message, events })
   })
   return [...blocks, ...listOthers(sorted.filter((failure) => !detailed.includes(failure)))]
 }
@@ -61,8 +65,13 @@ function listOthers(failures: readonly PrintedFailure[]): readonly string[] {
   const listed = lines.sort((a, b) => a - b).slice(0, MAX_LISTED)
   const more = lines.length > listed.length ? ', ...' : ''
   const noun = lines.length === 1 ? 'line' : 'lines'
-  const where = lines.length === 0 ? '' : `, on ${noun} ${listed.join(', ')}${more}`
-  return [`${formatCount(failures.length, 'more failure')}${where}.`]
+  const places = [
+    ...failures.flatMap(({ kind, name }) => (kind === 'invariant' ? name : [])),
+    ...(lines.length === 0 ? [] : [`${noun} ${listed.join(', ')}${more}`]),
+  ]
+  return [
+    `${formatCount(failures.length, 'more failure')}${places.length === 0 ? '' : ` (${places.join('; ')})`}.`,
+  ]
 }
 
 /**
@@ -70,14 +79,14 @@ function listOthers(failures: readonly PrintedFailure[]): readonly string[] {
  * that led to it, its source line and the hint.
  */
 export function formatFailure(failure: PrintedFailure): readonly string[] {
-  const { expected, received = '', nearest, events = [], at, location, hint } = failure
+  const { expected, nearest, events = [], at, location, hint } = failure
   const times = events.map(({ t }) => formatTime(t, at))
   const timeWidth = Math.max(0, ...times.map(({ length }) => length))
   const rows = events.map(({ text }, index) => `${times[index]?.padStart(timeWidth)}  ${text}`)
   const details = [
     ...(expected === undefined
       ? []
-      : [...label('Expected', expected), ...label('Received', received)]),
+      : [...label('Expected', expected), ...label('Received', formatReceived(failure))]),
     ...label('Nearest', nearest),
     ...label('Events', rows.length === 0 ? undefined : rows.join('\n')),
     ...label('Source', location === null ? undefined : formatLocation(location)),
@@ -87,9 +96,17 @@ export function formatFailure(failure: PrintedFailure): readonly string[] {
   return [...formatCause(failure).split('\n'), ...details.map((line) => `  ${line}`)]
 }
 
+/** Returns the received value, without any part that only repeats the message. */
+function formatReceived({ message, received = '' }: PrintedFailure): string {
+  if (received.includes(' ') && message.includes(received)) return 'see above'
+  return received.replace(` (${message.slice(0, -1)})`, '')
+}
+
 /** Returns the message as a sentence. A name at its start, such as m1 or etcd, keeps its case. */
 export const formatCause = ({ message }: Pick<RunFailure, 'message'>): string =>
-  message.replace(/^(?=(?:an?|all|it|no|the|there) )./, (letter) => letter.toUpperCase())
+  message
+    .replace(/^it /, 'The expectation ')
+    .replace(/^(?=(?:an?|all|no|the|there) )./, (letter) => letter.toUpperCase())
 
 /** Puts a label before the first line of a text and aligns the other lines with that line. */
 const label = (name: string, text: string | undefined): readonly string[] =>

@@ -30,7 +30,7 @@ describe('reporters', () => {
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
       # warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      # Checked 1 assertion, 0 invariants.
+      # 1 assertion, 0 invariants
       "
     `)
   })
@@ -221,7 +221,7 @@ describe('reports', () => {
     expect(normalizeOutput(readFileSync(page, 'utf8'))).toMatchInlineSnapshot(`
       "0 passed, 8 failed (etcdsim X, Node Y)
 
-      Checked 12 assertions, 0 invariants.
+      12 assertions, 0 invariants
 
       | scenario | seeds | reason | reproduce |
       | --- | --- | --- | --- |

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
 import { longTest } from '../../support/long-suite.ts'
@@ -57,4 +57,58 @@ longTest('fuzz shrinks by itself, shows progress and stops at the time limit', a
   expect(stopped.err).toContain('time limit reached, may not be minimal')
   expect(code).toBe(1)
   expect(err).toMatch(/fuzz:3\.4, seed \d: size \d+ after \d+ attempts/)
+})
+
+/** Shrinks a scenario, checks that the result fails by itself, and returns its text. */
+async function shrinkFile(name: string, text: string, ...args: string[]): Promise<string> {
+  const file = writeTempFile(`${name}.yaml`, text)
+  const { err } = await etcdsim('run', file, '--output', outputFolder(name), ...args)
+  const [, path = ''] = /Reproduce: etcdsim run (.*)/.exec(err) ?? []
+  expect(await etcdsim('run', path)).toMatchObject({ code: 1 })
+  return readFileSync(path, 'utf8')
+}
+
+test('keeps the spelling, roles and aliases of the steps that the failure needs', async () => {
+  const text = `title: A lease is lost
+cluster: 3
+steps:
+  # Unrelated.
+  - { at: 5s, put: { key: /other, value: "1" } }
+  - at: 6s
+    etcdctl: lease grant 3
+    as: l
+  - { at: 7s, etcdctl: put /a 1 --lease=$l, as: unused } # The key.
+  - { at: 8s, etcdctl: { run: lease keep-alive $l, to: follower }, as: keep, allow-failure: true }
+  - { at: 9s, slow-disk: { machine: leader, by: 1ms }, duration: 1s, allow-failure: true }
+  - { at: 10s, isolate: follower, duration: 6s }
+expect:
+  - { at: 5s, leader: any }
+  - { at: 16s, store: { /a: "1" }, on: leader }
+duration: 20s
+`
+
+  expect(await shrinkFile('own-steps', text)).toMatchInlineSnapshot(`
+    "cluster: 3
+    steps:
+      - at: 6s
+        etcdctl: lease grant 3
+        as: l
+      - { at: 7s, etcdctl: put /a 1 --lease=$l } # The key.
+      - { at: 8s, etcdctl: { run: lease keep-alive $l, to: follower } }
+      - { at: 10s, isolate: follower, duration: 6s }
+    expect:
+      - { at: 16s, store: { /a: "1" }, on: leader }
+    duration: 16s
+    "
+  `)
+})
+
+test('writes the seed into the scenario, and copies the files that it includes', async () => {
+  writeTempFile('shrink-user-data.yaml', '#cloud-config\nhostname: m1\n')
+  const text = `machines: [{ name: m1, private-ipv4: 10.0.0.1, user-data: shrink-user-data.yaml }]
+expect: [{ at: 3s, leader: m1 }]
+duration: 3s
+`
+
+  expect(await shrinkFile('included', text, '--seed', '7')).toBe(`${text}seed: "7"\n`)
 })

@@ -1,13 +1,12 @@
 import { appendFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { escapeOutput } from '../../../base/text/escape.ts'
-import type { RunTotals } from '../../../harness/run/totals.ts'
 import { toPortablePath } from '../../../platform.ts'
 import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines.ts'
 import { formatTotals, prettyReporter } from './pretty.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
 import { formatEarlyStop, formatVersions, type JobResult } from './reporter.ts'
-import { CheckTally, formatChecked } from './run-report.ts'
+import { type CheckCounts, CheckTally, formatChecked } from './run-report.ts'
 
 /**
  * Extends the pretty reporter with a GitHub Actions error annotation for each failing source line,
@@ -75,7 +74,7 @@ interface JobSummary {
   readonly end: JobResult
   readonly count: Readonly<Record<'passed' | 'failed' | 'expected-failure', number>>
   /** The counts of what the runs checked. Null if nothing ran. */
-  readonly checked: RunTotals | null
+  readonly checked: CheckCounts | null
   readonly lines: readonly FailedLine[]
 }
 
@@ -88,7 +87,7 @@ const MAX_ROWS = 100
  */
 function renderJobSummary({ job, end, count, checked, lines }: JobSummary): string {
   const stop = formatEarlyStop(job, end)
-  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\nChecked ${formatChecked(checked)}.`}`
+  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\n${formatChecked(checked)}`}`
   if (lines.length === 0) return `${totals}\n\n`
   const rows = lines.slice(0, MAX_ROWS).map(renderRow)
   const omitted = lines.length - rows.length

@@ -173,7 +173,8 @@ function formatReport(
   output: ReportOutput,
   { isVerbose }: JobInfo,
 ): readonly string[] {
-  const { verdict, name, totals } = report
+  const { verdict, name, totals, evidence } = report
+  const faults = evidence?.faults.effective ?? 0
   const label = {
     passed: 'ok    ',
     'expected-failure': 'xfail ',
@@ -181,7 +182,8 @@ function formatReport(
     crashed: 'FAILED',
   }[verdict]
   const suffix = note === null ? '' : `  (${note})`
-  const counts = verdict === 'passed' && totals !== null ? `  ${formatChecked(totals)}` : ''
+  const counts =
+    verdict === 'passed' && totals !== null ? `  ${formatChecked({ ...totals, faults })}` : ''
   const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${counts}${suffix}`
   if (verdict === 'passed') return [head]
   return [head, ...formatOutcome(report, output.name, isVerbose).map((line) => `  ${line}`)]

@@ -95,7 +95,9 @@ export interface RunReportInputs {
 
 async function diagnose(run: Run): Promise<readonly DiagnosisText[]> {
   await loadDiagnosis()
-  return run.verifyFixes().map(({ cause, effects, fix }) => ({ cause, effects, fix }))
+  // That nothing explains a failure is not worth a line in its report.
+  const explained = run.verifyFixes().filter(({ name }) => name !== 'unexplained')
+  return explained.map(({ cause, effects, fix }) => ({ cause, effects, fix }))
 }
 
 /** Completes the report that `createBareReport` began. */
@@ -168,44 +170,53 @@ export function formatOutcome(
   return short.at(-1) === full.at(-1) ? lines : [...lines, `Show all: ${command} --verbose`]
 }
 
-/** Accumulates the assertions, operations and invariants that a job's runs have checked. */
+export interface CheckCounts extends RunTotals {
+  /** The number of faults that took effect. */
+  readonly faults: number
+}
+
+/** Accumulates the assertions, operations, faults and invariants that a job's runs have checked. */
 export class CheckTally {
   private assertions = 0
   private operations = 0
+  private faults = 0
   /** The invariants that had nothing to check in any run. Null before the first run. */
   private idle: readonly string[] | null = null
   private invariantCount = 0
   /** The distinct warnings, each prefixed with its scenario. */
   readonly warnings = new Set<string>()
 
-  add({ name, totals, warnings }: RunReport): void {
+  add({ name, totals, evidence, warnings }: RunReport): void {
     for (const warning of warnings) this.warnings.add(`${name}: ${warning}`)
     if (totals === null) return
     const { assertions, operations, invariants, idleInvariants } = totals
     this.assertions += assertions
     this.operations += operations
+    this.faults += evidence?.faults.effective ?? 0
     this.invariantCount = invariants + idleInvariants.length
     this.idle = idleInvariants.filter((idle) => this.idle?.includes(idle) ?? true)
   }
 
   /** The counts of what all runs so far have checked. Null before the first run. */
-  get totals(): RunTotals | null {
+  get totals(): CheckCounts | null {
     const { assertions, operations, idle: idleInvariants, invariantCount } = this
     if (idleInvariants === null) return null
     return {
       assertions,
       operations,
+      faults: this.faults,
       invariants: invariantCount - idleInvariants.length,
       idleInvariants,
     }
   }
 }
 
-/** Formats the counts of what was checked: `3 assertions, 15 invariants`. */
-export function formatChecked({ assertions, operations, invariants }: RunTotals): string {
+/** Formats the counts of what was checked: `3 assertions, 15 invariants, 2 faults`. */
+export function formatChecked({ assertions, operations, invariants, faults }: CheckCounts): string {
   return [
     formatCount(assertions, 'assertion'),
     formatCount(invariants, 'invariant'),
+    ...(faults === 0 ? [] : [formatCount(faults, 'fault')]),
     ...(operations === 0 ? [] : [formatCount(operations, 'linearizable operation')]),
   ].join(', ')
 }

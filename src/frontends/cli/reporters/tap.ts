@@ -35,7 +35,7 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
     },
     end(end) {
       for (const warning of checks.warnings) out(`# warning: ${escapeDescription(warning)}\n`)
-      if (checks.totals !== null) out(`# Checked ${formatChecked(checks.totals)}.\n`)
+      if (checks.totals !== null) out(`# ${formatChecked(checks.totals)}\n`)
       const stop = formatEarlyStop(job, end)
       if (stop !== '') out(`Bail out! ${stop}\n`)
     },

@@ -1,3 +1,4 @@
+import { formatAction } from '../../../analysis/render/format-action.ts'
 import { hasFailed, type RequestOutcome, readOutput } from '../../../analysis/requests/outcome.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { summarizeJsonLogLine, summarizeLogLine } from '../../../base/text/log-line.ts'
@@ -11,7 +12,7 @@ import type { HistoryAssertion } from '../../scenario/timing.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import type { History } from './history.ts'
 import { matchesValue } from './history.ts'
-import { matchesOutput, trimFinalNewline } from './text.ts'
+import { matchesOutput, matchesText, trimFinalNewline } from './text.ts'
 
 type Of<K extends HistoryAssertion['kind']> = Extract<HistoryAssertion, { readonly kind: K }>
 
@@ -36,12 +37,16 @@ export function observeHistory(
   const at = lastMatch === null ? '' : ` at ${formatTimeMs(lastMatch.t)}`
   switch (assertion.kind) {
     case 'journal': {
-      if (lastMatch?.event.kind !== 'journal.line') return { actual: 'no journal line matched' }
-      const fields = { journal: lastMatch.event.text, on: lastMatch.machine }
+      if (lastMatch?.event.kind !== 'journal.line')
+        return { actual: 'no journal line matched', received: 'count: 0' }
+      const { text } = lastMatch.event
+      const message = summarizeJsonLogLine(text) ?? text
+      const journal = matchesText(assertion.matcher, message) ? message : text
+      const fields = { journal, on: lastMatch.machine }
       return { actual: `a journal line matched${at}`, received: formatFields(fields, 'all') }
     }
     case 'exit':
-      return { actual: describeExits(assertion, view, aliases) }
+      return { actual: describeExits(assertion, view, aliases), received: `count: ${count}` }
     case 'response':
     case 'command':
       return observeRequest(assertion, history, view)
@@ -129,24 +134,26 @@ export function formatRequestResult(request: RequestOutcome, offset = 0): string
 /** Describes the outcome of a request in a clause, with the likely reason if it got no response. */
 export function describeRequest(request: RequestOutcome, view: RunView): string {
   const { action, sentAt, endedAt, status, exitCode, failure } = request
-  const { id, from } = action
+  const { from } = action
+  // A name such as step-3 is not one that the user gave.
+  const subject = /^step-\d+$/.test(action.id) ? formatAction(action) : `"${action.id}"`
   const text = readOutput(request)
   const isOff = view.machine(from)?.power === 'off'
   const off = isOff ? `; ${from}, which sends it, is powered off` : ''
   if (endedAt === null) {
     const progress = text === '' ? 'had no response yet' : `had not finished${formatExcerpt(text)}`
-    return `"${id}", sent at ${formatTimeMs(sentAt)}, ${progress}${off}`
+    return `${subject}, sent at ${formatTimeMs(sentAt)}, ${progress}${off}`
   }
   const at = formatTimeMs(endedAt)
   if (exitCode !== null) {
     // etcdctl prints its error last.
     const shown = exitCode === 0 ? text : (text.trimEnd().split('\n').at(-1) ?? '')
-    return `"${id}" exited with code ${exitCode} at ${at}${formatExcerpt(shown)}`
+    return `${subject} exited with code ${exitCode} at ${at}${formatExcerpt(shown)}`
   }
-  if (failure === null) return `"${id}" returned ${status} at ${at}${formatExcerpt(text)}`
+  if (failure === null) return `${subject} returned ${status} at ${at}${formatExcerpt(text)}`
   const failures = failure === 'refused' ? describeEtcdFailures(view) : ''
   const reason = `${describeTimeout(request, endedAt)}${off}${failures === '' ? '' : `; ${failures}`}`
-  return `"${id}" got no response: ${failure} at ${at}${reason}`
+  return `${subject} got no response: ${failure} at ${at}${reason}`
 }
 
 const MAX_BODY_LENGTH = 60

@@ -128,7 +128,8 @@ export function observeAssertion(
     case 'holds': {
       const message = findViolation(assertion.invariant, evaluation)?.message.replace(/\.$/, '')
       const outcome = message === undefined ? 'was not violated' : `was violated: ${message}`
-      return { actual: `${assertion.invariant} ${outcome}` }
+      const received = `${message === undefined ? 'holds' : 'violated'}: "${assertion.invariant}"`
+      return { actual: `${assertion.invariant} ${outcome}`, received }
     }
     case 'diagnosed': {
       const diagnoses = view.diagnoses()
