@@ -11,6 +11,7 @@ steps:
 expect:
   - { by: 8s, on: m1, exit-code: 1 }
   - { at: 8s, journal: "failed to join discovery cluster (context deadline exceeded)", on: m1 }
+  - { by: 19s, on: m2, exit-code: 1 }
   - { at: 19s, registry: [] }
   - { by: 38s, members: [m1, m2, m3], on: m1 }
   - { always: discovery-size-respected }

@@ -92,6 +92,8 @@ export interface Workload {
   /** The calls in flight, by request ID. */
   readonly pending: Map<string, PendingCall>
   requests: number
+  /** The number of requests that succeeded, except for those of the audit. */
+  completed: number
   serial: number
   /** Client URLs of the members whose audit has passed. */
   audited: readonly string[]
@@ -142,6 +144,7 @@ export function startWorkload(config: WorkloadConfig, env: WorkloadEnv): Workloa
     clients: Array.from({ length: auditorOf(config) + 1 }, () => ({ plan: [], token: '' })),
     pending: new Map(),
     requests: 0,
+    completed: 0,
     serial: 0,
     audited: [],
     auditing: undefined,
@@ -267,6 +270,7 @@ export function handleRequestEnded(
   const context = createContext(workload, client, env)
   const response = status === null ? lastChunk : { ...lastChunk, body }
   const { isOk, next } = react(workload, context, call, { status, ...response })
+  if (isOk && client !== auditorOf(workload.config)) workload.completed += 1
   if (client === auditorOf(workload.config)) {
     // After a failure, the audit of this member starts again.
     updateClient(workload, client, { plan: isOk ? planOf(workload, client) : next })

@@ -17,6 +17,9 @@ import { deadlineOf } from '../../harness/scenario/timing.ts'
 /** The longest time to wait for a request. */
 const REQUEST_TIMEOUT_US = minutes(5)
 
+/** The longest time to wait for a workload's audit. */
+const AUDIT_TIMEOUT_US = minutes(1)
+
 type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'etcdctl' | 'etcdutl'
 
 /** A step that sends a request at once, so that `apply` resolves with its result. */
@@ -34,6 +37,9 @@ export interface StepClock {
   /** Resolves at a time, or earlier once `isDone` holds. */
   runUntil(time: SimTime, isDone?: () => boolean): Promise<unknown>
 }
+
+/** The error for a run whose verdict is `failed`. */
+export class FailedRunError extends Error {}
 
 export class StepRunner {
   private readonly clock: StepClock
@@ -82,7 +88,7 @@ export class StepRunner {
 
   /**
    * Runs on to the end of the scenario, and past the test's own steps. Without a `duration`, the
-   * scenario ends after its last deadline, step and request.
+   * scenario ends after its last deadline, step, workload and request.
    */
   async runToEnd(): Promise<void> {
     const { clock } = this
@@ -93,6 +99,7 @@ export class StepRunner {
     if (end > clock.now) await clock.runUntil(end)
     if (endsAt < MAX_DURATION_US) return
     if (allSteps.some(isJoin)) await this.waitForJoins()
+    await this.waitForWorkloads()
     const checked = allSteps.filter(({ check }) => check !== undefined)
     const names = checked.flatMap((step) => responseNameOf(step) ?? [])
     await this.waitForRequests(
@@ -102,15 +109,15 @@ export class StepRunner {
 
   /**
    * Ends the run, with the verdict of `etcdsim run`.
-   * @throws {Error} With the reasons, if the run has failed.
+   * @throws {FailedRunError} With the reasons, if the run has failed.
    */
   requireSuccess(): void {
     const { simulation } = this.clock
     simulation.decideExpectations()
     const { verdict, failures } = decideVerdict(simulation)
     if (verdict.kind !== 'failed') return
-    throwIfAny(failures, new Error())
-    throw new Error(verdict.reasons.join('\n'))
+    const lines = failures.length === 0 ? verdict.reasons : formatFailures(failures)
+    throw new FailedRunError(lines.join('\n'))
   }
 
   private isListening(name: string): boolean {
@@ -122,6 +129,13 @@ export class StepRunner {
     const { clock } = this
     const isDone = () => clock.lagging.pendingJoins.every(({ kind }) => kind !== 'join')
     if (!isDone()) await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
+  }
+
+  private async waitForWorkloads(): Promise<void> {
+    const { clock } = this
+    const isDone = () => clock.lagging.workloads.every(({ isFinished }) => isFinished)
+    const end = Math.max(clock.now, ...clock.lagging.workloads.map(({ endsAt }) => endsAt))
+    if (!isDone()) await clock.runUntil(end + AUDIT_TIMEOUT_US, isDone)
   }
 
   private async waitForRequests(names: readonly string[]): Promise<void> {

@@ -25,6 +25,8 @@ export function formatFailureTitle({ kind, name, location }: RunFailure): string
       return `The invariant ${name} is violated`
     case 'narration':
       return `Narration ${name} never happens`
+    case 'system':
+      return name === 'exit' ? 'etcd exits' : 'The cluster does not run'
     case 'limit':
       return 'The run reaches a limit'
   }

@@ -82,8 +82,8 @@ const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluste
  * machine sends an HTTP request or receives a response. A run fails if it violates an invariant,
  * creates more clusters than the run without faults, or has a history that is not linearizable. A
  * run is stuck if, 60 s after the scenario and its faults have ended, fewer members follow one
- * leader than in the run without faults. The scenario's own expectations do not apply, since they
- * describe a run without these faults.
+ * leader than in the run without faults. The scenario's own expectations apply only to the run
+ * without faults, which has to pass first.
  */
 export class ScenarioSearch {
   private readonly subject: ScenarioSubject
@@ -106,7 +106,9 @@ export class ScenarioSearch {
     }
     this.maxFaults = maxFaults
     this.subject = new ScenarioSubject(scenario, options)
-    this.baseline = this.subject.run([])
+    const { ownFailure } = this.subject
+    const trial = this.subject.run([])
+    this.baseline = ownFailure === undefined ? trial : { ...trial, outcome: toOutcome(ownFailure) }
     this.faults = listFaults(this.subject, this.baseline.steps)
     if (this.count > 0) return
     throwIssue({
@@ -167,6 +169,8 @@ interface Prefix {
 }
 
 class ScenarioSubject implements EnumerationSubject {
+  /** The reason why `etcdsim run` fails the scenario, if it does. */
+  readonly ownFailure: FailureFacts | undefined
   private readonly scenario: Scenario
   private readonly options: ScenarioSearchOptions
   /**
@@ -186,10 +190,17 @@ class ScenarioSubject implements EnumerationSubject {
   private readonly durationUs: Micros
 
   constructor(scenario: Scenario, options: ScenarioSearchOptions) {
-    this.scenario = { ...withoutChecks(scenario), narration: { ...scenario.narration, steps: [] } }
     this.options = options
     this.durationUs = options.durationUs ?? DEFAULT_FAULT_DURATION_US
     const { seed = scenario.seed, bugs = [], programs = [] } = options
+    const original = Simulation.start(scenario, { seed, bugs, programs })
+    const { verdict, failures, evidence } = decideVerdict(original, { end: original.runToEnd() })
+    this.ownFailure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
+    this.scenario = {
+      ...withoutChecks(scenario),
+      allowsEtcdFailure: scenario.allowsEtcdFailure === true || evidence.system.exits > 0,
+      narration: { ...scenario.narration, steps: [] },
+    }
     this.start = Simulation.start(this.scenario, { seed, bugs, programs })
   }
 
@@ -277,6 +288,8 @@ function countClusters(run: Simulation): number {
 /** Counts the leader and the members that follow it. */
 const countFollowing = (run: Simulation): number => clusterStatus(run.members()).following.length
 
+const toOutcome = ({ name, message }: FailureFacts) => ({ kind: 'failed', name, message }) as const
+
 /**
  * Adds the conditions of the search to the verdict: no second cluster, a linearizable history, and
  * recovery.
@@ -295,7 +308,7 @@ function decideTrial(
     }
   }
   const failure = findMainFailure(failures)
-  if (failure !== undefined) return { kind: 'failed', name: failure.name, message: failure.message }
+  if (failure !== undefined) return toOutcome(failure)
   const history = checkRunLinearizability(run)
   if (history.kind === 'violated')
     return { kind: 'failed', name: 'linearizable', message: history.message }

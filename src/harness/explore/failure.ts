@@ -17,10 +17,10 @@ export function attempt(
   return { ...decideVerdict(run, { end }), run }
 }
 
-/** Returns the most specific failure: the earliest violation, or else a failed expectation. */
+/** Returns the most specific failure: the earliest violation, a failure of etcd, or an expectation. */
 export const findMainFailure = (failures: readonly FailureFacts[]): FailureFacts | undefined =>
   failures.toSorted((a, b) => a.at - b.at).find(({ kind }) => kind === 'invariant') ??
-  failures.find(({ kind }) => kind === 'expectation') ??
+  failures.find(({ kind }) => kind === 'system' || kind === 'expectation') ??
   failures[0]
 
 /** Returns the name of the invariant, the kind of assertion, or the name of the step that failed. */

@@ -64,8 +64,10 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   }
   const narrationSteps = first.kind === 'narration' ? original.narration.steps : []
   const initial: Scenario = {
-    // Removing a step can make another one fail, which matters only if the failure is a step's.
-    ...(first.kind === 'step' ? original : withoutChecks(original)),
+    // Removing a step can make another step or etcd fail. That matters only if the failure to
+    // shrink is of that kind.
+    ...(first.kind === 'step' || first.kind === 'system' ? original : withoutChecks(original)),
+    allowsEtcdFailure: first.kind !== 'system',
     expect: original.expect,
     narration: { ...original.narration, description: '', takeaway: '', steps: narrationSteps },
     file: null,
@@ -76,7 +78,7 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   shrinker.run()
   const { best, failure, tries, isMinimal } = shrinker
   return {
-    scenario: withStepChecks(best, failure),
+    scenario: withChecks(best, failure),
     failure,
     size: scenarioSize(best),
     tries,
@@ -85,23 +87,25 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
 }
 
 /**
- * Marks every step as required to succeed, except the steps that fail with or without the injected
- * bugs. Only those keep `allow-failure`, unless theirs is the failure that was shrunk.
+ * Requires etcd and every step to succeed, except where they fail with or without the injected bugs.
+ * Only those failures stay allowed, unless they are the failure that was shrunk.
  */
-function withStepChecks(scenario: Scenario, failure: FailureFacts): Scenario {
+function withChecks(scenario: Scenario, failure: FailureFacts): Scenario {
   const checked = scenario.steps.map((step) => ({ ...step, check: { location: null } }))
-  const failing = [scenario.bugs, []].flatMap((bugs) => {
-    const { failures } = attempt({ ...scenario, steps: checked, bugs })
-    return failures
-      .filter((other) => other.kind === 'step' && signatureOf(other) !== signatureOf(failure))
-      .map(({ name }) => name)
-  })
+  const others = [scenario.bugs, []]
+    .flatMap(
+      (bugs) => attempt({ ...scenario, steps: checked, bugs, allowsEtcdFailure: false }).failures,
+    )
+    .filter((other) => signatureOf(other) !== signatureOf(failure))
+  const failing = others.flatMap(({ kind, name }) => (kind === 'step' ? name : []))
   const fails = (action: Action) =>
     failing.includes(isRequestAction(action) ? action.id : action.kind)
   const steps = checked.map(({ check, ...step }) =>
     step.actions.map(withoutTrigger).some(fails) ? step : { ...step, check },
   )
-  return { ...scenario, steps }
+  const allowsEtcdFailure =
+    failure.kind !== 'system' && others.some(({ kind }) => kind === 'system')
+  return { ...scenario, steps, allowsEtcdFailure }
 }
 
 /** Gives a shrunk scenario its name, title and source. */

@@ -72,6 +72,8 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
     seed,
     fixedSeed: false,
     expectedFailure: isCanary ? 'this seed is a canary' : null,
+    // A fault can stop a correct etcd. The expectations rule out a panic, and require recovery.
+    allowsEtcdFailure: true,
     startUs: START_US,
     token: world.discovery?.tokens[0] ?? null,
     steps: [...steps]

@@ -15,11 +15,12 @@ import type { RunView } from './run-view.ts'
 /** One reason why a run failed. Plain JSON data. */
 export interface RunFailure {
   /**
-   * What failed. `limit` means that the run could not be checked to its end, because of `maxEvents`
+   * What failed. `system` means that etcd exited, never formed a cluster, or was down at the end.
+   * `limit` means that the run could not be checked to its end, because of `maxEvents`
    * or `retainEvents`. `test` means that an application test threw an error, and occurs only in the
    * traces that `etcdsim/testing` saves.
    */
-  readonly kind: 'expectation' | 'step' | 'invariant' | 'narration' | 'limit' | 'test'
+  readonly kind: 'expectation' | 'step' | 'system' | 'invariant' | 'narration' | 'limit' | 'test'
   /** The text of the expectation, or the name of the step, the invariant or the limit. */
   readonly name: string
   /**

@@ -91,6 +91,8 @@ export const withoutChecks = (scenario: Scenario): Scenario => ({
   ...scenario,
   steps: scenario.steps.map(withoutCheck),
   expect: [],
+  // The expectations may have asserted a failure of etcd.
+  ...(scenario.expect.length > 0 ? { allowsEtcdFailure: true } : {}),
 })
 
 const withoutCheck = ({ check: _, isGenerated: __, ...step }: ScenarioStep): ScenarioStep => step

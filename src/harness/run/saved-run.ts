@@ -220,7 +220,7 @@ const logRowSchema: z.ZodType<ApplicationLogRow> = z.object({
 })
 
 const failureSchema: z.ZodType<RunFailure> = z.object({
-  kind: z.enum(['expectation', 'step', 'invariant', 'narration', 'limit', 'test']),
+  kind: z.enum(['expectation', 'step', 'system', 'invariant', 'narration', 'limit', 'test']),
   name: z.string(),
   signature: z.string().default(''),
   message: z.string(),

@@ -44,6 +44,7 @@ import type {
   RunningMember,
   StoredFileName,
 } from '../../world/runtime/view.ts'
+import type { WorkloadProgress } from '../../world/runtime/workloads.ts'
 import { World } from '../../world/runtime/world.ts'
 import { type EventKind, RunEvents, type RunListener } from '../../world/trace/emitter.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
@@ -322,6 +323,15 @@ export class Simulation {
    */
   get armedTriggers(): readonly ArmedTrigger[] {
     return this.world.armedTriggers
+  }
+
+  /**
+   * The workloads that have started.
+   *
+   * @internal
+   */
+  get workloads(): readonly WorkloadProgress[] {
+    return this.world.startedWorkloads
   }
 
   /**
@@ -760,7 +770,8 @@ export class Simulation {
         maxEvents: maxEvents - events,
       })
       events += stop.events
-      const isFinished = this.world.finishedWorkloads >= workloads.length && this.now >= earliestEnd
+      const finished = this.workloads.filter((workload) => workload.isFinished)
+      const isFinished = finished.length >= workloads.length && this.now >= earliestEnd
       if (isFinished) this.decideExpectations()
       if (isFinished || stop.kind !== 'time-reached' || stop.at >= endsAt)
         return { ...stop, events }

@@ -79,7 +79,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const assertions = examineAssertions(input)
   const pending = examinePending(input)
   const eventLimit = `The run reached its limit of ${end?.events} events before the scenario ended.`
-  const failures = [
+  const found = [
     ...(end?.kind === 'max-events' ? [describeLimit('maxEvents', eventLimit, simulation)] : []),
     ...system.failures,
     ...(options.appFailures ?? []),
@@ -92,6 +92,8 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
     ...assertions.failures,
     ...listNarrationFailures(simulation),
   ]
+  // Scenarios often cause an outage on purpose, so it is reported only if nothing else has failed.
+  const failures = found.length > 0 ? found : system.outage
   const violations = simulation.violations()
   return {
     verdict: toVerdict({ scenario, trace, violations, expectations }, failures),

@@ -37,6 +37,8 @@ export interface Scenario {
   readonly fixedSeed: boolean
   /** The reason it is expected to fail, such as "issue 123". Null if it should pass. */
   readonly expectedFailure: string | null
+  /** If true, the run can pass although etcd exits, never forms a cluster, or is down at the end. */
+  readonly allowsEtcdFailure?: boolean
   /** Simulated wall-clock time at the start of the run, in microseconds since the Unix epoch. */
   readonly startUs: number
   /** Latencies, timings and initial firewall rules. */

@@ -402,7 +402,7 @@ export const stepSchema = z.strictObject({
   within: durationSchema
     .optional()
     .describe(
-      'Skips the step if the event does not occur this soon. Default: the run fails without it.',
+      'The step fails if the event does not occur this soon. Default: by the end of the run.',
     ),
   ...STEP_FIELDS,
   duration: durationSchema
@@ -468,6 +468,12 @@ export const scenarioSchema = z.strictObject({
     .optional()
     .describe(
       'If true, the scenario only passes with its own seed, so --seeds runs it once with that seed.',
+    ),
+  'allow-etcd-failure': z
+    .boolean()
+    .optional()
+    .describe(
+      'If true, the run can pass although etcd exits with an error, never forms a cluster, or is down at the end. Default: false.',
     ),
   'expected-failure': stringSchema
     .optional()

@@ -121,7 +121,7 @@ export const isRequestAction = (action: Action): action is RequestAction =>
 
 /** Returns true if the action can fail or have no effect, so that `allow-failure` applies to it. */
 export const canFail = (action: Action): boolean =>
-  action.kind !== 'workload' && action.kind !== 'trigger' && action.kind !== 'app-call'
+  action.kind !== 'trigger' && action.kind !== 'app-call'
 
 /**
  * Returns true if the action harms the cluster. A fault action that restores a service is not

@@ -32,7 +32,7 @@ interface FiredStep extends ScheduledStep {
 /** The triggers of a world. */
 export class Triggers {
   /**
-   * The triggers that are waiting for events, in the order in which they were armed. The array is
+   * The triggers that are waiting for events or have expired, in the order in which they were armed. The array is
    * replaced on each change, so forks can share it.
    */
   private armed: readonly ArmedTrigger[]
@@ -68,7 +68,7 @@ export class Triggers {
     if (!this.awaits(record.event.kind, core.now)) return NO_STEPS
     const steps: FiredStep[] = []
     this.armed = this.armed.flatMap((armed) => {
-      if (core.now > expiryOf(armed)) return []
+      if (core.now > expiryOf(armed)) return [armed]
       const pattern = nextPattern(armed)
       if (pattern?.kind !== record.event.kind) return [armed]
       const withMachines = renameMachines(pattern, (name) => aliases.machinesOf(name) ?? name)

@@ -28,14 +28,17 @@ import { membersOn } from './view.ts'
 /** Schedules an action. A null action schedules a call of `Workloads.wake`. */
 type Schedule = (at: SimTime, action: Action | null) => void
 
+export type WorkloadProgress = Readonly<
+  Pick<Workload, 'config' | 'endsAt' | 'completed' | 'isFinished'>
+>
+
 /**
  * Connects the running workloads to a world: passes client events to them, and schedules their
  * requests as actions.
  */
 export class Workloads {
   private running: readonly Workload[]
-  /** The number of workloads that have finished. */
-  finished: number
+  private finished: readonly Workload[]
   private readonly core: Core
   private readonly schedule: Schedule
 
@@ -43,7 +46,14 @@ export class Workloads {
     this.core = core
     this.schedule = schedule
     this.running = from?.running.map(cloneWorkload) ?? []
-    this.finished = from?.finished ?? 0
+    this.finished = from?.finished ?? []
+  }
+
+  /** The workloads that have started. */
+  get all(): readonly WorkloadProgress[] {
+    // A workload counts as finished only once `wake` has reported it.
+    const running = this.running.map((workload) => ({ ...workload, isFinished: false }))
+    return [...this.finished, ...running]
   }
 
   start(config: WorkloadConfig): void {
@@ -72,7 +82,7 @@ export class Workloads {
       if (!workload.isFinished) runOperator(workload, this.createEnv())
       if (!workload.isFinished) continue
       const { config, requests } = workload
-      this.finished += 1
+      this.finished = [...this.finished, workload]
       this.core.record(null, {
         kind: 'workload.finished',
         id: config.id,

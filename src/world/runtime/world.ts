@@ -310,9 +310,9 @@ export class World {
     this.validate(bindEventHosts(this.core, action.action, name, name) ?? action.action)
   }
 
-  /** The number of workloads that have passed their final audit. */
-  get finishedWorkloads(): number {
-    return this.workloads.finished
+  /** The workloads that have started, including those that have finished. */
+  get startedWorkloads(): Workloads['all'] {
+    return this.workloads.all
   }
 
   /** The faults that have started and have not been healed, oldest first. */

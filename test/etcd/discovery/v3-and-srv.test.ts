@@ -65,7 +65,8 @@ describe('v3 discovery', () => {
       },
       ...ALL.map((name) => discover('3s', name, 'green')),
     ]
-    const run = runScenario(world({ discovery, steps, expect: formed('10s') }))
+    const exit = { by: '2s', on: 'm1', 'exit-code': 1 }
+    const run = runScenario(world({ discovery, steps, expect: [exit, ...formed('10s')] }))
     expect(run.verdict).toEqual({ kind: 'passed' })
     expect(journalOf(run, 'm1')).toContain('discovery: size key not found')
   })

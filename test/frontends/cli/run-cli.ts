@@ -63,7 +63,7 @@ export const normalizeOutput = (text: string): string =>
 /** A scenario with one idle machine and no discovery. */
 export const IDLE_MACHINE = `title: One machine
 etcd-version: "0.4"
-seed: "1"
+allow-etcd-failure: true
 machines: [{ name: m1, private-ipv4: 10.10.10.1, boot-at: 0s }]
 duration: 5s
 `

@@ -46,8 +46,9 @@ function verdictOf(
   const url = etcdVersion === '3.4' ? V2_DISCOVERY_URL : ETCD.discovery
   const discovery = JSON.stringify(booted).includes(url) ? { url, ...size } : undefined
   const base = { title: 'Units', seed: '1', duration: '40s', machines: booted, discovery, ...rest }
-  return runScenario(scenario({ 'etcd-version': etcdVersion, expect: expectations, ...base }))
-    .verdict.kind
+  // Many of these machines are misconfigured on purpose, or run no etcd.
+  const checks = { expect: expectations, 'allow-etcd-failure': true }
+  return runScenario(scenario({ 'etcd-version': etcdVersion, ...checks, ...base })).verdict.kind
 }
 
 describe('on CoreOS', () => {

@@ -40,12 +40,13 @@ test('matches a list of patterns in order', () => {
   ])
 })
 
-test('a step whose event never occurs fails the run, unless it has `within`', () => {
+test('a step whose event never occurs fails the run, unless it is allowed to fail', () => {
   const step = { at: '10s', when: REGISTERED, pause: 'm1' }
   expect(runScenario(threeMachines({ steps: [step] })).verdict).toMatchObject({
     reasons: [expect.stringContaining('still waiting for discovery.registered')],
   })
-  const expired = runScenario(threeMachines({ steps: [{ ...step, at: '0s', within: '100ms' }] }))
+  const optional = { ...step, at: '0s', within: '100ms', 'allow-failure': true }
+  const expired = runScenario(threeMachines({ steps: [optional] }))
   expect([expired.verdict, eventsOf(expired, 'machine.paused')]).toEqual([{ kind: 'passed' }, []])
 })
 

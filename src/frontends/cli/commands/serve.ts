@@ -9,6 +9,7 @@ import { findBugs } from '../../../world/bugs/registry.ts'
 import { createDefaultScenario } from '../../gateway/default-scenario.ts'
 import type { ServedCluster, ServeOptions, TlsOptions } from '../../gateway/served-cluster.ts'
 import { startServer } from '../../gateway/server.ts'
+import { FailedRunError } from '../../steps/step-runner.ts'
 import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -42,7 +43,7 @@ const RECORD_EXAMPLE = '--record session.yaml'
 
 /**
  * Implements `etcdsim serve`: serves a scenario on real ports until interrupted, then saves the
- * session if `--record` is set. The default scenario is a healthy three-member cluster.
+ * session if `--record` is set, and checks the scenario's expectations. The default scenario is a healthy three-member cluster.
  */
 export async function serveCommand(
   file: string | undefined,
@@ -80,18 +81,22 @@ export async function serveCommand(
     record: record !== undefined,
     onError: (error) => void handleCommandError(error, terminal),
   }
-  // Do not check the scenario's expectations: they describe a run without the clients and faults of
-  // this session.
-  const cluster = await startServer(scenario, serveOptions, false)
+  // Without `expect`, a session is not a test, and its user may leave the cluster in any state.
+  const cluster = await startServer(scenario, serveOptions, scenario.expect.length > 0)
   tuneV8ForServer()
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted
   // Keep handling signals until the recording is saved. One Ctrl-C can arrive twice, because npm
   // forwards it.
   void terminal.interrupted?.()
-  await cluster.close()
+  const failure = await cluster.close().catch((thrown: unknown) => {
+    if (thrown instanceof FailedRunError) return thrown
+    throw thrown
+  })
   if (record !== undefined) saveRecording(cluster, record, terminal)
-  return 0
+  if (failure === undefined) return 0
+  terminal.err(`${failure.message}\n`)
+  return 1
 }
 
 function readTlsOptions(options: ServeCommandOptions): TlsOptions | undefined {

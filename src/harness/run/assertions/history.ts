@@ -62,7 +62,7 @@ export function advanceHistory(
   return { count: isMatch ? 1 : 0, lastMatch: null, request, offset }
 }
 
-function matchesEvent(
+export function matchesEvent(
   assertion: Exclude<HistoryAssertion, { readonly id: string }>,
   recorded: TraceRecord,
 ): boolean {

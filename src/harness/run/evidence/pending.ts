@@ -1,25 +1,56 @@
+// "Nothing is pending": every step has run. The `StepMonitor` reports the requests and joins that
+// have started but not ended.
+
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'
+import { withoutTrigger } from '../../../world/runtime/triggers.ts'
+import type { ScenarioStep } from '../../scenario/scenario.ts'
 import type { FailureFacts } from '../failure.ts'
+import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
 
 /** Evidence that nothing was pending at the end of a run. */
 export interface PendingEvidence {
-  /** The number of steps with `when` that were still waiting. */
-  readonly triggers: number
+  /** The number of steps that never ran, including those that are allowed to fail. */
+  readonly steps: number
 }
 
 export function examinePending(input: EvidenceInput): Finding<PendingEvidence> {
   const { simulation, hasGeneratedFaults } = input
-  const triggers = simulation.armedTriggers.filter(({ trigger }) => trigger.withinUs === undefined)
-  const failures = triggers.map(({ trigger, since, dueAt }): FailureFacts => {
-    const events = trigger.when.map(formatPattern).join(', then ')
-    const reason =
-      dueAt === undefined
-        ? `it is still waiting for ${events}`
-        : `it is due at ${formatDuration(dueAt)}, after the end`
-    const message = `A step at ${formatDuration(since)} never ran: ${reason}.`
-    return { kind: 'step', name: 'when', message, at: simulation.now, location: null }
+  const pending = simulation.steps.flatMap((step) => {
+    const reason = explainPending(step, simulation)
+    return reason === undefined ? [] : { step, reason }
   })
-  return { counts: { triggers: triggers.length }, failures: hasGeneratedFaults ? [] : failures }
+  const failures = pending.flatMap(({ step: { at, check, actions }, reason }): FailureFacts[] => {
+    if (check === undefined || hasGeneratedFaults) return []
+    return [
+      {
+        kind: 'step',
+        name: withoutTrigger(actions.at(-1) ?? { kind: 'heal' }).kind,
+        signature: 'step pending',
+        message: `A step at ${formatDuration(at)} never ran: ${reason}.`,
+        hint: 'Change the step, or add `allow-failure: true` to it.',
+        at: simulation.now,
+        location: check.location,
+      },
+    ]
+  })
+  return { counts: { steps: pending.length }, failures }
+}
+
+/** Returns why a step has not run, or undefined if it has. */
+function explainPending(step: ScenarioStep, simulation: Simulation): string | undefined {
+  const { now } = simulation
+  if (step.at > now) return `the run ended at ${formatDuration(now)}`
+  if (step.actions.every(({ kind }) => kind !== 'trigger')) return undefined
+  const armed = simulation.armedTriggers.find(
+    ({ trigger, since }) => since === step.at && step.actions.includes(trigger),
+  )
+  if (armed === undefined) return undefined
+  const { trigger, dueAt } = armed
+  if (dueAt !== undefined) return `it is due at ${formatDuration(dueAt)}, after the end`
+  const events = trigger.when.map(formatPattern).join(', then ')
+  return trigger.withinUs === undefined || step.at + trigger.withinUs > now
+    ? `it is still waiting for ${events}`
+    : `it waited ${formatDuration(trigger.withinUs)} for ${events}`
 }

@@ -160,6 +160,7 @@ export function resolveScenario(
     seed: shape.seed ?? '1',
     fixedSeed: shape['fixed-seed'] ?? false,
     expectedFailure: shape['expected-failure'] ?? null,
+    ...(shape['allow-etcd-failure'] === true ? { allowsEtcdFailure: true } : {}),
     startUs: resolveStartTime(context, shape.start ?? DEFAULT_START),
     network: resolveNetwork(context, shape.network, cluster),
     discovery: service,
@@ -367,8 +368,12 @@ function validateSchedule(context: ResolveContext, endsAt: number, schedule: Sch
       validateTime([...path, 'datasources', sourceIndex, 'recovers-at'], source.recoversAt ?? 0)
     }
   }
-  for (const [index, step] of schedule.steps.entries())
+  for (const [index, step] of schedule.steps.entries()) {
     validateTime(['steps', index, 'at'], step.at)
+    const workload = step.actions.find((action) => action.kind === 'workload')
+    if (workload !== undefined && step.check !== undefined && step.at <= endsAt)
+      validateTime(['steps', index, 'workload', 'for'], step.at + workload.lengthUs)
+  }
 }
 
 /**

@@ -39,7 +39,7 @@ export function validateSoundness(
 }
 
 /** Returns true if the assertion holds in a world in which nothing has happened yet. */
-function holdsInitially(assertion: Assertion): boolean {
+export function holdsInitially(assertion: Assertion): boolean {
   switch (assertion.kind) {
     case 'healthy':
       return !assertion.expected

@@ -1,0 +1,153 @@
+// A pass needs evidence that the system ran and that nothing is pending.
+
+import { describe, expect, test } from 'vitest'
+import { simulate } from '../../../../src/frontends/testing/testing.ts'
+import { ScenarioSearch } from '../../../../src/harness/explore/enumerate-scenario.ts'
+import { findMainFailure } from '../../../../src/harness/explore/failure.ts'
+import { shrink } from '../../../../src/harness/explore/shrink.ts'
+import { signatureOf } from '../../../../src/harness/run/failure.ts'
+import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
+import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
+import { runScenario, Simulation } from '../../../../src/index.ts'
+import { sampleCases } from '../../../support/long-suite.ts'
+import { roundTrip } from '../../scenario/round-trip.ts'
+
+/** Parses the keys of a scenario in flow style. It has three members unless the keys differ. */
+function parse(keys: string) {
+  const cluster = /^(cluster|machines):/.test(keys) ? '' : 'cluster: 3, '
+  const text = `{ ${cluster}${keys}, etcd-version: "3.5", duration: 20s }`
+  return parseScenario(text, { file: 'c.yaml', read: () => undefined })
+}
+
+const signaturesOf = (keys: string): readonly string[] =>
+  runScenario(parse(keys)).failures.map(({ signature }) => signature)
+
+const BAD_FLAG = 'cluster: { size: 3, flags: [--prevote=false] }'
+const ALONE = 'cluster: { size: 3, boot-at: [0s, never, never] }'
+const DOWN = '{ at: 8s, crash: [m1, m2, m3] }'
+const WORKLOAD = '{ at: 5s, workload: { for: 5s } }'
+const WIPED = 'steps: [{ at: 5s, crash: { machine: m2, disk: wiped }, duration: 1s }]'
+const NEVER_VOTES = 'at: 8s, when: { kind: raft.voted, machine: follower }, crash: leader'
+
+const FAILING: readonly (readonly [name: string, keys: string, signature: string])[] = [
+  ['etcd cannot start', BAD_FLAG, 'system exit 2'],
+  ['one member keeps exiting', WIPED, 'system exit 1'],
+  [
+    'the exit of another machine is asserted',
+    `${BAD_FLAG}, expect: [{ by: 5s, on: m1, exit-code: 2 }]`,
+    'system exit 2',
+  ],
+  ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`, 'system down'],
+  ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]', 'system down'],
+  [
+    'an outage is asserted only before the election',
+    `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`,
+    'system down',
+  ],
+  ['there is never a quorum', ALONE, 'system no-cluster'],
+  [
+    'user-data starts nothing',
+    'machines: [{ name: m1, private-ipv4: 10.0.0.1, user-data: "#cloud-config\\nhostname: a\\n" }]',
+    'system no-cluster',
+  ],
+  [
+    'an audit cannot finish',
+    `steps: [${WORKLOAD}, { at: 8s, crash: [m1, m2] }]`,
+    'step workload unfinished',
+  ],
+  [
+    'a workload runs only during an outage',
+    `steps: [{ at: 4s, crash: [m1, m2, m3], duration: 9s }, ${WORKLOAD}]`,
+    'step workload idle',
+  ],
+  ['an event never occurs', `steps: [{ ${NEVER_VOTES} }]`, 'step pending'],
+  ['an event does not occur in time', `steps: [{ ${NEVER_VOTES}, within: 2s }]`, 'step pending'],
+  [
+    'a step is due after the end',
+    'steps: [{ at: 0s, when: { kind: raft.voted }, after: 1m, crash: m1 }]',
+    'step pending',
+  ],
+  ['a step has no effect', 'steps: [{ at: 8s, resume: m1 }]', 'step resume had no target'],
+  [
+    'the narration does not happen',
+    'narration: [{ step: 1, text: A vote., when: { kind: raft.voted, term: 9 } }]',
+    'narration step 1',
+  ],
+]
+
+test.each(FAILING)('a run fails if %s', (_, keys, signature) => {
+  expect(signaturesOf(keys)).toContain(signature)
+})
+
+test.each([
+  ['its exit code', `${BAD_FLAG}, expect: [{ by: 5s, exit-code: 2 }]`],
+  ['its error', `${BAD_FLAG}, expect: [{ by: 5s, journal: flag provided but not defined }]`],
+  ['an unhealthy cluster', `${WIPED}, expect: [{ at: 20s, healthy: false }]`],
+  ['allow-etcd-failure', `${BAD_FLAG}, allow-etcd-failure: true`],
+  ['no leader', `steps: [${DOWN}], expect: [{ at: 9s, leader: none }]`],
+  ['a campaign', `${ALONE}, expect: [{ by: 9s, journal: starting a new election }]`],
+  ['a removal', 'steps: [{ at: 10s, etcdctl: { run: member remove $m3, to: m1 } }]'],
+  ['a restart', 'steps: [{ at: 5s, kill: m1 }, { at: 6s, reboot: m2 }]'],
+  ['an optional step', `steps: [{ ${NEVER_VOTES}, allow-failure: true }]`],
+])('a scenario allows its outcome with %s', (_, keys) => {
+  expect(signaturesOf(keys)).toEqual([])
+})
+
+test('a run counts its evidence', () => {
+  const { verdict, evidence } = runScenario(parse(`steps: [${WORKLOAD}]`))
+
+  expect(verdict).toEqual({ kind: 'passed' })
+  expect(evidence?.system).toMatchObject({ running: 3, exits: 0, workloads: 1 })
+  expect(evidence?.system.operations).toBeGreaterThan(50)
+})
+
+test('a workload that would outlast the run is rejected', () => {
+  expect(() => parse('steps: [{ at: 5s, workload: { for: 20s } }]')).toThrow('ENDS_EARLY')
+})
+
+test('a step that was applied for a time after the end is pending', () => {
+  const simulation = Simulation.start(parse('title: Late'))
+  simulation.apply({ at: '1m', crash: 'm1' })
+  simulation.runToEnd()
+
+  expect(decideVerdict(simulation).failures.map(signatureOf)).toEqual(['step pending'])
+})
+
+describe.each(sampleCases(FAILING))('if %s', (_, keys) => {
+  const scenario = parse(keys)
+
+  test('the shrinker accepts the run, and its result fails in the same way', () => {
+    const main = findMainFailure(runScenario(scenario).failures)
+    const shrunk = runScenario(roundTrip(shrink(scenario).scenario))
+
+    expect(shrunk.failures.map(signatureOf)).toContain(main?.signature)
+  })
+
+  test('a search for faults fails before its first fault', async () => {
+    expect(await new ScenarioSearch(scenario).try(0)).toMatchObject({
+      faults: [],
+      outcome: { kind: 'failed' },
+    })
+  })
+})
+
+describe('simulate', () => {
+  const crash = { crash: ['m1', 'm2', 'm3'] }
+
+  test('fails a test that leaves the cluster down without calling it', async () => {
+    await expect(simulate(3, { seed: 1 }, (world) => world.apply(crash))).rejects.toThrow(
+      'No etcd was running',
+    )
+  })
+
+  test('passes a test that calls the cluster during its own outage', async () => {
+    await simulate(3, { seed: 1 }, async (world) => {
+      await world.apply(crash)
+      await expect(world.apply({ put: { key: '/a', value: '1' } })).rejects.toThrow()
+    })
+  })
+
+  test('waits for a workload to finish', async () => {
+    await simulate(3, { seed: 1 }, (world) => world.apply({ workload: { for: '2s' } }))
+  })
+})
