@@ -53,11 +53,11 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `"${d.name}" is sent at ${d.at}, so it cannot have a response by ${d.end}.`,
     hint: (d) => `Check it at a time after ${d.at}.`,
   }),
-  SCENARIO_NEVER_EXACT: defineIssue<{ key: string; text: string }>({
+  SCENARIO_NEVER_EXACT: defineIssue<{ key: string; text: string; isPattern?: boolean }>({
     message: (d) =>
       `A plain "${d.key}" is matched exactly, so under "never" any other text would pass.`,
     hint: (d) =>
-      `Write \`${d.key}: { contains: ${JSON.stringify(d.text)} }\`, or use "equals" for the whole text.`,
+      `Write \`${d.key}: { contains: ${JSON.stringify(d.text)} }\`, or use ${d.isPattern ? '"matches"' : '"equals"'} for the whole text.`,
   }),
   SCENARIO_DOUBLE_NEGATIVE: defineIssue<{ instead: string }>({
     message: () => '"never" cannot be used with an assertion that something does not go wrong.',

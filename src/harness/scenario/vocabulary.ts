@@ -16,7 +16,12 @@ import {
   V3_VERSIONS,
 } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { ACTION_KINDS, hasProperty, isFault } from '../../world/runtime/action-properties.ts'
+import {
+  ACTION_KINDS,
+  hasProperty,
+  isFault,
+  isRequestAction,
+} from '../../world/runtime/action-properties.ts'
 import { APP_PROGRAM } from '../../world/runtime/app-call.ts'
 import { isV3Registry } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../world/runtime/host-roles.ts'
@@ -96,6 +101,7 @@ const FORMAT_NAMES: Readonly<Record<Format, string>> = {
   program: 'a program of this scenario',
   url: 'a URL of this scenario',
   key: 'a key that this scenario writes',
+  role: 'a role that this version of etcd reports',
   'minor-version': 'a minor version of this scenario',
   'cluster-version': 'a cluster version of this scenario',
   setting: 'a value that occurs in this scenario',
@@ -171,6 +177,7 @@ export class Vocabulary {
     if (field === 'action.kind') return this.checkString(ACTION_KINDS, value)
     if (field === 'machine' && listMachines({ machine: value }).length > 0) return undefined
     if (field === 'machine' || field === 'action.machine') return this.checkString('host', value)
+    if (field === 'port') return this.checkPort(value)
     if (field.includes('.')) return this.checkNestedField(kind, field)
     const domain = eventDomainsOf(kind).get(field)
     if (domain === undefined) return undefined
@@ -178,6 +185,18 @@ export class Vocabulary {
     // On a list, `contains` matches a whole element.
     const elements = Object.values(value ?? []).flat()
     return elements.map((element) => this.checkString(domain, element)).find(Boolean)
+  }
+
+  private checkPort(port: PatternValue): Impossibility | undefined {
+    const { etcdVersion, discovery } = this.configuration
+    // The discovery service has ports of its own.
+    if (typeof port !== 'number' || this.knowledge === 'open' || discovery !== null)
+      return undefined
+    const { clientPort, peerPort } = capabilitiesOf(etcdVersion)
+    const isKnown = [clientPort, peerPort, 80, 443].includes(port) || this.words.includes(`${port}`)
+    if (isKnown || this.hasAction('raw-request')) return undefined
+    const hint = `etcd ${etcdVersion} listens on ${clientPort} and ${peerPort} by default.`
+    return { reason: `nothing in this scenario uses port ${port}`, hint }
   }
 
   /** After the run, reports a dotted name that none of the events of the kind has. */
@@ -236,14 +255,33 @@ export class Vocabulary {
         return this.knowledge === 'open' ? V3_VERSIONS : this.versions
       case 'cluster-version':
         return this.listed('minor-version').map((version) => `${version}.0`)
+      case 'role':
+        return this.has('etcd-0.4')
+          ? ['stopped', 'initialized', 'follower', 'candidate', 'leader', 'snapshotting']
+          : []
       case 'step-name':
-        return this.actions.flatMap((action) => ('id' in action ? (action.id ?? []) : []))
-      case 'program':
-        return [APP_PROGRAM, ...findStartablePrograms(machines, this.actions).known, ...this.words]
+        return this.actions.flatMap((action) =>
+          isRequestAction(action) || action.kind === 'workload' ? action.id : [],
+        )
+      case 'program': {
+        const userData = machines.map(({ userData, datasources }) => [userData, datasources])
+        return [
+          APP_PROGRAM,
+          ...findStartablePrograms(machines, this.actions).known,
+          ...listWords(userData),
+        ]
+      }
       case 'unit':
         return ['etcd.service', ...this.words]
-      case 'member-name':
-        return [...this.words, 'default']
+      case 'member-name': {
+        const launches = this.actions.filter(({ kind }) =>
+          ['start', 'boot', 'reboot', 'etcdctl'].includes(kind),
+        )
+        const settings = launches.map((action) =>
+          'args' in action ? [action.args, 'env' in action && action.env] : action,
+        )
+        return [...listWords([machines, settings]), 'default']
+      }
       case 'key':
         return this.writtenWords.flatMap(withParentDirectories)
       case 'id':
@@ -255,7 +293,8 @@ export class Vocabulary {
 
   /** Returns false if the run may still produce strings of the format that are not `listed`. */
   private canDecide(format: Format, value: PatternValue): boolean {
-    if (typeof this.knowledge !== 'string' || format.endsWith('version')) return true
+    if (typeof this.knowledge !== 'string' || format === 'role' || format.endsWith('version'))
+      return true
     // Whether an event has the address of a host or its name depends on the routes at that time.
     if (format === 'host') return typeof value !== 'string' || !value.includes('.')
     if (this.knowledge === 'open') return false
@@ -374,13 +413,7 @@ export class Vocabulary {
     const { machines, discovery } = this.configuration
     if (this.cachedWords !== undefined) return this.cachedWords
     const variables = JSON.stringify([machines, this.actions]).match(/\bETCD_\w+/g)
-    this.cachedWords = [
-      ...new Set(
-        listStrings([machines, discovery, this.actions, variables])
-          .flatMap(splitWords)
-          .flatMap((word) => [word, ...word.split(/[^\w.@-]+/)]),
-      ),
-    ]
+    this.cachedWords = listWords([machines, discovery, this.actions, variables])
     return this.cachedWords
   }
 
@@ -430,6 +463,12 @@ const splitWords = (text: string): readonly string[] => [
   ...text.split('"'),
   ...text.split(/[\s"',=()]+/),
 ]
+
+/** Returns the words of all strings in a value, and their parts, such as the host of a URL. */
+function listWords(value: unknown): readonly string[] {
+  const words = listStrings(value).flatMap(splitWords)
+  return [...new Set(words.flatMap((word) => [word, ...word.split(/[^\w.@-]+/)]))]
+}
 
 function decodeForm(text: string): string {
   try {

@@ -58,6 +58,8 @@ export type Format =
   | 'program'
   | 'url'
   | 'key'
+  /** A role of etcd 0.4. Empty on later versions. */
+  | 'role'
   /** Such as `3.5`. */
   | 'minor-version'
   /** Such as `3.5.0`. */
@@ -197,7 +199,7 @@ const TABLE: FieldTable = {
     code: 'number?',
     signal: SIGNAL,
   },
-  'journal.line': { needs: [], source: SETTING, pid: 'number', text: 'text' },
+  'journal.line': { needs: [], source: PROGRAM, pid: 'number', text: 'text' },
   'http.requested': {
     needs: [],
     exchange: 'number',
@@ -376,7 +378,7 @@ const TABLE: FieldTable = {
     ...MEMBER,
     clusterId: ID,
     term: 'number',
-    previousRole: 'text',
+    previousRole: ['text', 'role'],
   },
   'raft.became-candidate': { needs: ['etcd'], ...MEMBER, clusterId: ID, term: 'number' },
   'raft.became-leader': { needs: ['etcd'], ...MEMBER, clusterId: ID, term: 'number' },

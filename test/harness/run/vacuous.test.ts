@@ -61,6 +61,15 @@ steps:
     [never('member.removed, peerMachine: m4'), /^rejected.*not a host/],
     [never('member.removed, peerMachine: m3'), PASSED],
     [never('member.added, peerUrl: "http://10.10.10.1:2381"'), /^failed.*not a URL/],
+    [never('raft.became-leader, name: write'), /^rejected.*not the name of a member/],
+    [never('raft.became-leader, term: -1'), /^rejected.*not negative/],
+    [never('raft.became-leader, machine: null'), /^rejected.*is a string/],
+    [never('raft.became-follower, previousRole: leader'), /^rejected.*not a role/],
+    [never('link.dropping, machine: m1'), /^rejected.*use "from"/],
+    [never('http.requested, port: 4001'), /^rejected.*2379/],
+    [never('http.responded, status: 5000'), /^rejected.*599/],
+    [never('journal.line, text: panic'), /^rejected.*matched exactly/],
+    [never('journal.line, source: m1'), /^failed.*not a program/],
     [never('machine.crashed, disk: lost'), /^rejected.*unsynced-lost/],
     [never('unit.exited, unit: etcd'), /^rejected.*etcd\.service/],
     [never('unit.exited, unit: etcd.service'), PASSED],
@@ -122,12 +131,17 @@ steps:
 )
 
 describeCases(
-  'a watch that cannot connect',
+  'requests that cannot connect',
   `cluster: 3
 steps:
   - { at: 10s, partition: [[operator], [m1, m2, m3]] }
-  - { at: 11s, etcdctl: watch /a, as: w, allow-failure: true }`,
-  [['never: { response: w, output: { contains: DELETE } }', /^failed.*"w" never connected/]],
+  - { at: 11s, etcdctl: watch /a, as: w, allow-failure: true }
+  - { at: 12s, get: { key: /a }, as: r, allow-failure: true }`,
+  [
+    ['never: { response: w, output: { contains: DELETE } }', /^failed.*"w" never connected/],
+    ['never: { response: r, output: { contains: old } }', /^failed.*"r" never connected/],
+    ['never: { response: r, exit-code: 0 }', PASSED],
+  ],
 )
 
 describeCases(

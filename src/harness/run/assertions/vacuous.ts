@@ -123,9 +123,13 @@ function checkAbsence(
       const { request } = history
       const hint = 'Send the request while the cluster is reachable, and before the window ends.'
       if (request === null) return { reason: `"${assertion.id}" was not sent`, hint }
-      if (getLifetime(request.action) !== 'listening') return undefined
-      if (hasConnected(request, timing, view)) return requireRunning('etcd', [])
-      return { reason: `"${assertion.id}" never connected`, hint }
+      // An assertion about the status or the exit code is also about a failure to connect.
+      const content =
+        assertion.value ?? (assertion.kind === 'command' ? assertion.output : assertion.body)
+      if (content === null) return undefined
+      if (!hasConnected(request, timing, view))
+        return { reason: `"${assertion.id}" never connected`, hint }
+      return getLifetime(request.action) === 'listening' ? requireRunning('etcd', []) : undefined
     }
     default:
       return undefined
@@ -188,22 +192,22 @@ function wasRunning(
 
 const CONNECTION_KINDS = new Set([
   'etcdctl.started',
+  'client.requested',
   'http.requested',
-  'http.responded',
   'http.failed',
 ])
 
-/** Returns true if a server has responded to a command, by following the causes of the events. */
-function hasConnected({ action, text }: RequestOutcome, timing: Timing, view: RunView): boolean {
-  if (text !== '') return true
+/** Returns false if every dial of a request has failed. Follows the causes of the events. */
+function hasConnected({ action }: RequestOutcome, timing: Timing, view: RunView): boolean {
   const caused = new Set<number>()
+  let hasFailed = false
   for (const { seq, t, cause, event } of view.eventsOfKind(CONNECTION_KINDS)) {
     if (t > deadlineOf(timing)) break
-    const isOwn = event.kind === 'etcdctl.started' ? event.id === action.id : caused.has(cause)
-    if (!isOwn) continue
-    if (event.kind === 'http.responded') return true
+    if (!('id' in event ? event.id === action.id : caused.has(cause))) continue
+    if (event.kind === 'http.requested') return true
+    hasFailed ||= event.kind === 'http.failed'
     caused.add(seq)
   }
-  // A call to the member on the command's own machine is not recorded.
-  return caused.size === 1 && view.machine(action.from) !== undefined
+  // A call to the member on the client's own machine is not recorded.
+  return !hasFailed
 }

@@ -7,11 +7,16 @@ import type { PatternShape } from '../schema.ts'
 import type { Vocabulary } from '../vocabulary.ts'
 import { locateNames, type ResolveContext, validateHostName } from './context.ts'
 
-/**
- * The event kinds that the world records without a machine. The affected machine, if any, is in the
- * `action` field.
- */
-const MACHINELESS_KINDS: ReadonlySet<string> = new Set(['action.applied', 'fault.healed'])
+/** The event kinds that the world records without a machine, each with the field to use instead. */
+const MACHINELESS_KINDS: ReadonlyMap<string, string> = new Map([
+  ['action.applied', 'action.machine'],
+  ['fault.healed', 'action.machine'],
+  ['link.dropping', 'from'],
+  ['link.delivering', 'from'],
+])
+
+/** The number fields that can be negative. */
+const SIGNED_FIELDS = ['byUs', 'driftPpm']
 
 /** Reports values of the wrong type, with which a pattern would match no event. */
 function validateEventValues(
@@ -23,14 +28,19 @@ function validateEventValues(
     void context.errors.push(
       createIssue('SCENARIO_FIELD_NEVER_MATCHES', [...path, key], { kind, key, type }),
     )
-  if (MACHINELESS_KINDS.has(kind) && (fields.machine ?? null) !== null) {
-    report('machine', 'always null (use "action.machine")')
+  const instead = MACHINELESS_KINDS.get(kind)
+  if (instead !== undefined && (fields.machine ?? null) !== null) {
+    report('machine', `always null (use "${instead}")`)
   }
+  const machineType = instead === undefined ? 'text' : 'text?'
   for (const [key, value] of Object.entries(fields)) {
     if (key === 'machine' && Array.isArray(value)) continue
-    const type = key === 'machine' ? 'text?' : eventFieldsOf(kind)?.get(key)
+    const type = key === 'machine' ? machineType : eventFieldsOf(kind)?.get(key)
     const needed = type === undefined ? undefined : findTypeMismatch(type, value)
     if (needed !== undefined) report(key, needed)
+    else if (typeof value !== 'number' || type === undefined) continue
+    else if (key === 'status' && (value < 100 || value > 599)) report(key, 'from 100 to 599')
+    else if (value < 0 && !SIGNED_FIELDS.includes(key)) report(key, 'not negative')
   }
   const program = kind === 'etcdctl.exited' ? 'etcdctl' : fields.program
   validateExitCode(context, [...path, 'code'], program, fields.code)

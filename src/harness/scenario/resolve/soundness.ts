@@ -30,6 +30,8 @@ export function validateSoundness(
   validateWindow(context, path, expectation)
   if (timing.kind === 'always') validateAlways(context, fieldsPath, fields, timing)
   if (timing.kind === 'never') validateNever(context, fieldsPath, fields, assertions)
+  if (assertions.some((one) => isNegative(one, timing)))
+    validateFreeText(context, fieldsPath, fields)
   const isCheckedAtZero =
     deadlineOf(timing) === 0 || (timing.kind === 'by' && (timing.from ?? 0) === 0)
   if (isCheckedAtZero && assertions.every(holdsInitially)) {
@@ -106,6 +108,23 @@ function validateAlways(
   } else if (fields.linearizable === false) {
     const data = { key: 'linearizable: false', at }
     context.errors.push(createIssue('SCENARIO_ALWAYS_WITH_EVENT', [...path, 'linearizable'], data))
+  }
+}
+
+/** The event fields that hold a whole message, which is rarely known exactly. */
+const FREE_TEXT_FIELDS = ['text', 'output', 'body', 'error', 'message']
+
+/** Reports an exact match of a message in an event that must not occur. */
+function validateFreeText(
+  context: ResolveContext,
+  path: DocumentPath,
+  { event }: AssertionsShape,
+): void {
+  for (const key of FREE_TEXT_FIELDS) {
+    const text = event?.[key]
+    if (typeof text !== 'string' || text === '') continue
+    const data = { key, text, isPattern: true }
+    context.errors.push(createIssue('SCENARIO_NEVER_EXACT', [...path, 'event', key], data))
   }
 }
 
