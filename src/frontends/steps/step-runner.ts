@@ -5,7 +5,7 @@ import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcom
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import { minutes, type SimTime } from '../../base/time.ts'
-import type { FailureFacts } from '../../harness/run/failure.ts'
+import { addLeadingEvents, type FailureFacts } from '../../harness/run/failure.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { decideVerdict } from '../../harness/run/verdict.ts'
@@ -116,7 +116,10 @@ export class StepRunner {
     simulation.decideExpectations()
     const { verdict, failures } = decideVerdict(simulation)
     if (verdict.kind !== 'failed') return
-    const lines = failures.length === 0 ? verdict.reasons : formatFailures(failures)
+    const lines =
+      failures.length === 0
+        ? verdict.reasons
+        : formatFailures(addLeadingEvents(failures, simulation))
     throw new FailedRunError(lines.join('\n'))
   }
 

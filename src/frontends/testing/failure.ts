@@ -95,9 +95,11 @@ const isUserFrame = (frame: string): boolean =>
 export class VerdictError extends Error {
   readonly #signature: string
 
-  constructor({ verdict, failures }: Decision) {
+  constructor({ verdict, failures }: Decision, simulation: Simulation) {
     const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
-    super([...formatFailures(failures), ...remarks].join('\n'))
+    // The report of a test has a timeline of its own.
+    const described = addLeadingEvents(failures, simulation).map((one) => ({ ...one, events: [] }))
+    super([...formatFailures(described), ...remarks].join('\n'))
     this.#signature = failures[0] === undefined ? 'verdict' : signatureOf(failures[0])
   }
 

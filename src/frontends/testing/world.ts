@@ -437,7 +437,7 @@ export class World {
     this.simulation.decideExpectations()
     const decision = decideVerdict(this.simulation, { ...options, appFailures: apps.failures })
     const { verdict, evidence } = decision
-    if (verdict.kind === 'failed') throw new VerdictError(decision)
+    if (verdict.kind === 'failed') throw new VerdictError(decision, this.simulation)
     if (this.lastAlways?.at === scheduler.now && !hasGeneratedFaults) {
       throw withMessage(this.lastAlways.error, [
         'The test ended before always() could watch anything. Call it before the test lets time pass, or use assert() to check once.',

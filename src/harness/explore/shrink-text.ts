@@ -76,10 +76,7 @@ export function shrinkText(
   if (scenario === undefined || target === undefined) return undefined
   const controls = [withoutFaults, withoutBugs].filter((control) => !has(control(scenario), target))
   // The same assertion could fail for another reason if etcd no longer failed as it did.
-  const required = [
-    target,
-    ...failures.filter(({ facts }) => signatureOf(facts).startsWith('system')).slice(0, 1),
-  ]
+  const required = [target, ...failures.filter(({ facts }) => facts.kind === 'system').slice(0, 1)]
   const isAccepted = (candidate: Scenario): boolean => {
     const found = listFailures(candidate)
     return (

@@ -7,6 +7,7 @@ import {
   toTimelineEvent,
 } from '../../analysis/render/violation-timeline.ts'
 import { summarizeLogLine } from '../../base/text/log-line.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
@@ -27,7 +28,6 @@ type Events = Pick<RunView, 'eventsOfKind'>
 
 const MAX_LINE_LENGTH = 160
 
-const ROLE_KINDS: readonly EventKind[] = ['raft.became-leader']
 const KEY_KINDS: readonly EventKind[] = [
   'store.changed',
   'store.expired',
@@ -35,12 +35,8 @@ const KEY_KINDS: readonly EventKind[] = [
   'lease.expired',
 ]
 
-/** The kinds of event that change what each kind of assertion reads. */
+/** The kinds of event that change what each kind of assertion reads, apart from elections. */
 const CHANGED_BY: { readonly [K in Assertion['kind']]?: readonly EventKind[] } = {
-  healthy: ROLE_KINDS,
-  leader: ROLE_KINDS,
-  leaders: ROLE_KINDS,
-  followers: ROLE_KINDS,
   members: ['member.added', 'member.removed'],
   registry: ['discovery.registered'],
   state: ['discovery.state-created'],
@@ -60,7 +56,7 @@ export function listChanges(
 ): readonly TimelineEvent[] {
   const { changes, steps } = collectChanges(assertions, at, view)
   const latest = changes.slice(-MAX_TIMELINE_EVENTS / 2).map(toTimelineEvent)
-  return [...steps.slice(latest.length - MAX_TIMELINE_EVENTS), ...latest].sort(
+  return [...toRows(steps).slice(latest.length - MAX_TIMELINE_EVENTS), ...latest].sort(
     (a, b) => a.seq - b.seq,
   )
 }
@@ -79,12 +75,12 @@ function collectChanges(
   assertions: readonly Assertion[],
   at: SimTime,
   view: Events,
-): { readonly changes: readonly TraceRecord[]; readonly steps: readonly TimelineEvent[] } {
+): { readonly changes: readonly TraceRecord[]; readonly steps: readonly TraceRecord[] } {
   const kinds = new Set<string>(assertions.flatMap(({ kind }) => CHANGED_BY[kind] ?? []))
   const keys = listKeys(assertions, view)
   const changes = new Map<string, TraceRecord>()
-  const steps: TimelineEvent[] = []
-  const all = new Set([...kinds, ...ROLE_KINDS, 'action.applied', 'fault.healed'])
+  const steps: TraceRecord[] = []
+  const all = new Set([...kinds, 'raft.became-leader', 'action.applied', 'fault.healed'])
   for (const record of view.eventsOfKind(all)) {
     const { event, machine, t } = record
     if (t > at) break
@@ -93,10 +89,10 @@ function collectChanges(
       const isWrite =
         !isRead(event.action) && listWords(event.action).some((word) => keys.has(word))
       if (isWrite) changes.set(`${record.seq}`, record)
-      else if (changesCluster(event.action, t)) addStep(steps, record)
+      else if (changesCluster(event.action, t)) steps.push(record)
     } else if (!kinds.has(event.kind)) {
       // The election at bootstrap explains nothing, unlike one that follows a step.
-      if (steps.length > 0) addStep(steps, record)
+      if (steps.length > 0) steps.push(record)
     } else if (concernsKeys(record, keys)) {
       // Every member reports a change of replicated state. Keep the first report.
       const id = JSON.stringify({ ...event, name: undefined, memberId: undefined })
@@ -120,11 +116,24 @@ function changesCluster(action: Action, at: SimTime): boolean {
   return action.kind !== 'heal' && !(at === 0 && hasProperty(action, 'recovery'))
 }
 
-/** Adds a row for a step. Simultaneous actions, as of a step for several machines, share a row. */
-function addStep(rows: TimelineEvent[], record: TraceRecord): void {
-  const [row, last] = [toTimelineEvent(record), rows.at(-1)]
-  if (last?.t !== row.t) rows.push(row)
-  else rows.splice(-1, 1, { ...last, text: truncate(`${last.text}; ${row.text}`, MAX_LINE_LENGTH) })
+/** Returns a row for each event. The actions of a step for several machines share a row. */
+function toRows(records: readonly TraceRecord[]): readonly TimelineEvent[] {
+  const rows = new Map<string, TimelineEvent & { readonly machines: readonly string[] }>()
+  for (const record of records) {
+    const { event } = record
+    const row = toTimelineEvent(record)
+    const machine =
+      event.kind === 'action.applied' && 'machine' in event.action
+        ? event.action.machine
+        : undefined
+    const words = row.text.split(/([\s,:]+)/)
+    const fill = (name: string) => words.map((word) => (word === machine ? name : word)).join('')
+    const key = `${row.t} ${fill('')}`
+    const first = rows.get(key) ?? { ...row, machines: [] }
+    const machines = [...new Set([...first.machines, machine ?? ''])]
+    rows.set(key, { ...first, machines, text: fill(formatNameList(machines)) })
+  }
+  return [...rows.values()].map(({ machines: _, ...row }) => row)
 }
 
 /** Returns the keys that the assertions or their requests name. */

@@ -30,11 +30,14 @@ export function formatFailures(
     .toSorted((a, b) => a.at - b.at)
     .find(({ kind }) => kind === 'invariant')
   const isRoot = (failure: PrintedFailure): boolean =>
-    failure === violation || ['system', 'limit'].includes(failure.kind)
+    failure === violation || failure.kind === 'system' || failure.kind === 'limit'
   const sorted = failures.toSorted((a, b) => Number(isRoot(b)) - Number(isRoot(a)) || a.at - b.at)
   // After a root cause, one assertion is enough to show the effect on the test.
   const firstAssertion = sorted.find(({ kind }) => kind === 'expectation' || kind === 'test')
-  const rootAt = Math.min(...sorted.filter(isRoot).map(({ at }) => at))
+  // A cluster that is down is noticed only at the end, after its consequences.
+  const rootAt = Math.min(
+    ...sorted.filter(isRoot).map(({ kind, at }) => (kind === 'system' ? 0 : at)),
+  )
   const detailed: PrintedFailure[] = []
   for (const failure of sorted) {
     const isConsequence = !isRoot(failure) && failure.at >= rootAt

@@ -49,7 +49,7 @@ describe('never and always expectations', () => {
       reasonsOf([{ never: { on: 'm1', 'exit-code': 1 } }], {}, ['--name=m1', CLUSTER]),
     ).toMatchInlineSnapshot(`
       [
-        "etcd exited with code 1 on m1 at 1.00468s. If that is intended, assert \`exit-code: 1\`, or add \`allow-etcd-failure: true\` to the scenario.",
+        "etcd is not running on m1: --initial-cluster has m1=http://10.10.10.1:2380 but missing from --initial-advertise-peer-urls=http://localhost:2380 (resolved urls: "http://localhost:2380" != "http://10.10.10.1:2380"). If that is intended, assert \`exit-code: 1\`, or add \`allow-etcd-failure: true\` to the scenario.",
         "Expected { never: { on: m1, exit-code: 1 } }, but etcd on m1 exited with code 1 at 1.004s.",
       ]
     `)
@@ -216,7 +216,7 @@ describe('the message of a failed expectation', () => {
 
     expect(reasons).toMatchInlineSnapshot(`
       [
-        "etcd exited with code 2 on m1 at 1.00468s. If that is intended, assert \`exit-code: 2\`, or add \`allow-etcd-failure: true\` to the scenario.",
+        "etcd is not running on m1: flag provided but not defined: -name m1. If that is intended, assert \`exit-code: 2\`, or add \`allow-etcd-failure: true\` to the scenario.",
         "Expected { by: 9s, leader: m1 }, but etcd is not running on m1: flag provided but not defined: -name m1.",
       ]
     `)

@@ -82,19 +82,17 @@ duration: 30s
 
   test('name the error of etcd once, and are condensed', () => {
     expect(report(text)).toMatchInlineSnapshot(`
-      "A step failed: etcdctl put /a 1 on operator exited with code 1 at 25s: Error: context deadline exceeded.
-        Expected: exit-code: 0
-        Received: exit-code: 1, output: "Error: context deadline exceeded"
-        Events:   5.000s  wipe m1; wipe m2; wipe m3
-                  6.000s  reboot m1; reboot m2; reboot m3
-        Source:   c.yaml:6:5
-        Hint:     If that is intended, assert its result with \`response: step-3\`, or add \`allow-failure: true\` to the step.
-      etcd is not running on m1 to m3: member has been registered with discovery service (discovery: found duplicate id).
+      "etcd is not running on m1 to m3: member has been registered with discovery service (discovery: found duplicate id).
+        Expected: etcd to keep running
+        Received: exit code 1, 8 times, first at 6.986s
+        Events:   5.000s  wipe m1 to m3
+                  6.000s  reboot m1 to m3
+        Hint:     If that is intended, assert \`exit-code: 1\`, or add \`allow-etcd-failure: true\` to the scenario.
+      For the same reason, this expectation fails.
         Expected: leader: "any"
         Received: leader: "none"
-        Events:   1.527s  m2 becomes leader in term 2
         Source:   c.yaml:9:5
-      2 more failures (lines 7, 10)."
+      3 more failures (lines 6, 7, 10)."
     `)
   })
 

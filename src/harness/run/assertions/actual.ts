@@ -1,14 +1,13 @@
 import { formatAction } from '../../../analysis/render/format-action.ts'
 import { hasFailed, type RequestOutcome, readOutput } from '../../../analysis/requests/outcome.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { summarizeJsonLogLine, summarizeLogLine } from '../../../base/text/log-line.ts'
-import { formatNameList } from '../../../base/text/name-list.ts'
+import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { isEtcd } from '../../../world/runtime/is-etcd.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'
 import type { CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
 import { formatFields } from '../../scenario/serialize-assertions.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
+import { describeEtcdFailures } from '../etcd-errors.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import type { History } from './history.ts'
 import { matchesValue } from './history.ts'
@@ -176,48 +175,6 @@ function describeTimeout({ action, sentAt }: RequestOutcome, at: SimTime): strin
   return timeoutUs === DEFAULT_TIMEOUT_US
     ? ', after the default `timeout` of 5s'
     : `, after ${formatDuration(timeoutUs)}`
-}
-
-const PROCESS_KINDS = new Set(['process.started', 'process.exited', 'journal.line', 'etcd.failed'])
-
-/**
- * Describes the machines whose etcd exited with an error and is not running, grouped by the error:
- * `etcd is not running on m1 to m3: flag provided but not defined: -x`. Empty if there are none.
- */
-export function describeEtcdFailures(view: RunView): string {
-  const running = new Set(view.members().map(({ machine }) => machine))
-  const errors = new Map<string, string>()
-  const lastLines = new Map<string, string>()
-  /** The error that each machine's latest process has reported. */
-  const reported = new Map<string, string>()
-  for (const { machine, event } of view.eventsOfKind(PROCESS_KINDS)) {
-    if (machine === null || running.has(machine)) continue
-    if (event.kind === 'process.started' && isEtcd(event.program)) reported.delete(machine)
-    const lastLine = lastLines.get(machine) ?? ''
-    if (event.kind === 'etcd.failed' && !reported.has(machine)) {
-      reported.set(machine, summarizeJsonLogLine(lastLine) ?? event.error)
-    }
-    if (event.kind === 'journal.line' && event.source.startsWith('etcd')) {
-      // Without `etcd.failed`, the error is the last line before the usage text or the exit.
-      if (event.text.startsWith('Usage') && !reported.has(machine)) reported.set(machine, lastLine)
-      lastLines.set(machine, event.text)
-    }
-    if (event.kind !== 'process.exited' || !isEtcd(event.program)) continue
-    const error = summarizeLogLine(reported.get(machine) ?? lastLine).replace(/\.$/, '')
-    if (event.code === null || event.code === 0) errors.delete(machine)
-    else errors.set(machine, error || `exit code ${event.code}`)
-  }
-  // Errors that differ only in the machine's name or in numbers, such as addresses, count as one.
-  const groups = new Map<string, { readonly error: string; readonly machines: string[] }>()
-  for (const [machine, error] of errors) {
-    const key = error.replaceAll(machine, '').replace(/[\da-f]*\d[\da-f]*/g, '')
-    const group = groups.get(key) ?? { error, machines: [] }
-    groups.set(key, group)
-    group.machines.push(machine)
-  }
-  return [...groups.values()]
-    .map(({ error, machines }) => `etcd is not running on ${formatNameList(machines)}: ${error}`)
-    .join('; ')
 }
 
 /**

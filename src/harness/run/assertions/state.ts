@@ -10,8 +10,9 @@ import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
 import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
+import { describeEtcdFailures } from '../etcd-errors.ts'
 import type { RunView } from '../run-view.ts'
-import { describeEtcdFailures, type Observation } from './actual.ts'
+import type { Observation } from './actual.ts'
 import { matchesText } from './text.ts'
 
 /** An assertion about the current state of the world. */

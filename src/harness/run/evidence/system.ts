@@ -10,6 +10,8 @@ import { isEtcd } from '../../../world/runtime/is-etcd.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import type { MachineView } from '../../../world/runtime/view.ts'
+import { formatTimeMs } from '../assertions/actual.ts'
+import { findEtcdError, formatEtcdErrors } from '../etcd-errors.ts'
 import type { FailureFacts } from '../failure.ts'
 import { isRecoveryAssertion } from '../known-upstream-bugs.ts'
 import type { Simulation } from '../simulation.ts'
@@ -62,7 +64,10 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
   const isExplained = scenario.allowsEtcdFailure || exits.some(({ at }) => at >= (electedAt ?? 0))
   return {
     counts,
-    failures: [...describeExits(unexpected), ...(hasGeneratedFaults ? [] : checkWorkloads(input))],
+    failures: [
+      ...describeExits(unexpected, simulation),
+      ...(hasGeneratedFaults ? [] : checkWorkloads(input)),
+    ],
     outage: hasGeneratedFaults || isExplained ? [] : checkCluster(input, counts, electedAt),
   }
 }
@@ -112,39 +117,41 @@ function listUnexpectedExits(input: EvidenceInput, exits: readonly EtcdExit[]) {
 }
 
 /** Returns one failure for each exit code. */
-function describeExits(exits: readonly EtcdExit[]): readonly FailureFacts[] {
+function describeExits(
+  exits: readonly EtcdExit[],
+  simulation: Simulation,
+): readonly FailureFacts[] {
   return [...new Set(exits.map(({ code }) => code))].flatMap((code): FailureFacts[] => {
     const same = exits.filter((exit) => exit.code === code)
     const [first] = same
     if (first === undefined) return []
-    const machines = [...new Set(same.map(({ machine }) => machine))]
-    const time = formatDuration(first.at)
+    const errors = new Map<string, string>()
+    for (const exit of same)
+      if (!errors.has(exit.machine)) errors.set(exit.machine, findReason(exit))
+    const hasRecovered = simulation
+      .members()
+      .some(({ machine, view }) => errors.has(machine) && view.leader !== '')
+    const time = formatTimeMs(first.at)
     const when = same.length === 1 ? `at ${time}` : `${same.length} times, first at ${time}`
     return [
       {
         kind: 'system',
         name: 'exit',
         signature: `system exit ${code}`,
-        message: `etcd exited with code ${code} on ${formatNameList(machines)} ${when}.`,
+        message: `${formatEtcdErrors(errors, hasRecovered ? 'exited' : 'is not running')}.`,
         expected: 'etcd to keep running',
-        received: findReason(first) ?? `exit code ${code}`,
+        received: `exit code ${code}, ${when}`,
         hint: `If that is intended, assert \`exit-code: ${code}\`, ${ALLOW}`,
         at: first.at,
         location: null,
-        data: { machines },
-        causes: [first.seq],
       },
     ]
   })
 }
 
-/** Returns the error that etcd reported before it exited, or else its last journal line. */
-function findReason({ listRecords, seq }: EtcdExit): string | undefined {
+function findReason({ listRecords, seq, code }: EtcdExit): string {
   const events = listRecords().flatMap((record) => (record.seq < seq ? record.event : []))
-  return (
-    events.find((event) => event.kind === 'etcd.failed')?.error ??
-    events.findLast((event) => event.kind === 'journal.line')?.text
-  )
+  return findEtcdError(events, code)
 }
 
 /** @param electedAt The time of the last election, if there was one. */
