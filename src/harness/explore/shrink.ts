@@ -91,20 +91,19 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
  * Only those failures stay allowed, unless they are the failure that was shrunk.
  */
 function withChecks(scenario: Scenario, failure: FailureFacts): Scenario {
+  if (failure.kind === 'system') return scenario
+  const listOthers = (steps: Scenario['steps']): readonly FailureFacts[] =>
+    [scenario.bugs, []]
+      .flatMap((bugs) => attempt({ ...scenario, steps, bugs, allowsEtcdFailure: false }).failures)
+      .filter((other) => signatureOf(other) !== signatureOf(failure))
   const checked = scenario.steps.map((step) => ({ ...step, check: { location: null } }))
-  const others = [scenario.bugs, []]
-    .flatMap(
-      (bugs) => attempt({ ...scenario, steps: checked, bugs, allowsEtcdFailure: false }).failures,
-    )
-    .filter((other) => signatureOf(other) !== signatureOf(failure))
-  const failing = others.flatMap(({ kind, name }) => (kind === 'step' ? name : []))
+  const failing = listOthers(checked).flatMap(({ kind, name }) => (kind === 'step' ? name : []))
   const fails = (action: Action) =>
     failing.includes(isRequestAction(action) ? action.id : action.kind)
   const steps = checked.map(({ check, ...step }) =>
     step.actions.map(withoutTrigger).some(fails) ? step : { ...step, check },
   )
-  const allowsEtcdFailure =
-    failure.kind !== 'system' && others.some(({ kind }) => kind === 'system')
+  const allowsEtcdFailure = listOthers(steps).some(({ kind }) => kind === 'system')
   return { ...scenario, steps, allowsEtcdFailure }
 }
 

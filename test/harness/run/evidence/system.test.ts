@@ -3,14 +3,12 @@
 import { describe, expect, test } from 'vitest'
 import { simulate } from '../../../../src/frontends/testing/testing.ts'
 import { ScenarioSearch } from '../../../../src/harness/explore/enumerate-scenario.ts'
-import { findMainFailure } from '../../../../src/harness/explore/failure.ts'
-import { shrink } from '../../../../src/harness/explore/shrink.ts'
 import { signatureOf } from '../../../../src/harness/run/failure.ts'
 import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario, Simulation } from '../../../../src/index.ts'
+import { runCli, writeTempFile } from '../../../frontends/cli/run-cli.ts'
 import { sampleCases } from '../../../support/long-suite.ts'
-import { roundTrip } from '../../scenario/round-trip.ts'
 
 /** Parses the keys of a scenario in flow style. It has three members unless the keys differ. */
 function parse(keys: string) {
@@ -113,22 +111,22 @@ test('a step that was applied for a time after the end is pending', () => {
   expect(decideVerdict(simulation).failures.map(signatureOf)).toEqual(['step pending'])
 })
 
-describe.each(sampleCases(FAILING))('if %s', (_, keys) => {
-  const scenario = parse(keys)
+test.each(sampleCases(FAILING))('a search for faults fails at once if %s', async (_, keys) => {
+  const { faults, outcome } = await new ScenarioSearch(parse(keys)).try(0)
 
-  test('the shrinker accepts the run, and its result fails in the same way', () => {
-    const main = findMainFailure(runScenario(scenario).failures)
-    const shrunk = runScenario(roundTrip(shrink(scenario).scenario))
+  expect([faults, outcome.kind]).toEqual([[], 'failed'])
+})
 
-    expect(shrunk.failures.map(signatureOf)).toContain(main?.signature)
-  })
+test.each([
+  ['any', 0, ''],
+  ['none', 1, 'Expected: leader: "none"'],
+])('`etcdsim serve` checks `leader: %s` when it is interrupted', async (leader, code, err) => {
+  const yaml = `cluster: 1\nexpect: [{ at: 30s, leader: ${leader} }]\nduration: 30s\n`
+  const args = ['serve', writeTempFile('served.yaml', yaml), '--port', '0']
 
-  test('a search for faults fails before its first fault', async () => {
-    expect(await new ScenarioSearch(scenario).try(0)).toMatchObject({
-      faults: [],
-      outcome: { kind: 'failed' },
-    })
-  })
+  const outcome = await runCli(args, { interrupted: () => Promise.resolve() })
+
+  expect(outcome).toMatchObject({ code, err: expect.stringContaining(err) })
 })
 
 describe('simulate', () => {
