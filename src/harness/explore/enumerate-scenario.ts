@@ -126,6 +126,11 @@ export class ScenarioSearch {
     return this.baseline.outcome.kind === 'passed' ? this.faults.length : 1
   }
 
+  /** True if the scenario, as it is written, fails. */
+  get failsAsWritten(): boolean {
+    return this.subject.ownFailure !== undefined
+  }
+
   /**
    * Injects the fault with this index. With `maxFaults: 2`, also tries each possible second fault
    * after it. Returns the first run that fails, or else the first run that is stuck, or else the

@@ -108,13 +108,14 @@ interface KeyedFailure {
 function listFailures(scenario: Scenario): readonly KeyedFailure[] {
   const { failures, run } = attempt(scenario)
   return failures.map((facts) => {
-    const { kind, received = '', expectation, at } = facts
+    const { kind, received = '', expectation, hint = '', at } = facts
     // A key that has expired and one that was never written give the same value, so the last
-    // change of an asserted value is part of the failure.
+    // change of an asserted value is part of the failure. So is the hint of an expectation that
+    // had nothing to check.
     const detail =
       expectation === undefined
         ? received.replace(/\d+/g, '')
-        : `${expectation.text} ${findLastChange(expectation.assertions, at, run)}`
+        : `${expectation.text} ${hint} ${findLastChange(expectation.assertions, at, run)}`
     const signature = signatureOf(facts)
     return {
       facts,

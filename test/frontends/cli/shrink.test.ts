@@ -112,3 +112,12 @@ duration: 3s
 
   expect(await shrinkFile('included', text, '--seed', '7')).toBe(`${text}seed: "7"\n`)
 })
+
+test('fuzz reports and shrinks the own failure of a scenario that fails without faults', async () => {
+  const text = 'cluster: 1\nexpect: [{ at: 5s, leader: none }]\nduration: 5s\n'
+  const output = outputFolder('own')
+  const { out } = await etcdsim('fuzz', writeTempFile('own.yaml', text), '--output', output)
+
+  expect(out).toMatch(/Received: leader: "m1".*fails without any fault/s)
+  expect(readFileSync(join(output, 'own-1/shrunk.yaml'), 'utf8')).toBe(text)
+})

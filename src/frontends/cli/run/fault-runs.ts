@@ -47,6 +47,8 @@ export async function requestEveryStep(
   return requests
 }
 
+export const NO_FAULT_INJECTED = 'The scenario fails without any fault, so none was injected.'
+
 /** Executes runs with added faults. Consecutive runs of one seed share the run without faults. */
 export class FaultRunner {
   private readonly options: ScenarioSearchOptions
@@ -58,10 +60,12 @@ export class FaultRunner {
 
   /**
    * Returns the parts of a run's report that describe its faults and its outcome. A stuck cluster
-   * is an expected failure, because real etcd gets stuck in the same cases.
+   * is an expected failure, because real etcd gets stuck in the same cases. Returns undefined if
+   * the scenario fails as it is written, which is reported as by `run`.
    */
-  async report(scenario: Scenario, task: RunTask): Promise<Partial<RunReport>> {
+  async report(scenario: Scenario, task: RunTask): Promise<Partial<RunReport> | undefined> {
     const { faults, outcome, counts: generatedFaults } = await this.run(scenario, task)
+    if (this.latest?.search.failsAsWritten === true) return undefined
     const injected = faults.map(describeFault).join(', then ') || 'none'
     if (outcome.kind === 'passed') return { injected, generatedFaults }
     const steps = faults
@@ -75,19 +79,26 @@ export class FaultRunner {
       reasons: [`${outcome.name}: ${outcome.message}`],
       details:
         faults.length === 0
-          ? ['The scenario fails without any fault, so none was injected.']
+          ? [NO_FAULT_INJECTED]
           : ['To keep this run, add these steps to the scenario:', ...steps],
     }
   }
 
-  /** Returns a run as a scenario that contains its faults, and the steps of those faults. */
+  /**
+   * Returns a run as a scenario that contains its faults, and the steps of those faults. Returns
+   * undefined if the scenario fails as it is written.
+   */
   async toScenario(
     scenario: Scenario,
     task: RunTask,
-  ): Promise<{ readonly scenario: Scenario; readonly addedSteps: readonly Step[] }> {
-    const { faults } = await this.run(scenario, task)
+  ): Promise<{ readonly scenario: Scenario; readonly addedSteps: readonly Step[] } | undefined> {
+    const { faults, outcome } = await this.run(scenario, task)
+    if (this.latest?.search.failsAsWritten === true) return undefined
+    const faulty = this.createSearch(scenario, task).toScenario(faults)
+    // Without client requests, the expectation of a linearizable history would itself fail.
+    const needsExpectation = outcome.kind !== 'passed' && outcome.name === 'linearizable'
     return {
-      scenario: this.createSearch(scenario, task).toScenario(faults),
+      scenario: needsExpectation ? faulty : { ...faulty, expect: [] },
       addedSteps: faults.flatMap(({ steps }) => steps),
     }
   }

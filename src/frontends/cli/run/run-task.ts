@@ -8,7 +8,7 @@ import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporter
 import { loadScenarioSource } from '../scenario-files.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { BaselineTraces } from './baseline-traces.ts'
-import { FaultRunner, type FaultSettings } from './fault-runs.ts'
+import { FaultRunner, type FaultSettings, NO_FAULT_INJECTED } from './fault-runs.ts'
 import type { PlannedRun, RunTask } from './plan.ts'
 import { TraceFolder } from './trace-folder.ts'
 
@@ -110,9 +110,8 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunTaskResul
   return async (task) => {
     const scenario = await findScenario(task)
     const bare = createBareReport({ ...task, scenario }, settings)
-    if (faults !== null) {
-      return { report: { ...bare, ...(await faults.report(scenario, task)) }, coverage: [] }
-    }
+    const withFaults = await faults?.report(scenario, task)
+    if (withFaults !== undefined) return { report: { ...bare, ...withFaults }, coverage: [] }
     const options = { seed: task.seed, bugs }
     const startedAt = performance.now()
     const run = runScenario(scenario, options)
@@ -124,6 +123,7 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunTaskResul
       needsTraceHash,
     })
     if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run)
-    return { report, coverage: needsCoverage ? collectCoverage(run) : [] }
+    const details = faults === null ? report.details : [...report.details, NO_FAULT_INJECTED]
+    return { report: { ...report, details }, coverage: needsCoverage ? collectCoverage(run) : [] }
   }
 }

@@ -49,14 +49,12 @@ export async function shrinkToFile(
     shouldStop: () => Date.now() > deadline,
     onProgress: (size, tries) => onProgress(`size ${size} after ${tries} attempts`),
   }
-  const { scenario, addedSteps } =
-    faults === undefined
-      ? { scenario: original, addedSteps: undefined }
-      : await new FaultRunner(faults, bugs).toScenario(original, task)
+  const faulty = faults && (await new FaultRunner(faults, bugs).toScenario(original, task))
+  const scenario = faulty?.scenario ?? original
   const run = { ...scenario, seed: task.seed, bugs: [...new Set([...scenario.bugs, ...bugs])] }
   const file = original.fuzz === undefined ? original.file : null
   const { yaml, files, size, tries, isMinimal } =
-    (file === null ? undefined : shrinkFile(file, run, addedSteps, options)) ??
+    (file === null ? undefined : shrinkFile(file, run, faulty?.addedSteps, options)) ??
     shrinkGenerated(run, task.label, options)
   const write = (name: string, content: string | Buffer): void =>
     writeWithDirectory({ path: join(dirname(task.path), name), example: '--output out' }, content)
