@@ -136,13 +136,18 @@ function annotateFailure(failed: FailedRun, error: Error, note: string | undefin
   annotated.add(error)
   const { message, stack = '' } = error
   const frames = stack.slice(Math.max(0, stack.search(/^ {4}at /m)))
+  // Read the values now, because vitest later replaces them by strings.
+  const values = readComparedValues(error)
   let fullMessage: string | undefined
   const read = (): string => {
     const upTo = error instanceof InvariantViolationError ? { upTo: error.seq } : {}
-    fullMessage ??= [
+    if (fullMessage !== undefined) return fullMessage
+    const location = findSourceLocation({ stack })
+    const testError = { message: stripVTControlCharacters(message).trim(), ...values, location }
+    fullMessage = [
       ...(error instanceof VerdictError ? [] : failed.loadFailures),
       message,
-      ...formatFailureReport(failed, describeError(error, message, { stack }), { note, ...upTo }),
+      ...formatFailureReport(failed, testError, { note, ...upTo }),
     ].join('\n')
     return fullMessage
   }
@@ -303,25 +308,12 @@ function write(name: string, content: string | Buffer): string {
 /** A test's error, converted to the fields of a `RunFailure`. */
 type TestError = Pick<RunFailure, 'message' | 'expected' | 'received' | 'location' | 'hint'>
 
-/**
- * Extracts the compared values and the source line from an error of `node:assert`, Vitest or Jest.
- * @param message The original message.
- * @param original Has the original stack trace.
- */
-function describeError(error: Error, message: string, original: Pick<Error, 'stack'>): TestError {
-  const compared: unknown = 'matcherResult' in error ? error.matcherResult : error
-  const values =
-    typeof compared === 'object' &&
-    compared !== null &&
-    'expected' in compared &&
-    'actual' in compared
-      ? { expected: formatValue(compared.expected), received: formatValue(compared.actual) }
-      : {}
-  return {
-    message: stripVTControlCharacters(message).trim(),
-    ...values,
-    location: findSourceLocation(original),
-  }
+/** Extracts the compared values from an error of `node:assert`, Vitest or Jest, if they differ. */
+function readComparedValues(error: Error): Pick<TestError, 'expected' | 'received'> {
+  const compared = Object('matcherResult' in error ? error.matcherResult : error)
+  if (!('expected' in compared && 'actual' in compared)) return {}
+  const [expected, received] = [formatValue(compared.expected), formatValue(compared.actual)]
+  return expected === received ? {} : { expected, received }
 }
 
 const formatValue = (value: unknown): string => inspect(value, { depth: 4, breakLength: 48 })

@@ -21,6 +21,8 @@ const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   call: 6,
   failed: 10,
 }
+/** Fewer identical calls than this stay separate rows, since their order may be the point. */
+const MIN_COLLAPSED_CALLS = 4
 const MAX_TEXT_LENGTH = 160
 
 /** Records what the applications of one world saw and did, for failure reports. */
@@ -95,14 +97,16 @@ export class Timeline {
 
 /** Replaces the calls of a host that have the same request and response by the last of them. */
 function collapseRepeatedCalls(rows: readonly TimelineRow[]): readonly TimelineRow[] {
-  const groups = new Map<unknown, { readonly last: TimelineRow; readonly count: number }>()
-  for (const row of rows) {
-    const key = row.kind === 'call' || row.kind === 'failed' ? `${row.host} ${row.text}` : row
-    const count = (groups.get(key)?.count ?? 0) + 1
-    groups.delete(key)
-    groups.set(key, { last: row, count })
+  const groups = new Map<string, TimelineRow[]>()
+  const keyOf = ({ host, kind, text }: TimelineRow): string => `${host} ${kind} ${text}`
+  for (const row of rows.filter(({ kind }) => kind === 'call' || kind === 'failed')) {
+    const group = groups.get(keyOf(row)) ?? []
+    groups.set(keyOf(row), group)
+    group.push(row)
   }
-  return [...groups.values()].map(({ last, count }) =>
-    count === 1 ? last : { ...last, text: `${count} times: ${last.text}` },
-  )
+  return rows.flatMap((row) => {
+    const group = groups.get(keyOf(row)) ?? []
+    if (group.length < MIN_COLLAPSED_CALLS) return row
+    return row === group.at(-1) ? { ...row, text: `${group.length} times: ${row.text}` } : []
+  })
 }

@@ -95,7 +95,7 @@ export class Calls {
       (armed) =>
         armed.dueAt === undefined &&
         armed.trigger.when.some(isAppCall) &&
-        steps.some((step) => step.check !== undefined && step.at === armed.since),
+        steps.some((step) => step.check !== undefined && step.actions.includes(armed.trigger)),
     )
     if (unfired === undefined) return
     const { matched, trigger } = unfired
