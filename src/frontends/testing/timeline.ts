@@ -68,7 +68,9 @@ export class Timeline {
 
   /** Formats the rows that best explain a failure or, with `isComplete`, all of them. */
   format(isComplete: boolean): readonly string[] {
-    const rows = isComplete ? this.rows : collapseRepeatedCalls(this.rows)
+    const rows = isComplete
+      ? this.rows
+      : collapseRepeatedCalls(this.rows.filter((row) => !isStackFrame(row)))
     // The test's own clients run on `operator`, and must not displace the calls of applications.
     const left = { operator: { ...MAX_SHOWN_ROWS }, others: { ...MAX_SHOWN_ROWS } }
     const shown = rows
@@ -94,6 +96,9 @@ export class Timeline {
     return `${time}  ${host.padEnd(hostWidth)}  ${label.padEnd(7)}  ${short}`
   }
 }
+
+const isStackFrame = ({ kind, text }: TimelineRow): boolean =>
+  kind === 'log' && /^ {4}at /.test(text)
 
 /** Replaces the calls of a host that have the same request and response by the last of them. */
 function collapseRepeatedCalls(rows: readonly TimelineRow[]): readonly TimelineRow[] {

@@ -23,6 +23,7 @@ import {
 import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
+import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import {
   decideVerdict,
@@ -288,7 +289,7 @@ export class World {
    * Resolves when all processes have exited. As in Node, a process stays alive while it has timers
    * or sockets; such a process is stopped when `options.duration` has elapsed.
    * @throws {Error} If the application has not finished within `options.duration`; the message
-   *   lists its pending calls. An error that the application does not catch is rethrown.
+   *   lists its pending calls. Also if a function returns false. An error that the application does not catch is rethrown.
    * @example
    * ```ts
    * await world.runApp('./src/job.js', { on: ['m1'], duration: '5m' })
@@ -495,6 +496,7 @@ export class World {
    * @param options `staleReads` allows v2 reads without `quorum=true` to return old values, since a
    *   member serves them locally. Default: false. A v3 read may be stale only if it is
    *   serializable.
+   * @throws {Error} If the history is empty, in a run without generated faults.
    * @example
    * ```ts
    * expect(world.linearizability().kind).toBe('linearizable')
@@ -505,7 +507,12 @@ export class World {
     const v3 = this.simulation.v3Linearizability()
     if (v3.kind !== 'linearizable') return v3
     const v2 = this.v2Linearizability(options)
-    return v2.kind === 'linearizable' ? { ...v2, operations: v2.operations + v3.operations } : v2
+    if (v2.kind !== 'linearizable') return v2
+    const operations = v2.operations + v3.operations
+    if (operations > 0 || this.parts.faults.areGenerated) return { ...v2, operations }
+    throw new Error(
+      'The test has no client history to check for linearizability. First apply a workload, or send requests from an application or from operator.',
+    )
   }
 
   private v2Linearizability({ staleReads = false }): LinearizabilityResult {
@@ -633,9 +640,9 @@ export function waitForCluster(scheduler: Scheduler): void {
   const by = Math.max(...machines.map(latestBootOf)) + DEFAULT_TIMEOUT_US
   for (; !isClusterUp(run); scheduler.runWithoutApps(run.now + POLL_INTERVAL_US)) {
     if (run.now >= by) {
-      throw new Error(
-        `No cluster formed within ${formatDuration(run.now)}: ${formatClusterStatus(run)}. To start the test without one, set the option from: 'power-on'.`,
-      )
+      const exits = decideVerdict(run).failures.filter(({ name }) => name === 'exit')
+      const summary = `No cluster formed within ${formatDuration(run.now)}: ${formatClusterStatus(run)}. To start the test without one, set the option from: 'power-on'.`
+      throw new Error([...formatFailures(exits), summary].join('\n'))
     }
   }
 }

@@ -78,6 +78,12 @@ describe('a condition', () => {
       /synchronous|outside an app/,
     ],
     ['always at the end', (world) => world.always(() => true), /^The test ended before always/],
+    [
+      'an application that returns false',
+      (world) => world.runApp(async () => false),
+      /^The application on m1 returned false/,
+    ],
+    ['an empty history', (world) => world.linearizability(), /^The test has no client history/],
     ['a body that returns false', async () => false, /^The body of the test returned false/],
     [
       'an attempt that times out',
@@ -262,8 +268,14 @@ describe('check', () => {
   test('fails from power-on if etcd cannot start', async () => {
     const cluster = { cluster: { size: 3, flags: ['--prevote=false'] } }
 
-    expect(await search(wait, { from: 'power-on' }, cluster)).toMatch(/^etcd exited/)
+    expect(await search(wait, { from: 'power-on' }, cluster)).toMatch(/^etcd is not running/)
   })
+})
+
+test('a cluster that does not come up is explained by the exit of etcd', async () => {
+  const cluster = { cluster: { size: 1, flags: ['--prevote=false'] } }
+
+  expect(await run(() => undefined, {}, cluster)).toMatch(/^etcd is not running on m1: .*prevote/)
 })
 
 test('an invalid argument has no report, and writes no file', async () => {

@@ -22,7 +22,7 @@ export class FaultSchedule {
   private readonly scheduler: Scheduler
   /** The time at which the test cancelled the remaining steps. */
   cancelledAt: SimTime | undefined
-  private readonly areGenerated: boolean
+  readonly areGenerated: boolean
   private readonly waiting = new Set<Step>()
   private extraUs = 0
 

@@ -1,6 +1,6 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
-import { AppProcess, type Contacts, type Exit, type Runtime } from './process.ts'
 import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
+import { AppProcess, type Contacts, type Exit, type Runtime } from './process.ts'
 
 /**
  * The specification of an application on one host. Each time the application starts, it gets a new
@@ -177,6 +177,10 @@ export class Apps {
       try {
         const returned = await main(process)
         if (!process.isAlive) return
+        if (finishes === 'on-return' && returned.exports === false) {
+          const message = `The application on ${host} returned false.`
+          runtime.scheduler.fail(Object.assign(app.spec.origin, { message }))
+        }
         app.returned = returned
         record.hasLoaded = true
         app.isFinished ||= finishes === 'on-return'
