@@ -46,7 +46,7 @@ function writeTempFile(name: string, content: string | Uint8Array): string {
 
 const VALID_SCENARIO = `title: One machine
 etcd-version: "0.4"
-seed: "1"
+allow-etcd-failure: true
 machines: [{ name: m1, private-ipv4: 10.10.10.1, boot-at: 0s }]
 duration: 5s
 `

@@ -46,7 +46,7 @@ describe('--resume', () => {
   })
 
   test('runs a scenario again if a file that it includes has changed', async () => {
-    const steps = createFile('ndjson', '{"at":"1s","backup-disk":"m1"}\n')
+    const steps = createFile('ndjson', '{"at":"4s","etcdctl":"put a 1"}\n')
     const scenario = createFile('yaml', `${scenarioText('m1')}steps-file: ${steps}\n`)
     const part = createFile('ndjson')
     expect(await run(scenario, part)).toMatchObject({ code: 0 })
