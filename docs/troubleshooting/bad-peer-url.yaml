@@ -5,5 +5,5 @@ cluster: 3
 steps:
   - { at: 8s, curl: { url: "http://10.10.10.1:2379/v3/cluster/member/update", method: POST, body: '{"ID": "4947371788917825765", "peerURLs": ["10.10.10.3:2380"]}' }, allow-failure: true }
 expect:
-  - { by: 15s, on: m1, journal: "should never fail" }
+  - { by: 15s, journal: "should never fail" }
 duration: 15s

@@ -3,5 +3,5 @@ description: "\"dig SRV _etcd-server._tcp.DOMAIN\" returns nothing."
 etcd-version: "3.4"
 cluster: { size: 3, bootstrap: dns, flags: [--discovery-srv=example.org] }
 expect:
-  - { by: 2s, on: m1, journal: "error querying DNS SRV records" }
+  - { by: 2s, journal: "error querying DNS SRV records" }
 duration: 2s

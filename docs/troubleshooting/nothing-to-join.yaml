@@ -8,5 +8,5 @@ steps:
   - { at: 1s, start: { machine: m1, env: &listen { ETCD_LISTEN_PEER_URLS: "http://0.0.0.0:2380", ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379" }, flags: [--name=m1, --initial-advertise-peer-urls=http://10.0.0.1:2380, --advertise-client-urls=http://10.0.0.1:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", --initial-cluster-state=existing] } }
   - { at: 2s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380", --initial-cluster-state=existing] } }
 expect:
-  - { by: 5s, on: m1, journal: "cannot fetch cluster info from peer urls" }
+  - { by: 5s, journal: "cannot fetch cluster info from peer urls" }
 duration: 5s

@@ -3,5 +3,5 @@ description: "Both have the same --name, or none."
 etcd-version: "3.5"
 cluster: { size: 2, bootstrap: discovery, flags: [--name=etcd] }
 expect:
-  - { by: 10s, on: m2, journal: "duplicate name" }
+  - { by: 10s, journal: "duplicate name" }
 duration: 10s

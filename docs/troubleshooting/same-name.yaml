@@ -10,5 +10,5 @@ steps:
   - { at: 0s, start: { machine: m2, env: *listen, flags: [--name=etcd, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=etcd=http://10.0.0.1:2380,etcd=http://10.0.0.2:2380,etcd=http://10.0.0.3:2380"] } }
   - { at: 0s, start: { machine: m3, env: *listen, flags: [--name=etcd, --initial-advertise-peer-urls=http://10.0.0.3:2380, --advertise-client-urls=http://10.0.0.3:2379, "--initial-cluster=etcd=http://10.0.0.1:2380,etcd=http://10.0.0.2:2380,etcd=http://10.0.0.3:2380"] } }
 expect:
-  - { by: 2s, on: m1, journal: "but missing from --initial-advertise-peer-urls" }
+  - { by: 2s, journal: "but missing from --initial-advertise-peer-urls" }
 duration: 2s

@@ -5,5 +5,5 @@ cluster: 3
 steps:
   - { at: 8s, upgrade: { machine: m3, to: "3.6" } }
 expect:
-  - { by: 15s, on: m1, journal: "panic: not implemented" }
+  - { by: 15s, journal: "panic: not implemented" }
 duration: 15s

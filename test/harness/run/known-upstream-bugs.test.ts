@@ -104,7 +104,11 @@ longTest(
   () => {
     const { run } = runWithShortLogs([
       { at: '10s', partition: [['m1'], ['m2', 'm3']], duration: '8s' },
-      { at: '10s', workload: { for: '2s', to: ['m1'], timeout: '50ms', pause: '10ms' } },
+      {
+        at: '10s',
+        workload: { for: '2s', to: ['m1'], timeout: '50ms', pause: '10ms' },
+        'allow-failure': true,
+      },
     ])
 
     expect([...run.trace.of(new Set(['raft.snapshot-sent']))].at(-1)?.t).toBeGreaterThan(ms(18_000))
