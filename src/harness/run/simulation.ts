@@ -131,7 +131,12 @@ export class Simulation {
   readonly options: SimulationOptions
   private readonly parts: Parts
   private readonly world: World
-  private readonly listeners = new RunEvents()
+  /**
+   * Subscribes without the check of `on`, for a front end that listens to the same kinds in every
+   * scenario.
+   * @internal
+   */
+  readonly listeners = new RunEvents()
   private readonly timeControl: TimeControl
   private readonly stepMonitor: StepMonitor
   private raftObserver: RaftObserver | undefined

@@ -103,7 +103,7 @@ export class Scheduler {
    */
   on<K extends EventKind>(kind: K, listener: RunListener<K>): void {
     this.kinds.add(kind)
-    this.lagging.on(kind, listener)
+    this.lagging.listeners.on(kind, listener)
   }
 
   schedule(task: Task): void {
@@ -266,7 +266,7 @@ export class Scheduler {
     const fork = this.lagging.fork()
     let eventAt: SimTime | undefined
     for (const kind of this.kinds) {
-      fork.on(kind, ({ t }) => {
+      fork.listeners.on(kind, ({ t }) => {
         eventAt ??= t
       })
     }
