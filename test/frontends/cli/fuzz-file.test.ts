@@ -110,6 +110,6 @@ test('a shard without faults claims nothing', async () => {
 longTest('no single fault gives the three-machine timeline a second cluster', async () => {
   expect(await everyStep('--shard 1/7')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/^[1-9]\d+ passed, 0 failed/m),
+    out: expect.stringMatching(/^ok .* [1-9]\d+ of \d+ as expected/m),
   })
 })

@@ -90,11 +90,9 @@ export function assertsOutage(input: EvidenceInput, since: SimTime): boolean {
 function describesOutage(assertion: Assertion): boolean {
   switch (assertion.kind) {
     case 'healthy':
-      return !assertion.expected
     case 'leader':
-      return assertion.machine === null
     case 'leaders':
-      return assertion.machines.length === 0
+      return holdsInitially(assertion)
     case 'command':
       return (assertion.exit ?? 0) !== 0
     case 'response':

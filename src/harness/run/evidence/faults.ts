@@ -8,7 +8,6 @@ import { isHarmful } from '../../../world/runtime/action-properties.ts'
 import { type Effect, isEffective } from '../../../world/runtime/effects.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import type { FailureFacts } from '../failure.ts'
-import type { Finding } from './finding.ts'
 
 /** A number of faults. A step counts once for each machine, or once if it is a network fault. */
 export interface FaultCounts {
@@ -51,7 +50,7 @@ export const markGenerated = (steps: readonly ScenarioStep[]): readonly Scenario
 export function examineFaults(input: {
   readonly simulation: RunWithEffects
   readonly hasGeneratedFaults: boolean
-}): Finding<FaultEvidence> {
+}): { readonly counts: FaultEvidence; readonly failures: readonly FailureFacts[] } {
   const { effects, steps, reportedSteps } = input.simulation
   const groups = groupEffects(effects.all, steps)
   const faults = groups.filter(({ effects: [{ action }] }) => isHarmful(action))
