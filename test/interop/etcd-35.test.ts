@@ -1,20 +1,14 @@
-import { existsSync, mkdtempSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { requireInput } from '../support/required-input.ts'
 import { run } from './child.ts'
 import { RealMember } from './real-member.ts'
+import { ETCD_35 } from './releases.ts'
 import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
-const BINARIES = process.env.ETCDSIM_ETCD_35 ?? ''
+const BINARIES = ETCD_35?.directory ?? ''
 const IP_PREFIX = '127.77.35'
-
-const isPresent = requireInput({
-  name: 'etcd-3.5',
-  isPresent: BINARIES !== '' && existsSync(join(BINARIES, 'etcdutl')),
-  hint: 'Run scripts/fetch-etcd-3.5.sh DIR and set ETCDSIM_ETCD_35=DIR/usr/bin.',
-})
 
 /** Commands whose output depends on neither IDs nor timing. */
 const SESSION = [
@@ -39,7 +33,7 @@ const SESSION = [
   'member remove 1234',
 ]
 
-describe.runIf(isPresent)('etcd 3.5', () => {
+describe.runIf(ETCD_35)(`etcd ${ETCD_35?.release}`, () => {
   const members: RealMember[] = []
   let world: ServedWorld
 

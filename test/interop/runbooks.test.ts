@@ -1,18 +1,11 @@
 // Causes the problem of each runbook's scenario on real etcd, and runs the commands of its page.
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { requireInput } from '../support/required-input.ts'
 import { type Command, loadRunbook, RUNBOOK_NAMES, toCommand } from '../support/runbooks.ts'
 import { run } from './child.ts'
-
-const ETCD_35 = process.env.ETCDSIM_ETCD_35 ?? ''
-const hasEtcd35 = requireInput({
-  name: 'etcd-3.5',
-  isPresent: ETCD_35 !== '' && existsSync(join(ETCD_35, 'etcdutl')),
-  hint: 'Run scripts/fetch-etcd-3.5.sh DIR and set ETCDSIM_ETCD_35=DIR/usr/bin.',
-})
+import { RELEASES } from './releases.ts'
 
 /**
  * Implements the conventions of docs/runbooks/README.md. All machines share this host, so each has a
@@ -45,14 +38,12 @@ id_of() { etcdctl member list | grep -F "//10.0.0.\${1#m}:2380" | cut -d, -f1; }
 const toShell = ([machine, line]: Command): string =>
   `on ${machine}; ${line.replace(/\$(m\d)/, '$(id_of $1)')}`
 
-const CASES = ['3.4', ...(hasEtcd35 ? ['3.5'] : [])].flatMap((version) =>
-  RUNBOOK_NAMES.map((name) => ({ name, version })),
-)
+const CASES = RELEASES.flatMap((release) => RUNBOOK_NAMES.map((name) => ({ name, ...release })))
 
 test.concurrent.for(CASES.map((own, index) => ({ ...own, network: 81 + index })))(
-  'the runbook $name works on etcd $version',
+  'the runbook $name works on etcd $release',
   { timeout: 300_000 },
-  async ({ name, version, network }) => {
+  async ({ name, directory, network }) => {
     const { scenario, problem, commands } = loadRunbook(name)
     const stored = scenario.expect
       .flatMap(({ assertions }) => assertions)
@@ -66,7 +57,7 @@ test.concurrent.for(CASES.map((own, index) => ({ ...own, network: 81 + index }))
       .join('\n')
       .replaceAll('10.0.0.', `127.${network}.0.`)
       .replaceAll('/var/lib/etcd', 'data')
-    const PATH = version === '3.5' ? `${ETCD_35}:${process.env.PATH}` : process.env.PATH
+    const PATH = `${directory}:${process.env.PATH}`
     try {
       const { code, err } = await run(['timeout', '280', 'bash', '-c', script], {
         env: { ROOT: root, PATH },

@@ -1,0 +1,42 @@
+// The releases of real etcd that the tests can run.
+
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { requireInput } from '../support/required-input.ts'
+
+export interface Release {
+  readonly version: '3.4' | '3.5'
+  /** The patch release that the binary reports, such as 3.5.30. Test titles include it. */
+  readonly release: string
+  /** The directory that holds etcd and its tools. */
+  readonly directory: string
+}
+
+function inspect(version: Release['version'], directory: string): Release {
+  const output = execFileSync(join(directory, 'etcd'), ['--version'], { encoding: 'utf8' })
+  const release = /\d+\.\d+\.\d+/.exec(output)?.[0] ?? ''
+  if (!release.startsWith(`${version}.`)) {
+    throw new Error(`The tests need etcd ${version} in ${directory}, which has ${release}.`)
+  }
+  return { version, release, directory }
+}
+
+/** The installed etcd. */
+export const ETCD_34 = inspect(
+  '3.4',
+  dirname(execFileSync('which', ['etcd'], { encoding: 'utf8' }).trim()),
+)
+
+const DIRECTORY_35 = process.env.ETCDSIM_ETCD_35 ?? ''
+
+/** 3.5.30, or 3.5.16 if the fetch script had to fall back. Undefined if the input is waived. */
+export const ETCD_35 = requireInput({
+  name: 'etcd-3.5',
+  isPresent: DIRECTORY_35 !== '' && existsSync(join(DIRECTORY_35, 'etcdutl')),
+  hint: 'Run scripts/fetch-etcd-3.5.sh DIR and set ETCDSIM_ETCD_35=DIR/usr/bin.',
+})
+  ? inspect('3.5', DIRECTORY_35)
+  : undefined
+
+export const RELEASES: readonly Release[] = ETCD_35 === undefined ? [ETCD_34] : [ETCD_34, ETCD_35]
