@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
+import { fidelityGuide, isKnownDeparture } from '../../scripts/docs/departures.ts'
 import { errorCodesIn } from '../../scripts/docs/error-codes.ts'
 import { EXAMPLES, REFERENCE_PAGES, requireEntries } from '../../scripts/docs/reference.ts'
 import { fieldsOf, fieldTable } from '../../scripts/docs/schema-tables.ts'
@@ -10,6 +11,15 @@ import { sampleCases } from '../support/long-suite.ts'
 test.each(Object.entries(REFERENCE_PAGES))('docs/reference/%s is current', (file, generate) =>
   expect(generate()).toMatchFileSnapshot(`../../docs/reference/${file}`),
 )
+
+test('the departures in the fidelity guide are current', () =>
+  expect(fidelityGuide()).toMatchFileSnapshot('../../docs/guide/fidelity.md'))
+
+test('a departure excuses a difference only by its ID and on its releases', () => {
+  expect(isKnownDeparture('json-log', '3.5')).toBe(true)
+  expect(isKnownDeparture('json-log', '3.4')).toBe(false)
+  expect(() => isKnownDeparture('no-such-row', '3.5')).toThrow('exactly one row')
+})
 
 test('a missing or outdated entry is an error', () => {
   expect(() => requireEntries({ old: 'Gone.' }, ['new'], 'a.yaml')).toThrow(

@@ -1,0 +1,56 @@
+// Reads departures.yaml, the table of known departures from real etcd, for the fidelity guide and
+// the differential tests.
+
+import { readFileSync } from 'node:fs'
+import { parse } from 'yaml'
+import { z } from 'zod'
+import { ETCD_VERSIONS, type EtcdVersion } from '../../src/base/version.ts'
+import { code, table } from './markdown.ts'
+
+const departureSchema = z.strictObject({
+  releases: z.array(z.enum(ETCD_VERSIONS)).min(1).optional(),
+  when: z.string(),
+  etcd: z.string(),
+  simulator: z.string(),
+  evidence: z.enum(['measured', 'source']),
+})
+
+const read = (file: string): string => readFileSync(new URL(file, import.meta.url), 'utf8')
+
+const AREAS = z
+  .record(z.string(), z.record(z.string(), departureSchema))
+  .parse(parse(read('departures.yaml')))
+
+/**
+ * Returns whether the table lists a departure for a version, so that a differential test may excuse it.
+ * @throws {Error} unless exactly one row has the ID.
+ */
+export function isKnownDeparture(id: string, version: EtcdVersion): boolean {
+  const [row, ...others] = Object.values(AREAS).flatMap((rows) => rows[id] ?? [])
+  if (row === undefined || others.length > 0) {
+    throw new Error(`scripts/docs/departures.yaml must have exactly one row with the ID "${id}".`)
+  }
+  return row.releases?.includes(version) ?? version !== '0.4'
+}
+
+const MARKER =
+  '<!-- The rest is generated from scripts/docs/departures.yaml by `npm run golden`. Do not edit. -->'
+
+/** Returns the fidelity guide with its generated part brought up to date. */
+export function fidelityGuide(): string {
+  const [handwritten] = read('../../docs/guide/fidelity.md').split(MARKER)
+  const sections = Object.entries(AREAS).flatMap(([area, rows]) => [
+    `### ${area}`,
+    table(
+      ['Departure', 'Releases', 'etcd', 'etcdsim', 'Evidence'],
+      Object.entries(rows).map(([id, { releases, when, etcd, simulator, evidence }]) => [
+        `${when} (${code(id)})`,
+        releases?.join(', ') ?? 'All',
+        etcd,
+        simulator,
+        evidence === 'measured' ? 'Measured' : 'Source',
+      ]),
+    ),
+  ])
+  return `${handwritten}${[MARKER, ...sections].join('\n\n')}\n`
+}

@@ -1,0 +1,185 @@
+# The known departures from real etcd, by area and ID. `npm run golden` generates the end of
+# docs/guide/fidelity.md from this file, and the differential tests excuse a difference only by an ID.
+#
+# releases:  the simulated versions that are affected, such as ["3.4", "3.5"]; omitted if all from 3.4 on
+# when:      the situation
+# etcd:      what the real release does
+# simulator: what etcdsim does
+# evidence:  "measured" on a real release, or read in the "source"
+
+Membership and bootstrap:
+  force-new-cluster-after-crash:
+    releases: ["3.4"]
+    when: "`--force-new-cluster` after a crash, when the commit index in the WAL lags behind the database"
+    etcd: >-
+      Cuts the log there. The survivor keeps its last writes and members that join never get them, without an error
+      ([issue 14009](https://github.com/etcd-io/etcd/issues/14009); also on 3.5.16). Restore a snapshot instead, or compare
+      `etcdctl endpoint hashkv --cluster` afterwards
+    simulator: Keeps those entries, as 3.5.30 does
+    evidence: measured
+
+Upgrades and storage:
+  storage-schema:
+    releases: ["3.6", "3.7"]
+    when: Start on the data of another version
+    etcd: Migrates the schema. 3.6 panics on a v2 write in the log
+    simulator: Tracks only the version of the schema, looks for v2 keys only in the snapshot, and applies the v2 write
+    evidence: source
+  downgrade-from-3.5:
+    releases: ["3.5"]
+    when: "`Downgrade` with `ENABLE`"
+    etcd: Takes effect, but the call times out and the member cannot restart
+    simulator: The call succeeds. The cluster version stays, so 3.4 refuses to start
+    evidence: measured
+
+Peer transport:
+  snapshot-to-paused-peer:
+    when: A snapshot is sent to a paused member
+    etcd: Waits, because the kernel answers the TCP keep-alive
+    simulator: The transfer fails after 30 s
+    evidence: source
+  tls-certificates:
+    when: TLS
+    etcd: Reads and verifies certificates
+    simulator: "[Assumes that they are valid](bootstrap.md#tls)"
+    evidence: source
+
+Keys, watches and leases:
+  unknown-sort-target:
+    releases: ["3.4", "3.5"]
+    when: A range of two or more keys is sorted by an unknown target
+    etcd: The member panics with a nil pointer
+    simulator: Returns the keys
+    evidence: measured
+
+Authentication:
+  jwt:
+    when: "`--auth-token=jwt`"
+    etcd: Issues signed tokens
+    simulator: Issues simple tokens
+    evidence: source
+
+Maintenance and HTTP endpoints:
+  metrics:
+    when: "`/metrics`"
+    etcd: Each release has its own metrics
+    simulator: A subset of those of 3.4
+    evidence: source
+  debug-endpoints:
+    when: "`/debug`, and `/downgrade/enabled` on the peer port"
+    etcd: Answers
+    simulator: "404"
+    evidence: source
+  gateway-proto-errors:
+    releases: ["3.6", "3.7"]
+    when: The JSON gateway cannot decode a request
+    etcd: The error of Go's protobuf library
+    simulator: Other wording after `proto:`
+    evidence: source
+
+Flags:
+  flags-without-effect:
+    when: Flags for tracing, log rotation, socket options and the compact hash check, and `--wal-dir`
+    etcd: Validates and applies them
+    simulator: Ignores them, and may accept invalid values
+    evidence: source
+
+Log:
+  json-log:
+    releases: ["3.5", "3.6", "3.7"]
+    when: The JSON log
+    etcd: Every line has a `caller`, and errors have a `stacktrace`
+    simulator: >-
+      Has the messages about options, start-up, discovery, membership, peers, slow requests, snapshots, versions and Raft,
+      without those fields. Other informational lines are left out, and other warnings keep the wording of 3.4
+    evidence: measured
+  log-flags:
+    when: "`--log-level`, `--log-format`, `--log-outputs`, and `--logger=zap` on 3.4"
+    etcd: Changes the output
+    simulator: Does not
+    evidence: source
+
+etcdctl:
+  etcdctl-output:
+    when: Output formats
+    etcd: "`simple`, `json`, `fields` and `table`. `endpoint status` has more columns from 3.6 on"
+    simulator: Only `simple`, with the columns of 3.4. A command or flag that is not simulated is an input error
+    evidence: measured
+
+# coreos-cloudinit, Butane and etcd read YAML with go-yaml. etcdsim converts the errors of js-yaml.
+YAML errors of etcd, coreos-cloudinit and Butane:
+  yaml-second-error:
+    when: A second error in the next two tokens, or right after `---` (Butane, etcd)
+    etcd: The later error, often `mapping values are not allowed in this context`
+    simulator: The first error; none after `---`
+    evidence: source
+  yaml-stray-indicator:
+    when: A stray quote, bracket, `|`, `>`, `*`, `&` or `:` where a key or value should start; a bare word in the column of a list's dashes
+    etcd: The error of that token, such as `found unexpected end of stream`, `did not find expected comment or line break` or `could not find expected ':'`
+    simulator: May be another syntax error, usually `did not find expected key`, `'-' indicator` or `<document start>`, and another line
+    evidence: source
+  yaml-error-order:
+    when: A syntax error after an unknown alias, an indenting tab, or `:` or `?` in an unquoted value in brackets
+    etcd: The first error
+    simulator: May be the later error
+    evidence: source
+  yaml-unclosed-brace:
+    when: An unclosed `{` above further keys
+    etcd: "`did not find expected ',' or '}'`"
+    simulator: The same, possibly a line later
+    evidence: source
+  yaml-quoted-document-marker:
+    when: "`---` or `...` inside quotes"
+    etcd: "`found unexpected document indicator`"
+    simulator: "`found unexpected end of stream`"
+    evidence: source
+  yaml-tab-in-block-scalar:
+    when: A line of only whitespace with a tab, in a block scalar
+    etcd: "`found a tab character where an indentation space is expected`"
+    simulator: "`found character that cannot start any token`"
+    evidence: source
+  yaml-directive:
+    when: A malformed directive
+    etcd: "`could not find expected directive name`, `found unexpected non-alphabetical character`, `did not find expected version number`, `did not find expected digit or '.' character`, `did not find expected '!'`, `did not find expected whitespace`, `found duplicate %YAML directive`, `found incompatible YAML document`"
+    simulator: "`found unknown directive name` or `found character that cannot start any token`"
+    evidence: source
+  yaml-tag:
+    when: A malformed tag
+    etcd: "`did not find expected tag URI`, `did not find the expected '>'`"
+    simulator: "`did not find expected whitespace or line break`"
+    evidence: source
+  yaml-utf-8:
+    when: An overlong or surrogate UTF-8 sequence
+    etcd: "`invalid length of a UTF-8 sequence`, `invalid Unicode character`"
+    simulator: "`invalid trailing UTF-8 octet`"
+    evidence: source
+  yaml-lenient:
+    when: A tab after `-` or on the line after `]` or `}`; `%YAML 1.2`; an unknown directive; `#` in a tag; a quoted key over two lines in brackets; a key over 1024 characters; an escaped surrogate
+    etcd: Rejected
+    simulator: May be accepted
+    evidence: source
+  yaml-strict:
+    when: "`#` directly after a quote, a bracket or a block scalar header; `:` directly after an alias; text after a quoted root value (Butane, etcd)"
+    etcd: Accepted
+    simulator: Rejected
+    evidence: source
+  yaml-empty-flow-value:
+    when: "`{name:, ...}`"
+    etcd: Rejected by coreos-cloudinit; otherwise the key `name:`
+    simulator: The key `name`
+    evidence: source
+  yaml-line-breaks:
+    when: U+0085, U+2028, U+2029
+    etcd: Line breaks
+    simulator: Ordinary characters
+    evidence: source
+  yaml-depth:
+    when: Nesting or a chain of aliases over 1000 levels deep
+    etcd: Depends on the release
+    simulator: "`exceeded max depth of 1000`, `document contains excessive aliasing`"
+    evidence: source
+  yaml-unindented-lines:
+    when: Hundreds of unindented lines inside quotes or brackets in a large file
+    etcd: Accepted
+    simulator: Rejected, to bound the parsing time
+    evidence: source
