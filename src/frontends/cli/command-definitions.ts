@@ -10,6 +10,7 @@ import {
   parseEtcdVersion,
 } from '../../base/version.ts'
 import { STEP_FAULT_KINDS } from '../../harness/explore/enumerate.ts'
+import { FUZZ_KINDS } from '../../harness/scenario/fuzz-options.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import {
   bugOption,
@@ -121,7 +122,10 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
       ).choices(['1', '2']),
     )
     .addOption(
-      new Option('--kind <KIND...>', 'with FILE: kinds of fault').choices(STEP_FAULT_KINDS),
+      new Option(
+        '--kind <KIND...>',
+        `kinds of run: ${FUZZ_KINDS.join(', ')}. With FILE, kinds of fault: ${STEP_FAULT_KINDS.join(', ')}`,
+      ),
     )
     .option('--duration <TIME>', 'with FILE: how long each fault lasts (default: 10s)', parseTime)
     .option('--from <TIME>', 'with FILE: use only the steps from this virtual time on', parseTime)

@@ -184,7 +184,7 @@ export const DEFAULT_TUNING: Tuning = {
   limits: {},
 }
 
-export function drawTuning(random: Random, size: number): Tuning {
+export function drawTuning(random: Random, size: number, shortLogsPercent = 25): Tuning {
   // Short timeouts make elections frequent enough to overlap with leases, watches and requests in
   // flight.
   const [heartbeatMs, electionMs] = random.weighted([
@@ -192,7 +192,7 @@ export function drawTuning(random: Random, size: number): Tuning {
     [2, [30, 300]],
     [1, [100, 1000]],
   ] as const)
-  const hasShortLogs = size > 1 && random.chance(25)
+  const hasShortLogs = size > 1 && random.chance(shortLogsPercent)
   const takesSnapshots = hasShortLogs || random.chance(60)
   const flags = [
     ...(electionMs === 1000

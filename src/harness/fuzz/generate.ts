@@ -10,9 +10,10 @@
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import { type EtcdVersion, hasV3Api, V3_VERSIONS } from '../../base/version.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
-import type { Assertion, Expectation, FuzzOptions, Scenario } from '../scenario/scenario.ts'
+import type { FuzzOptions } from '../scenario/fuzz-options.ts'
+import type { Assertion, Expectation, Scenario } from '../scenario/scenario.ts'
 import { generateBootstrapPlan } from './bootstrap.ts'
 import {
   type Cluster,
@@ -24,11 +25,19 @@ import {
   toPlan,
 } from './cluster.ts'
 import { endOf } from './faults.ts'
+import { drawKind, previousVersionOf } from './kinds.ts'
 import { formatFuzzName } from './names.ts'
 import { generateFaultFreePlan } from './no-faults.ts'
 import { generateFaultSchedule } from './schedule.ts'
 import { generateSingleFaultPlan } from './single-fault.ts'
-import { drawFlagsFor, drawMix, drawWorkload, hasExpiry } from './workload.ts'
+import {
+  drawFlagsFor,
+  drawMix,
+  drawMixWith,
+  drawWorkload,
+  hasExpiry,
+  type Mix,
+} from './workload.ts'
 
 /**
  * Time for the cluster to pass the audit. It allows for a restart by systemd, the backoff of TCP
@@ -50,6 +59,7 @@ const TITLE = 'Fuzz run'
  * Generates the scenario of one fuzz run.
  *
  * @param seed Determines the cluster, its flags, the faults and the workload, and seeds the run.
+ * @throws {SimError} FUZZ_KIND_UNAVAILABLE.
  */
 export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenario {
   const { etcdVersion } = options
@@ -90,45 +100,48 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
 
 function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
   const { etcdVersion } = options
-  const previous = V3_VERSIONS[V3_VERSIONS.indexOf(etcdVersion) - 1]
-  const generate = random.weighted([
-    [hasV3Api(etcdVersion) ? 55 : 12, () => generateBootstrapPlan(random, etcdVersion)],
-    [hasV3Api(etcdVersion) ? 18 : 0, () => generateSingleFaultPlan(random, etcdVersion)],
-    [hasV3Api(etcdVersion) ? 10 : 2, () => generateFaultFreePlan(random, etcdVersion)],
-    [
-      previous === undefined ? 0 : 8,
-      () => generateUpgrade(random, options, previous ?? etcdVersion),
-    ],
-    [hasV3Api(etcdVersion) ? 85 : 25, () => generateTraffic(random, options)],
-  ])
-  return generate()
+  const kind = drawKind(random, options)
+  switch (kind) {
+    case 'bootstrap':
+      return generateBootstrapPlan(random, etcdVersion)
+    case 'single-fault':
+      return generateSingleFaultPlan(random, etcdVersion)
+    case 'no-faults':
+      return generateFaultFreePlan(random, etcdVersion)
+    case 'upgrade':
+      return generateUpgrade(random, options)
+    case 'traffic':
+      return generateTraffic(random, options, drawMix(random, etcdVersion))
+    default:
+      return generateTraffic(random, options, drawMixWith(random, etcdVersion, kind))
+  }
 }
 
-const drawCluster = (
+function drawCluster(
   random: Random,
   { etcdVersion }: FuzzOptions,
   size: number,
   spares = 0,
-  flags: readonly string[] = [],
-): Cluster =>
-  hasV3Api(etcdVersion)
-    ? createStaticCluster({ etcdVersion, size, spares, flags }, drawTuning(random, size))
-    : drawCoreOsCluster(random, size)
+  mix: Mix = {},
+): Cluster {
+  if (!hasV3Api(etcdVersion)) return drawCoreOsCluster(random, size)
+  const flags = drawFlagsFor(random, mix, etcdVersion)
+  // Administrative state is rarely changed, so snapshots must be frequent to carry a change.
+  const shortLogsPercent = mix.auth || mix.alarm || mix.membership ? 40 : 25
+  const tuning = drawTuning(random, size, shortLogsPercent)
+  return createStaticCluster({ etcdVersion, size, spares, flags }, tuning)
+}
 
 /**
  * Generates a run in which clients use a cluster that has already formed, while faults are
  * injected.
  */
-function generateTraffic(
-  random: Random,
-  options: FuzzOptions,
-  mix = drawMix(random, options.etcdVersion),
-): FuzzPlan {
+function generateTraffic(random: Random, options: FuzzOptions, mix: Mix): FuzzPlan {
   const size = random.weighted(
     mix.membership
       ? [
           [2, 1],
-          [1, 2],
+          [3, 2],
           [7, 3],
           [1, 4],
         ]
@@ -139,14 +152,8 @@ function generateTraffic(
           [3, 5],
         ],
   )
-  const cluster = drawCluster(
-    random,
-    options,
-    size,
-    mix.membership ? random.between(1, 3) : 0,
-    drawFlagsFor(random, mix, options.etcdVersion),
-  )
-  const { electionUs, formedAt, members, spares, isBare } = cluster
+  const cluster = drawCluster(random, options, size, mix.membership ? random.between(1, 3) : 0, mix)
+  const { electionUs, formedAt, members, isBare } = cluster
   const from = formedAt + electionUs
   const minLengthUs = hasExpiry(mix) ? seconds(2) : 0
   const until = from + Math.max(minLengthUs, random.between(10, 40) * electionUs)
@@ -156,7 +163,7 @@ function generateTraffic(
     from,
     until,
     allowQuorumLoss,
-    isReconfigured: spares.length > 0,
+    mix,
   })
   const healedAt = Math.max(until, endOf(faults)) + ms(1)
   // Restart every stopped member at the end, because overlapping faults can leave a member stopped.
@@ -181,7 +188,8 @@ function generateTraffic(
  * Generates a run with clients and faults, in which a cluster of the previous version is upgraded
  * one member at a time. Some runs end with the upgrade unfinished.
  */
-function generateUpgrade(random: Random, options: FuzzOptions, previous: EtcdVersion): FuzzPlan {
+function generateUpgrade(random: Random, options: FuzzOptions): FuzzPlan {
+  const previous = previousVersionOf(options.etcdVersion) ?? options.etcdVersion
   // Leave out the features that do not work across versions in real etcd: members can diverge over
   // auth and alarms, 3.6 refuses v2 data, and an old member cannot join once the cluster version
   // has been raised.

@@ -1,14 +1,23 @@
 import { parseEtcdVersion } from '../../base/version.ts'
-import type { FuzzOptions } from '../scenario/scenario.ts'
+import { FUZZ_KINDS, type FuzzOptions } from '../scenario/fuzz-options.ts'
 
-/** Returns the name of a fuzz scenario, such as `fuzz:3.4`. Commands accept it in place of a file. */
-export const formatFuzzName = ({ etcdVersion, allowQuorumLoss }: FuzzOptions): string =>
-  `fuzz:${etcdVersion}${allowQuorumLoss ? ':allow-quorum-loss' : ''}`
+const QUORUM_LOSS = 'allow-quorum-loss'
+
+/**
+ * Returns the name of a fuzz scenario, such as `fuzz:3.4` or `fuzz:3.6:bootstrap:membership`.
+ * Commands accept it in place of a file.
+ */
+export const formatFuzzName = ({ etcdVersion, allowQuorumLoss, kinds = [] }: FuzzOptions): string =>
+  ['fuzz', etcdVersion, ...kinds, ...(allowQuorumLoss ? [QUORUM_LOSS] : [])].join(':')
 
 /** Parses the name of a fuzz scenario. Returns undefined for any other string. */
 export function parseFuzzName(name: string): FuzzOptions | undefined {
-  const [, version = '', suffix] = /^fuzz:(\d\.\d)(:allow-quorum-loss)?$/.exec(name) ?? []
+  const [, version = '', suffix = ''] = /^fuzz:(\d\.\d)((?::[a-z2-]+)*)$/.exec(name) ?? []
   const etcdVersion = parseEtcdVersion(version)
-  if (etcdVersion === undefined) return undefined
-  return { etcdVersion, allowQuorumLoss: suffix !== undefined }
+  const words = suffix.split(':').slice(1)
+  const kinds = FUZZ_KINDS.filter((kind) => words.includes(kind))
+  const isKnown = (word: string) => word === QUORUM_LOSS || kinds.some((kind) => kind === word)
+  if (etcdVersion === undefined || !words.every(isKnown)) return undefined
+  const allowQuorumLoss = words.includes(QUORUM_LOSS)
+  return { etcdVersion, allowQuorumLoss, ...(kinds.length > 0 ? { kinds } : {}) }
 }

@@ -9,6 +9,7 @@ import {
   FAULT_KINDS,
   type FaultContext,
   type FaultKind,
+  losePower,
   onEvent,
   SYSTEMD_RESTART_US,
 } from './faults.ts'
@@ -20,6 +21,7 @@ import {
   SEQUENCES,
   SNAPSHOT_SEQUENCES,
 } from './sequences.ts'
+import type { Mix } from './workload.ts'
 
 export interface FaultScheduleOptions {
   readonly cluster: FaultContext['cluster']
@@ -28,8 +30,8 @@ export interface FaultScheduleOptions {
   readonly until: Micros
   /** Whether single faults may make a majority of the members unavailable at once. */
   readonly allowQuorumLoss: boolean
-  /** Whether clients change the membership. */
-  readonly isReconfigured: boolean
+  /** The operations of the run's clients. */
+  readonly mix: Mix
 }
 
 /**
@@ -68,7 +70,8 @@ export function generateFaultSchedule(
     ...(style === 'sequences' ? [] : generateSingleFaults(random, options)),
     ...(style === 'single' ? [] : generateSequences(random, options)),
     ...(random.chance(70) ? generateStaleReadProbes(random, options) : []),
-    ...(options.isReconfigured ? generateInterruptions(random, options) : []),
+    ...(options.mix.membership ? generateInterruptions(random, options) : []),
+    ...generateRestartsAfterChanges(random, options),
   ]
 }
 
@@ -171,6 +174,38 @@ function generateInterruptions(
     random.chance(70),
   )
   return starts.flatMap((at) => delayBy(at, interruptReconfiguration({ random, cluster }, '')))
+}
+
+/** For groups of operations that change administrative state: the commands of their log entries. */
+const ADMINISTRATIVE_COMMANDS = [
+  ['auth', 'auth|user|role'],
+  ['alarm', 'alarm'],
+  ['membership', 'member$'],
+] as const
+
+/**
+ * Restarts a member soon after a change of administrative state, which the member must then
+ * recover from its disk, before a later change can repair it.
+ */
+function generateRestartsAfterChanges(
+  random: Random,
+  { cluster, from, until, mix }: FaultScheduleOptions,
+): readonly ScheduledStep[] {
+  const { electionUs, members } = cluster
+  const changed = ADMINISTRATIVE_COMMANDS.filter(([feature]) => mix[feature] && random.chance(70))
+  return changed.flatMap(([feature, matches]) => {
+    const machine = random.pick(members)
+    const when = [{ kind: 'raft.appended', machine, command: { matches } }]
+    // Enabling auth alone takes eight entries.
+    const nth = feature === 'auth' ? random.between(1, 16) : random.between(1, 3)
+    const durationUs = random.duration(ms(1), electionUs)
+    const restart = random.pick([FAULT_KINDS.kill.generate, losePower])
+    const steps = restart({ random, cluster, machine, durationUs })
+    // Clients start one election timeout before the faults.
+    const trigger = { when, nth, withinUs: until - from }
+    const delayUs = random.duration(ms(5), 2 * electionUs)
+    return delayBy(from - electionUs, onEvent(trigger, delayBy(delayUs, steps)))
+  })
 }
 
 /** The events right after which a member may not know that its state is stale. */

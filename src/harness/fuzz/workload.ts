@@ -62,6 +62,12 @@ export function drawMix(
   return mix.auth && !profileOf({ etcdVersion }).keepsChecksUnderAlarm ? withoutAlarm : mix
 }
 
+/** Draws a mix that has `feature`, which the version must support. */
+export function drawMixWith(random: Random, version: EtcdVersion, feature: WorkloadFeature): Mix {
+  const mix = drawMix(random, version)
+  return feature in mix ? mix : drawMixWith(random, version, feature)
+}
+
 /**
  * Returns the etcd 3.x flags that the operations of a mix need, or that make them exercise more of
  * the server.

@@ -13,6 +13,7 @@ import type { InternalLimits } from '../../etcd/shared/limits.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { DiscoveryConfig, MachineConfig, NetworkConfig } from '../../world/runtime/config.ts'
 import type { EventPattern } from '../../world/runtime/pattern.ts'
+import type { FuzzOptions } from './fuzz-options.ts'
 import type { SourceLocation } from './issues.ts'
 import type { Step } from './schema.ts'
 
@@ -220,12 +221,4 @@ export interface ResponseAssertion {
    * the key has no value. Not checked if absent.
    */
   readonly value?: TextMatcher | null
-}
-
-/** Options for generating a fuzz run. The seed determines everything else. */
-export interface FuzzOptions {
-  /** The etcd version of the generated cluster. */
-  readonly etcdVersion: EtcdVersion
-  /** If true, faults may affect more than a minority of the machines at once. */
-  readonly allowQuorumLoss: boolean
 }

@@ -5,6 +5,7 @@ import { withFixedSteps } from '../../../src/harness/explore/shrink-steps.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.ts'
 import { findKnownUpstreamBug } from '../../../src/harness/run/known-upstream-bugs.ts'
+import type { FuzzKind } from '../../../src/harness/scenario/fuzz-options.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 import { runScenario, type Scenario, Simulation } from '../../../src/index.ts'
@@ -77,6 +78,17 @@ test.runIf(IS_LONG_SUITE).each([
   ).toHaveLength(1)
 })
 
+test('generates only the selected kinds of run, and rejects one that the version lacks', () => {
+  const generate = (seed: number, ...kinds: FuzzKind[]) =>
+    generateFuzzScenario({ etcdVersion: '3.4', allowQuorumLoss: false, kinds }, `${seed}`)
+  const kinds = Array.from({ length: 20 }, (_, seed) => {
+    const { clients, mix } = workloadOf(generate(seed + 1, 'bootstrap', 'auth')) ?? {}
+    return clients === 0 ? 'bootstrap' : mix?.auth && 'auth'
+  })
+  expect(new Set(kinds)).toEqual(new Set(['bootstrap', 'auth']))
+  expect(() => generate(1, 'upgrade')).toThrow('no fuzz runs of the kind "upgrade" for etcd 3.4')
+})
+
 test('a canary fails, and no known flaw excuses it', () => {
   const run = runScenario(fuzz(1000))
   expect([run.verdict.kind, findKnownUpstreamBug(run)]).toEqual(['expected-failure', null])
@@ -126,8 +138,22 @@ longTest('a member loses its disk only in runs without other faults', () => {
 })
 
 test('parses and formats fuzz scenario names, and rejects other names', () => {
-  const names = ['fuzz:3.4', 'fuzz:0.4:allow-quorum-loss', 'fuzz:2.3', 'fuzz', 'new-cluster']
+  const names = [
+    'fuzz:3.4',
+    'fuzz:0.4:v2-ttl:bootstrap:allow-quorum-loss',
+    'fuzz:3.4:boot',
+    'fuzz:2.3',
+    'fuzz',
+    'new-cluster',
+  ]
   expect(
     names.map((name) => parseFuzzName(name)).map((options) => options && formatFuzzName(options)),
-  ).toEqual(['fuzz:3.4', 'fuzz:0.4:allow-quorum-loss', undefined, undefined, undefined])
+  ).toEqual([
+    'fuzz:3.4',
+    'fuzz:0.4:bootstrap:v2-ttl:allow-quorum-loss',
+    undefined,
+    undefined,
+    undefined,
+    undefined,
+  ])
 })

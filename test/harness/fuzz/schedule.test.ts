@@ -16,7 +16,7 @@ const OPTIONS = {
   from: seconds(1),
   until: seconds(5),
   allowQuorumLoss: false,
-  isReconfigured: true,
+  mix: { membership: 1, auth: 1 },
 }
 const SEEDS = Array.from({ length: 200 }, (_, seed) => `${seed}`)
 const schedules = SEEDS.map((seed) => generateFaultSchedule(new Random(seed), OPTIONS))

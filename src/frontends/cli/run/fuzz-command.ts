@@ -1,8 +1,9 @@
 import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
-import type { StepFaultKind } from '../../../harness/explore/enumerate.ts'
+import { STEP_FAULT_KINDS } from '../../../harness/explore/enumerate.ts'
 import { formatFuzzName } from '../../../harness/fuzz/names.ts'
+import { FUZZ_KINDS } from '../../../harness/scenario/fuzz-options.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { type RunCommandOptions, runCommand } from './command.ts'
 import type { FaultSettings } from './fault-runs.ts'
@@ -10,7 +11,7 @@ import type { FaultSettings } from './fault-runs.ts'
 export interface FuzzCommandOptions extends RunCommandOptions {
   readonly allowQuorumLoss?: boolean
   readonly faults?: '1' | '2'
-  readonly kind?: readonly StepFaultKind[]
+  readonly kind?: readonly string[]
   /** Virtual times, in microseconds. */
   readonly duration?: number
   readonly from?: number
@@ -19,7 +20,7 @@ export interface FuzzCommandOptions extends RunCommandOptions {
 
 type OptionNames = readonly (keyof FuzzCommandOptions)[]
 
-const NEED_FILE: OptionNames = ['everyStep', 'faults', 'kind', 'duration', 'from', 'to']
+const NEED_FILE: OptionNames = ['everyStep', 'faults', 'duration', 'from', 'to']
 const NEED_NO_FILE: OptionNames = ['allowQuorumLoss', 'checkDeterminism', 'trace', 'baseline']
 
 /**
@@ -45,9 +46,34 @@ export function fuzzCommand(
     const addedFaults = toFaultSettings(options)
     return runCommand([file], { ...options, addedFaults, shrink: true, isSearch: true }, terminal)
   }
-  const { etcdVersion = DEFAULT_ETCD_VERSION, allowQuorumLoss = false, ...rest } = options
-  const name = formatFuzzName({ etcdVersion, allowQuorumLoss })
+  const {
+    etcdVersion = DEFAULT_ETCD_VERSION,
+    allowQuorumLoss = false,
+    kind = [],
+    ...rest
+  } = options
+  const name = formatFuzzName({
+    etcdVersion,
+    allowQuorumLoss,
+    kinds: parseKinds(kind, FUZZ_KINDS, 'without'),
+  })
   return runCommand([name], { ...rest, shrink: true, isSearch: true }, terminal)
+}
+
+function parseKinds<K extends string>(
+  names: readonly string[],
+  choices: readonly K[],
+  scenario: 'with' | 'without',
+): readonly K[] {
+  return names.map(
+    (name) =>
+      choices.find((choice) => choice === name) ??
+      throwIssue({
+        code: 'CLI_BAD_COMMAND',
+        message: `\`fuzz\` does not accept --kind ${name} ${scenario} a scenario.`,
+        hint: `Use one of: ${choices.join(', ')}.`,
+      }),
+  )
 }
 
 function toFaultSettings({ faults, kind, duration, from, to }: FuzzCommandOptions): FaultSettings {
@@ -55,7 +81,13 @@ function toFaultSettings({ faults, kind, duration, from, to }: FuzzCommandOption
     time === undefined ? [] : [`--${name}`, formatDuration(time)],
   )
   return {
-    search: { maxFaults: faults === '2' ? 2 : 1, kinds: kind, durationUs: duration, from, to },
+    search: {
+      maxFaults: faults === '2' ? 2 : 1,
+      kinds: kind && parseKinds(kind, STEP_FAULT_KINDS, 'with'),
+      durationUs: duration,
+      from,
+      to,
+    },
     args: [
       ...(faults === undefined ? [] : ['--faults', faults]),
       ...(kind === undefined ? [] : ['--kind', ...kind]),
