@@ -98,8 +98,8 @@ type ApiEventDetails =
        */
       readonly isAfterSync: boolean
     }
-  /** The member requested a read index from Raft. Not emitted for a retry of the same request. */
-  | { readonly kind: 'raft.read-requested'; readonly token: string }
+  /** The member requested a read index from Raft. Not emitted for a retry with the same token. */
+  | { readonly kind: 'raft.read-requested'; readonly token: string; readonly isRetry: boolean }
   | { readonly kind: 'lease.renewed'; readonly lease: string }
   /** The member proposes a periodic checkpoint. */
   | { readonly kind: 'lease.checkpointed'; readonly lease: string; readonly seconds: number }

@@ -44,6 +44,11 @@ interface Startup {
 interface Replication {
   readonly raft: RaftVersion
   /**
+   * Whether a retried ReadIndex has a new request ID. With the same ID, a late heartbeat response
+   * to the first attempt can confirm a stale read (etcd issue 20418).
+   */
+  readonly renewsReadIndexId: boolean
+  /**
    * The number of applied entries after which the in-memory Raft log is compacted even without a
    * snapshot.
    */
@@ -129,6 +134,7 @@ const V3_4: ServerProfile = {
   namesEmbeddedStructs: false,
   minStorageVersion: null,
   raft: RAFT_3_4,
+  renewsReadIndexId: false,
   logCompactionEntries: Number.POSITIVE_INFINITY,
   appliesClusterRequests: false,
   proposesClusterRequests: false,
@@ -169,6 +175,7 @@ const V3_5: ServerProfile = {
   dropsRepeatedUrls: true,
   namesEmbeddedStructs: true,
   raft: RAFT_3_5,
+  renewsReadIndexId: true,
   appliesClusterRequests: true,
   checksPromotedMember: true,
   offlineCommands: 'deprecated',

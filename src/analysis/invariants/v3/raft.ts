@@ -39,7 +39,7 @@ export function startRaftTrack(
     term: raft.term,
     vote: raft.vote,
     unsynced: [],
-    lastRead: { number: 0, token: '' },
+    lastRead: { number: 0, tokens: [] },
     confirmedRead: 0,
     leaderTerm: 0,
     termStart: 0,
@@ -191,7 +191,7 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   }
   checkTerm(context, event)
   trackUnsynced(context, event)
-  if (event.ready.readStates.some(({ token }) => token === raft.lastRead.token)) {
+  if (event.ready.readStates.some(({ token }) => raft.lastRead.tokens.includes(token))) {
     raft.confirmedRead = raft.lastRead.number
   }
   if (source.leaderTerm !== 0 && shadow.history !== undefined) checkLeader(context, event)
@@ -235,8 +235,14 @@ function trackUnsynced(
   raft.unsynced = source.leaderTerm === 0 ? ready.messages.filter(mustWait) : []
 }
 
-export function trackRead({ shadow: { raft } }: Context, token: string): void {
-  raft.lastRead = { number: raft.lastRead.number + 1, token }
+export function trackRead(
+  { shadow: { raft } }: Context,
+  { token, isRetry }: ApiEventOf<'raft.read-requested'>,
+): void {
+  const { number, tokens } = raft.lastRead
+  raft.lastRead = isRetry
+    ? { number, tokens: [...tokens, token] }
+    : { number: number + 1, tokens: [token] }
 }
 
 /**

@@ -168,8 +168,8 @@ export interface RaftTrack {
   vote: number
   /** The messages of the last `Ready` that must wait for its fsync. */
   unsynced: readonly RaftMessage[]
-  /** The number of ReadIndex requests so far, and the token of the last one. */
-  lastRead: { readonly number: number; readonly token: string }
+  /** The number of ReadIndex requests so far, and the tokens of the last one and its retries. */
+  lastRead: { readonly number: number; readonly tokens: readonly string[] }
   /** The number (see `lastRead`) of the last ReadIndex request that the leader has confirmed. */
   confirmedRead: number
   /** The term that the member leads (or 0), and the index of that term's first entry. */

@@ -265,7 +265,7 @@ function onApiEvent(
   if (event.kind === 'api.received') receive(context, call, event, seq)
   else if (event.kind === 'raft.ready') checkReady(context, event)
   else if (event.kind === 'raft.messages-sent') checkMessages(context, event)
-  else if (event.kind === 'raft.read-requested') trackRead(context, event.token)
+  else if (event.kind === 'raft.read-requested') trackRead(context, event)
   else if (event.kind === 'api.state-loaded') {
     restore(context, loadHistory(state, key, event))
     if (isStart && !state.recreatedClusters.has(event.clusterId)) checkRestart(context, event)

@@ -7,6 +7,7 @@ import type { ReadState } from '../../raft/ready.ts'
 import { emitApiEvent } from '../api-event.ts'
 import type { HexId } from '../ids.ts'
 import { logEvent } from '../logger.ts'
+import { profileOf } from '../profile.ts'
 import {
   nextRequestId,
   type PendingRequest,
@@ -39,7 +40,8 @@ export interface PendingReads {
 
 /** One ReadIndex request, shared by a batch of reads. */
 interface ReadIndexRound {
-  readonly token: string
+  /** The request IDs of all attempts, latest first. A response to any of them counts. */
+  readonly tokens: readonly [string, ...string[]]
   readonly waiting: readonly PendingRequest[]
   readonly dueUs: Micros
   /** The leader's commit index, or null until the leader has responded. */
@@ -69,10 +71,10 @@ export function startReadIndexRound(
   if (reads.round !== null || reads.waiting.length === 0) return
   const token = nextRequestId(requests)
   const dueUs = system.monotonic() + timeoutUs
-  reads.round = { token, waiting: reads.waiting, dueUs, index: null }
+  reads.round = { tokens: [token], waiting: reads.waiting, dueUs, index: null }
   reads.waiting = []
   system.setTimer(READ_INDEX_TIMER, 0, Math.min(RETRY_US, timeoutUs))
-  emitApiEvent(server, { kind: 'raft.read-requested', token }, system)
+  emitApiEvent(server, { kind: 'raft.read-requested', token, isRetry: false }, system)
   runAction(() => readIndex(server.raft, token))
 }
 
@@ -80,7 +82,7 @@ export function startReadIndexRound(
 export function handleReadStates({ reads }: ReadingMember, states: readonly ReadState[]): void {
   for (const { token, index } of states) {
     const { round } = reads
-    if (round !== null && round.token === token) reads.round = { ...round, index }
+    if (round?.tokens.includes(token)) reads.round = { ...round, index }
   }
 }
 
@@ -112,7 +114,10 @@ export function failReadsOnLeaderChange({ reads, requests }: ReadingMember, syst
   endRound(reads, requests.completed, { kind: 'leader-changed' }, system)
 }
 
-/** Resends the ReadIndex, or fails the round once its deadline has passed. */
+/**
+ * Resends the ReadIndex, or fails the round once its deadline has passed.
+ * Source: etcd v3.4.23 and v3.5.30, etcdserver/v3_server.go, requestCurrentIndex.
+ */
 export function retryReadIndex(
   server: ReadingMember,
   runAction: RaftActionRunner,
@@ -134,7 +139,8 @@ export function retryReadIndex(
     endRound(reads, requests.completed, outcome, system)
     return
   }
-  const requestId = hashText(round.token) >>> 0
+  let [token] = round.tokens
+  const requestId = hashText(token) >>> 0
   const sent = `sent-request-id: ${requestId}, retry-timeout: 500ms`
   const message = 'waiting for ReadIndex response took too long, retrying'
   logEvent(system, {
@@ -144,7 +150,12 @@ export function retryReadIndex(
     capnslog: [['W', 'etcdserver', `${message} (${sent})`]],
   })
   system.setTimer(READ_INDEX_TIMER, 0, Math.min(RETRY_US, remainingUs))
-  runAction(() => readIndex(server.raft, round.token))
+  if (profileOf(system).renewsReadIndexId) {
+    token = nextRequestId(requests)
+    reads.round = { ...round, tokens: [token, ...round.tokens] }
+    emitApiEvent(server, { kind: 'raft.read-requested', token, isRetry: true }, system)
+  }
+  runAction(() => readIndex(server.raft, token))
 }
 
 /** Removes and returns the pending reads of a client that disconnected. */
