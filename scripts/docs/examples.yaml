@@ -189,6 +189,15 @@ steps:
     expect:
       - { at: 20s, response: r, exit-code: 1 }
     duration: 20s
+  hold: |
+    cluster: 3
+    steps:
+      - { at: 10s, hold: { from: [m2, m3], to: m1, replay: 100ms }, duration: 500ms }
+      - { at: 10s, etcdctl: { run: put /a 1, to: m1 }, as: r }
+    expect:
+      - { at: 12s, since: 10.5s, event: { kind: kv.changed, machine: m1 } }
+      - { at: 12s, response: r, output: OK }
+    duration: 12s
   packet-loss: |
     cluster: 3
     steps:

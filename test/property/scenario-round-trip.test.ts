@@ -72,6 +72,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   heal: fc.constantFrom(true, 'named'),
   delay: fc.record({ ...link, by: duration }),
   'packet-loss': fc.record({ ...link, rate }),
+  hold: fc.record({ ...link, replay: duration }),
   duplicate: fc.record({ ...link, rate }),
   reorder: fc.record({ ...link, rate, by: duration }),
   'reset-connections': host,

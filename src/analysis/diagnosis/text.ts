@@ -18,6 +18,8 @@ export function formatFault(action: Action): string | undefined {
       return `the partition between ${action.groups.map((group) => group.join(', ')).join(' and ')}`
     case 'partition-oneway':
       return `the cut link from ${hosts(action.from)} to ${hosts(action.to)}`
+    case 'hold':
+      return `the held link from ${hosts(action.from)} to ${hosts(action.to)}`
     case 'delay':
       return `the delay of ${formatElapsed(action.byUs)} from ${hosts(action.from)} to ${hosts(action.to)}`
     case 'firewall':

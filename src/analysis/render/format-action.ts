@@ -37,6 +37,7 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
     format: ({ from, to, byUs }) =>
       `packets from ${from} to ${to} are delayed by ${formatElapsed(byUs)}`,
   },
+  hold: { shows: 'note', format: ({ from, to }) => `packets from ${from} to ${to} are held back` },
   'packet-loss': { shows: 'note', format: formatRate },
   duplicate: { shows: 'note', format: formatRate },
   reorder: {

@@ -8,6 +8,7 @@ const FAULTS: readonly Action['kind'][] = [
   'partition-oneway',
   'firewall',
   'delay',
+  'hold',
   'packet-loss',
   'duplicate',
   'reorder',

@@ -136,6 +136,10 @@ export const FAULT_KINDS = {
       durationUs,
     }
   }),
+  hold: single('disconnects', (context) => ({
+    kind: 'hold',
+    ...drawLink(context, { replayUs: context.random.duration(ms(2), context.cluster.electionUs) }),
+  })),
   pause: single('disconnects', ({ machine, durationUs }) => ({
     kind: 'pause',
     machine,

@@ -9,6 +9,8 @@ export type LinkFault =
   | { readonly kind: 'partition-oneway' }
   /** Adds `byUs` to the latency. */
   | { readonly kind: 'delay'; readonly byUs: Micros }
+  /** Keeps every packet until the fault ends, and then replays them within twice `replayUs`. */
+  | { readonly kind: 'hold'; readonly replayUs: Micros }
   /** Drops packets at random; TCP retransmits them. */
   | { readonly kind: 'packet-loss'; readonly perMillion: number }
   /** Delivers packets twice at random. */
@@ -19,6 +21,7 @@ export type LinkFault =
 /** The combined effect of a link's active faults, precomputed for the per-packet path. */
 export interface LinkState {
   cut: boolean
+  isHeld: boolean
   slowUs: Micros
   losePerMillion: number
   duplicatePerMillion: number
@@ -40,6 +43,9 @@ const EFFECTS: {
   },
   delay(link, { byUs }) {
     link.slowUs += byUs
+  },
+  hold(link) {
+    link.isHeld = true
   },
   'packet-loss'(link, { perMillion }) {
     link.losePerMillion = combineRates(link.losePerMillion, perMillion)
@@ -84,6 +90,7 @@ export function removeLinkFault(link: FaultyLink, number: number): void {
   if (remaining.length === link.faults.length) return
   link.faults = remaining.length === 0 ? NO_FAULTS : remaining
   link.cut = false
+  link.isHeld = false
   link.slowUs = 0
   link.losePerMillion = 0
   link.duplicatePerMillion = 0

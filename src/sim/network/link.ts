@@ -47,6 +47,7 @@ export function createLink(options: {
     sent: 0,
     faults: NO_FAULTS,
     cut: false,
+    isHeld: false,
     slowUs: 0,
     losePerMillion: 0,
     duplicatePerMillion: 0,

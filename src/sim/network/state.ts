@@ -4,9 +4,11 @@
 // `NetworkEnv` (environment.ts). exchange.ts is the client side (dialing, connection pools,
 // timeouts) and server.ts the server side. transmit.ts sends, drops and retransmits packets on a
 // `Link`, and deliver.ts reorders them and turns them into program inputs. dns.ts, firewall.ts and
-// link-faults.ts decide what is reachable. The model follows Linux TCP and Go's net/http.
+// link-faults.ts decide what is reachable, and hold.ts keeps packets back. The model follows Linux
+// TCP and Go's net/http.
 
 import { assertDefined } from '../../base/assert.ts'
+import type { SimTime } from '../../base/time.ts'
 import { eventRank, PACKET_EVENT } from '../kernel/event-priority.ts'
 import type { Prng } from '../kernel/prng.ts'
 import type { FirewallRule } from './firewall.ts'
@@ -149,6 +151,8 @@ export interface Network {
    * `<host index> <address>`.
    */
   readonly blocked: Set<string>
+  /** The packets that `hold` faults have kept, with their times of arrival, oldest first. */
+  held: { readonly packet: Packet; readonly at: SimTime }[]
   readonly ranges: NetworkRanges
   nextConnection: number
   nextExchange: ExchangeId
@@ -214,6 +218,7 @@ export function createNetwork(
     forgotten: [],
     firewall,
     blocked: new Set(),
+    held: [],
     ranges,
     nextConnection: 1,
     nextExchange: 1,
@@ -241,6 +246,7 @@ export function cloneNetwork(network: Network): Network {
     forgotten: network.forgotten,
     firewall: network.firewall,
     blocked: new Set(network.blocked),
+    held: [...network.held],
     ranges: network.ranges,
     nextConnection: network.nextConnection,
     nextExchange: network.nextExchange,

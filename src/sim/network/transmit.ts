@@ -176,7 +176,7 @@ function transmit(link: Link, env: NetworkEnv, packet: Packet, at: number): void
   }
 }
 
-function nextSerial(link: Link): number {
+export function nextSerial(link: Link): number {
   const serial = link.sent
   link.sent = serial === 0x7fffffff ? 0 : serial + 1
   return serial

@@ -39,6 +39,7 @@ const PROPERTIES = {
   'partition-oneway': ['fault', 'link', 'disruptive'],
   delay: ['fault', 'link', 'disruptive'],
   'packet-loss': ['fault', 'link', 'disruptive'],
+  hold: ['fault', 'link', 'disruptive'],
   duplicate: ['fault', 'link', 'disruptive'],
   reorder: ['fault', 'link', 'disruptive'],
   firewall: ['fault', 'disruptive'],

@@ -12,6 +12,7 @@ import {
 import type { StepResult } from '../../sim/kernel/run-loop.ts'
 import { handlePacketArrival } from '../../sim/network/deliver.ts'
 import { handleConnectionTimeout } from '../../sim/network/exchange.ts'
+import { holdPacket } from '../../sim/network/hold.ts'
 import type { Packet } from '../../sim/network/packet.ts'
 import { expireFault } from './actions/registry.ts'
 import { type Core, FAULT_TIMER_OWNER, PROCESS_SERIALS, timerKey, timerNumber } from './core.ts'
@@ -87,6 +88,10 @@ function handle(
 }
 
 function handlePacket(core: Core, rank: number, serial: number, packet: Packet): void {
+  if (core.faults.length > 0 && holdPacket(core.network, core.now, packet)) {
+    core.effects.countHeld(packet)
+    return
+  }
   const machine = core.machines[packet.to]
   if (machine?.paused === true) {
     deferPacket(core, machine, { rank, serial, packet })

@@ -45,8 +45,11 @@ interface FaultState {
   readonly faults: readonly ActiveFault[]
 }
 
+type LinkPhase = 'departure' | 'hold' | 'arrival'
+
 /** When each link fault acts on a packet. */
-const LINK_FAULT_PHASES: Readonly<Record<LinkFault['kind'], 'departure' | 'arrival'>> = {
+const LINK_FAULT_PHASES: Readonly<Record<LinkFault['kind'], LinkPhase>> = {
+  hold: 'hold',
   'partition-oneway': 'arrival',
   'packet-loss': 'arrival',
   delay: 'departure',
@@ -91,6 +94,11 @@ export class Effects {
     this.countOnLink(packet, 'departure')
   }
 
+  /** Counts a packet that a `hold` fault has kept. */
+  countHeld(packet: CountedPacket): void {
+    this.countOnLink(packet, 'hold')
+  }
+
   /** Counts a packet that has reached its host, before any fault has dropped it. */
   countArrival(packet: CountedPacket): void {
     this.countOnLink(packet, 'arrival')
@@ -104,7 +112,7 @@ export class Effects {
    * A random fault counts every packet that it could have hit, so that its effect does not depend
    * on the seed. A packet that is lost anyway does not count.
    */
-  private countOnLink({ from, to }: CountedPacket, phase: 'departure' | 'arrival'): void {
+  private countOnLink({ from, to }: CountedPacket, phase: LinkPhase): void {
     const { network } = this.state
     const link = findLink(network, from, to)
     if (link === undefined || network.hosts[to]?.powered !== true) return

@@ -36,6 +36,7 @@ describe('a list of machines', () => {
     'partition-oneway: { from: X, to: m3 }',
     'delay: { from: m3, to: X, by: 1s }',
     'packet-loss: { from: X, to: "*", rate: 5% }',
+    'hold: { from: X, to: m3 }',
     'duplicate: { from: X, to: m3, rate: 5% }',
     'reorder: { from: X, to: m3, rate: 5%, by: 1s }',
     'firewall: { to: X, port: 2380 }',

@@ -33,6 +33,7 @@ const rate = fc.nat({ max: 1_000_000 })
 const duration = fc.nat({ max: 1_000_000 })
 const fault: fc.Arbitrary<LinkFault> = fc.oneof(
   fc.constant({ kind: 'partition-oneway' } as const),
+  fc.record({ kind: fc.constant('hold'), replayUs: duration } as const),
   fc.record({ kind: fc.constant('delay'), byUs: duration } as const),
   fc.record({ kind: fc.constantFrom('packet-loss', 'duplicate'), perMillion: rate } as const),
   fc.record({ kind: fc.constant('reorder'), perMillion: rate, byUs: duration } as const),

@@ -90,6 +90,7 @@ const KINDS: {
 } = {
   'partition-oneway': fc.record({ kind: one('partition-oneway'), ...ends }),
   delay: fc.record({ kind: one('delay'), ...ends, byUs }),
+  hold: fc.record({ kind: one('hold'), ...ends, replayUs: byUs }),
   'packet-loss': fc.record({ kind: one('packet-loss'), ...ends, perMillion }),
   duplicate: fc.record({ kind: one('duplicate'), ...ends, perMillion }),
   reorder: fc.record({ kind: one('reorder'), ...ends, perMillion, byUs }),

@@ -239,8 +239,10 @@ export class AppNetwork {
         effects.countArrival({ from, to, dialedPort })
         if (state.hosts[to]?.powered !== true) return false
         if (from === to) return true
-        const { cut = false, losePerMillion = 0 } = findLink(state, from, to) ?? {}
-        if (cut || isSilent(from) || isSilent(to)) return false
+        const { cut, isHeld, losePerMillion = 0 } = findLink(state, from, to) ?? {}
+        // An application's packets are not kept, but retransmitted until the hold has ended.
+        if (isHeld) effects.countHeld({ from, to })
+        if (cut || isHeld || isSilent(from) || isSilent(to)) return false
         return losePerMillion === 0 || random() * 1_000_000 >= losePerMillion
       },
     }

@@ -143,6 +143,28 @@ export const NETWORK_STEPS = {
       by: formatDuration(action.byUs),
     }),
   }),
+  hold: defineFaultStep({
+    schema: z
+      .strictObject({
+        ...linkFields,
+        replay: durationSchema
+          .optional()
+          .describe(
+            'Each connection waits for a random time of up to this long, and then delivers its packets with their original spacing, compressed into this time. Default: 0s, all at once.',
+          ),
+      })
+      .describe(
+        'Keeps all packets in one direction, and delivers them in order when the fault ends.',
+      ),
+    resolve(step, { replay = '0s', ...ends }) {
+      const replayUs = resolveDuration(step.context, [...step.path, 'replay'], replay)
+      return resolveLinks(step, ends).map((link) => ({ kind: 'hold', ...link, replayUs }))
+    },
+    serialize: (action: ActionOfKind<'hold'>) => ({
+      ...serializeLink(action),
+      ...(action.replayUs === 0 ? {} : { replay: formatDuration(action.replayUs) }),
+    }),
+  }),
   'packet-loss': defineFaultStep({
     schema: z
       .strictObject({ ...linkFields, rate: rateSchema })

@@ -39,6 +39,7 @@ const RULES: {
   'partition-oneway': onLink,
   delay: onLink,
   'packet-loss': onLink,
+  hold: onLink,
   duplicate: onLink,
   reorder: onLink,
   firewall: (core, { from, to, action }) =>

@@ -12,6 +12,7 @@ import {
   rejectForgottenConnections,
   resetConnections,
 } from '../../../sim/network/connection-faults.ts'
+import { replayHeldPackets } from '../../../sim/network/hold.ts'
 import type { Link } from '../../../sim/network/link.ts'
 import {
   addLinkFault,
@@ -75,8 +76,12 @@ const LINK_FAULT: FaultHandler<Of<LinkFault['kind']>> = {
     for (const link of linksBetween(core, action.from, action.to))
       addLinkFault(link, number, action)
   },
-  heal(core, { from, to }, number) {
-    for (const link of linksBetween(core, from, to)) removeLinkFault(link, number)
+  heal(core, action, number) {
+    for (const link of linksBetween(core, action.from, action.to)) {
+      removeLinkFault(link, number)
+      if (action.kind === 'hold' && !link.isHeld)
+        replayHeldPackets(core.network, core, link, action.replayUs)
+    }
   },
 }
 

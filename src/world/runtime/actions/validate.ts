@@ -97,6 +97,7 @@ const TIMEOUT: Range = { min: 0, max: NEVER, example: 'seconds(5)' }
 const RANGES: ReadonlyMap<string, Range> = new Map([
   ['durationUs', { ...DURATION, example: 'seconds(5), or omit the field' }],
   ['byUs', DURATION],
+  ['replayUs', DURATION],
   ['pauseUs', DURATION],
   ['lengthUs', DURATION],
   ['keys', { min: 1, max: 26, example: '4' }],

@@ -39,6 +39,7 @@ describe('a fault fails the run unless it touches something', () => {
     [{ 'partition-oneway': LINK, duration: '2s' }, [{ at: '7s', pause: 'm2' }], [], 'was paused'],
     [{ delay: { ...LINK, by: '1ms' } }, [{ at: '7s', isolate: 'm2' }], [], 'no packet got from'],
     [{ 'packet-loss': { ...LINK, rate: '0.0001%' } }, [CRASH], [], 'from m1 to m2'],
+    [{ hold: LINK, duration: '1s' }, [CRASH], [], 'from m1 to m2'],
     [{ duplicate: { ...LINK, rate: '0.0001%' } }, [CRASH], [], 'from m1 to m2'],
     [{ reorder: { ...LINK, rate: '0.0001%', by: '1ms' } }, [CRASH], [], 'from m1 to m2'],
     [{ firewall: { port: 2380 } }, [PUT], [REBOOT], 'it matched none'],

@@ -104,7 +104,8 @@ function describeLearner({ machine }: EtcdStart): Description {
 function describeLinkFault({ faults }: RunFacts, machine: string): Description | undefined {
   const fault = faults.find(({ action }) => {
     if (action.kind === 'partition') return action.groups.flat().includes(machine)
-    if (action.kind !== 'partition-oneway' && action.kind !== 'delay') return false
+    if (action.kind !== 'partition-oneway' && action.kind !== 'hold' && action.kind !== 'delay')
+      return false
     return [action.from, action.to].some((end) => isOneOf(end, '*', machine))
   })
   if (fault === undefined) return undefined
