@@ -2,7 +2,7 @@ title: A follower acknowledges log entries before fsync
 source: injected bug ack-before-fsync, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
-expected-failure: event
+expected-failure: [exit, event, raft-promises-kept]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

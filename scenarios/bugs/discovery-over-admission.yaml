@@ -2,7 +2,7 @@ title: A machine that registers beyond the cluster size bootstraps a separate cl
 source: injected bug discovery-over-admission, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
-expected-failure: discovery-size-respected
+expected-failure: [one-bootstrap-per-token, one-cluster-per-token, discovery-size-respected]
 start: 2014-08-10T00:00:00Z
 discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119, names: [ discovery.etcd.io ], size: 3, ip: 10.10.10.200 }
 machines:

@@ -2,7 +2,7 @@ title: A linearizable v3 read skips ReadIndex and returns stale data
 source: injected bug read-without-index
 etcd-version: "3.4"
 seed: "1"
-expected-failure: linearizable
+expected-failure: [linearizable, revisions-increase]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

@@ -2,7 +2,7 @@ title: A member votes for a candidate whose log is behind its own
 source: injected bug short-log-elected, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "3"
-expected-failure: committed-entries-durable
+expected-failure: [committed-entries-durable, raft-promises-kept]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

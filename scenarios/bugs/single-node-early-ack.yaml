@@ -2,7 +2,7 @@ title: A single-member cluster acknowledges a write before fsync
 source: injected bug single-node-early-ack, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
-expected-failure: committed-entries-durable
+expected-failure: [committed-entries-durable, state-machine-safety]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

@@ -2,7 +2,7 @@ title: Members expire keys by their local clocks, so their stores diverge
 source: injected bug ttl-uses-local-clock, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
-expected-failure: ttl-never-early
+expected-failure: [state-machine-safety, ttl-never-early]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m3, private-ipv4: 10.10.10.3, bare: true }

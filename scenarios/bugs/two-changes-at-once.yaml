@@ -2,7 +2,7 @@ title: Two membership changes are in progress at the same time
 source: injected bug two-changes-at-once
 etcd-version: "3.4"
 seed: "1"
-expected-failure: committed-entries-durable
+expected-failure: [committed-entries-durable, one-change-at-a-time, state-machine-safety]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

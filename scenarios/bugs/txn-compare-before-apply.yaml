@@ -2,7 +2,7 @@ title: Transactions compare before they are applied, so two clients acquire one 
 source: injected bug txn-compare-before-apply
 etcd-version: "3.4"
 seed: "1"
-expected-failure: linearizable
+expected-failure: [linearizable, kv-matches-model]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

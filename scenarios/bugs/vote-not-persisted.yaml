@@ -2,7 +2,7 @@ title: A member loses its vote on restart
 source: injected bug vote-not-persisted, minimized with etcdsim run --shrink
 etcd-version: "3.4"
 seed: "1"
-expected-failure: election-safety
+expected-failure: [election-safety, raft-promises-kept]
 start: 2014-08-10T00:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

@@ -1,6 +1,6 @@
 import { assertDefined } from '../../src/base/assert.ts'
 import { detectBug, shrinkDetectedBug } from '../../src/harness/explore/bug-detection.ts'
-import { formatCheckName } from '../../src/harness/explore/failure.ts'
+import { formatCheckName } from '../../src/harness/run/failure.ts'
 import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds, medianOf } from './measure.ts'

@@ -4,8 +4,9 @@
 import { readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import type { EtcdVersion } from '../../src/base/version.ts'
-import { attempt, findMainFailure, formatCheckName } from '../../src/harness/explore/failure.ts'
+import { attempt, findMainFailure } from '../../src/harness/explore/failure.ts'
 import { generateFuzzScenario } from '../../src/harness/fuzz/generate.ts'
+import { formatCheckName } from '../../src/harness/run/failure.ts'
 import { reached, takeAffecting } from './probes.ts'
 
 export interface Job {

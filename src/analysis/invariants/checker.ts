@@ -40,13 +40,19 @@ export class Checker implements WorldSink {
   /** The checks that subscribe to each event kind. */
   private readonly subscribers: ReadonlyMap<string, readonly RunningCheck[]>
   private readonly retained: Violation[] = []
+  private readonly exempted: Violation[] = []
+  private readonly failOnKnownBugs: boolean
   /** The current batch of unchecked events. It is flushed before any result is read. */
   private batch: TraceRecord<DomainEvent>[] = []
   private transientFlags: boolean[] = []
   private dropped = 0
 
-  /** @param checks Default: all built-in invariants. */
-  constructor(checks: readonly RunningCheck[] = startChecks()) {
+  /**
+   * @param checks Default: all built-in invariants.
+   * @param failOnKnownBugs Whether to count `exemptions` as violations. Default: false.
+   */
+  constructor(checks: readonly RunningCheck[] = startChecks(), failOnKnownBugs = false) {
+    this.failOnKnownBugs = failOnKnownBugs
     this.checks = checks
     this.subscribers = indexByKind(checks)
   }
@@ -72,6 +78,12 @@ export class Checker implements WorldSink {
   get violations(): readonly Violation[] {
     this.flush()
     return this.retained
+  }
+
+  /** The violations that an invariant attributes to a known upstream bug. They fail no run. */
+  get exemptions(): readonly Violation[] {
+    this.flush()
+    return this.exempted
   }
 
   /** Number of violations beyond `MAX_VIOLATIONS`. */
@@ -104,7 +116,9 @@ export class Checker implements WorldSink {
     this.flush()
     const copy = new Checker(
       this.checks.map(({ group, state }) => ({ group, state: group.clone(state) })),
+      this.failOnKnownBugs,
     )
+    copy.exempted.push(...this.exempted)
     copy.retained.push(...this.retained)
     copy.dropped = this.dropped
     return copy
@@ -136,7 +150,8 @@ export class Checker implements WorldSink {
   }
 
   private recordViolation(violation: Violation): void {
-    if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
+    if (violation.knownBug !== undefined && !this.failOnKnownBugs) this.exempted.push(violation)
+    else if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
     else this.dropped += 1
   }
 }

@@ -51,6 +51,8 @@ export interface Violation {
    * Sequence numbers of the events that together demonstrate the violation, ascending and unique.
    */
   readonly causes: readonly number[]
+  /** The known upstream bug that the invariant recognized as the cause, if it did. */
+  readonly knownBug?: string
 }
 
 /**

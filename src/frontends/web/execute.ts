@@ -42,7 +42,7 @@ export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = 
   // Keep the recorded failures: they refer to the original files, and include the errors of an
   // application test.
   const { failures } = saved
-  const verdict = toVerdict(replayed.run, failures)
+  const verdict = toVerdict(replayed.run.scenario, failures, replayed.simulation)
   return { ...replayed, run: Object.assign(replayed.run, { failures, verdict }), saved }
 }
 
@@ -112,5 +112,5 @@ function withoutBrokenNarration(run: Run): Run {
   const narration = { ...run.scenario.narration, steps: [], takeaway: '' }
   const scenario = { ...run.scenario, narration }
   // Use `Object.assign`: spreading `run` would call the getter that computes its diagnoses.
-  return Object.assign(run, { scenario, failures, verdict: toVerdict(run, failures) })
+  return Object.assign(run, { scenario, failures, verdict: toVerdict(scenario, failures) })
 }

@@ -1,3 +1,4 @@
+import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import { assertDefined } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
@@ -7,7 +8,7 @@ import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
 import { addFaultCounts, markGenerated, NO_FAULTS } from '../run/evidence/faults.ts'
 import type { FailureFacts } from '../run/failure.ts'
-import { explainStuckCluster } from '../run/known-upstream-bugs.ts'
+import { explainStuckCluster } from '../run/known-bugs/explain.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
 import { decideVerdict } from '../run/verdict.ts'
@@ -319,12 +320,12 @@ function decideTrial(
     return { kind: 'failed', name: 'linearizable', message: history.message }
   const following = countFollowing(run)
   if (following >= members) return { kind: 'passed' }
-  const bug = explainStuckCluster(run.scenario, run.trace)
+  const bug = explainStuckCluster(run)
   const message =
-    bug === null
+    bug === undefined
       ? `Only ${following} of ${members} members have the same leader.`
-      : `Known upstream bug: ${bug.description}.`
-  return { kind: 'stuck', name: bug?.name ?? 'no-known-cause', message }
+      : describeKnownBug(bug)
+  return { kind: 'stuck', name: bug ?? 'no-known-cause', message }
 }
 
 /** The problem name for a run that creates more clusters than the run without faults. */

@@ -1,5 +1,6 @@
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import { describeViolation, type FailureFacts, signatureOf } from '../run/failure.ts'
+import { explainFailure } from '../run/known-bugs/explain.ts'
 import { Simulation } from '../run/simulation.ts'
 import { type Decision, decideVerdict } from '../run/verdict.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -17,15 +18,19 @@ export function attempt(
   return { ...decideVerdict(run, { end }), run }
 }
 
-/** Returns the most specific failure: the earliest violation, a failure of etcd, or an expectation. */
-export const findMainFailure = (failures: readonly FailureFacts[]): FailureFacts | undefined =>
-  failures.toSorted((a, b) => a.at - b.at).find(({ kind }) => kind === 'invariant') ??
-  failures.find(({ kind }) => kind === 'system' || kind === 'expectation') ??
-  failures[0]
-
-/** Returns the name of the invariant, the kind of assertion, or the name of the step that failed. */
-export const formatCheckName = (failure: FailureFacts): string =>
-  signatureOf(failure).split(' ')[1] ?? ''
+/**
+ * Returns the most specific failure: the earliest violation, a failure of etcd, or an expectation.
+ * One that a known upstream bug explains is chosen only if there is no other.
+ */
+export function findMainFailure(all: readonly FailureFacts[]): FailureFacts | undefined {
+  const unexplained = all.filter(({ knownBug }) => knownBug === undefined)
+  const failures = unexplained.length > 0 ? unexplained : all
+  return (
+    failures.toSorted((a, b) => a.at - b.at).find(({ kind }) => kind === 'invariant') ??
+    failures.find(({ kind }) => kind === 'system' || kind === 'expectation') ??
+    failures[0]
+  )
+}
 
 /**
  * How long after a scenario's end a violation still counts, since shrinking shifts random timing.
@@ -34,17 +39,16 @@ const GRACE_PERIOD_US = 2_000_000
 const STRIDE_US = 1_000_000
 
 /**
- * Runs a scenario and returns its failure with the same signature as `original`, if any. For an
- * invariant, the run continues for a short grace period.
+ * Runs a scenario and returns its failure with the same signature and known bug as `original`, if
+ * any. For an invariant, the run continues for a short grace period.
  */
 export function reproduceFailure(
   scenario: Scenario,
   original: FailureFacts,
 ): FailureFacts | undefined {
-  if (original.kind !== 'invariant') {
-    const signature = signatureOf(original)
-    return attempt(scenario).failures.find((failure) => signatureOf(failure) === signature)
-  }
+  const isSame = (failure: FailureFacts) =>
+    signatureOf(failure) === signatureOf(original) && failure.knownBug === original.knownBug
+  if (original.kind !== 'invariant') return attempt(scenario).failures.find(isSame)
   const run = Simulation.start(scenario, { keepSteps: false })
   for (
     let until = scenario.endsAt;
@@ -53,7 +57,8 @@ export function reproduceFailure(
   ) {
     const { kind } = run.runUntil(until, { maxEvents: MAX_EVENTS })
     const violation = run.violations().find(({ invariant }) => invariant === original.name)
-    if (violation !== undefined) return describeViolation(violation)
+    if (violation !== undefined)
+      return [explainFailure(run, describeViolation(violation))].find(isSame)
     if (kind === 'max-events') return undefined
   }
   return undefined

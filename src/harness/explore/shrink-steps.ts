@@ -4,7 +4,7 @@ import { addressOf, latestBootOf } from '../../world/runtime/config.ts'
 import { isJoinAction, isPartOfJoin } from '../../world/runtime/joins.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
-import { isRecoveryAssertion } from '../run/known-upstream-bugs.ts'
+import { isRecoveryAssertion } from '../run/known-bugs/explain.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { mapExpectationTimes, mapTimes } from '../scenario/timing.ts'
 

@@ -81,7 +81,7 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
     etcdVersion,
     seed,
     fixedSeed: false,
-    expectedFailure: isCanary ? 'this seed is a canary' : null,
+    expectedFailure: isCanary ? ['event'] : null,
     // A fault can stop a correct etcd. The expectations rule out a panic, and require recovery.
     allowsEtcdFailure: true,
     startUs: START_US,

@@ -38,6 +38,8 @@ export interface RunFailure {
   readonly nearest?: string
   /** How to change the scenario, in an imperative sentence. */
   readonly hint?: string
+  /** The name of the known upstream bug that explains the failure, if one does. */
+  readonly knownBug?: string
   /** Virtual time of the failure, in microseconds. */
   readonly at: SimTime
   /** Null if the failure has no line in a scenario file. */
@@ -62,6 +64,10 @@ export interface FailureFacts extends Omit<RunFailure, 'events' | 'signature'> {
 
 export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
   signature ?? `${kind} ${name}`
+
+/** Returns the name of the invariant, the kind of assertion, or the name of the step that failed. */
+export const formatCheckName = (failure: FailureFacts): string =>
+  signatureOf(failure).split(' ')[1] ?? ''
 
 const MAX_TIMELINES = 20
 
@@ -112,7 +118,7 @@ export function describeExpectationFailure(
 }
 
 export function describeViolation(violation: Violation): FailureFacts {
-  const { invariant, message, at, causes, data } = violation
+  const { invariant, message, at, causes, data, knownBug } = violation
   return {
     kind: 'invariant',
     name: invariant,
@@ -121,6 +127,7 @@ export function describeViolation(violation: Violation): FailureFacts {
     location: null,
     data,
     causes,
+    ...(knownBug === undefined ? {} : { knownBug }),
   }
 }
 

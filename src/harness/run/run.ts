@@ -5,7 +5,8 @@
 // a `World` to the trace, the invariant checker, the `ExpectationMonitor` and the `StepMonitor`.
 // time-control.ts advances virtual time, and recording.ts turns external actions back into a
 // scenario. verdict.ts decides whether a run passed, with the rules in evidence/. failure.ts
-// describes why a run failed, and totals.ts how much it checked.
+// describes why a run failed, known-bugs/ whether etcd is known to fail in that way, and totals.ts
+// how much the run checked.
 //
 // assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file. Two
 // folders build on the engine: view/ renders runs, and fixes/ checks health and verifies fixes on

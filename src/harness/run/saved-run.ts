@@ -139,7 +139,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     health: () => null,
     narration: bindNarration(scenario.narration, trace),
     registry: null,
-    verdict: toVerdict({ scenario, trace, violations, expectations: [] }, failures),
+    verdict: toVerdict(scenario, failures),
     failures,
     evidence: null,
     totals: countChecks({ expectations: [], checks }),
@@ -228,6 +228,7 @@ const failureSchema: z.ZodType<RunFailure> = z.object({
   received: z.string().exactOptional(),
   nearest: z.string().exactOptional(),
   hint: z.string().exactOptional(),
+  knownBug: z.string().exactOptional(),
   at: z.int(),
   location: z
     .object({ file: z.string(), line: z.int(), column: z.int(), excerpt: z.string() })

@@ -56,6 +56,11 @@ export interface SimulationOptions extends CompileOptions {
   readonly keepSteps?: boolean
   /** Custom invariants, checked in addition to the built-in ones. Default: none. */
   readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
+  /**
+   * If true, a known upstream bug fails the run. Otherwise the verdict only names it: an invariant
+   * exempts it, or a fuzz run fails as expected. Default: false.
+   */
+  readonly failOnKnownBugs?: boolean
 }
 
 const COUNT = either(integer(0), oneOf(Number.POSITIVE_INFINITY))
@@ -93,4 +98,5 @@ export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
   packets: oneOf('last', 'all'),
   retainEvents: COUNT,
   keepSteps: BOOLEAN,
+  failOnKnownBugs: BOOLEAN,
 }

@@ -186,7 +186,10 @@ export class Simulation {
       options,
       trace: new TraceStore(options.retainEvents),
       packets: new PacketLog(options.packets),
-      checker: new Checker(startChecks(options.invariants, hasCustomPrograms)),
+      checker: new Checker(
+        startChecks(options.invariants, hasCustomPrograms),
+        options.failOnKnownBugs,
+      ),
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       intended: new IntendedMembers(scenario.machines),

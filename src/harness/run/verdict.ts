@@ -1,13 +1,14 @@
 // The one definition of whether a run passed. The CLI, the searches, the shrinker, the test library
 // and the playground all call `decideVerdict`.
 
-import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
+import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import {
   bindNarration,
   type NarrationBindings,
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import { type AssertionEvidence, examineAssertions } from './evidence/assertions.ts'
 import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
@@ -16,25 +17,26 @@ import {
   describeExpectationFailure,
   describeViolation,
   type FailureFacts,
+  formatCheckName,
   listExpectedViolations,
 } from './failure.ts'
 import { formatReason } from './format-failures.ts'
-import { type CheckedRun, findKnownUpstreamBug } from './known-upstream-bugs.ts'
+import { explainFailure } from './known-bugs/explain.ts'
 import type { Simulation } from './simulation.ts'
 
 /**
  * Whether a run passed. `reasons` are full sentences: one for each of the run's `failures`, in
  * order, then any remark on the run as a whole.
  */
-export type Verdict =
+export type Verdict = (
   | { readonly kind: 'passed' }
   | { readonly kind: 'failed'; readonly reasons: readonly string[] }
-  /** The scenario has `expected-failure`, or the upstream bug `knownBug` explains the failure. */
-  | {
-      readonly kind: 'expected-failure'
-      readonly reasons: readonly string[]
-      readonly knownBug?: string
-    }
+  /** The scenario has `expected-failure`, or known upstream bugs explain a failed fuzz run. */
+  | { readonly kind: 'expected-failure'; readonly reasons: readonly string[] }
+) & {
+  /** The names of the known upstream bugs that the run hit. Absent if there are none. */
+  readonly knownBugs?: readonly string[]
+}
 
 /** The counts on which a pass rests. Plain JSON data. */
 export interface Evidence {
@@ -69,7 +71,7 @@ export interface Decision {
 /** Decides whether a run that ends now has passed. Does not change the simulation. */
 export function decideVerdict(simulation: Simulation, options: VerdictOptions = {}): Decision {
   const { end, hasGeneratedFaults = false, allowViolations = [] } = options
-  const { scenario, trace, now } = simulation
+  const { scenario, now } = simulation
   const expectations = hasGeneratedFaults
     ? simulation.expectationsUnderFaults()
     : simulation.expectations()
@@ -93,10 +95,11 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
     ...listNarrationFailures(simulation),
   ]
   // Scenarios often cause an outage on purpose, so it is reported only if nothing else has failed.
-  const failures = found.length > 0 ? found : system.outage
-  const violations = simulation.violations()
+  const failures = (found.length > 0 ? found : system.outage).map((failure) =>
+    explainFailure(simulation, failure),
+  )
   return {
-    verdict: toVerdict({ scenario, trace, violations, expectations }, failures),
+    verdict: toVerdict(scenario, failures, simulation),
     failures,
     evidence: {
       system: system.counts,
@@ -107,27 +110,49 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   }
 }
 
-/** Returns the verdict on a run whose failures are already known, such as a saved run. */
-export function toVerdict(run: CheckedRun, failures: readonly FailureFacts[]): Verdict {
-  const reasons = failures.map(formatReason)
-  const expected = run.scenario.expectedFailure
-  if (expected === null) {
-    if (failures.length === 0) return { kind: 'passed' }
-    const bug = findKnownUpstreamBug(run)
-    if (bug === null) return { kind: 'failed', reasons }
-    const remark = `This is the known upstream bug ${bug.name}: ${bug.description}.`
-    return { kind: 'expected-failure', reasons: [...reasons, remark], knownBug: bug.name }
+/**
+ * Returns the verdict on a run whose failures are already known, such as a saved run.
+ * @param simulation Provides the known bugs that invariants exempted, and `failOnKnownBugs`.
+ */
+export function toVerdict(
+  scenario: Scenario,
+  failures: readonly FailureFacts[],
+  simulation?: Simulation | null,
+): Verdict {
+  const exemptions = simulation?.checks.exemptions ?? []
+  const knownBugs = [...new Set([...failures, ...exemptions].flatMap((one) => one.knownBug ?? []))]
+  const reasons = [...failures.map(formatReason), ...knownBugs.map(describeKnownBug)]
+  const known = knownBugs.length === 0 ? {} : { knownBugs }
+  if (scenario.expectedFailure !== null) {
+    const mismatch = findMismatch(scenario.expectedFailure, failures, knownBugs)
+    const remark = `The scenario is meant to fail: it has \`expected-failure: ${scenario.expectedFailure.join(', ')}\`.`
+    const kind = mismatch === undefined ? 'expected-failure' : 'failed'
+    return { kind, reasons: [...reasons, mismatch ?? remark], ...known }
   }
-  if (failures.length === 0) {
-    const remark = `The scenario passed, but is marked as an expected failure (${expected}). Remove the "expected-failure" key.`
-    return { kind: 'failed', reasons: [remark] }
-  }
-  if (INVARIANT_NAMES.includes(expected) && !failures.some(({ name }) => name === expected)) {
-    const remark = `The scenario is meant to fail by violating ${expected}, but failed for another reason.`
-    return { kind: 'failed', reasons: [...reasons, remark] }
-  }
-  const remark = `The scenario is meant to fail: it has \`expected-failure: ${expected}\`.`
-  return { kind: 'expected-failure', reasons: [...reasons, remark] }
+  if (failures.length === 0) return { kind: 'passed', ...known }
+  // A scenario that someone wrote asserts what must hold in spite of etcd's bugs.
+  const isExcused =
+    scenario.fuzz !== undefined &&
+    simulation?.options.failOnKnownBugs !== true &&
+    failures.every(({ knownBug }) => knownBug !== undefined)
+  return { kind: isExcused ? 'expected-failure' : 'failed', reasons, ...known }
+}
+
+/** Describes how the failures differ from those in `expected-failure`. Undefined if they do not. */
+function findMismatch(
+  expected: readonly string[],
+  failures: readonly FailureFacts[],
+  knownBugs: readonly string[],
+): string | undefined {
+  const checks = [...new Set(failures.map(formatCheckName))]
+  const isListed = (failure: FailureFacts) =>
+    expected.some((name) => name === formatCheckName(failure) || name === failure.knownBug)
+  const hasHappened = (name: string) => checks.includes(name) || knownBugs.includes(name)
+  if (failures.every(isListed) && expected.every(hasHappened)) return undefined
+  const names = expected.join(', ')
+  return failures.length === 0
+    ? `The scenario passed, but is marked as an expected failure (${names}). Remove the "expected-failure" key.`
+    : `The scenario is meant to fail in ${names}, but failed in another way. If that is intended, write \`expected-failure: [${checks.join(', ')}]\`.`
 }
 
 const describeLimit = (name: string, message: string, { now }: Simulation): FailureFacts => ({
@@ -138,15 +163,21 @@ const describeLimit = (name: string, message: string, { now }: Simulation): Fail
   location: null,
 })
 
-/** Describes the first violation of each invariant that the scenario does not expect to fail. */
+/**
+ * Describes one violation of each invariant that the scenario does not expect to fail: the first
+ * that no known bug explains, or else the first.
+ */
 function listViolationFailures(
-  { scenario, checks }: Simulation,
+  simulation: Simulation,
   allowed: readonly string[],
 ): readonly FailureFacts[] {
-  const expected = [...listExpectedViolations(scenario), ...allowed]
-  return checks.results
+  const expected = [...listExpectedViolations(simulation.scenario), ...allowed]
+  const isUnexplained = (failure: FailureFacts) =>
+    explainFailure(simulation, failure).knownBug === undefined
+  return simulation.checks.results
     .filter(({ name }) => !expected.includes(name))
-    .flatMap(({ violations }) => violations.slice(0, 1).map(describeViolation))
+    .map(({ violations }) => violations.map(describeViolation))
+    .flatMap((failures) => failures.find(isUnexplained) ?? failures.slice(0, 1))
 }
 
 /** Returns null if there are narration steps but the start of the trace was discarded. */

@@ -36,8 +36,8 @@ export interface Scenario {
    * seed.
    */
   readonly fixedSeed: boolean
-  /** The reason it is expected to fail, such as "issue 123". Null if it should pass. */
-  readonly expectedFailure: string | null
+  /** The checks that must fail, or the known upstream bugs that must occur. Null if it should pass. */
+  readonly expectedFailure: readonly string[] | null
   /** If true, the run can pass although etcd exits, never forms a cluster, or is down at the end. */
   readonly allowsEtcdFailure?: boolean
   /** Simulated wall-clock time at the start of the run, in microseconds since the Unix epoch. */

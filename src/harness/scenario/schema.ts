@@ -475,10 +475,11 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'If true, the run can pass although etcd exits with an error, never forms a cluster, or is down at the end. Default: false.',
     ),
-  'expected-failure': stringSchema
+  'expected-failure': z
+    .union([stringSchema, z.array(stringSchema).min(1)])
     .optional()
     .describe(
-      'The reason the scenario is known to fail, such as "issue 123". The run fails if the scenario passes.',
+      'Exactly what is known to fail: one or more names of an invariant, a kind of assertion such as `leader`, a step or a known upstream bug. The run fails if one of them does not, or if anything else does.',
     ),
   start: stringSchema
     .optional()

@@ -96,7 +96,9 @@ function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): Sc
     seed,
     ...(scenario.fixedSeed ? { 'fixed-seed': true } : {}),
     ...(scenario.allowsEtcdFailure === true ? { 'allow-etcd-failure': true } : {}),
-    ...(scenario.expectedFailure === null ? {} : { 'expected-failure': scenario.expectedFailure }),
+    ...(scenario.expectedFailure === null
+      ? {}
+      : { 'expected-failure': [...scenario.expectedFailure] }),
     start: formatRfc3339(startUs, 6),
     ...unlessEmptyObject('network', toNetworkInput(network, srv)),
     ...unlessEmptyObject('limits', serializeLimits(scenario.limits ?? {})),

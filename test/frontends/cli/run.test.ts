@@ -319,16 +319,16 @@ describe('selecting and limiting runs', () => {
 test('an expected failure succeeds when it fails and fails when it passes', async () => {
   const expected = writeTempFile(
     'known.yaml',
-    `${IDLE_MACHINE}expected-failure: issue 123\nexpect: [{ by: 3s, leader: m1 }]\n`,
+    `${IDLE_MACHINE}expected-failure: leader\nexpect: [{ by: 3s, leader: m1 }]\n`,
   )
-  const fixed = writeTempFile('fixed.yaml', `${IDLE_MACHINE}expected-failure: issue 123\n`)
+  const fixed = writeTempFile('fixed.yaml', `${IDLE_MACHINE}expected-failure: leader\n`)
   const first = await etcdsim('run', expected, '--reporter', 'junit')
   const second = await etcdsim('run', fixed)
 
   expect([first.code, second.code]).toEqual([0, 1])
-  expect(first.out).toMatch(/<skipped [^>]+>[^<]+it has `expected-failure: issue 123`/)
+  expect(first.out).toMatch(/<skipped [^>]+>[^<]+it has `expected-failure: leader`/)
   expect(second.out).toContain(
-    'The scenario passed, but is marked as an expected failure (issue 123).',
+    'The scenario passed, but is marked as an expected failure (leader).',
   )
 })
 
@@ -371,7 +371,7 @@ describe('traces', () => {
 })
 
 test('prints warnings and still runs the scenario', async () => {
-  const odd = `${IDLE_MACHINE}expect: [{ by: 1s, journal: "became.*leader" }]\nexpected-failure: no match\n`
+  const odd = `${IDLE_MACHINE}expect: [{ by: 1s, journal: "became.*leader" }]\nexpected-failure: journal\n`
   const { code, err } = await etcdsim('run', writeTempFile('pattern.yaml', odd))
 
   expect({ code, err: normalizeOutput(err).split('\n')[0] }).toMatchInlineSnapshot(`

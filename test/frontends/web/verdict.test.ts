@@ -44,8 +44,8 @@ describe('the page gives the verdict of the CLI', () => {
       'narration: [{ step: 1, text: a, when: { kind: machine.paused } }]',
       'failed',
     ],
-    ['an expected failure', `${WRONG}expected-failure: issue 1`, 'expected-failure'],
-    ['an expected failure that passes', 'expected-failure: issue 1', 'failed'],
+    ['an expected failure', `${WRONG}expected-failure: leader`, 'expected-failure'],
+    ['an expected failure that passes', 'expected-failure: leader', 'failed'],
   ])('for %s', async (_, rest, outcome) => {
     expect(await compareText(ONE + rest)).toBe(outcome)
   })

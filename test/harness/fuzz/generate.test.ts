@@ -4,7 +4,6 @@ import { ETCD_VERSIONS, type EtcdVersion } from '../../../src/base/version.ts'
 import { withFixedSteps } from '../../../src/harness/explore/shrink-steps.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.ts'
-import { findKnownUpstreamBug } from '../../../src/harness/run/known-upstream-bugs.ts'
 import type { FuzzKind } from '../../../src/harness/scenario/fuzz-options.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
@@ -91,7 +90,7 @@ test('generates only the selected kinds of run, and rejects one that the version
 
 test('a canary fails, and no known flaw excuses it', () => {
   const run = runScenario(fuzz(1000))
-  expect([run.verdict.kind, findKnownUpstreamBug(run)]).toEqual(['expected-failure', null])
+  expect([run.verdict.kind, run.verdict.knownBugs]).toEqual(['expected-failure', undefined])
 })
 
 test('generates the same scenario from the same seed, and a different one from another', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { attempt, formatCheckName } from '../../../src/harness/explore/failure.ts'
+import { attempt } from '../../../src/harness/explore/failure.ts'
 import { scenarioSize } from '../../../src/harness/explore/scenario-size.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
@@ -11,11 +11,11 @@ test.each(sampleCases(BUG_NAMES))(
   (name) => {
     const scenario = loadScenario(`scenarios/bugs/${name}.yaml`)
 
-    const failedChecks = attempt(scenario).failures.map(formatCheckName)
+    const { verdict } = attempt(scenario)
     const controlFailures = attempt({ ...scenario, bugs: [] }).failures
 
     expect(scenario.bugs).toEqual([name])
-    expect(failedChecks).toContain(scenario.expectedFailure)
+    expect(verdict).toMatchObject({ kind: 'expected-failure' })
     expect(controlFailures).toEqual([])
     expect(scenarioSize(scenario)).toBeLessThanOrEqual(12)
   },

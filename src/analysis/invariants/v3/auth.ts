@@ -3,6 +3,7 @@ import type { Message } from '../../../etcd/api/schema.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
 import { type Access, acceptsPassword, isAdmin, mayAccess } from '../../models/v3-auth.ts'
 import { containsKey, type KeyRange } from '../../models/v3-kv.ts'
+import type { KnownBugName } from '../known-bugs.ts'
 import { allOperations, readOf } from './kv.ts'
 import {
   type Call,
@@ -138,9 +139,29 @@ export function checkPermission(
   const decision = decide(context, user, operation)
   // A request that was proposed before authentication was enabled has no user, so `decide` may
   // return `either`, which is never a violation.
-  if (decision !== (isDenied ? 'allow' : 'deny')) return
+  const knownBug =
+    isDenied || decision === 'deny' ? undefined : findSkippedCheck(context, user, operation)
+  if (decision !== (isDenied ? 'allow' : 'deny') && knownBug === undefined) return
   const verb = isDenied ? 'denied a permitted' : 'allowed a forbidden'
-  context.report('auth-enforced', `user "${user}" was ${verb} ${operation.kind}`)
+  context.report('auth-enforced', `user "${user}" was ${verb} ${operation.kind}`, {}, knownBug)
+}
+
+/** Returns the known bug without which the member would have had to refuse a request. */
+function findSkippedCheck(
+  context: Context,
+  user: string,
+  operation: V3Request,
+): KnownBugName | undefined {
+  const { profile, history } = context
+  const isDeniedIf = (change: Partial<Context>) =>
+    decide({ ...context, ...change }, user, operation) === 'deny'
+  if (!profile.hasStrictAuth && isDeniedIf({ profile: { ...profile, hasStrictAuth: true } })) {
+    return 'nested-txn-unchecked'
+  }
+  const withoutAlarms = { ...history, model: { ...history.model, alarms: [] } }
+  return !profile.keepsChecksUnderAlarm && isDeniedIf({ history: withoutAlarms })
+    ? 'alarm-disables-auth'
+    : undefined
 }
 
 const ADMIN_CALL =

@@ -108,10 +108,11 @@ function checkGrant(context: Context, call: Call, response: TypedMessage): strin
     return difference && `returned ${difference}`
   }
   if (responseOf(LOCK, response).key !== key) return `did not return ${key}`
-  // In etcd 3.4, a waiter whose lease has expired still gets the lock (etcd issue 11456).
-  const { checksLockKey } = context.profile
-  const isLost = getKey(context.history.model.kv, key, revisionOf(response)) === undefined
-  return checksLockKey && isLost ? `succeeded, although ${key} was deleted` : undefined
+  if (getKey(context.history.model.kv, key, revisionOf(response)) !== undefined) return undefined
+  const problem = `succeeded, although ${key} was deleted`
+  if (context.profile.checksLockKey) return problem
+  context.report('lock-exclusive', `a Lock ${problem}`, {}, 'lock-without-lease')
+  return undefined
 }
 
 function checkLeader(

@@ -7,8 +7,9 @@ import type { Message as RaftMessage } from '../../../etcd/raft/message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
 import { cloneV3Model, type V3Model, type V3Request } from '../../models/v3.ts'
 import type { AuthModel } from '../../models/v3-auth.ts'
-import type { KeyValue } from '../../models/v3-kv.ts'
+import type { KeyEvent, KeyValue } from '../../models/v3-kv.ts'
 import type { Violation, ViolationData } from '../invariant.ts'
+import type { KnownBugName } from '../known-bugs.ts'
 
 export type V3InvariantName =
   | 'raft-quorum'
@@ -91,6 +92,8 @@ export interface Watcher {
    * `next`.
    */
   cursor: number
+  /** A compacted deletion that the cursor has skipped since the last delivery, and when. */
+  skipped: { readonly event: KeyEvent; readonly at: SimTime } | undefined
   /** True if events that the watcher needs have been compacted, so the member must cancel it. */
   isCompacted: boolean
   /** The events of a fragmented response that is not complete yet. */
@@ -273,7 +276,7 @@ export interface V3State {
   readonly renewals: Map<string, { readonly at: SimTime; readonly ttlSeconds: number }>
   readonly tokens: Map<string, { readonly user: string; readonly index: number }>
   readonly checked: Record<V3InvariantName, number>
-  /** Violations already reported, as `invariant machine`. */
+  /** Violations already reported, as `invariant machine knownBug`. */
   readonly reported: Set<string>
   /** The first violation which shows that the history is not linearizable. */
   anomaly: Violation | undefined
@@ -335,8 +338,16 @@ export interface Context {
   readonly history: History
   readonly source: ApiEvent['source']
   readonly now: SimTime
-  /** Reports a violation. `problem` is a clause that completes the sentence "On <machine>, ...". */
-  readonly report: (invariant: V3InvariantName, problem: string, data?: ViolationData) => void
+  /**
+   * Reports a violation. `problem` is a clause that completes the sentence "On <machine>, ...".
+   * Pass `knownBug` only if the member's release has that bug, and the check has seen its cause.
+   */
+  readonly report: (
+    invariant: V3InvariantName,
+    problem: string,
+    data?: ViolationData,
+    knownBug?: KnownBugName,
+  ) => void
 }
 
 /** The response or error that a member sent. */

@@ -26,7 +26,6 @@ import {
   createViolation,
   type InvariantGroup,
   type Violation,
-  type ViolationData,
 } from '../invariant.ts'
 import { memberKey } from '../running-members.ts'
 import {
@@ -247,15 +246,19 @@ function onApiEvent(
   if (shadow === undefined) return undefined
   const call = 'exchange' in event ? shadow.calls.get(event.exchange) : undefined
   let violation: Violation | undefined
-  const report = (invariant: V3InvariantName, problem: string, data?: ViolationData): void => {
-    if (violation !== undefined || state.reported.has(`${invariant} ${machine}`)) return
-    state.reported.add(`${invariant} ${machine}`)
+  const report: Context['report'] = (invariant, problem, data, knownBug) => {
+    const reportKey = `${invariant} ${machine} ${knownBug}`
+    // An event yields one violation, and a known bug must not hide another one.
+    const isTaken = violation !== undefined && (!violation.knownBug || knownBug !== undefined)
+    if (isTaken || state.reported.has(reportKey)) return
+    state.reported.add(reportKey)
     violation = createViolation(record, {
       invariant,
       message: `On ${machine}, ${problem}.`,
       data: { machines: [machine], ...data },
       causes: [call?.seq ?? 0, seq],
     })
+    if (knownBug !== undefined) violation = { ...violation, knownBug }
     if (LINEARIZABILITY.includes(invariant)) state.anomaly ??= violation
   }
   // Without a model, only the order of revisions can be checked.

@@ -5,6 +5,7 @@
 import { ms } from '../../../base/time.ts'
 import type { Message, MessageInit } from '../../../etcd/api/schema.ts'
 import { discardHistory, getEvents, getKey, type KeyEvent } from '../../models/v3-kv.ts'
+import type { KnownBugName } from '../known-bugs.ts'
 import { decideRead } from './auth.ts'
 import { findDifference } from './compare.ts'
 import { type Call, type Context, requestOf, type Shadow, type Watcher } from './state.ts'
@@ -42,9 +43,12 @@ export function checkWatchResponse(
   if (response.created) {
     problem = createRequest && checkCreated(context, call, watchers, createRequest, response)
   } else if (watchId === ALL_WATCHERS && events.length === 0 && !response.canceled) {
-    // etcd 3.4 answers a progress request even if watchers are behind (etcd issue 15237).
-    if (!context.shadow.settings.profile.ignoresProgressUnlessSynced) return
-    for (const each of watchers.values()) problem ??= checkProgress(context, each, response)
+    const { ignoresProgressUnlessSynced } = context.shadow.settings.profile
+    const knownBug = ignoresProgressUnlessSynced ? undefined : 'progress-overtakes-events'
+    for (const each of watchers.values()) {
+      const early = checkProgress(context, each, response)
+      if (early !== undefined) report(context, each.request, early, knownBug)
+    }
   } else if (response.canceled) {
     watchers.delete(watchId)
     if (response.compactRevision) problem = watcher && checkCompacted(context, watcher, response)
@@ -55,9 +59,16 @@ export function checkWatchResponse(
   if (problem !== undefined) report(context, watcher?.request ?? createRequest, problem)
 }
 
-function report(context: Context, request: Watcher['request'] | undefined, problem: string): void {
-  const subject = request === undefined ? 'a watcher' : `the watcher on ${request.key}`
-  context.report('watch-reliable', `${subject} ${problem}`, request && { keys: [request.key] })
+function report(
+  context: Context,
+  request: Watcher['request'] | undefined,
+  problem: string,
+  knownBug?: KnownBugName,
+): void {
+  const keys = request?.key === '\0' && request.rangeEnd === '\0' ? 'all keys' : request?.key
+  const subject = keys === undefined ? 'a watcher' : `the watcher on ${keys}`
+  const data = request && { keys: [request.key] }
+  context.report('watch-reliable', `${subject} ${problem}`, data, knownBug)
 }
 
 function checkCreated(
@@ -87,7 +98,7 @@ function checkCreated(
   }
   const next = startRevision === 0 ? kv.revision + 1 : startRevision
   const isCompacted = next < kv.compacted
-  const progress = { next, cursor: next, fragments: [], behindSince: undefined }
+  const progress = { next, cursor: next, fragments: [], behindSince: undefined, skipped: undefined }
   watchers.set(watchId, { request, isCompacted, ...progress })
   return header?.revision === kv.revision
     ? undefined
@@ -98,16 +109,26 @@ const passesFilters = ({ request }: Watcher, { kv }: KeyEvent): boolean =>
   !request.filters.includes(kv === undefined ? NODELETE : NOPUT)
 
 /**
- * Returns true if compaction may have removed an event before an unsynced watcher received it.
- * Compaction at a revision keeps only the last event of each key in that revision, and etcd 3.4
- * also drops that event if it is a deletion (etcd issue 18089).
+ * Returns true for a deletion at a compacted revision, which etcd 3.4 drops although watchers may
+ * still start there (etcd issue 18089).
  */
-function mayBeLost({ history, state }: Context, event: KeyEvent): boolean {
-  const { key, revision, kv } = event
-  if (!history.compactions.includes(revision)) return false
-  if (kv === undefined && state.mayLoseTombstones) return true
-  return getEvents(history.model.kv, { key, rangeEnd: '' }, revision, revision).at(-1) !== event
+const isDroppedDeletion = ({ history, state }: Context, { revision, kv }: KeyEvent): boolean =>
+  kv === undefined && state.mayLoseTombstones && history.compactions.includes(revision)
+
+/**
+ * Returns true if compaction may have removed an event before an unsynced watcher received it.
+ * Compaction at a revision keeps only the last event of each key in that revision.
+ */
+function mayBeLost(context: Context, event: KeyEvent): boolean {
+  const { compactions, model } = context.history
+  const { key, revision } = event
+  if (!compactions.includes(revision)) return false
+  if (isDroppedDeletion(context, event)) return true
+  return getEvents(model.kv, { key, rangeEnd: '' }, revision, revision).at(-1) !== event
 }
+
+const reportDroppedDeletion = (context: Context, { request }: Watcher, event: KeyEvent): void =>
+  report(context, request, formatMissed(event), 'watch-misses-compacted-deletion')
 
 /** Returns the events up to a revision that the watcher has yet to receive. */
 function listUndelivered(
@@ -135,12 +156,11 @@ const COMPACTED = 'needs compacted revisions, but was not cancelled'
 function checkProgress(context: Context, watcher: Watcher, response: Response): string | undefined {
   if (watcher.isCompacted) return COMPACTED
   const revision = response.header?.revision ?? 0
-  // etcd 3.4 also sends progress notifications to a watcher whose start revision is in the future
-  // (etcd issue 17507).
-  const mayBeEarly =
-    !context.profile.ignoresProgressUnlessSynced && watcher.next === watcher.request.startRevision
-  if (!mayBeEarly && revision < watcher.next - 1) {
-    return `was notified of progress to revision ${revision}, but is already at ${watcher.next - 1}`
+  if (revision < watcher.next - 1) {
+    const problem = `was notified of progress to revision ${revision}, but is already at ${watcher.next - 1}`
+    const startsLater = watcher.next === watcher.request.startRevision
+    if (context.profile.ignoresProgressUnlessSynced || !startsLater) return problem
+    report(context, watcher.request, problem, 'progress-before-start-revision')
   }
   const missed = findMissed(context, watcher, revision)
   return missed && `was notified of progress to revision ${revision}, but ${formatMissed(missed)}`
@@ -176,13 +196,19 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
       position += 1
     } else if (expected.revision >= watcher.cursor && !mayBeLost(context, expected)) {
       return formatMissed(expected)
-    }
+    } else if (isDroppedDeletion(context, expected))
+      reportDroppedDeletion(context, watcher, expected)
   }
   const extra = events[position]?.kv
   if (extra !== undefined) {
     return `got a repeated or unexpected event for ${extra.key} at revision ${extra.modRevision}`
   }
-  Object.assign(watcher, { next: last + 1, cursor: last + 1, behindSince: undefined })
+  Object.assign(watcher, {
+    next: last + 1,
+    cursor: last + 1,
+    behindSince: undefined,
+    skipped: undefined,
+  })
   const revision = response.header?.revision ?? 0
   return revision < last ? `got revision ${last} under the header revision ${revision}` : undefined
 }
@@ -208,7 +234,10 @@ function compareEvent(
  */
 function advanceCursor(context: Context, watcher: Watcher): KeyEvent | undefined {
   const { revision } = context.history.model.kv
-  const missed = findMissed(context, watcher, revision)
+  const events = listUndelivered(context, watcher, revision)
+  const missed = events.find((event) => !mayBeLost(context, event))
+  const dropped = events.find((event) => isDroppedDeletion(context, event))
+  watcher.skipped ??= dropped && { event: dropped, at: context.now }
   watcher.cursor = missed?.revision ?? Math.max(watcher.cursor, revision + 1)
   return missed
 }
@@ -236,6 +265,11 @@ export function checkWatchDeadlines(context: Context): void {
   for (const watcher of watchers) {
     const missed = watcher.isCompacted ? undefined : advanceCursor(context, watcher)
     if (!watcher.isCompacted) needed = Math.min(needed, watcher.cursor)
+    const { skipped } = watcher
+    const waitedUs = now - Math.max(skipped?.at ?? now, shadow.resumedAt)
+    if (isTimed && skipped !== undefined && waitedUs > DELIVERY_SLACK_US + SYNC_INTERVAL_US) {
+      reportDroppedDeletion(context, watcher, skipped.event)
+    }
     if (!isTimed || (missed === undefined && !watcher.isCompacted)) {
       watcher.behindSince = undefined
       continue

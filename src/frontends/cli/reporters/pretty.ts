@@ -1,3 +1,4 @@
+import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
@@ -5,13 +6,13 @@ import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './rep
 import { formatEarlyStop, formatVersions } from './reporter.ts'
 import {
   CheckTally,
-  describeKnownCause,
   failureKey,
   formatChecked,
   formatKnownCauses,
   formatOutcome,
   formatRunStats,
   hasExpectedOutcome,
+  listKnownCauses,
   type RunReport,
   runLabel,
 } from './run-report.ts'
@@ -57,7 +58,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       if (!hasExpectedOutcome(report)) failed.push(runLabel(report))
       const isNewFailure = !hasExpectedOutcome(report) && !failureKeys.has(failureKey(report))
       if (isNewFailure) failureKeys.add(failureKey(report))
-      const cause = describeKnownCause(report)
+      const [cause] = listKnownCauses(report)
       // For each cause of a stuck cluster, show the first such run in detail, so that the user sees
       // the steps that lead to it.
       const isFirstStuck =
@@ -185,7 +186,8 @@ function formatReport(
   const counts =
     verdict === 'passed' && totals !== null ? `  ${formatChecked({ ...totals, faults })}` : ''
   const head = `${label}  ${name.padEnd(22)} ${formatRunStats(report)}${counts}${suffix}`
-  if (verdict === 'passed') return [head]
+  if (verdict === 'passed')
+    return [head, ...(report.knownBugs ?? []).map((bug) => `  ${describeKnownBug(bug)}`)]
   return [head, ...formatOutcome(report, output.name, isVerbose).map((line) => `  ${line}`)]
 }
 

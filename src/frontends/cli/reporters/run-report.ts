@@ -38,8 +38,8 @@ export interface RunReport {
    * process exited before reporting the run.
    */
   readonly verdict: 'passed' | 'failed' | 'expected-failure' | 'crashed'
-  /** The name of the known upstream bug that explains an expected failure, if one does. */
-  readonly knownBug?: string
+  /** See `Verdict.knownBugs`. */
+  readonly knownBugs?: readonly string[]
   /** Null if the worker crashed, and for `fuzz FILE`. */
   readonly stats: RunStats | null
   /**
@@ -111,14 +111,14 @@ export async function createRunReport(
   const { reproCommand } = bare
   const details = determinism === null ? [] : formatNondeterminism(determinism)
   const runReasons = verdict.kind === 'passed' ? [] : verdict.reasons
-  const knownBug = verdict.kind === 'expected-failure' ? verdict.knownBug : undefined
+  const { knownBugs } = verdict
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const isExpected = verdict.kind === 'expected-failure'
   const diagnoses = reasons.length === 0 || isExpected ? [] : await diagnose(run)
   return {
     ...bare,
     verdict: details.length === 0 ? verdict.kind : 'failed',
-    ...(knownBug === undefined ? {} : { knownBug }),
+    ...(knownBugs === undefined ? {} : { knownBugs }),
     stats: {
       endedAt: end.at,
       events: end.events,
@@ -270,20 +270,19 @@ export const hasExpectedOutcome = ({ verdict }: RunReport): boolean =>
 
 const MAX_KNOWN_BUG_SEEDS = 10
 
-/** Names the known upstream bug of a run, or why it was stuck. Undefined if it has neither. */
-export function describeKnownCause({ verdict, knownBug, problem }: RunReport): string | undefined {
-  if (knownBug !== undefined) return `known upstream bug ${knownBug}`
-  return verdict === 'expected-failure' && problem !== undefined ? `stuck (${problem})` : undefined
+/** Names the known upstream bugs of a run, or why it was stuck. */
+export function listKnownCauses({ verdict, knownBugs, problem }: RunReport): readonly string[] {
+  if (knownBugs !== undefined) return knownBugs.map((name) => `known upstream bug ${name}`)
+  return verdict === 'expected-failure' && problem !== undefined ? [`stuck (${problem})`] : []
 }
 
 /**
- * Returns one line for each distinct result of `describeKnownCause`, listing the runs with that
- * cause.
+ * Returns one line for each distinct result of `listKnownCauses`, listing the runs with that cause.
  */
 export function formatKnownCauses(reports: readonly RunReport[]): readonly string[] {
-  const causes = [...new Set(reports.flatMap((report) => describeKnownCause(report) ?? []))].sort()
+  const causes = [...new Set(reports.flatMap(listKnownCauses))].sort()
   return causes.map((cause) => {
-    const affected = reports.filter((report) => describeKnownCause(report) === cause)
+    const affected = reports.filter((report) => listKnownCauses(report).includes(cause))
     const count = formatCount(affected.length, affected.map(runUnit)[0] ?? 'seed')
     return `${cause} with ${count}: ${formatSeedList(affected.map(runLabel), MAX_KNOWN_BUG_SEEDS)}`
   })

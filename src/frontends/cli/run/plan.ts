@@ -117,7 +117,7 @@ function toBatch({ scenario, seed, faultCount }: ScenarioRequest, options: PlanO
     return { scenario, seeds, note: null }
   const reason = scenario.fixedSeed
     ? 'fixed-seed: true'
-    : `expected-failure: ${scenario.expectedFailure}`
+    : `expected-failure: ${scenario.expectedFailure?.join(', ')}`
   return { scenario, seeds: scenario.seed, note: `${reason}, so --seeds is ignored` }
 }
 

@@ -159,7 +159,8 @@ export function resolveScenario(
     etcdVersion,
     seed: shape.seed ?? '1',
     fixedSeed: shape['fixed-seed'] ?? false,
-    expectedFailure: shape['expected-failure'] ?? null,
+    expectedFailure:
+      shape['expected-failure'] === undefined ? null : [shape['expected-failure']].flat(),
     ...(shape['allow-etcd-failure'] === true ? { allowsEtcdFailure: true } : {}),
     startUs: resolveStartTime(context, shape.start ?? DEFAULT_START),
     network: resolveNetwork(context, shape.network, cluster),

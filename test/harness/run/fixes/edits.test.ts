@@ -155,7 +155,7 @@ test('run diagnoses a failure only if it is unexpected', async () => {
 
   expect((await runOn({ 'a.yaml': failing }, ['run'])).out).toContain('The edit is verified')
   expect(
-    (await runOn({ 'a.yaml': `${failing}expected-failure: known\n` }, ['run'])).out,
+    (await runOn({ 'a.yaml': `${failing}expected-failure: leader\n` }, ['run'])).out,
   ).not.toContain('Cause:')
 })
 

@@ -1,0 +1,48 @@
+// Bugs of real etcd that the simulator reproduces. Each is recognized by its cause, in one of two
+// places:
+//
+// - An invariant that sees the cause itself, and the version profile of the member, reports a
+//   violation with `knownBug`. The `Checker` keeps it as an exemption, which does not fail the run.
+// - A rule in harness/run/known-bugs/ finds the cause in the trace of a run that has failed.
+//
+// Each bug has a scenario in scenarios/upstream/, and a row in docs/guide/fuzzing.md.
+
+/** What goes wrong in each known upstream bug, as a clause without a final full stop. */
+export const KNOWN_BUGS = {
+  'registered-but-never-started':
+    'a member that fails between registering for discovery and its first start is rejected as a duplicate from then on',
+  'wal-without-members':
+    'a member that loses power between creating its WAL and syncing the first entries restarts without a member list, and waits for a leader that cannot be elected without it',
+  'removed-before-commit-spread':
+    'a removed member stops before the others learn that its removal is committed, and they still need its vote',
+  'read-from-removed-leader':
+    'a leader that has removed itself from a cluster of two serves linearizable reads without asking the remaining member',
+  'watch-misses-compacted-deletion':
+    'a watcher does not receive a deletion at exactly the compacted revision (etcd issues 18089 and 19179)',
+  'progress-overtakes-events':
+    'a progress request is answered although a watcher on the stream has not caught up (etcd issues 15220 and 15237)',
+  'progress-before-start-revision':
+    'a watcher whose start revision is in the future is notified of progress to an earlier revision (etcd issue 17507)',
+  'lock-without-lease':
+    'a waiter whose key was deleted, as when its lease expired, still gets the lock (etcd issue 11456)',
+  'nested-txn-unchecked': 'permissions are not checked inside a nested transaction',
+  'alarm-disables-auth': 'permissions are not checked once an alarm has been raised',
+  'told-it-was-removed':
+    'an etcd 0.4 member that has not yet learned of a candidate replies that the candidate has been removed',
+  'token-state-without-cluster':
+    'the etcd 0.4 machine that creates _state fails before it has bootstrapped, and no machine can do so after it',
+  'added-but-never-joined':
+    'an etcd 0.4 cluster counts a machine whose join it has committed, although that machine missed the response or lost its log, and so lacks the quorum to accept it again',
+  'stuck-snapshotting':
+    'an etcd 0.4 member that has accepted a snapshot ignores the offer of another one until the next election',
+  'snapshot-from-deposed-leader':
+    'an etcd 0.4 member installs an outdated snapshot from a deposed leader, and then panics or loses data',
+} as const
+
+export type KnownBugName = keyof typeof KNOWN_BUGS
+
+const DESCRIPTIONS: Readonly<Record<string, string>> = KNOWN_BUGS
+
+/** Returns a full sentence that names and describes a known upstream bug. */
+export const describeKnownBug = (name: string): string =>
+  `This is the known upstream bug ${name}: ${DESCRIPTIONS[name]}.`

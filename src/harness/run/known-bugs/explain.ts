@@ -1,0 +1,98 @@
+// Decides which failures of a run a known upstream bug explains. analysis/invariants/known-bugs.ts
+// lists the bugs, and rule.ts defines a rule. stuck.ts has the rules for a cluster that does not
+// recover, and unsafe.ts those for violations and panics.
+
+import { hostOf } from '../../../base/address.ts'
+import { capabilitiesOf } from '../../../base/version.ts'
+import { clusterStatus } from '../../../sim/host/cluster-status.ts'
+import type { ListedMember } from '../../../sim/host/member-view.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
+import type { Assertion } from '../../scenario/scenario.ts'
+import { describeViolation, type FailureFacts } from '../failure.ts'
+import type { Simulation } from '../simulation.ts'
+import { type KnownBugRule, recordsOf } from './rule.ts'
+import { STUCK_RULES } from './stuck.ts'
+import { UNSAFE_RULES } from './unsafe.ts'
+
+function listRules({ scenario, isTraceComplete }: Simulation): readonly KnownBugRule[] {
+  // A rule needs the whole chain of events, and often that some event is absent.
+  if (!isTraceComplete) return []
+  const releases = [scenario, ...scenario.machines].map(({ etcdVersion }) =>
+    capabilitiesOf(etcdVersion ?? scenario.etcdVersion),
+  )
+  return [...UNSAFE_RULES, ...STUCK_RULES].filter(({ affects }) => releases.some(affects))
+}
+
+/** Returns whether an assertion of a fuzz run is about recovering from the faults. */
+export const isRecoveryAssertion = (assertion: Assertion): boolean =>
+  assertion.kind === 'event' && assertion.pattern.kind === 'workload.finished'
+
+/** Returns the failure, with `knownBug` if a known upstream bug explains it. */
+export function explainFailure(run: Simulation, failure: FailureFacts): FailureFacts {
+  const knownBug = failure.knownBug ?? findCause(run, failure)
+  return knownBug === undefined ? failure : { ...failure, knownBug }
+}
+
+function findCause(run: Simulation, failure: FailureFacts): string | undefined {
+  const { expectation, data, at } = failure
+  const asserts = (test: (assertion: Assertion) => boolean) => expectation?.assertions.every(test)
+  if (asserts(isRecoveryAssertion)) return explainStuckCluster(run)
+  if (at === run.now && asserts((one) => one.kind === 'healthy' && one.expected)) {
+    return explainStuckCluster(run)
+  }
+  // A v3 history that is not linearizable has the cause of the violation that showed it.
+  const anomaly =
+    asserts(({ kind }) => kind === 'linearizable') &&
+    run.violations().find((one) => data?.machines && one.data?.machines === data.machines)
+  if (anomaly) return explainFailure(run, describeViolation(anomaly)).knownBug
+  return listRules(run).find(({ explains }) => explains?.(run, failure))?.name
+}
+
+/** Returns the known upstream bug that keeps the cluster from recovering now, if there is one. */
+export function explainStuckCluster(run: Simulation): string | undefined {
+  const found = listRules(run)
+    .map(({ name, findVictims }) => ({ name, victims: findVictims?.(run) ?? [] }))
+    .filter(({ victims }) => victims.length > 0)
+  const all = found.flatMap(({ victims }) => victims)
+  if (all.length === 0 || !isStuckWithout(run, all)) return undefined
+  // If no bug is enough by itself, several have taken a member each.
+  return (found.find(({ victims }) => isStuckWithout(run, victims)) ?? found[0])?.name
+}
+
+/** A follower of a working leader is at most this many entries behind. */
+const MAX_LAG = 1
+
+/**
+ * Returns true if the absence of the victims accounts for the state of the cluster: either no
+ * quorum is left, or the cluster works and only they are missing from it.
+ */
+function isStuckWithout(run: Simulation, victims: readonly string[]): boolean {
+  const { machines, discovery } = run.scenario
+  const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
+  const machineOf = ({ name, peerUrl }: ListedMember): string =>
+    machines.find(({ privateIpv4 }) => privateIpv4 === hostOf(peerUrl))?.name ?? run.machineOf(name)
+  const isVictim = (machine: string) => victims.includes(machine)
+  const isAbsent = (machine: string) =>
+    run.machine(machine)?.power !== 'on' || recordsOf(run, 'etcd.configured', machine).length === 0
+  const isVoter = (machine: string) =>
+    !members.some((member) => member.machine === machine && member.view.isLearner)
+  const lacksQuorum = (listed: readonly ListedMember[]): boolean => {
+    const voters = listed.map(machineOf).filter(isVoter)
+    const lost = voters.filter((machine) => isVictim(machine) || isAbsent(machine))
+    return voters.some(isVictim) && 2 * lost.length >= voters.length
+  }
+  const { leader, following } = clusterStatus(members)
+  if (leader === undefined) {
+    const lists = members.map(({ view }) => view.members).filter(({ length }) => length > 0)
+    if (lists.length > 0) return lists.some(lacksQuorum)
+    return 2 * new Set(victims).size >= (discovery?.size ?? machines.length)
+  }
+  if (lacksQuorum(leader.view.members)) return true
+  const working = following
+    .filter(({ view }) => view.appliedIndex >= leader.view.commitIndex - MAX_LAG)
+    .map(({ machine }) => machine)
+  const missing = leader.view.members
+    .map(machineOf)
+    .filter((machine) => !working.includes(machine) && !isAbsent(machine))
+  return missing.length > 0 && missing.every(isVictim)
+}

@@ -1,0 +1,254 @@
+// The known upstream bugs that keep a cluster from recovering. Each function returns the machines
+// to which the whole chain of events has happened. Every chain includes a fault.
+
+import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
+import { isDisruptive } from '../../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
+import { isEtcd } from '../../../world/runtime/is-etcd.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { Simulation } from '../simulation.ts'
+import { between, type KnownBugRule, recordsOf } from './rule.ts'
+
+export const STUCK_RULES: readonly KnownBugRule[] = [
+  {
+    name: 'registered-but-never-started',
+    affects: ({ hasV2Discovery, hasV3Discovery }) => hasV2Discovery || hasV3Discovery,
+    findVictims: findRejectedMembers,
+  },
+  {
+    name: 'wal-without-members',
+    affects: ({ hasV3Api }) => hasV3Api,
+    findVictims: findMembersWithoutLog,
+  },
+  {
+    name: 'removed-before-commit-spread',
+    affects: ({ hasV3Api }) => hasV3Api,
+    findVictims: findRemovedButNeeded,
+  },
+  {
+    name: 'told-it-was-removed',
+    affects: ({ hasV3Api }) => !hasV3Api,
+    findVictims: findMembersInRemovedTerm,
+  },
+  {
+    name: 'token-state-without-cluster',
+    affects: ({ hasV3Api }) => !hasV3Api,
+    findVictims: findUsersOfSpentToken,
+  },
+  {
+    name: 'added-but-never-joined',
+    affects: ({ hasV3Api }) => !hasV3Api,
+    findVictims: findMembersThatNeverJoined,
+  },
+  {
+    name: 'stuck-snapshotting',
+    affects: ({ hasV3Api }) => !hasV3Api,
+    findVictims: findMembersStuckAfterSnapshot,
+  },
+]
+
+const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
+  ...new Set(records.flatMap(({ machine }) => machine ?? [])),
+]
+
+const listFaults = (run: Simulation) =>
+  recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
+
+/** Returns the event with which the etcd process that caused an event ended, if it has ended. */
+function findEnd(run: Simulation, { machine, seq }: TraceRecord): TraceRecord | undefined {
+  return [
+    ...recordsOf(run, 'machine.crashed', machine),
+    ...recordsOf(run, 'process.exited', machine).filter(({ event }) => isEtcd(event.program)),
+  ]
+    .filter(between(seq))
+    .sort((a, b) => a.seq - b.seq)[0]
+}
+
+/** Returns true if the etcd process that caused an event was ended by a fault, and not by itself. */
+function wasKilled(run: Simulation, record: TraceRecord): boolean {
+  const event = findEnd(run, record)?.event
+  return event !== undefined && (event.kind !== 'process.exited' || event.signal !== null)
+}
+
+/** Returns the requests of a machine that got no response, or one of a failing server. */
+function listLostRequests(run: Simulation, machine: string | null) {
+  const responses = recordsOf(run, 'http.responded', machine)
+  const answered = new Set(
+    responses.flatMap(({ event }) => (event.status < 500 ? event.exchange : [])),
+  )
+  return recordsOf(run, 'http.requested', machine).filter(
+    ({ event }) => !answered.has(event.exchange),
+  )
+}
+
+/**
+ * A process registers, and is killed or loses a response before it has applied an entry. Discovery
+ * then rejects the machine, which has no WAL, as a duplicate. A machine beyond the cluster size is
+ * also rejected when it restarts, but the cluster does not wait for it.
+ *
+ * Source: etcd v3.4.23, v2discovery/discovery.go, ErrDuplicateID.
+ */
+function findRejectedMembers(run: Simulation): readonly string[] {
+  return machinesOf(recordsOf(run, 'discovery.failed')).filter((machine) => {
+    const failures = recordsOf(run, 'discovery.failed', machine)
+    const rejection = failures.find(({ event }) => event.reason === 'previously-registered')
+    if (rejection === undefined || failures.some(({ event }) => event.reason === 'cluster-full')) {
+      return false
+    }
+    if (recordsOf(run, 'raft.applied', machine).length > 0) return false
+    const lost = listLostRequests(run, machine)
+    const [registration] = recordsOf(run, 'discovery.registered', machine)
+    if (registration === undefined) {
+      return lost.some(({ seq, event }) => event.method !== 'GET' && seq < rejection.seq)
+    }
+    const endSeq = findEnd(run, registration)?.seq ?? rejection.seq
+    const gaveUp = failures.some(({ seq, event }) => seq < endSeq && /^service-/.test(event.reason))
+    const isInterrupted =
+      wasKilled(run, registration) || (gaveUp && lost.some(between(registration.seq, endSeq)))
+    return isInterrupted && endSeq < rejection.seq
+  })
+}
+
+/**
+ * A member bootstraps, and loses its unsynced writes before it has taken part in an election. It
+ * restarts in term 0 without a member list, and no leader is elected afterwards.
+ *
+ * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode. Not compared with a run of
+ * real etcd.
+ */
+function findMembersWithoutLog(run: Simulation): readonly string[] {
+  const victims = recordsOf(run, 'cluster.bootstrapped').filter((bootstrap) => {
+    const { machine, seq, event } = bootstrap
+    const crash = recordsOf(run, 'machine.crashed', machine).find(between(seq))
+    const view = run.members().find((member) => member.machine === machine)?.view
+    return (
+      crash !== undefined &&
+      crash.event.disk !== 'kept' &&
+      !recordsOf(run, 'raft.voted', machine).some(between(seq, crash.seq)) &&
+      !recordsOf(run, 'raft.leader-changed', machine).some(between(seq)) &&
+      view?.lastIndex === 0 &&
+      !recordsOf(run, 'raft.became-leader').some(
+        (election) => election.event.clusterId === event.clusterId && election.seq > crash.seq,
+      )
+    )
+  })
+  return machinesOf(victims)
+}
+
+/**
+ * A removal is committed, and the removed member stops for good. A fault has kept the commit index
+ * from another member, or that member has lost it in a power failure, since the commit index is not
+ * fsynced. It therefore still counts the removed member.
+ *
+ * Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member from a cluster of two.
+ */
+function findRemovedButNeeded(run: Simulation): readonly string[] {
+  const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
+  const removals = recordsOf(run, 'member.removed')
+  return removals.flatMap(({ machine, seq, event: { peerId, peerMachine } }) => {
+    const index = recordsOf(run, 'membership.applied', machine).find(between(seq))?.event.index ?? 0
+    const exit = recordsOf(run, 'process.exited', peerMachine).find(between(seq))
+    if (exit === undefined || members.some((member) => member.machine === peerMachine)) return []
+    const isUnaware = ({ machine: survivor, view }: (typeof members)[number]): boolean => {
+      const own = removals.find((one) => one.machine === survivor && one.event.peerId === peerId)
+      const hasFault =
+        own === undefined
+          ? listFaults(run).some(between(0, exit.seq))
+          : recordsOf(run, 'machine.crashed', survivor).some(between(own.seq))
+      return hasFault && view.commitIndex < index
+    }
+    return members.some(isUnaware) ? [peerMachine] : []
+  })
+}
+
+/**
+ * A candidate that was never removed asks a member that has not applied the candidate's join since
+ * it started. The candidate adopts the term of the reply, and passes it on to its peers.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
+ */
+function findMembersInRemovedTerm(run: Simulation): readonly string[] {
+  const told = recordsOf(run, 'raft.term-started').filter(
+    ({ event }) => event.term === REMOVED_TERM,
+  )
+  const [first] = told
+  if (first === undefined) return []
+  const isEarlier = between(0, first.seq)
+  const isCandidate = ({ event }: { readonly event: { readonly peerName: string } }) =>
+    event.peerName === first.event.name
+  const knownPeers = recordsOf(run, 'member.added', first.machine).filter(isEarlier)
+  const hasIgnorantPeer = knownPeers.some(({ event: { peerMachine } }) => {
+    const start = recordsOf(run, 'etcd.configured', peerMachine).findLast(isEarlier)
+    if (start === undefined || peerMachine === first.machine) return false
+    // The reply was made after the candidacy began, so what the peer learned later does not count.
+    const candidacy = recordsOf(run, 'raft.term-started', first.machine).findLast(isEarlier)
+    const joins = recordsOf(run, 'member.added', peerMachine).filter(isCandidate)
+    return !joins.some(between(start.seq, candidacy?.seq))
+  })
+  const wasRemoved = recordsOf(run, 'member.removed').filter(isEarlier).some(isCandidate)
+  return hasIgnorantPeer && !wasRemoved && listFaults(run).some(isEarlier) ? machinesOf(told) : []
+}
+
+/**
+ * The machine that creates `_state` misses the response, or is killed before it becomes the leader.
+ * Every later attempt finds `_state`, so no machine ever leads.
+ *
+ * Source: etcd v0.4.9, discovery/discovery.go, Do.
+ */
+function findUsersOfSpentToken(run: Simulation): readonly string[] {
+  const users = machinesOf(recordsOf(run, 'discovery.registered'))
+  const leaders = machinesOf(recordsOf(run, 'raft.became-leader'))
+  const [found] = recordsOf(run, 'discovery.state-found')
+  if (found === undefined || users.some((machine) => leaders.includes(machine))) return []
+  const [created] = recordsOf(run, 'discovery.state-created')
+  const hasLostResponse = (machine: string) =>
+    listLostRequests(run, machine).some(
+      ({ seq, event }) => seq < found.seq && event.path.includes('/_state'),
+    )
+  const isInterrupted = created ? wasKilled(run, created) : users.some(hasLostResponse)
+  return isInterrupted ? users : []
+}
+
+/**
+ * The cluster commits the join of a machine, which misses the response or loses its log in a power
+ * failure. The machine starts again without a log, and its later requests to join fail.
+ *
+ * Source: etcd v0.4.9, server/join_command.go. Not compared with a run of real etcd 0.4.9.
+ */
+function findMembersThatNeverJoined(run: Simulation): readonly string[] {
+  const additions = recordsOf(run, 'member.added')
+  return [...new Set(additions.map(({ event }) => event.peerMachine))].filter((machine) => {
+    const addedSeq = additions.find(({ event }) => event.peerMachine === machine)?.seq ?? 0
+    const start = recordsOf(run, 'etcd.configured', machine).at(-1)
+    const joins = [
+      ...recordsOf(run, 'cluster.created', machine),
+      ...recordsOf(run, 'cluster.join-accepted', machine),
+    ]
+    if (start?.event.storedMemberId !== '' || joins.some(between(start.seq))) return false
+    const lastJoin = joins.toSorted((a, b) => a.seq - b.seq).at(-1)
+    if (lastJoin !== undefined) {
+      const hasApplied = recordsOf(run, 'raft.applied', machine).some(between(lastJoin.seq))
+      return !hasApplied && wasKilled(run, lastJoin)
+    }
+    return listLostRequests(run, machine).some(
+      ({ seq, event }) => seq < addedSeq && event.path.endsWith('/join'),
+    )
+  })
+}
+
+/**
+ * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
+ * it miss that snapshot or fall behind a later one, which it needs and refuses.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
+ */
+function findMembersStuckAfterSnapshot(run: Simulation): readonly string[] {
+  const leader = recordsOf(run, 'raft.became-leader').at(-1)?.machine
+  const newest = recordsOf(run, 'raft.snapshot-taken', leader).at(-1)?.event.index ?? 0
+  const faults = [...listFaults(run), ...recordsOf(run, 'fault.healed')]
+  return run.members().flatMap(({ machine, view }) => {
+    const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
+    if (accepted === undefined || view.role !== 'snapshotting') return []
+    return view.lastIndex < newest && faults.some(between(accepted.seq)) ? [machine] : []
+  })
+}

@@ -1,0 +1,89 @@
+// The known upstream bugs that violate an invariant or make etcd panic.
+
+import type { FailureFacts } from '../failure.ts'
+import type { Simulation } from '../simulation.ts'
+import { between, type KnownBugRule, type RecordOf, recordsOf } from './rule.ts'
+
+export const UNSAFE_RULES: readonly KnownBugRule[] = [
+  {
+    name: 'read-from-removed-leader',
+    affects: ({ hasV3Api }) => hasV3Api,
+    explains: isReadFromRemovedLeader,
+  },
+  {
+    name: 'snapshot-from-deposed-leader',
+    affects: ({ hasV3Api }) => !hasV3Api,
+    explains: isDamageByOutdatedSnapshot,
+    findVictims: (run) =>
+      listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
+        recordsOf(run, 'raft.became-follower', peerMachine).some(between(seq)) ? [] : peerMachine,
+      ),
+  },
+]
+
+/**
+ * A leader applies its own removal, which leaves one voter, and answers a read while it still leads.
+ *
+ * Source: etcd-io/raft v3.6.0, raft.go, stepLeader, which answers a ReadIndex at once if the
+ * configuration has one voter, without asking whether that voter is the leader.
+ */
+function isReadFromRemovedLeader(run: Simulation, { name, data, at }: FailureFacts): boolean {
+  const [machine] = data?.machines ?? []
+  if (name !== 'revisions-increase' || machine === undefined) return false
+  const isEarlier = ({ t }: { readonly t: number }) => t <= at
+  const elected = recordsOf(run, 'raft.became-leader', machine).findLast(isEarlier)
+  const deposed = recordsOf(run, 'raft.became-follower', machine).findLast(isEarlier)
+  const removals = recordsOf(run, 'member.removed', machine).filter(isEarlier)
+  return (
+    (elected?.seq ?? 0) > (deposed?.seq ?? 0) &&
+    removals.some(({ event }) => event.peerMachine === machine)
+  )
+}
+
+/**
+ * Returns the snapshots that a deposed leader sent to a member that had already reached their index.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRequest, and log.go, compact. Not compared
+ * with a run of real etcd.
+ */
+function listOutdatedSnapshots(run: Simulation): readonly RecordOf<'raft.snapshot-sent'>[] {
+  const snapshots = recordsOf(run, 'raft.snapshot-sent')
+  return snapshots.filter(({ machine, seq, event: { peerMachine, index } }) => {
+    const elections = recordsOf(run, 'raft.became-leader').filter(between(0, seq))
+    const own = elections.findLast((election) => election.machine === machine)?.event
+    const isDeposed = elections.some(
+      ({ event }) => event.clusterId === own?.clusterId && event.term > own.term,
+    )
+    const received = [
+      ...snapshots.filter(({ event }) => event.peerMachine === peerMachine),
+      ...recordsOf(run, 'raft.applied', peerMachine),
+    ]
+    return isDeposed && received.some((record) => record.seq < seq && record.event.index >= index)
+  })
+}
+
+/** The invariants that a member violates when its log and store go back to an earlier index. */
+const ROLLBACK_INVARIANTS = ['committed-entries-durable', 'indexes-increase', 'v2-watch-reliable']
+
+/** The receiver of an outdated snapshot panics over it, or goes back to it. */
+function isDamageByOutdatedSnapshot(run: Simulation, failure: FailureFacts): boolean {
+  const { kind, name, data, at, expectation, signature } = failure
+  const snapshots = listOutdatedSnapshots(run)
+  const hasReceived = (machine: string | null, by: number): boolean =>
+    snapshots.some(({ t, event }) => event.peerMachine === machine && t <= by)
+  if (kind === 'invariant') {
+    const machines = data?.machines ?? []
+    return ROLLBACK_INVARIANTS.includes(name) && machines.some((one) => hasReceived(one, at))
+  }
+  const forbidsPanic = expectation?.assertions.every(
+    (one) => one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0,
+  )
+  if (forbidsPanic !== true && signature !== 'system exit 2') return false
+  const panics = recordsOf(run, 'etcd.failed').filter(({ event }) => /^panic/.test(event.error))
+  return (
+    panics.length > 0 &&
+    panics.every(
+      ({ machine, t, event }) => event.error.includes('slice bounds') && hasReceived(machine, t),
+    )
+  )
+}

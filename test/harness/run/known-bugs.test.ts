@@ -1,0 +1,278 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { KNOWN_BUGS, type KnownBugName } from '../../../src/analysis/invariants/known-bugs.ts'
+import { ms } from '../../../src/base/time.ts'
+import { createUserData } from '../../../src/harness/fuzz/cluster.ts'
+import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
+import { decideVerdict } from '../../../src/harness/run/verdict.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
+import type {
+  InjectedBug,
+  Invariant,
+  RunOptions,
+  Simulation,
+  TraceRecord,
+} from '../../../src/index.ts'
+import { runScenario } from '../../../src/index.ts'
+import type { WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
+import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
+import { longTest } from '../../support/long-suite.ts'
+
+const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))
+
+type Edit = readonly [from: string | RegExp, to: string]
+
+/** Runs the scenario of a known bug, after some edits to its text. */
+function runEdited(name: string, edits: readonly Edit[] = [], options: RunOptions = {}) {
+  const original = readFileSync(`scenarios/upstream/${name}.yaml`, 'utf8')
+  const text = edits.reduce((edited, [from, to]) => {
+    expect(edited).toMatch(from)
+    return edited.replace(from, to)
+  }, original)
+  return runScenario(parseScenario(text, { file: `${name}.yaml`, read: () => undefined }), options)
+}
+
+const NOT_EXPECTED: Edit = [/^expected-failure:.*\n/m, '']
+const onVersion = (version: string): Edit => [/^etcd-version:.*/m, `etcd-version: "${version}"`]
+const addStep = (step: string): Edit => ['steps:\n', `steps:\n  - ${step}\n`]
+const withSteps = (...steps: readonly string[]): Edit => [
+  /^steps:\n( .*\n)*/m,
+  `steps: [${steps.join(', ')}]\n`,
+]
+
+const defect = <K extends keyof WorldHooks>(
+  component: K,
+  change: Partial<WorldHooks[K]>,
+): InjectedBug => ({
+  name: 'defect',
+  replaces: component,
+  description: 'Imitates a known upstream bug.',
+  inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], ...change } }),
+})
+
+test.each(SHOWN)('%s: its scenario shows that bug and no other failure', (name) => {
+  expect(Object.keys(KNOWN_BUGS)).toContain(name)
+  expect(runEdited(name).verdict).toMatchObject({ kind: 'expected-failure', knownBugs: [name] })
+})
+
+describe('another cause with the same symptom is not excused', () => {
+  const cases: readonly [KnownBugName, string, readonly Edit[], RunOptions['bugs']?][] = [
+    [
+      'registered-but-never-started',
+      'a member that has run loses its disk',
+      [withSteps('{ at: 15s, crash: { machine: m1, disk: wiped }, duration: 1s }')],
+    ],
+    [
+      'registered-but-never-started',
+      'the other members cannot elect a leader either',
+      [],
+      [defect('raft', { grantsVote: () => false })],
+    ],
+    [
+      'wal-without-members',
+      'the member never campaigns',
+      [['unsynced-lost', 'kept']],
+      [defect('raft', { mayCampaign: () => false })],
+    ],
+    [
+      'token-state-without-cluster',
+      'the machine that created _state does not bootstrap',
+      [withSteps('{ at: 2s, crash: m1, duration: 1s }')],
+      [defect('discovery', { mayBootstrap: () => false })],
+    ],
+    [
+      'added-but-never-joined',
+      'a member that has joined loses its disk',
+      [withSteps('{ at: 15s, crash: { machine: m2, disk: wiped }, duration: 1s }')],
+    ],
+    [
+      'told-it-was-removed',
+      'a member rejects a candidate that it knows',
+      [withSteps('{ at: 15s, pause: m1, duration: 5s }')],
+      [defect('goraft', { acceptsCandidate: () => false })],
+    ],
+  ]
+
+  test.each(cases)('%s: %s', (name, _, edits, bugs = []) => {
+    const { verdict, failures } = runEdited(name, [NOT_EXPECTED, ...edits], { bugs })
+
+    expect(failures.map(({ name }) => name)).toContainEqual(expect.stringContaining('healthy'))
+    expect(verdict.knownBugs).toBeUndefined()
+  })
+
+  test('token-state-without-cluster: no fuzz run is excused if no machine may bootstrap', () => {
+    const bugs = [defect('discovery', { mayBootstrap: () => false })]
+    const options = { etcdVersion: '0.4', allowQuorumLoss: false } as const
+    const kinds = ['1', '2', '3'].map(
+      (seed) => runScenario(generateFuzzScenario(options, seed), { bugs }).verdict.kind,
+    )
+
+    expect(kinds).toEqual(['failed', 'failed', 'failed'])
+  })
+
+  test('snapshot-from-deposed-leader: a later violation of another invariant', () => {
+    const late: Invariant<null, TraceRecord> = {
+      name: 'no-late-fault',
+      description: 'No fault starts after 30 s.',
+      kinds: ['action.applied'],
+      create: () => null,
+      clone: () => null,
+      onEvent: (_, { t, seq }) =>
+        t < 30e6
+          ? undefined
+          : {
+              invariant: late.name,
+              message: '',
+              at: t,
+              seq,
+              causes: [],
+              data: { machines: ['m3'] },
+            },
+    }
+    const edit = addStep('{ at: 35s, isolate: m2 }')
+    const run = runEdited('snapshot-from-deposed-leader', [edit], { invariants: [late] })
+
+    expect(run.verdict.kind).toBe('failed')
+    expect(run.failures.map(({ name, knownBug }) => [name, knownBug])).toEqual([
+      ['exit', 'snapshot-from-deposed-leader'],
+      ['no-late-fault', undefined],
+    ])
+  })
+
+  test.each(['watch-misses-compacted-deletion', 'progress-overtakes-events'])(
+    '%s: a watcher that skips its history',
+    (name) => {
+      const edit = addStep('{ at: 10s, etcdctl: put k 3 }')
+      const { verdict, violations } = runEdited(name, [edit], { bugs: ['watch-skips-history'] })
+
+      expect(verdict.kind).toBe('failed')
+      expect(violations).toMatchObject([{ invariant: 'watch-reliable' }])
+    },
+  )
+})
+
+describe.each([
+  'watch-misses-compacted-deletion',
+  'progress-overtakes-events',
+  'progress-before-start-revision',
+  'lock-without-lease',
+  'nested-txn-unchecked',
+])('an invariant exempts %s', (name) => {
+  test('and names it in a verdict that passes', () => {
+    expect(runEdited(name, [NOT_EXPECTED]).verdict).toEqual({ kind: 'passed', knownBugs: [name] })
+  })
+
+  test('unless known bugs must fail the run', () => {
+    const { verdict, failures } = runEdited(name, [NOT_EXPECTED], { failOnKnownBugs: true })
+
+    expect(verdict.kind).toBe('failed')
+    expect(failures).toMatchObject([{ kind: 'invariant', knownBug: name }])
+  })
+
+  test('which a later release does not have', () => {
+    expect(runEdited(name, [NOT_EXPECTED, onVersion('3.6')]).verdict).toEqual({ kind: 'passed' })
+  })
+})
+
+test('a known bug excuses a fuzz run, unless told not to, and never a written expectation', () => {
+  const { scenario, verdict } = runEdited('wal-without-members', [NOT_EXPECTED])
+  const { fuzz } = generateFuzzScenario({ etcdVersion: '3.6', allowQuorumLoss: false }, '1')
+  const asFuzzRun = (options: RunOptions) =>
+    runScenario({ ...scenario, ...(fuzz && { fuzz }) }, options).verdict.kind
+
+  expect(verdict).toMatchObject({ kind: 'failed', knownBugs: ['wal-without-members'] })
+  expect([asFuzzRun({}), asFuzzRun({ failOnKnownBugs: true })]).toEqual([
+    'expected-failure',
+    'failed',
+  ])
+})
+
+test.each([
+  ['healthy', 'expected-failure'],
+  ['issue 123', 'failed'],
+  ['[healthy, leader]', 'failed'],
+  ['lock-without-lease', 'failed'],
+])('`expected-failure: %s` must name exactly what fails: %s', (names, kind) => {
+  const edit: Edit = [NOT_EXPECTED[0], `expected-failure: ${names}\n`]
+
+  expect(runEdited('wal-without-members', [edit]).verdict.kind).toBe(kind)
+})
+
+const classify = (run: Simulation): string | undefined =>
+  decideVerdict(run).failures.find(({ kind }) => kind === 'invariant')?.knownBug
+
+/** Cuts the leader off from the others, writes through them, and then reads from it. */
+function readFromOldLeader(run: Simulation, old: string, others: readonly string[]): void {
+  run.applyAction({ kind: 'partition', groups: [[old], others] })
+  run.applyAction({ kind: 'pause', machine: old, durationUs: ms(600) })
+  run.runUntil(run.now + ms(500))
+  callRpc(run, others[0] ?? '', 'etcdserverpb.KV/Put', { key: 'a', value: 'new' })
+  callRpc(run, old, 'etcdserverpb.KV/Range', { key: 'a' })
+}
+
+const FLAGS = ['--heartbeat-interval=20', '--election-timeout=100', '--strict-reconfig-check=false']
+
+function findRoles(run: Simulation) {
+  const machinesWith = (role: string) =>
+    run.members().flatMap(({ machine, view }) => (view.role === role ? machine : []))
+  return { leader: machinesWith('leader')[0] ?? '', followers: machinesWith('follower') }
+}
+
+test('a stale read from a leader that has removed itself is a known bug', () => {
+  const run = startMembers(2, FLAGS)
+  const { leader, followers } = findRoles(run)
+  const [status] = callRpc(run, leader, 'etcdserverpb.Maintenance/Status', {}).messages
+  startCall(run, leader, 'etcdserverpb.Cluster/MemberRemove', { id: status?.leader ?? '' })
+  run.runUntil(() => run.members().every(({ view }) => view.members.length === 1))
+  readFromOldLeader(run, leader, followers)
+
+  expect(run.violations()).toMatchObject([{ invariant: 'revisions-increase' }])
+  expect(classify(run)).toBe('read-from-removed-leader')
+})
+
+test('a stale read from any other leader is not', () => {
+  const run = startMembers(3, FLAGS, ['read-without-index'])
+  const { leader, followers } = findRoles(run)
+  readFromOldLeader(run, leader, followers)
+
+  expect(run.violations()).toMatchObject([{ invariant: 'revisions-increase' }])
+  expect(classify(run)).toBeUndefined()
+})
+
+/** Runs three members of etcd 0.4 that take a snapshot every few entries. m1 is the first leader. */
+function runWithShortLogs(steps: readonly object[]) {
+  const scenario = {
+    'etcd-version': '0.4',
+    limits: { 'catch-up-entries': 2 },
+    discovery: { url: DEFAULT_DISCOVERY_URL },
+    machines: [1, 2, 3].map((number) => ({
+      name: `m${number}`,
+      'private-ipv4': `10.10.10.${number}`,
+      'boot-at': `${2 * (number - 1)}s`,
+      'user-data': createUserData(4),
+    })),
+    steps,
+    expect: [{ at: '40s', event: { kind: 'process.exited', program: 'etcd' }, count: 0 }],
+    duration: '40s',
+  }
+  const text = JSON.stringify(scenario)
+  return runScenario(parseScenario(text, { file: 'logs.yaml', read: () => undefined }))
+}
+
+longTest(
+  'a snapshot that replaces the uncommitted entries of an etcd 0.4 leader violates nothing',
+  () => {
+    const run = runWithShortLogs([
+      { at: '10s', partition: [['m1'], ['m2', 'm3']], duration: '8s' },
+      {
+        at: '10s',
+        workload: { for: '2s', to: ['m1'], timeout: '50ms', pause: '10ms' },
+        'allow-failure': true,
+      },
+    ])
+
+    expect([...run.trace.of(new Set(['raft.snapshot-sent']))].at(-1)?.t).toBeGreaterThan(ms(18_000))
+    expect([run.violations, run.verdict]).toEqual([[], { kind: 'passed' }])
+  },
+)
