@@ -15,7 +15,7 @@ expect:
   - { always: { leaders: [m1] }, since: 9s, until: 20s }
   - { at: 15s, response: write, output: OK }
   - { by: 20s, event: { kind: raft.became-candidate, machine: m3, term: 6 } }
-  - { by: 23s, since: 20s, leader: none }
+  - { by: 24s, since: 20s, leader: none }
   - { never: { event: { kind: raft.became-leader, machine: m3 } } }
   - { at: 30s, leader: any, followers: [m3], store: { /colour: blue }, on: m3 }
 narration:
@@ -32,7 +32,7 @@ narration:
     text: m1 and m2 are a majority (a quorum), and commit a write without m3.
     when: { kind: action.applied, action.id: write }
   - step: 4
-    text: The partition heals. m3's higher term forces the healthy leader to step down, and the cluster has no leader.
+    text: The partition heals, and the peer streams resume at the next TCP retransmission. m3's higher term forces the healthy leader to step down, and the cluster has no leader.
     when: { kind: action.applied, action.kind: heal }
     clauses:
       - { text: step down, when: { kind: raft.became-follower, machine: m1 } }

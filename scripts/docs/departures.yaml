@@ -33,11 +33,19 @@ Upgrades and storage:
     evidence: measured
 
 Peer transport:
-  snapshot-to-paused-peer:
-    when: A snapshot is sent to a paused member
-    etcd: Waits, because the kernel answers the TCP keep-alive
-    simulator: The transfer fails after 30 s
+  stream-to-paused-peer:
+    releases: ["3.5", "3.6", "3.7"]
+    when: A member is paused for several minutes
+    etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
+    simulator: The peer stays active
     evidence: source
+  resume-after-partition:
+    when: A partition heals
+    etcd: >-
+      If the packets were lost on the way, every connection resumes at its next TCP retransmission. If a filter on the sender
+      dropped them, every connection resumes at its next write
+    simulator: The peer streams of 3.5 and later wait for the retransmission. Client connections and the streams of 3.4 resume at the next write
+    evidence: measured
   tls-certificates:
     when: TLS
     etcd: Reads and verifies certificates

@@ -44,6 +44,11 @@ interface Startup {
 interface Replication {
   readonly raft: RaftVersion
   /**
+   * Whether a peer stream is closed after 5 s without data. Later releases still configure that
+   * timeout, but on `http.Transport.Dial`, which Go ignores because `DialContext` is set too.
+   */
+  readonly hasStreamReadTimeout: boolean
+  /**
    * Whether a retried ReadIndex has a new request ID. With the same ID, a late heartbeat response
    * to the first attempt can confirm a stale read (etcd issue 20418).
    */
@@ -134,6 +139,7 @@ const V3_4: ServerProfile = {
   namesEmbeddedStructs: false,
   minStorageVersion: null,
   raft: RAFT_3_4,
+  hasStreamReadTimeout: true,
   renewsReadIndexId: false,
   logCompactionEntries: Number.POSITIVE_INFINITY,
   appliesClusterRequests: false,
@@ -175,6 +181,7 @@ const V3_5: ServerProfile = {
   dropsRepeatedUrls: true,
   namesEmbeddedStructs: true,
   raft: RAFT_3_5,
+  hasStreamReadTimeout: false,
   renewsReadIndexId: true,
   appliesClusterRequests: true,
   checksPromotedMember: true,

@@ -4,6 +4,7 @@
 import { seconds } from '../../base/time.ts'
 import type { Finding } from '../../harness/run/evidence/finding.ts'
 import type { FailureFacts } from '../../harness/run/failure.ts'
+import { maxStallAfter } from '../../sim/network/link.ts'
 import { findSourceLocation } from './failure.ts'
 import { formatExit, type ProcessRecord, type RunningApp } from './runtime/apps.ts'
 import type { Runtime } from './runtime/process.ts'
@@ -118,9 +119,11 @@ function findCrashLoop(
   const endOf = ({ endedAt }: ProcessRecord) => endedAt ?? scheduler.now
   const lifetimeOf = (record: ProcessRecord) => endOf(record) - record.startedAt
   const faults = timeline.rows.filter(({ kind }) => kind === 'fault')
+  const recoveredAfter = (at: number) =>
+    at + maxStallAfter(at - (faults[0]?.at ?? at)) + RECOVERY_US
   const isExplained = (record: ProcessRecord): boolean =>
     record.endedDuringFault ||
-    faults.some(({ at }) => at >= record.startedAt - RECOVERY_US && at <= endOf(record))
+    faults.some(({ at }) => record.startedAt <= recoveredAfter(at) && at <= endOf(record))
   const crashes = processes.filter((record) => hasCrashed(record) && !isExplained(record))
   const last = crashes.at(-1)
   if (last?.exit === undefined || crashes.length < MIN_CRASH_LOOP || spec.allow.includes('exit'))

@@ -4,6 +4,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, NEVER, type SimTime, seconds } from '../../base/time.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
+import { stallsEndAt } from '../../sim/network/transmit.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
 import { addFaultCounts, markGenerated, NO_FAULTS } from '../run/evidence/faults.ts'
@@ -51,7 +52,7 @@ export interface ScenarioSearchOptions
 
 const DEFAULT_FAULT_DURATION_US = seconds(10)
 
-/** How long a cluster may take to recover, after the scenario and the last fault have ended. */
+/** How long a cluster may take to recover, after the scenario, the faults and their stalls. */
 const RECOVERY_US = seconds(60)
 const POLL_US = ms(500)
 
@@ -242,8 +243,8 @@ class ScenarioSubject implements EnumerationSubject {
       ...faults.map(({ step }) => step.at + this.durationUs + POLL_US),
     )
     run.runUntil(healedAt)
-    while (countFollowing(run) < members && run.now < healedAt + RECOVERY_US)
-      run.runUntil(run.now + POLL_US)
+    const deadline = stallsEndAt(run.network, healedAt) + RECOVERY_US
+    while (countFollowing(run) < members && run.now < deadline) run.runUntil(run.now + POLL_US)
     return { run, clusters, members, healedAt }
   }
 

@@ -11,6 +11,7 @@ import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
+import { maxStallAfter } from '../../sim/network/link.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import type { FuzzOptions } from '../scenario/fuzz-options.ts'
 import type { Assertion, Expectation, Scenario } from '../scenario/scenario.ts'
@@ -40,8 +41,8 @@ import {
 } from './workload.ts'
 
 /**
- * Time for the cluster to pass the audit. It allows for a restart by systemd, the backoff of TCP
- * and of discovery, and several split votes.
+ * Time for the cluster to pass the audit once its peer streams flow again. It allows for a restart
+ * by systemd, the backoff of discovery, and several split votes.
  */
 const RECOVERY_US = seconds(45)
 
@@ -71,7 +72,7 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
     expect = [],
     ...world
   } = isCanary ? generateCanary(random, options) : generatePlan(random, options)
-  const endsAt = healedAt + RECOVERY_US
+  const endsAt = healedAt + maxStallAfter(healedAt) + RECOVERY_US
   return {
     ...world,
     name: formatFuzzName(options).replaceAll(':', '-'),

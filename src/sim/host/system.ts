@@ -86,6 +86,8 @@ export interface System {
   writeHead(exchange: ExchangeId, head: ResponseHead): void
   /** Sends a chunk of the response body. */
   write(exchange: ExchangeId, body: Body): void
+  /** Returns true while the chunks of a response pile up because an earlier one was dropped. */
+  isStalled(exchange: ExchangeId): boolean
   /** Ends a streamed response. */
   end(exchange: ExchangeId): void
   /** Sends a complete response in one packet; `writeHead`, `write` and `end` would send three. */

@@ -48,14 +48,15 @@ export function rejectForgottenConnections(network: Network, env: NetworkEnv, fa
   }
 }
 
-/** Returns the connections of a host that have carried nothing for `MIN_IDLE_US`. */
+/** Returns a host's connections without keep-alive that have carried nothing for `MIN_IDLE_US`. */
 export function idleConnectionsOf(
   network: Network,
   now: SimTime,
   host: number,
 ): readonly Connection[] {
   return connectionsOf(network, host).filter(
-    ({ minArrivalAtServer, minArrivalAtClient }) =>
+    ({ minArrivalAtServer, minArrivalAtClient, exchange }) =>
+      network.exchanges.get(exchange)?.timeouts.hasKeepAlive !== true &&
       now - Math.max(minArrivalAtServer, minArrivalAtClient) >= MIN_IDLE_US,
   )
 }

@@ -6,6 +6,7 @@ import {
   closeAsClient,
   failExchange,
   removeExchange,
+  restartKeepAlive,
   returnToPool,
   transmitRequest,
 } from './exchange.ts'
@@ -300,7 +301,7 @@ function receiveResponse(
     exchange.head = packet.head
     armNextTimeout(env, connection, exchange, NEVER)
     env.deliver(client, { kind: 'head', exchange: id, head: packet.head })
-  }
+  } else if (exchange.armedTimeout === 'keep-alive') restartKeepAlive(env, exchange)
   const isComplete = packet.kind === 'response' || packet.kind === 'end'
   if (
     exchange.traffic === 'recorded' &&

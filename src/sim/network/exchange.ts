@@ -15,7 +15,7 @@ import {
   type Timeouts,
 } from './http.ts'
 import { type Connection, type Exchange, MAX_HOSTS, type Network, NO_PACKETS } from './state.ts'
-import { NO_PAYLOAD, sendToServer } from './transmit.ts'
+import { isConnectionSevered, NO_PAYLOAD, sendToServer } from './transmit.ts'
 
 /** Servers close connections that have been idle for this long (the HTTP read timeout in 0.4). */
 const IDLE_TIMEOUT_US = 300_000_000
@@ -32,6 +32,14 @@ const EMPTY_POOL: number[] = []
  * Time until "no route to host": Linux sends three ARP requests one second apart. Measured: 3.07 s.
  */
 export const NO_ROUTE_TIMEOUT_US = 3_070_000
+/**
+ * TCP keep-alive: the silence before the first probe, the interval between probes, and their number.
+ *
+ * Source: etcd v3.5.30, client/pkg/transport/transport.go (30 s); Go 1.23, net, KeepAliveConfig.
+ */
+const KEEP_ALIVE_IDLE_US = 30_000_000
+const KEEP_ALIVE_INTERVAL_US = 15_000_000
+const KEEP_ALIVE_PROBES = 9
 
 /**
  * Starts a request on an idle connection, or dials a new one. Failures are always reported
@@ -70,6 +78,7 @@ export function openExchange(
     target: network.hosts[serverHost]?.name ?? target.host,
     phase: 'dialing',
     armedTimeout: 'phase',
+    unansweredProbes: 0,
     serving: 'unseen',
     responseFault: null,
     head: null,
@@ -149,8 +158,32 @@ export function armNextTimeout(
   const totalDeadline = exchange.startedAt + exchange.timeouts.total
   exchange.armedTimeout = totalDeadline <= phaseDeadline ? 'total' : 'phase'
   const at = Math.max(env.now, Math.min(phaseDeadline, totalDeadline))
-  if (at === NEVER) env.suspendTimeout(connection.client, connection.id)
-  else env.armTimeout(connection.client, connection.id, at)
+  if (at !== NEVER) env.armTimeout(connection.client, connection.id, at)
+  else if (exchange.timeouts.hasKeepAlive === true) restartKeepAlive(env, exchange)
+  else env.suspendTimeout(connection.client, connection.id)
+}
+
+/** Schedules the first keep-alive probe, after the server's host has been heard from. */
+export function restartKeepAlive(env: NetworkEnv, exchange: Exchange): void {
+  exchange.armedTimeout = 'keep-alive'
+  exchange.unansweredProbes = 0
+  env.armTimeout(exchange.client, exchange.connection.id, env.now + KEEP_ALIVE_IDLE_US)
+}
+
+/**
+ * Probes a silent connection. The server's kernel answers, even if the process is paused.
+ *
+ * Departure: a probe is answered at once, and random packet loss does not affect it.
+ */
+function probeConnection(network: Network, env: NetworkEnv, exchange: Exchange): void {
+  const { connection } = exchange
+  if (exchange.unansweredProbes === KEEP_ALIVE_PROBES) {
+    failExchange(network, env, connection, exchange, 'header-timeout')
+  } else if (isConnectionSevered(network, connection)) {
+    exchange.unansweredProbes += 1
+    env.armTimeout(exchange.client, connection.id, env.now + KEEP_ALIVE_INTERVAL_US)
+  } else if (connection.serverOpen) restartKeepAlive(env, exchange)
+  else failExchange(network, env, connection, exchange, 'reset')
 }
 
 /**
@@ -168,8 +201,9 @@ export function handleConnectionTimeout(
   if (connection === undefined || connection.client !== process) return
   const exchange = network.exchanges.get(connection.exchange)
   if (exchange === undefined) return
-  const failure = classifyTimeout(network, connection, exchange)
-  failExchange(network, env, connection, exchange, failure)
+  if (exchange.armedTimeout === 'keep-alive') probeConnection(network, env, exchange)
+  else
+    failExchange(network, env, connection, exchange, classifyTimeout(network, connection, exchange))
 }
 
 function classifyTimeout(

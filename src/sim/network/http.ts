@@ -121,6 +121,12 @@ export interface Timeouts {
    * 0.
    */
   readonly client?: 0 | 1
+  /**
+   * Whether TCP keep-alive watches the connection while neither `header` nor `total` limits the
+   * wait. The request then fails with `header-timeout` once the server's host has been unreachable
+   * for 165 s, and with `reset` if that host no longer knows the connection. Default: false.
+   */
+  readonly hasKeepAlive?: boolean
 }
 
 /**

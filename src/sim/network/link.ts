@@ -132,6 +132,7 @@ function drawWithProbability(prng: Prng, stream: string, perMillion: number): bo
 
 const MAX_SYN_RETRIES = 6
 const MAX_DATA_RETRIES = 15
+const MIN_RTO_US = 200_000
 const MAX_RTO_US = 120_000_000
 
 /** Returns how many retransmissions remain after the given attempt. */
@@ -156,11 +157,19 @@ export function retransmitDelay(
   linearSynRetries = 0,
 ): SimTime | undefined {
   if (retriesLeft(isDial, attempt) <= 0) return undefined
-  let rto = isDial ? 1_000_000 : 200_000
+  let rto = isDial ? 1_000_000 : MIN_RTO_US
   let after = rto
   for (let retry = 0; retry < attempt; retry += 1) {
     if (!isDial || retry >= linearSynRetries) rto = Math.min(rto * 2, MAX_RTO_US)
     after += rto
   }
   return after
+}
+
+/**
+ * Returns the longest time for which a connection can stay stalled after an outage of `outageUs`
+ * has ended. The wait for the next retransmission doubles, so it can equal the outage.
+ */
+export function maxStallAfter(outageUs: number): number {
+  return Math.min(outageUs + MIN_RTO_US, MAX_RTO_US)
 }

@@ -28,6 +28,11 @@ export function sendResponseChunk(
   send(network, env, id, 'chunk', null, body)
 }
 
+/** Returns true if chunks of a response are waiting for a retransmission to get through. */
+export function isResponseStalled(network: Network, id: ExchangeId): boolean {
+  return (network.exchanges.get(id)?.connection.unsentToClient.length ?? 0) > 0
+}
+
 export function endResponse(network: Network, env: NetworkEnv, id: ExchangeId): void {
   send(network, env, id, 'end', null, null)
 }

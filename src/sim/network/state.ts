@@ -107,8 +107,10 @@ export interface Exchange {
   /** The server's machine name, or the dialled address if no machine has it. */
   readonly target: string
   phase: 'dialing' | 'sent' | 'responding'
-  /** The timeout that is armed: that of the current phase, or the total. */
-  armedTimeout: 'phase' | 'total'
+  /** The timeout that is armed: that of the current phase, the total, or the next probe. */
+  armedTimeout: 'phase' | 'total' | 'keep-alive'
+  /** TCP keep-alive probes sent since the server's host was last heard from. */
+  unansweredProbes: number
   /** The progress of the server side. */
   serving: 'unseen' | 'seen' | 'responding' | 'done'
   responseFault: ResponseFault | null

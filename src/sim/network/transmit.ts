@@ -1,3 +1,4 @@
+import type { SimTime } from '../../base/time.ts'
 import type { NetworkEnv } from './environment.ts'
 import { evaluateFirewall, type FirewallAction } from './firewall.ts'
 import type { Body, ExchangeId, HttpRequest, ResponseHead } from './http.ts'
@@ -14,6 +15,7 @@ import { type DropReason, isHandshake, type Packet, type PacketKind } from './pa
 import { addToSendBuffer, drainSendBuffer, getSendBuffer, isDataPacket } from './send-buffer.ts'
 import {
   type Connection,
+  findLink,
   getOrCreateLink,
   type HostMode,
   type Network,
@@ -68,8 +70,8 @@ export function sendToClient(
 }
 
 /**
- * Appends a data packet to a non-empty send buffer, and flushes the buffer if the partition has
- * healed. Returns false if the caller should send the packet itself.
+ * Appends a data packet to a non-empty send buffer; see send-buffer.ts for when the buffer is
+ * flushed. Returns false if the caller should send the packet itself.
  */
 function bufferIfBacklogged(
   network: Network,
@@ -80,18 +82,55 @@ function bufferIfBacklogged(
 ): boolean {
   const { length } = getSendBuffer(connection, packet.towards)
   if (length === 0) return false
-  if (!isDataPacket(packet.kind) || length >= MAX_UNSENT) {
-    // A FIN or reset, or an overflow, discards the buffer.
+  if (!isDataPacket(packet.kind)) {
+    // A FIN or reset discards the buffer.
+    drainSendBuffer(connection, packet.towards)
+    return false
+  }
+  const waitsForRetransmission = hasKeepAlive(network, connection)
+  if (length >= MAX_UNSENT && !waitsForRetransmission) {
     drainSendBuffer(connection, packet.towards)
     return false
   }
   addToSendBuffer(connection, packet)
-  if (!isPartitioned(network, link)) flushSendBuffer(env, connection, link, packet.towards, 0)
+  if (!waitsForRetransmission && !isPartitioned(network, link))
+    flushSendBuffer(env, connection, link, packet.towards, null)
   return true
 }
 
-/** Maximum packets in one send buffer. Later packets are retransmitted individually. */
+/** A send buffer that would exceed this number of packets is discarded. */
 const MAX_UNSENT = 1000
+
+const hasKeepAlive = ({ exchanges }: Network, connection: Connection): boolean =>
+  exchanges.get(connection.exchange)?.timeouts.hasKeepAlive === true
+
+/** Returns true if no packet of a connection can make a round trip. */
+export function isConnectionSevered(network: Network, connection: Connection): boolean {
+  const { id, clientHost, serverHost } = connection
+  const links = [
+    findLink(network, clientHost, serverHost),
+    findLink(network, serverHost, clientHost),
+  ]
+  return (
+    [clientHost, serverHost].some((host) => network.hosts[host]?.powered !== true) ||
+    isForgotten(network, id) ||
+    links.some((link) => link !== undefined && isPartitioned(network, link))
+  )
+}
+
+/**
+ * Returns the time, at least `now`, by which the responses that a healed outage has stalled will
+ * flow again.
+ */
+export function stallsEndAt(network: Network, now: SimTime): SimTime {
+  const stalled = network.connections.matching(
+    (connection) =>
+      connection.unsentToClient.length > 0 &&
+      hasKeepAlive(network, connection) &&
+      !isConnectionSevered(network, connection),
+  )
+  return Math.max(now, ...stalled.map(({ minArrivalAtClient }) => minArrivalAtClient))
+}
 
 function isPartitioned(network: Network, link: Link): boolean {
   const { hosts } = network
@@ -100,16 +139,16 @@ function isPartitioned(network: Network, link: Link): boolean {
   )
 }
 
-/** Sends the buffered packets whose sequence number is at least `from`. */
+/** Sends the buffered packets, except the one that has just been `delivered`. */
 function flushSendBuffer(
   env: NetworkEnv,
   connection: Connection,
   link: Link,
   towards: Packet['towards'],
-  from: number,
+  delivered: Packet | null,
 ): void {
   for (const packet of drainSendBuffer(connection, towards)) {
-    if (packet.order < from) continue
+    if (packet.order === delivered?.order) continue
     const at = env.now + drawTransitTime(link, env.prng)
     if (towards === 'server') connection.minArrivalAtServer = at
     else connection.minArrivalAtClient = at
@@ -188,7 +227,7 @@ export function nextSerial(link: Link): number {
  */
 export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): boolean {
   const link = getOrCreateLink(network, env.prng, packet.from, packet.to)
-  if (network.forgotten.length > 0 && isForgotten(network, packet)) {
+  if (network.forgotten.length > 0 && isForgotten(network, packet.connection)) {
     // The link itself works, so no drop period starts.
     env.recordPacket(packet, 'blocked')
     retransmit(network, env, packet, link)
@@ -211,8 +250,8 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
   return false
 }
 
-const isForgotten = ({ forgotten }: Network, packet: Packet): boolean =>
-  forgotten.some(({ connection }) => connection === packet.connection)
+const isForgotten = ({ forgotten }: Network, id: number): boolean =>
+  forgotten.some(({ connection }) => connection === id)
 
 /** A retransmission got through, so the packets buffered after it can be sent. */
 function flushAfterRetransmission(
@@ -223,7 +262,7 @@ function flushAfterRetransmission(
 ): void {
   const connection = network.connections.get(packet.connection)
   if (connection === undefined || getSendBuffer(connection, packet.towards).length === 0) return
-  flushSendBuffer(env, connection, link, packet.towards, packet.order + 1)
+  flushSendBuffer(env, connection, link, packet.towards, packet)
 }
 
 function endDropPeriod(network: Network, env: NetworkEnv, link: Link): void {
@@ -281,7 +320,10 @@ function retransmit(network: Network, env: NetworkEnv, packet: Packet, link: Lin
   }
   const isOpen = packet.towards === 'server' ? connection.clientOpen : connection.serverOpen
   if (!isOpen && !isClosingPacket(packet.kind)) return
-  if (isDataPacket(packet.kind) && isPartitioned(network, link)) {
+  const isStalled = hasKeepAlive(network, connection)
+    ? isConnectionSevered(network, connection)
+    : isPartitioned(network, link)
+  if (isDataPacket(packet.kind) && isStalled) {
     addToSendBuffer(connection, packet)
     // Only the oldest buffered packet is retransmitted; the rest follow when it arrives.
     if (getSendBuffer(connection, packet.towards)[0]?.order !== packet.order) return

@@ -27,6 +27,7 @@ import { writeRequestChunk } from '../../sim/network/request-stream.ts'
 import {
   closeWithoutResponse,
   endResponse,
+  isResponseStalled,
   sendFullResponse,
   sendResponseChunk,
   sendResponseHead,
@@ -177,6 +178,10 @@ export class ProcessHost implements InitSystem, ToolSystem {
     sendResponseChunk(this.core.network, this.core, exchange, body)
   }
 
+  isStalled(exchange: ExchangeId): boolean {
+    return isResponseStalled(this.core.network, exchange)
+  }
+
   end(exchange: ExchangeId): void {
     endResponse(this.core.network, this.core, exchange)
   }
@@ -263,7 +268,8 @@ export class ProcessHost implements InitSystem, ToolSystem {
 }
 
 /** Converts timeouts from a machine's drifting clock to virtual time. */
-function toVirtualTimeouts(clock: MachineClock, { dial, header, total }: Timeouts): Timeouts {
+function toVirtualTimeouts(clock: MachineClock, timeouts: Timeouts): Timeouts {
+  const { dial, header, total } = timeouts
   const convert = (us: Micros): Micros => (us === NEVER ? NEVER : toTrueDelay(clock, us))
-  return { dial: convert(dial), header: convert(header), total: convert(total) }
+  return { ...timeouts, dial: convert(dial), header: convert(header), total: convert(total) }
 }

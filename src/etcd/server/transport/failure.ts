@@ -54,25 +54,27 @@ export function formatPeerFailure(
   return formatConnectionFailure(link.urls[link.picked] ?? '', failure, view.dialer)
 }
 
-/** Formats Go's error for a read that timed out. */
+/** Formats Go's error for a read that timed out, by default at its deadline. */
 export function formatReadTimeout(
   link: RemoteLink,
   exchange: ExchangeId,
   view: TransportView,
+  cause = 'i/o timeout',
 ): string {
   const local = `${hostOf(view.peerUrls[0] ?? '')}:${localPort(exchange)}`
-  return `read tcp ${local}->${authorityOf(link.urls[link.picked])}: i/o timeout`
+  return `read tcp ${local}->${authorityOf(link.urls[link.picked])}: ${cause}`
 }
 
-/** Formats Go's error for a write to a connection that the peer has reset. */
-export function formatWriteReset(
+/** Formats Go's error for a failed write to a stream. */
+export function formatWriteFailure(
   link: RemoteLink,
   exchange: ExchangeId,
   view: TransportView,
+  cause: 'i/o timeout' | 'write: connection reset by peer',
 ): string {
   const remote = `${hostOf(link.urls[link.picked] ?? '')}:${localPort(exchange)}`
   const ends = `${authorityOf(view.peerUrls[0])}->${remote}`
-  return `write tcp ${ends}: write: connection reset by peer`
+  return `write tcp ${ends}: ${cause}`
 }
 
 const FIRST_PORT = 32_768

@@ -22,7 +22,7 @@ import {
   type Transport,
   type TransportCall,
 } from './state.ts'
-import { STREAM_READ_TIMEOUT_US } from './stream-reader.ts'
+import { streamTimeouts } from './stream-reader.ts'
 
 /** Timer for the next probes of a peer. */
 export const PROBE_TIMER = 'peer-probe'
@@ -86,8 +86,10 @@ function probe(
   if (target === undefined) return
   const common = peerRequestHeaders(target.authority, transport.view)
   const headers: Headers = kind === 'stream' ? [...common, ...CONNECTION_CLOSE] : common
-  const header = kind === 'stream' ? STREAM_READ_TIMEOUT_US : NEVER
-  const timeouts = { dial: transport.view.dialTimeoutUs, header, total: NEVER }
+  const timeouts =
+    kind === 'stream'
+      ? streamTimeouts(transport.view, system)
+      : { dial: transport.view.dialTimeoutUs, header: NEVER, total: NEVER, hasKeepAlive: true }
   const request = { method: 'GET', path, headers, body: EMPTY_PEER_BODY } as const
   const exchange = system.request(
     routeToPeer(transport.view.dialer, target.endpoint),

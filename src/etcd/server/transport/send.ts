@@ -1,4 +1,4 @@
-import { NEVER, seconds } from '../../../base/time.ts'
+import { NEVER } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { Headers } from '../../../sim/network/http.ts'
@@ -74,12 +74,7 @@ function sendMessage(transport: Transport, message: Message, system: System): bo
   if (message.kind === 'snap') return sendSnapshot(transport, link, message, system)
   const stream = pickStream(link, message.kind === 'app')
   if (stream === undefined) return sendViaPipeline(transport, link, message, system)
-  const isWritten = writeToStream(
-    { link, stream },
-    { kind: 'peer-call', message },
-    transport.view,
-    system,
-  )
+  const isWritten = writeToStream(transport, { link, stream }, message, system)
   if (isWritten && stream === 'msgapp') recordAppendSuccess(link.latency, ENCODING_US)
   return isWritten
 }
@@ -127,15 +122,6 @@ function sendSnapshot(
   return post(transport, link, { path: '/raft/snapshot', message }, system)
 }
 
-/**
- * The TCP keep-alive interval. A POST to a peer has no timeout, but a keep-alive probe ends the
- * request if the peer has lost power.
- * Departure: a snapshot also fails after this time if the peer is only paused.
- *
- * Source: etcd v3.4.23, pkg/transport/timeout_transport.go, NewTimeoutTransport.
- */
-const TCP_KEEPALIVE_US = seconds(30)
-
 /** POSTs a message. Returns false if the peer has no usable URL. */
 function post(
   transport: Transport,
@@ -150,8 +136,12 @@ function post(
     ...peerRequestHeaders(target.authority, transport.view),
     ['Content-Type', type],
   ]
-  const header = message.kind === 'snap' ? TCP_KEEPALIVE_US : NEVER
-  const timeouts = { dial: transport.view.dialTimeoutUs, header, total: NEVER }
+  const timeouts = {
+    dial: transport.view.dialTimeoutUs,
+    header: NEVER,
+    total: NEVER,
+    hasKeepAlive: true,
+  }
   const body = { kind: 'peer-call', message } as const
   const exchange = system.request(
     routeToPeer(transport.view.dialer, target.endpoint),

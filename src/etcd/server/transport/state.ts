@@ -120,6 +120,10 @@ export interface StreamWriter {
   exchange: ExchangeId
   /** Number of writes since the reader disconnected. */
   lostWrites: number
+  /** Bytes written since the connection stalled; 0 while it is not stalled. */
+  stalledBytes: number
+  /** Monotonic time at which the send buffer became full, or null while it has room. */
+  blockedSince: Micros | null
 }
 
 /** Returns the peer with the given link number, or undefined if it has been removed. */
@@ -239,7 +243,7 @@ function createReader(): StreamReader {
 }
 
 function createWriter(): StreamWriter {
-  return { state: 'detached', exchange: 0, lostWrites: 0 }
+  return { state: 'detached', exchange: 0, lostWrites: 0, stalledBytes: 0, blockedSince: null }
 }
 
 function createProber(): Prober {

@@ -1,10 +1,11 @@
 import { ms, NEVER, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
-import { type Headers, peerMessageOf } from '../../../sim/network/http.ts'
+import { type Headers, peerMessageOf, type Timeouts } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
 import { logLine } from '../logger.ts'
 import { routeToPeer } from '../options/peer-dialer.ts'
+import { profileOf } from '../profile.ts'
 import { formatPeerFailure, formatReadTimeout } from './failure.ts'
 import {
   activatePeer,
@@ -47,11 +48,18 @@ export const STREAM_READ_TIMER = 'stream-read-timeout'
  */
 const REDIAL_INTERVAL_US = ms(100)
 /**
- * A stream is closed after this long without data.
+ * With `hasStreamReadTimeout`, a stream is closed after this long without data.
  *
  * Source: api/rafthttp/peer.go, ConnReadTimeout.
  */
-export const STREAM_READ_TIMEOUT_US = seconds(5)
+const STREAM_READ_TIMEOUT_US = seconds(5)
+
+/** Returns the timeouts of the HTTP client that dials streams. */
+export function streamTimeouts({ dialTimeoutUs: dial }: TransportView, system: System): Timeouts {
+  return profileOf(system).hasStreamReadTimeout
+    ? { dial, header: STREAM_READ_TIMEOUT_US, total: NEVER }
+    : { dial, header: NEVER, total: NEVER, hasKeepAlive: true }
+}
 
 /** Identifies one of the streams between this member and a peer. */
 export interface PeerStream {
@@ -89,11 +97,7 @@ export function dialStream(
   }
   const common = peerRequestHeaders(target.authority, transport.view)
   const headers: Headers = [...common, ...CONNECTION_CLOSE, ['X-Raft-To', link.id]]
-  const timeouts = {
-    dial: transport.view.dialTimeoutUs,
-    header: STREAM_READ_TIMEOUT_US,
-    total: NEVER,
-  }
+  const timeouts = streamTimeouts(transport.view, system)
   const request = { method: 'GET', path, headers, body: EMPTY_PEER_BODY } as const
   const reader = selectStream(link.readers, stream)
   reader.state = 'dialling'
@@ -149,7 +153,7 @@ export function handleStreamInput(
   }
   transport.calls.delete(input.exchange)
   if (isOpen) {
-    handleStreamLoss(peerStream, input.kind === 'ended' ? null : 'unexpected EOF', system)
+    handleStreamLoss(peerStream, formatReadError(link, input, transport.view), system)
     redial(transport, peerStream, system)
     return NO_REPORTS
   }
@@ -167,6 +171,13 @@ export function handleStreamInput(
   return response?.status === 410 ? [{ kind: 'removed' }] : NO_REPORTS
 }
 
+/** Returns the error with which an open stream ended, or null if the peer closed it cleanly. */
+function formatReadError(link: PeerLink, input: NetworkInput, view: TransportView): string | null {
+  if (input.kind !== 'failed') return null
+  if (input.failure === 'reset') return 'unexpected EOF'
+  return formatReadTimeout(link, input.exchange, view, 'read: connection timed out')
+}
+
 function open(transport: Transport, { link, stream }: PeerStream, system: System): void {
   selectStream(link.readers, stream).state = 'open'
   activatePeer(transport, link, system)
@@ -175,6 +186,7 @@ function open(transport: Transport, { link, stream }: PeerStream, system: System
 }
 
 function resetReadTimeout(link: PeerLink, stream: StreamKind, system: System): void {
+  if (!profileOf(system).hasStreamReadTimeout) return
   system.setTimer(STREAM_READ_TIMER, streamKey(link, stream), STREAM_READ_TIMEOUT_US)
 }
 

@@ -2,8 +2,10 @@ import { seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import type { ExchangeId, PeerCall } from '../../../sim/network/http.ts'
+import { totalEncodedSize } from '../../raft/log/entry-size.ts'
+import type { Message } from '../../raft/message.ts'
 import { logLine } from '../logger.ts'
-import { formatWriteReset } from './failure.ts'
+import { formatWriteFailure } from './failure.ts'
 import {
   activatePeer,
   deactivatePeer,
@@ -18,7 +20,6 @@ import {
   type StreamWriter,
   selectStream,
   type Transport,
-  type TransportView,
 } from './state.ts'
 import type { PeerStream } from './stream-reader.ts'
 
@@ -58,37 +59,67 @@ const LINK_HEARTBEAT: PeerCall = {
 const FAILING_WRITE = 4
 
 /**
- * Writes to a stream, which must not be detached. Returns false if the write fails and the stream
- * is lost.
+ * The data that fits into the send buffer of a stalled connection, and the size of a message
+ * without entries. A leader's heartbeats fill the buffer in about a minute.
+ *
+ * Departure: Linux enlarges the buffer of a busy connection.
+ * Source: measured with etcd 3.5.30 on Linux, with the default of `net.ipv4.tcp_wmem`.
+ */
+const SEND_BUFFER_BYTES = 40_000
+const EMPTY_MESSAGE_BYTES = 62
+
+/**
+ * A write to a full send buffer fails after this long.
+ *
+ * Source: api/rafthttp/peer.go, ConnWriteTimeout.
+ */
+const WRITE_TIMEOUT_US = seconds(5)
+
+/**
+ * Writes a Raft message, or a link heartbeat if `message` is null, to a stream that is not detached.
+ * Returns false if the write fails and the stream is lost.
  */
 export function writeToStream(
-  peerStream: PeerStream,
-  body: PeerCall,
-  view: TransportView,
+  transport: Transport,
+  { link, stream }: PeerStream,
+  message: Message | null,
   system: System,
-) {
-  const writer = selectStream(peerStream.link.writers, peerStream.stream)
-  if (writer.state === 'attached') {
-    system.write(writer.exchange, body)
+): boolean {
+  const writer = selectStream(link.writers, stream)
+  const { exchange } = writer
+  const isAttached = writer.state === 'attached'
+  if (isAttached && !hasWriteTimedOut(writer, message, system)) {
+    system.write(exchange, message === null ? LINK_HEARTBEAT : { kind: 'peer-call', message })
     return true
   }
-  writer.lostWrites += 1
-  if (writer.lostWrites < FAILING_WRITE) return true
-  handleWriteFailure(peerStream, body === LINK_HEARTBEAT ? 'heartbeat' : 'write', view, system)
-  return false
-}
-
-function handleWriteFailure(
-  { link, stream }: PeerStream,
-  action: 'heartbeat' | 'write',
-  view: TransportView,
-  system: System,
-): void {
-  const writer = selectStream(link.writers, stream)
-  const reason = formatWriteReset(link, writer.exchange, view)
+  if (isAttached) {
+    transport.served.delete(exchange)
+    system.drop(exchange)
+  } else {
+    writer.lostWrites += 1
+    if (writer.lostWrites < FAILING_WRITE) return true
+  }
+  const cause = isAttached ? 'i/o timeout' : 'write: connection reset by peer'
+  const reason = formatWriteFailure(link, exchange, transport.view, cause)
+  const action = message === null ? 'heartbeat' : 'write'
   deactivatePeer(link, { action, source: streamName(stream), reason }, system)
   detach(writer)
   logStreamStatus(system, 'W', 'lost the', { id: link.id, stream, role: 'writer' })
+  return false
+}
+
+/** Counts a write against the send buffer. Returns true if the buffer has been full for too long. */
+function hasWriteTimedOut(writer: StreamWriter, message: Message | null, system: System): boolean {
+  if (!system.isStalled(writer.exchange)) {
+    writer.stalledBytes = 0
+    writer.blockedSince = null
+    return false
+  }
+  if (message !== null)
+    writer.stalledBytes += EMPTY_MESSAGE_BYTES + totalEncodedSize(message.entries)
+  if (writer.stalledBytes <= SEND_BUFFER_BYTES) return false
+  writer.blockedSince ??= system.monotonic()
+  return system.monotonic() - writer.blockedSince >= WRITE_TIMEOUT_US
 }
 
 function detach(writer: StreamWriter): void {
@@ -141,10 +172,10 @@ export function orphanStreamWriter(
 }
 
 /** Sends a link heartbeat on both streams to a peer. */
-export function onLinkHeartbeat(link: PeerLink, view: TransportView, system: System): void {
+export function onLinkHeartbeat(transport: Transport, link: PeerLink, system: System): void {
   for (const stream of STREAM_KINDS) {
     if (selectStream(link.writers, stream).state === 'detached') continue
-    writeToStream({ link, stream }, LINK_HEARTBEAT, view, system)
+    writeToStream(transport, { link, stream }, null, system)
   }
   system.setTimer(LINK_HEARTBEAT_TIMER, link.number, nextHeartbeatDelay(system.monotonic()))
 }

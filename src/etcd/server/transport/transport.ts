@@ -229,7 +229,7 @@ function onTimer(
       const link = findPeerByNumber(transport, key)
       if (link === undefined) return
       if (timer === PROBE_TIMER) onProbeTimer(transport, link, system)
-      else onLinkHeartbeat(link, transport.view, system)
+      else onLinkHeartbeat(transport, link, system)
       return
     }
     case PEER_HEALTH_TIMER:

@@ -23,6 +23,7 @@ import {
 } from '../../../base/version.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
+import { maxStallAfter } from '../../../sim/network/link.ts'
 import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import type { Call } from '../network/calls.ts'
@@ -313,9 +314,10 @@ function limitToMinority<F extends EncodedFault & Choice>(
   return kept
 }
 
-function recoveredAt({ at, duration, spec: { kind } }: EncodedFault & Choice): number {
+function recoveredAt({ at, duration, spec: { kind, on } }: EncodedFault & Choice): number {
   if (kind === 'etcdctl member remove' || kind === 'replace-member') return Number.POSITIVE_INFINITY
-  return ms(at) + (kind === 'kill' ? RESTART_US : ms(duration)) + RECOVERY_US
+  const stallUs = on === 'network' ? maxStallAfter(ms(duration)) : 0
+  return ms(at) + (kind === 'kill' ? RESTART_US : ms(duration)) + stallUs + RECOVERY_US
 }
 
 function throwNoApplicableFault(hosts: readonly string[], kinds: readonly string[]): never {

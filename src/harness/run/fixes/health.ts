@@ -37,6 +37,7 @@ import { hasV3Api } from '../../../base/version.ts'
 import { putRequest } from '../../../etcd/client/v2-requests.ts'
 import { clusterStatus, findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
+import { stallsEndAt } from '../../../sim/network/transmit.ts'
 import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
 import { collectFacts, type HealthOptions } from './facts.ts'
@@ -128,7 +129,7 @@ const ROUND_US = seconds(2)
 function awaitHealth(simulation: Simulation, options: HealthOptions): Condition {
   let facts = collectFacts(simulation, options)
   const begin = simulation.now
-  const deadline = begin + settleTime(facts)
+  const deadline = stallsEndAt(simulation.network, begin) + settleTime(facts)
   const isPending = ({ kind, machine }: HealthProblem): boolean =>
     isOneOf(kind, 'no-leader', 'lagging', 'cut-off') ||
     (isOneOf(kind, 'not-running', 'not-started') && mayStillStart(facts, machine, begin))

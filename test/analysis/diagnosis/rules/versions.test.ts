@@ -109,11 +109,12 @@ test.each([
     steps: [
       { at: '8s', crash: 'm3' },
       {
-        at: '20s',
+        // From 3.5 on, a follower notices the power loss only after 165 s.
+        at: '180s',
         etcdctl: { run: 'member add m4 --peer-urls=http://10.10.10.4:2380', from: 'm1' },
       },
     ],
-    duration: '22s',
+    duration: '182s',
   })
 
   expect(causes).toEqual([expect.stringContaining(rule)])
