@@ -146,9 +146,21 @@ export function toGroup<S>(
     countChecked: ({ inner, events }) => invariant.countChecked?.(inner) ?? events,
     onEvent(state, record, isTransient) {
       state.events += 1
-      return invariant.onEvent(state.inner, record, isTransient)
+      const result = invariant.onEvent(state.inner, record, isTransient)
+      return result === undefined ? undefined : toViolation(name, result, record)
     },
   }
+}
+
+/** An invariant in JavaScript can return anything. Only `true` and null mean that it holds. */
+function toViolation(
+  invariant: string,
+  result: unknown,
+  { t: at, seq, event }: TraceRecord<DomainEvent>,
+): Violation | undefined {
+  if (result === true || result === null) return undefined
+  const message = `Its onEvent returned ${String(result)} for ${event.kind}. Return undefined if the invariant holds.`
+  return { message, at, seq, causes: [seq], ...(typeof result === 'object' && result), invariant }
 }
 
 /** A group of invariants together with its state in one run. */

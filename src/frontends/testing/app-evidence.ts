@@ -1,6 +1,7 @@
 // Evidence that the applications of a test ran. It joins the verdict beside the kinds of evidence
 // in harness/run/evidence, which cannot see applications.
 
+import { basename } from 'node:path'
 import { seconds } from '../../base/time.ts'
 import type { Finding } from '../../harness/run/evidence/finding.ts'
 import type { FailureFacts } from '../../harness/run/failure.ts'
@@ -42,12 +43,13 @@ export function examineApps(
   { hasGeneratedFaults, isSearch }: AppEvidenceOptions,
 ): Finding<readonly AppEvidence[]> {
   const allowsOfflineCode = !isSearch || apps.some(({ contacts }) => contacts.hasDialled)
+  const hasFaults = runtime.timeline.hasFaults
   const failures = apps.flatMap((app): readonly FailureFacts[] => {
     const problem =
       findLoadFailure(app) ??
       findExit(app) ??
       (hasGeneratedFaults ? undefined : findCrashLoop(app, runtime)) ??
-      findMissingContact(app, hasGeneratedFaults, allowsOfflineCode)
+      findMissingContact(app, { hasGeneratedFaults, isSearch, hasFaults, allowsOfflineCode })
     if (problem === undefined) return []
     const { name, text, ...details } = problem
     const message = `The application on ${app.spec.host} ${text}`.replace(/\.?$/, '.')
@@ -70,6 +72,16 @@ export const listLoadFailures = (apps: readonly RunningApp[]): readonly string[]
     const problem = app.spec.restartsOnExit ? findLoadFailure(app) : undefined
     return problem === undefined ? [] : [`The application on ${app.spec.host} ${problem.text}`]
   })
+
+/** Names the application that threw a value, if one did. */
+export function describeThrower(apps: readonly RunningApp[], thrown: unknown): string | undefined {
+  const spec = apps.find(({ processes }) =>
+    processes.some(({ exit }) => exit?.kind === 'threw' && exit.value === thrown),
+  )?.spec
+  if (spec === undefined) return undefined
+  const name = spec.isFunction ? '' : ` ${basename(spec.argv[0] ?? '')}`
+  return `Thrown by the application${name} on ${spec.host}.`
+}
 
 interface Problem extends Required<Pick<FailureFacts, 'name' | 'expected' | 'received' | 'hint'>> {
   /** Completes the sentence "The application on m1 ...". */
@@ -140,18 +152,30 @@ function findCrashLoop(
   }
 }
 
+interface ContactRules extends AppEvidenceOptions {
+  /** True if the run has a fault, which may explain why no request succeeded. */
+  readonly hasFaults: boolean
+  readonly allowsOfflineCode: boolean
+}
+
+function hasReachedEtcd({ spec, contacts }: RunningApp, rules: ContactRules): boolean {
+  const { answers, etcdCalls } = contacts
+  if (answers.has('success')) return true
+  // A function that `runApp` has run to its end may have asserted the error.
+  const mayExpectError = !rules.isSearch && spec.finishes === 'on-return'
+  if (answers.has('error')) return rules.hasFaults || mayExpectError
+  return rules.hasFaults && etcdCalls > 0 && !answers.has('misdirected')
+}
+
 /**
  * Finds an application that took no part in the test. It must reach etcd or, as a helper, connect
  * to another application. Accepting a connection is enough only if it tried to open none.
  */
-function findMissingContact(
-  { spec, contacts, processes }: RunningApp,
-  hasGeneratedFaults: boolean,
-  allowsOfflineCode: boolean,
-): Problem | undefined {
-  const { etcdCalls, opened, accepted, firstTarget, hasDialled } = contacts
+function findMissingContact(app: RunningApp, rules: ContactRules): Problem | undefined {
+  const { spec, contacts, processes } = app
+  const { etcdCalls, answers, opened, accepted, firstTarget, hasDialled, hasReadUrl } = contacts
   const hasUnknownTarget = firstTarget !== undefined && !hasDialled
-  if (hasGeneratedFaults && !hasUnknownTarget) return undefined
+  if (rules.hasGeneratedFaults && !hasUnknownTarget) return undefined
   if (processes.length === 0) {
     return {
       name: 'app-never-ran',
@@ -161,22 +185,27 @@ function findMissingContact(
       hint: "After world.start(), let time pass: await world.advance('10s').",
     }
   }
-  if (etcdCalls + opened > 0 || spec.allow.includes('no-etcd')) return undefined
+  if (hasReachedEtcd(app, rules) || opened > 0 || spec.allow.includes('no-etcd')) return undefined
   // A function that `runApp` has run to its end may be a part of the test that needs no network.
-  const isTestCode = allowsOfflineCode && spec.isFunction && spec.finishes !== 'never'
+  const isTestCode = rules.allowsOfflineCode && spec.finishes === 'on-return' && !hasReadUrl
   if (firstTarget === undefined && (accepted > 0 || isTestCode)) return undefined
   const exit = processes.findLast(hasCrashed)?.exit
+  const answer = answers.get('error') ?? answers.get('misdirected')
+  const outcome =
+    answer === undefined
+      ? `no request ${etcdCalls === 0 ? 'arrived' : 'was answered'}`
+      : `no request succeeded (${answer})`
   const reason =
     firstTarget === undefined
       ? 'it opened no connection and accepted none'
       : hasDialled
-        ? `it tried ${firstTarget}, but no request arrived`
+        ? `it tried ${firstTarget}, but ${outcome}`
         : `no host is named "${firstTarget}"`
   return {
     name: 'app-no-etcd',
     text: `never reached etcd: ${reason}${exit === undefined ? '' : `. It ${formatExit(exit)}`}`,
-    expected: 'a request to etcd, or a connection to another application',
+    expected: 'a successful request to etcd, or a connection to another application',
     received: 'none',
-    hint: "Give it world.endpoints and enough time or, if that is intended, pass allow: ['no-etcd'].",
+    hint: "Give it world.endpoints and enough time, and await its requests or, if that is intended, pass allow: ['no-etcd'].",
   }
 }

@@ -67,8 +67,8 @@ export interface AppOptions {
   readonly restarts?: boolean
   /**
    * Outcomes that do not fail the test. `exit`: the application exits by itself, with any code, or
-   * keeps crashing under `restartsOnExit`. `no-etcd`: it reaches neither etcd nor another
-   * application. Default: none.
+   * keeps crashing under `restartsOnExit`. `no-etcd`: it gets no successful response from etcd,
+   * and reaches no other application. Default: none.
    */
   readonly allow?: readonly ('exit' | 'no-etcd')[]
 }
@@ -136,9 +136,12 @@ export interface Service<Exports = Record<string, unknown>> {
    * exited. Its functions, methods and getters run in that process, with its clocks and network.
    */
   readonly exports: Exports | undefined
-  /** Sends a signal to the application's process, if one is running. Default: SIGTERM. */
+  /**
+   * Sends a signal to the application's process, if one is running. Default: SIGTERM. If the process
+   * then ends, the application restarts only with `restartsOnExit`.
+   */
   kill(signal?: NodeJS.Signals): void
-  /** Kills the application permanently: it does not restart. */
+  /** Kills the application permanently: it does not restart, even with `restartsOnExit`. */
   stop(): void
 }
 
@@ -201,20 +204,27 @@ function createAppContext(process: AppProcess): AppContext {
   }
 }
 
-export function createService<Exports>(apps: Apps, app: RunningApp): Service<Exports> {
+/** @param onRead Called when the test reads the state of the service. */
+export function createService<Exports>(
+  apps: Apps,
+  app: RunningApp,
+  onRead: () => void,
+): Service<Exports> {
   return {
     host: app.spec.host,
     output: app.output,
     get isRunning() {
+      onRead()
       return app.process !== undefined
     },
     get exports() {
+      onRead()
       const { process, returned } = app
       return (process && bindExports(process, returned?.exports)) as Exports | undefined
     },
     kill(signal = 'SIGTERM') {
       requireArgument('signal', signal, oneOf(...Object.keys(constants.signals)))
-      app.process?.kill(signal)
+      apps.signal(app, signal)
     },
     stop: () => apps.stop(app, 'SIGKILL'),
   }

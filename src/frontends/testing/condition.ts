@@ -5,19 +5,22 @@
 // tells them apart, so the methods accept only conditions, and `passes` converts an assertion.
 
 import { inspect } from 'node:util'
+import { promiseHooks } from 'node:v8'
 import { FUNCTION, requireArgument } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
+import { currentSandbox } from './runtime/process.ts'
 
 /**
- * A function whose result says whether something holds. It does not hold if the function throws, or
- * returns a falsy value, an empty array, a function, or an object with `ok: false` such as a failed
- * `Response`. Wrap an assertion that returns nothing in `passes`.
+ * A function that returns whether something holds. It does not hold if the function throws. A string,
+ * a number, null or undefined holds if it is truthy, and a `Response` or the result of `World.apply`
+ * if it is `ok`. Any other object is an error, because it would hold even if it were empty. Wrap an
+ * assertion in `passes`.
  */
 export type Condition = () => NonNullable<unknown> | null | undefined
 
 /**
- * Converts an assertion into a condition, which holds if the assertion returns nothing instead of
- * throwing. Any other result counts as that of a condition, so `false` still fails.
+ * Converts an assertion into a condition, which holds unless the assertion throws or returns what a
+ * condition returns when it does not hold, such as `false` or `null`. It may return nothing.
  * @param assertion May be asynchronous, for `eventually`.
  * @example
  * ```ts
@@ -32,12 +35,56 @@ export type Condition = () => NonNullable<unknown> | null | undefined
  */
 export function passes(assertion: () => unknown): Condition {
   requireArgument('assertion of passes', assertion, FUNCTION)
-  const convert = (result: unknown) => (result === undefined ? true : result)
+  const convert = (result: unknown) =>
+    result === undefined || (typeof result === 'object' && readTruth(result) === undefined)
+      ? !isFalse(result)
+      : result
   return () => {
-    const result = assertion()
+    const result = callWithoutLoosePromise(assertion)
     return isThenable(result) ? Promise.resolve(result).then(convert) : convert(result)
   }
 }
+
+/** Calls an assertion. If it is over when the call returns, it must leave no promise pending. */
+function callWithoutLoosePromise(assertion: () => unknown): unknown {
+  const pending = new Set<unknown>()
+  const settled = new Set<unknown>()
+  const stop = promiseHooks.createHook({
+    init: (promise) => pending.add(promise),
+    settled: (promise) => pending.delete(promise) && settled.add(promise),
+  })
+  let result: unknown
+  try {
+    result = assertion()
+  } finally {
+    stop()
+  }
+  if (pending.size === 0 || (isThenable(result) && !settled.has(result))) return result
+  return failTest(() =>
+    throwIssue({
+      code: 'TESTING_LOOSE_PROMISE',
+      message: 'The assertion in passes() left a promise unawaited.',
+      hint: 'Await it, as in world.eventually(passes(async () => expect(await read()).toBe(1))).',
+    }),
+  )
+}
+
+/** Fails the test with the error of a function, even if `eventually` or an application catches it. */
+function failTest(raise: () => never): never {
+  try {
+    return raise()
+  } catch (error) {
+    currentSandbox()?.runtime.scheduler.fail(error)
+    throw error
+  }
+}
+
+/** Whether a body or an application has returned `false`, alone or in a list of booleans. */
+export const isFalse = (result: unknown): boolean =>
+  result === false ||
+  (Array.isArray(result) &&
+    result.includes(false) &&
+    result.every((item) => typeof item === 'boolean'))
 
 /**
  * Throws unless the result of a condition means that it holds.
@@ -52,30 +99,36 @@ export function requireHolds(method: string, result: unknown, error: Error): voi
       hint: 'Await the values first, or use world.eventually().',
     })
   }
-  if (holds(result)) return
-  const lines = [
-    `The condition of ${method}() is false.`,
-    ...(result === undefined
-      ? [`It returned nothing. If it is an assertion, write ${method}(passes(() => ...)).`]
-      : []),
-    '  Expected: true',
-    `  Received: ${formatResult(result)}`,
-  ]
-  throw Object.assign(error, { message: lines.join('\n') })
+  const truth = readTruth(result)
+  if (truth === true) return
+  const summary = `The condition of ${method}() returned ${formatResult(result)}`
+  const advice = `If it is an assertion, write ${method}(passes(() => ...)).`
+  if (truth === false) {
+    error.message = result === undefined ? `${summary}. ${advice}` : `${summary}.`
+    throw error
+  }
+  error.message =
+    typeof result === 'function'
+      ? `${summary}, a function that was never called. Call it.`
+      : `${summary}, which is neither true nor false. Return a comparison, such as result.count > 0. ${advice}`
+  failTest(() => {
+    throw error
+  })
 }
 
-function holds(result: unknown): boolean {
-  if (Array.isArray(result)) return result.length > 0
+/** Returns whether the result of a condition means that it holds, or undefined if it does not say. */
+function readTruth(result: unknown): boolean | undefined {
+  if (Object(result) !== result) return Boolean(result)
   if (result instanceof Response) return result.ok
   // Do not call a getter: `expect` returns an object whose `ok` is another assertion.
-  const ok: unknown = Object.getOwnPropertyDescriptor(Object(result), 'ok')?.value
-  return Boolean(result) && typeof result !== 'function' && ok !== false
+  const ok: unknown = Object.getOwnPropertyDescriptor(result, 'ok')?.value
+  return typeof ok === 'boolean' ? ok : undefined
 }
 
-const formatResult = (result: unknown): string =>
+export const formatResult = (result: unknown): string =>
   result instanceof Response
     ? `a response with status ${result.status}`
-    : inspect(result, { depth: 0, breakLength: Number.POSITIVE_INFINITY })
+    : inspect(result, { depth: 0, compact: true, breakLength: Number.POSITIVE_INFINITY })
 
 const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   typeof Object(value).then === 'function'

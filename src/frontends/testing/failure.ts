@@ -5,9 +5,10 @@ import { inspect, stripVTControlCharacters } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { SimError } from '../../base/errors.ts'
+import { formatLiteral } from '../../base/text/format-literal.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
 import { addLeadingEvents, type RunFailure, signatureOf } from '../../harness/run/failure.ts'
-import { formatFailure, formatFailures } from '../../harness/run/format-failures.ts'
+import { formatCause, formatFailure, formatFailures } from '../../harness/run/format-failures.ts'
 import { evaluateRun } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Decision } from '../../harness/run/verdict.ts'
@@ -18,7 +19,6 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../harness/scenario/serialize.ts'
 import { packageVersion } from '../../package.ts'
 import { toPortablePath, toUserShell } from '../../platform.ts'
-import { formatLiteral } from './faults/format.ts'
 import type { Replay, TestIdentity } from './replay.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -43,6 +43,8 @@ export interface FailedRun {
   readonly steps: readonly Step[]
   /** A sentence for each application that restarted again and again without ever starting. */
   readonly loadFailures: readonly string[]
+  /** A sentence that names the application that threw the error, if one did. */
+  readonly thrower: string | undefined
   /** Whether the test is being replayed, in which case the whole timeline is shown. */
   readonly isReplay: boolean
 }
@@ -98,7 +100,14 @@ export class VerdictError extends Error {
   constructor({ verdict, failures }: Decision, simulation: Simulation) {
     const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
     // The report of a test has a timeline of its own.
-    const described = addLeadingEvents(failures, simulation).map((one) => ({ ...one, events: [] }))
+    const described = addLeadingEvents(failures, simulation).map((one) => ({
+      ...one,
+      message:
+        one.kind === 'expectation'
+          ? `The scenario's expectation { ${one.name} } failed. ${formatCause(one)}`
+          : one.message,
+      events: [],
+    }))
     super([...formatFailures(described), ...remarks].join('\n'))
     this.#signature = failures[0] === undefined ? 'verdict' : signatureOf(failures[0])
   }
@@ -147,6 +156,7 @@ function annotateFailure(failed: FailedRun, error: Error, note: string | undefin
     fullMessage = [
       ...(error instanceof VerdictError ? [] : failed.loadFailures),
       message,
+      ...(failed.thrower === undefined ? [] : [failed.thrower]),
       ...formatFailureReport(failed, testError, { note, ...upTo }),
     ].join('\n')
     return fullMessage
@@ -174,7 +184,7 @@ function formatFailureReport(
   const rows =
     isTestAssertion && hasApps
       ? timeline.format(isReplay)
-      : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, ...upTo })
+      : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, since: timeline.origin, ...upTo })
   const hasValues =
     expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
   const lines = [

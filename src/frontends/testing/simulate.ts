@@ -24,8 +24,9 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { listLoadFailures } from './app-evidence.ts'
+import { describeThrower, listLoadFailures } from './app-evidence.ts'
 import { loadWithAppHosts } from './cluster.ts'
+import { formatResult, isFalse } from './condition.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { extendStepsToApps } from './faults/effects.ts'
 import { generatedSteps, violatedInvariants } from './faults/format.ts'
@@ -221,6 +222,7 @@ export async function runWorld<T>(
     .map((machine) => machine.name)
   const parts: WorldParts = {
     runtime,
+    testProcess,
     apps,
     faults: new FaultSchedule(scheduler, hasGeneratedFaults),
     machines,
@@ -237,7 +239,7 @@ export async function runWorld<T>(
     timeline.start()
     parts.faults.start(faults)
     value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
-    if (value === false) throw new Error('The body of the test returned false.')
+    if (isFalse(value)) throw new Error(`The body of the test returned ${formatResult(value)}.`)
     bodyEndedAt = scheduler.now
     await world.finish({ hasGeneratedFaults, isSearch, allowViolations })
   } catch (thrown) {
@@ -262,6 +264,7 @@ export async function runWorld<T>(
     isReplay,
     steps: parts.faults.started,
     loadFailures,
+    thrower: describeThrower(apps.started, scheduler.failure?.value),
   }
   const failure = scheduler.failure && createFailure(failed, scheduler.failure.value)
   return {

@@ -43,6 +43,10 @@ export class Timeline {
     return (this.hash >>> 0).toString(16).padStart(8, '0')
   }
 
+  get hasFaults(): boolean {
+    return this.rows.some(({ kind }) => kind === 'fault')
+  }
+
   /** Starts recording, and makes the current time the origin. */
   start(): void {
     this.origin = this.clock.now

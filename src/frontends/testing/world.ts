@@ -3,7 +3,7 @@ import {
   type LinearizabilityResult,
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
-import { requestIdOf } from '../../analysis/requests/outcome.ts'
+import { hasSucceeded, requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import {
   BOOLEAN,
@@ -22,6 +22,7 @@ import {
 } from '../../base/text/duration.ts'
 import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
+import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
@@ -31,10 +32,15 @@ import {
   type Verdict,
   type VerdictOptions,
 } from '../../harness/run/verdict.ts'
-import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-steps.ts'
+import {
+  parseSteps,
+  rejectExtraArguments,
+  responseNameOf,
+} from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
+import { isHarmful } from '../../world/runtime/action-properties.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
 import { type RequestStep, StepRunner } from '../steps/step-runner.ts'
@@ -57,6 +63,7 @@ import { PendingCalls } from './pending-calls.ts'
 import type { AppSpec, Apps, RunningApp } from './runtime/apps.ts'
 import { currentProcess, outsideApps, type Runtime, throwOutsideApp } from './runtime/process.ts'
 import type { Scheduler } from './runtime/scheduler.ts'
+import type { TestProcess } from './runtime/test-process.ts'
 import { V3Client, type V3Options } from './v3.ts'
 
 /** Creates the runner of a test's steps, and wakes it when a request or join that it awaits has a result. */
@@ -98,6 +105,7 @@ export interface TestResult {
 /** The components that `simulate` assembles into a `World`. */
 export interface WorldParts {
   readonly runtime: Runtime
+  readonly testProcess: TestProcess
   readonly apps: Apps
   readonly faults: FaultSchedule
   readonly machines: readonly string[]
@@ -137,8 +145,6 @@ const POLL_INTERVAL_US = seconds(0.05)
 export class World {
   /** The names of the scenario's machines, without spares and the `hosts` option: m1, m2, ... */
   readonly machines: readonly string[]
-  /** The client URLs of `machines`, such as `http://10.10.10.1:2379`. */
-  readonly endpoints: string[]
   private readonly parts: WorldParts
   private readonly scheduler: Scheduler
   private readonly steps: StepRunner
@@ -146,6 +152,8 @@ export class World {
   /** The steps that `apply` has scheduled, each with an error whose stack shows the call. */
   private readonly applied = new Map<ScenarioStep, Error>()
   private lastAlways: { readonly at: SimTime; readonly error: Error } | undefined
+  /** When the test last read the state of the cluster or of a service. */
+  private inspectedAt: SimTime = 0
   private decided: TestResult | undefined
 
   /** @internal */
@@ -154,11 +162,17 @@ export class World {
     this.scheduler = parts.runtime.scheduler
     this.steps = createStepRunner(this.scheduler)
     this.machines = parts.machines
-    this.endpoints = parts.machines.map((machine) => this.url(machine))
+  }
+
+  /** The client URLs of `machines`, such as `http://10.10.10.1:2379`. */
+  get endpoints(): string[] {
+    return this.machines.map((machine) => this.url(machine))
   }
 
   /** The underlying simulation, for inspecting its state and subscribing to its events. */
   get simulation(): Simulation {
+    this.parts.faults.startFirst()
+    this.inspectedAt = this.scheduler.now
     return this.scheduler.simulation
   }
 
@@ -203,6 +217,8 @@ export class World {
    * ```
    */
   url(machine: string): string {
+    const contacts = currentProcess()?.options.contacts
+    if (contacts !== undefined) contacts.hasReadUrl = true
     return clientUrl(this.scheduler.lagging.scenario, this.resolveRole(machine)[0])
   }
 
@@ -250,12 +266,11 @@ export class World {
     const error = new Error()
     return this.calls.track('apply', () => {
       rejectExtraArguments(extra)
-      const steps = parseSteps(step, this.simulation.stepScope)
+      const steps = parseSteps(step, this.scheduler.simulation.stepScope)
       for (const parsed of steps) this.applied.set(parsed, error)
-      return this.steps.apply(
-        steps.map((parsed) => this.extendHealToGeneratedFaults(parsed)),
-        error,
-      )
+      const extended = steps.map((parsed) => this.extendHealToGeneratedFaults(parsed))
+      this.parts.faults.startFirst()
+      return this.steps.apply(extended, error)
     })
   }
 
@@ -289,7 +304,8 @@ export class World {
    * Resolves when all processes have exited. As in Node, a process stays alive while it has timers
    * or sockets; such a process is stopped when `options.duration` has elapsed.
    * @throws {Error} If the application has not finished within `options.duration`; the message
-   *   lists its pending calls. Also if a function returns false. An error that the application does not catch is rethrown.
+   *   lists its pending calls. Also if a function returns false, or exits before it has returned.
+   *   An error that the application does not catch is rethrown.
    * @example
    * ```ts
    * await world.runApp('./src/job.js', { on: ['m1'], duration: '5m' })
@@ -350,7 +366,9 @@ export class World {
     const { apps } = this.parts
     const role = { finishes: 'never', origin: new Error() } as const
     const spec = this.createSpec(this.resolveRole(host)[0], app, options, role)
-    return createService(apps, apps.start(spec))
+    return createService(apps, apps.start(spec), () => {
+      this.inspectedAt = this.scheduler.now
+    })
   }
 
   /**
@@ -427,11 +445,14 @@ export class World {
     const { scheduler, parts } = this
     const { hasGeneratedFaults } = options
     await this.calls.finish()
+    await parts.testProcess.drain(DEFAULT_TIMEOUT_US)
+    await this.calls.finish()
     // Rethrow the test's failure, in case the error was caught where it was first thrown.
     if (scheduler.failure !== undefined) throw scheduler.failure.value
     if (!hasGeneratedFaults) this.requireNoLateStep()
     await this.steps.runToEnd()
     parts.faults.requireStarted()
+    const unobserved = hasGeneratedFaults ? undefined : this.findUnobservedFault()
     const apps = examineApps(parts.apps.started, parts.runtime, options)
     if (!hasGeneratedFaults && apps.failures.length === 0)
       parts.runtime.network.calls.requireTriggersFired()
@@ -439,12 +460,49 @@ export class World {
     const decision = decideVerdict(this.simulation, { ...options, appFailures: apps.failures })
     const { verdict, evidence } = decision
     if (verdict.kind === 'failed') throw new VerdictError(decision, this.simulation)
+    if (unobserved !== undefined) throw unobserved
+    if (options.isSearch && !hasGeneratedFaults) this.requireSuccessfulRequest()
     if (this.lastAlways?.at === scheduler.now && !hasGeneratedFaults) {
       throw withMessage(this.lastAlways.error, [
         'The test ended before always() could watch anything. Call it before the test lets time pass, or use assert() to check once.',
       ])
     }
     this.decided = { verdict, evidence: { ...evidence, applications: apps.counts } }
+  }
+
+  /** Returns the error for a fault after which no time passed and nothing was inspected. */
+  private findUnobservedFault(): Error | undefined {
+    const { now, lagging } = this.scheduler
+    if (this.inspectedAt === now || lagging.scenario.expect.length > 0) return undefined
+    const [, error] =
+      [...this.applied].find(
+        ([{ at, actions, check }]) =>
+          at >= now - 1 && check !== undefined && actions.some(isHarmful),
+      ) ?? []
+    return (
+      error &&
+      withMessage(error, [
+        'The test ended at the instant of its last fault, so nothing could notice the fault. Let time pass with world.advance(), and check the outcome.',
+      ])
+    )
+  }
+
+  /** Fails if the test sent requests, and all of them failed although there was no fault. */
+  private requireSuccessfulRequest(): void {
+    const { simulation, parts } = this
+    const requests = [...this.applied].flatMap(([step, error]) => {
+      const outcome = simulation.outcomeOf(responseNameOf(step) ?? '')
+      return outcome == null ? [] : { outcome, error }
+    })
+    const hasSuccess =
+      requests.some(({ outcome }) => hasSucceeded(outcome) || outcome.result !== null) ||
+      parts.apps.started.some(({ contacts }) => contacts.answers.has('success'))
+    const [first] = requests
+    if (first === undefined || hasSuccess || parts.runtime.timeline.hasFaults) return
+    const { text, failure } = first.outcome
+    throw withMessage(first.error, [
+      `No request of the test succeeded, so faults have nothing to break. The first one ended with: ${text.trim() || failure}`,
+    ])
   }
 
   /** Fails if a step is due when neither the body nor the scenario is left to check its effect. */
@@ -458,7 +516,7 @@ export class World {
     )
     if (late === undefined) return
     throw withMessage(this.applied.get(late) ?? new Error(), [
-      `The step at ${formatDuration(late.at)} never ran, because the test ended at ${formatDuration(end)}. Let more time pass with world.advance(), or give the scenario a duration.`,
+      `The step at ${formatTimeMs(late.at)} never ran, because the test ended at ${formatTimeMs(end)}. Let more time pass with world.advance(), or give the scenario a duration.`,
     ])
   }
 
@@ -558,7 +616,7 @@ export class World {
     const { at, actions } = step
     const healsAll = actions.some((action) => action.kind === 'heal' && action.id === undefined)
     if (!healsAll || !this.parts.mayHaveFaults) return step
-    if (at <= this.scheduler.now) this.parts.faults.cancel()
+    this.parts.faults.cancel(at)
     return { at, actions }
   }
 
@@ -570,7 +628,7 @@ export class World {
     if (first !== undefined) return [first, ...others]
     return throwIssue({
       code: 'TESTING_NO_SUCH_ROLE',
-      message: `No machine is "${name}" at ${formatDuration(this.scheduler.now)}.`,
+      message: `No machine is "${name}" at ${formatTimeMs(this.scheduler.now)}.`,
       hint: 'Name a machine, or first await world.eventually(() => world.leader !== null).',
     })
   }

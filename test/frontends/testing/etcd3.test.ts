@@ -96,7 +96,7 @@ async function watchCounter(world: World, options: Partial<IOptions>): Promise<r
     await sleep(10_000)
     process.exit(0)
   }
-  await world.runApp(code, { on: ['operator'], duration: '300s' })
+  await world.runApp(code, { on: ['operator'], duration: '300s', allow: ['exit'] })
   return received
 }
 
@@ -145,7 +145,7 @@ test('a keepalive ping detects that a restarted member has lost the watch', asyn
         await sleep(10_000)
         process.exit(0)
       },
-      { on: ['operator'] },
+      { on: ['operator'], allow: ['exit'] },
     ),
   )
 

@@ -6,6 +6,7 @@ import http from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { inspect } from 'node:util'
 import { Etcd3 } from 'etcd3'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
@@ -54,16 +55,30 @@ const put = (world: World) => world.v3('m1').put('a', '1')
 const serveHello = () => http.createServer((_, response) => response.end('hi')).listen(80)
 
 describe('a condition', () => {
-  const results = [false, null, undefined, 0, '', [], () => true, { ok: false }]
+  test.each([false, null, undefined, 0, '', { ok: false }])(
+    'does not hold if it returns %o',
+    async (result) => {
+      const cause = `() returned ${inspect(result)}.`
+      const wait: Body = (world) => world.eventually(async () => result, { within: '1s' })
+      expect(await run(wait)).toContain(`timed out after 1s: The condition of eventually${cause}`)
+      expect(await run((world) => world.always(() => result))).toContain(cause)
+      expect(await run((world) => world.assert(() => result))).toContain(cause)
+    },
+  )
 
-  test.each(results.map((result) => [result]))('does not hold if it returns %o', async (result) => {
-    const cause = /The condition of \w+\(\) is false/
-    expect(await run((world) => world.eventually(async () => result, { within: '1s' }))).toMatch(
-      cause,
-    )
-    expect(await run((world) => world.always(() => result))).toMatch(cause)
-    expect(await run((world) => world.assert(() => result))).toMatch(cause)
-  })
+  test.each([true, 'blue', 1, { ok: true }])('holds if it returns %o', async (result) =>
+    expect(await run((world) => world.eventually(() => result))).toBe('passed'),
+  )
+
+  const objects = [[], [false], {}, { count: 0 }, { succeeded: false }, new Set(), Buffer.alloc(0)]
+
+  test.each([...objects, () => true].map((result) => [result]))(
+    'is an error at once if it returns %o',
+    async (result) =>
+      expect(await run((world) => world.eventually(async () => result))).toMatch(
+        /^The condition of eventually\(\) returned .*(neither true nor false|never called)/,
+      ),
+  )
 
   test.each<readonly [string, Body, RegExp]>([
     [
@@ -71,7 +86,27 @@ describe('a condition', () => {
       (world) => world.eventually(passes(async () => assert.equal(1, 1))),
       PASSED,
     ],
-    ['false in passes', (world) => world.assert(passes(() => false)), /is false/],
+    ['false in passes', (world) => world.assert(passes(() => false)), /returned false/],
+    ['null in passes', (world) => world.assert(passes(() => null)), /returned null/],
+    ['a list of false in passes', (world) => world.assert(passes(() => [false])), /returned false/],
+    ['a response in passes', (world) => world.eventually(passes(() => put(world))), PASSED],
+    ['expect without a matcher', (world) => world.eventually(() => expect(false)), /neither true/],
+    [
+      'a promise that passes does not return',
+      (world) => world.eventually(passes(() => void put(world).then(() => assert.fail()))),
+      /left a promise unawaited/,
+    ],
+    [
+      'a promise that passes does not await',
+      (world) => world.eventually(passes(async () => void put(world).then(() => assert.fail()))),
+      /left a promise unawaited/,
+    ],
+    ['a body that returns a list with false', () => [true, false], /returned \[ true, false \]/],
+    [
+      'a service that returns false',
+      (world) => world.start('a', () => put(world).then(() => false)) && world.advance('1s'),
+      /^The application on a returned false/,
+    ],
     [
       'a thenable in always',
       (world) => world.always(() => new Etcd3().get('a')),
@@ -132,6 +167,114 @@ describe('a condition', () => {
   })
 })
 
+describe('code that is pending when the body ends', () => {
+  const fail = () => assert.fail('Late')
+  const later = async () => {
+    await sleep(500)
+    await sleep(500)
+    fail()
+  }
+
+  test.each<readonly [string, Body, RegExp]>([
+    ['a timeout', () => void setTimeout(fail, 5000), /^Late/],
+    ['a chain of timeouts', () => void later(), /^Late/],
+    ['a rejection', () => void Promise.resolve().then(fail), /^Late/],
+    ['an immediate', () => void setImmediate(fail), /^Late/],
+    ['a cleared timeout', () => clearTimeout(setTimeout(fail, 5000)), PASSED],
+    ['an unreferenced timeout', () => void setTimeout(fail, 5000).unref(), PASSED],
+    ['an interval', () => void setInterval(fail, 5000), PASSED],
+    ['the loser of a race', (world) => Promise.race([world.advance('1s'), sleep(9000)]), PASSED],
+    [
+      'an endless loop',
+      () =>
+        void (async () => {
+          for (;;) await sleep(1000)
+        })(),
+      PASSED,
+    ],
+  ])('%s', async (_, body, message) => expect(await run(body)).toMatch(message))
+
+  test('a workload runs to its audit', async () => {
+    const { result } = await simulate(1, OPTIONS, (world) =>
+      world.apply({ workload: { for: '2s' } }).then(() => world),
+    )
+
+    expect(result?.evidence.system.workloads).toBe(1)
+  })
+})
+
+describe('a job', () => {
+  const putWithoutLease = (world: World) =>
+    new Etcd3({ hosts: world.endpoints }).put('a').value('1').lease('7').exec().catch(String)
+
+  test.each<readonly [string, (world: World) => unknown, RegExp]>([
+    [
+      'that exits before its function returns',
+      (world) => put(world).then(() => process.exit(0)),
+      /exited with code 0 before its function had returned/,
+    ],
+    [
+      'that never sends its request',
+      (world) => void new Etcd3({ hosts: world.endpoints }).put('a').value('1'),
+      /never reached etcd: it opened no connection/,
+    ],
+    [
+      'that calls the peer port',
+      () => new Etcd3({ hosts: 'm1:2380' }).put('a').value('1').exec().catch(String),
+      /never reached etcd: it tried 10.10.10.1:2380/,
+    ],
+    [
+      'with a mistyped path',
+      (world) => fetch(`${world.url('m1')}/v3/kv/putt`),
+      /no request succeeded \(m1 GET \/v3\/kv\/putt: 404/,
+    ],
+    ['that may have asserted an error of etcd', putWithoutLease, PASSED],
+    ['that throws', () => assert.fail('boom'), /^boom\nThrown by the application on m1\./],
+  ])('%s', async (_, job, message) =>
+    expect(await run((world) => world.runApp(() => job(world)))).toMatch(message),
+  )
+
+  test('that finds no v2 key has reached etcd, but not one whose only request fails', async () => {
+    const search = (job: (world: World) => unknown, cluster: ScenarioArgument) =>
+      messageOf(check(cluster, { ...OPTIONS, runs: 2 }, (world) => world.runApp(() => job(world))))
+    const read = (world: World) => fetch(`${world.url('m1')}/v2/keys/a`).catch(String)
+
+    expect(await search(read, { cluster: 1, 'etcd-version': '0.4' })).toBe('passed')
+    expect(await search(putWithoutLease, 1)).toMatch(/no request succeeded .*lease not found/)
+  })
+})
+
+test.each([
+  [false, /^mine: Its onEvent returned false for raft.became-leader/],
+  [{ message: 'Elected.' }, /^mine: Elected/],
+  [true, PASSED],
+])('an invariant that returns %o', async (result, message) => {
+  const invariant = {
+    name: 'mine',
+    description: 'Nobody is elected.',
+    kinds: ['raft.became-leader'] as const,
+    create: () => ({}),
+    clone: () => ({}),
+    onEvent: () => result as never,
+  }
+
+  expect(await run(() => undefined, { invariants: [invariant] })).toMatch(message)
+})
+
+test('a report names a failed expectation, shows a step as written and omits the bootstrap', async () => {
+  const scenario = { cluster: 1, expect: [{ at: '10s', leader: 'none' }] }
+  const isolate: Body = async (world) => {
+    await world.apply({ isolate: 'b' })
+    await world.advance('1s')
+  }
+
+  expect(await run(() => undefined, {}, scenario)).toMatch(/^The scenario's expectation .* failed/)
+  expect(await run(isolate)).toMatch(
+    /^The step at \d+(\.\d{1,3})?m?s \{ isolate: 'b' \} had no effect/,
+  )
+  expect(await run(() => false, {}, 3)).not.toMatch(/LEADER\s/)
+})
+
 describe('a service', () => {
   const RESTARTS = { restartsOnExit: true }
   const crashes = (world: World) => () => put(world).then(() => assert.fail('Broken'))
@@ -171,6 +314,16 @@ describe('a service', () => {
 
     expect(await run(body)).toMatch(message)
   })
+
+  test.each([false, true])('that the test kills restarts: %s', (restartsOnExit) =>
+    simulate(1, OPTIONS, async (world) => {
+      const service = world.start('a', idles(), { restartsOnExit, allow: ['no-etcd'] })
+      await world.advance('1s')
+      service.kill('SIGKILL')
+      await world.advance('5s')
+      expect(service.isRunning).toBe(restartsOnExit)
+    }),
+  )
 
   test('may crash until its dependency is ready, and because of a fault', async () => {
     const body: Body = async (world) => {
@@ -221,6 +374,17 @@ describe('a fault that never happened fails the test', () => {
     expect(await run(body, { faults: list })).toMatch(message),
   )
 
+  test('as does one that ends the test, unless the test then looks at its effect', async () => {
+    const crash: Body = (world) => world.apply({ crash: 'follower' })
+    const crashAndLook: Body = async (world) => {
+      await crash(world)
+      expect(world.leader).not.toBeNull()
+    }
+
+    expect(await run(crash, {}, 3)).toMatch(/^The test ended at the instant of its last fault/)
+    expect(await run(crashAndLook, {}, 3)).toBe('passed')
+  })
+
   test('in a scenario without a duration', async () => {
     const scenario = { cluster: 1, steps: [{ at: '5m', kill: 'm1' }] }
 
@@ -249,6 +413,18 @@ describe('check', () => {
 
   test.each<readonly [string, Body, CheckOptions, RegExp]>([
     ['no time passes', () => undefined, {}, /^No fault took effect in 30 runs/],
+    [
+      'the test heals first',
+      (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
+      {},
+      /Received: 0 faults injected/,
+    ],
+    [
+      'no request succeeds',
+      (world) => world.apply({ etcdctl: 'put k v --lease=1234', 'allow-failure': true }),
+      {},
+      /^No request of the test succeeded.*lease not found/,
+    ],
     [
       'no fault touches anything',
       (world) => world.advance('1s'),

@@ -188,7 +188,7 @@ describe('no vacuous pass:', () => {
     ['"for" does not exist here', (world) => world.apply(untyped({ pause: 'a', for: '1s' }))],
     ['"explode" is neither a step type', (world) => world.apply(untyped({ explode: 'a' }))],
     ['always() must be synchronous', (world) => world.always(async () => expect.fail())],
-    ['The condition of assert() is false', (world) => world.assert(() => false)],
+    ['The condition of assert() returned false', (world) => world.assert(() => false)],
     ['assert() must be synchronous', (world) => world.assert(async () => expect.fail())],
     [
       'no call matched app.requested with path containing "verson". Match a part of a path, as in path: { contains: \'Put\' }. The test called: /version.',
@@ -208,11 +208,14 @@ describe('no vacuous pass:', () => {
     const seen: string[] = []
 
     await inWorld((world) =>
-      runOnA(world, () => {
-        process.on('exit', (code) => seen.push(`exit ${code}`))
-        setTimeout(() => seen.push('timer'), 1)
-        process.exit(0)
-      }),
+      world.runApp(
+        () => {
+          process.on('exit', (code) => seen.push(`exit ${code}`))
+          setTimeout(() => seen.push('timer'), 1)
+          process.exit(0)
+        },
+        { allow: ['exit'] },
+      ),
     )
 
     expect(seen).toEqual(['exit 0'])

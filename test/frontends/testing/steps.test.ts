@@ -131,7 +131,12 @@ describe('world.apply', () => {
       const old = world.url('leader')
       await world.apply({ crash: 'leader', as: 'old' })
       expect(() => world.url('leader')).toThrow(/TESTING_NO_SUCH_ROLE/)
-      await world.eventually(() => world.v3('leader').put('a', '1'))
+      await world.eventually(() =>
+        world
+          .v3('leader')
+          .put('a', '1')
+          .then(() => true),
+      )
       expect(world.url('old')).toBe(old)
       expect(new Set([old, world.url('leader'), world.url('follower')]).size).toBe(3)
     }))

@@ -1,19 +1,5 @@
 import type { Step } from '../../../harness/scenario/schema.ts'
 
-/** Formats plain data, such as a list of steps, as text that is both JavaScript and YAML. */
-export function formatLiteral(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(formatLiteral).join(', ')}]`
-  if (typeof value === 'string' && !/['\\\n]/.test(value)) return `'${value}'`
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
-  const fields = Object.entries(value)
-    .filter(([, field]) => field !== undefined)
-    .map(
-      ([key, field]) =>
-        `${/^[a-z]\w*$/i.test(key) ? key : formatLiteral(key)}: ${formatLiteral(field)}`,
-    )
-  return `{ ${fields.join(', ')} }`
-}
-
 /**
  * The invariant that the last run with a given fault list violated, for printing in
  * counterexamples.

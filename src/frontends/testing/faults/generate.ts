@@ -13,6 +13,7 @@ import {
 } from '../../../base/arguments.ts'
 import { throwIssue } from '../../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
+import { formatLiteral } from '../../../base/text/format-literal.ts'
 import { ms, seconds } from '../../../base/time.ts'
 import {
   DEFAULT_ETCD_VERSION,
@@ -28,7 +29,7 @@ import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
 import type { Call } from '../network/calls.ts'
 import { type EncodedFault, FaultListArbitrary, TRIGGERS } from './arbitrary.ts'
-import { formatLiteral, generatedSteps, violatedInvariants } from './format.ts'
+import { generatedSteps, violatedInvariants } from './format.ts'
 import {
   DEFAULT_FAULT_KINDS,
   FAULT_KINDS,

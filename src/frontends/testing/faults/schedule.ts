@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../base/text/duration.ts'
+import { formatLiteral } from '../../../base/text/format-literal.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { markGenerated } from '../../../harness/run/evidence/faults.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
@@ -7,7 +8,6 @@ import type { Step } from '../../../harness/scenario/schema.ts'
 import { isDisruptive, isFault } from '../../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
-import { formatLiteral } from './format.ts'
 
 /**
  * Applies the steps of the `faults` option. Their times count from the start of the test body,
@@ -20,10 +20,12 @@ export class FaultSchedule {
    */
   readonly started: Step[] = []
   private readonly scheduler: Scheduler
-  /** The time at which the test cancelled the remaining steps. */
+  /** The time from which the test has cancelled the steps. */
   cancelledAt: SimTime | undefined
   readonly areGenerated: boolean
   private readonly waiting = new Set<Step>()
+  /** Starts the generated steps that are due at once, unless the body begins with `heal: true`. */
+  private readonly first: (() => void)[] = []
   private extraUs = 0
 
   /** @param areGenerated If true, a step may have no effect, or never start. */
@@ -47,12 +49,19 @@ export class FaultSchedule {
     for (const [index, step] of faults.entries()) {
       // The events of the current microsecond have already run, and a step precedes all events.
       const at = scheduler.now + Math.max(1, parsed[index]?.at ?? 0)
-      const run = () => this.apply(step, at)
+      const isCancelled = () => at >= (this.cancelledAt ?? Number.POSITIVE_INFINITY)
+      const run = () => isCancelled() || this.apply(step, at)
       this.waiting.add(step)
-      if (at === scheduler.now + 1) run()
-      else
-        scheduler.schedule({ at: at - 1, run, isCancelled: () => this.cancelledAt !== undefined })
+      if (at > scheduler.now + 1) scheduler.schedule({ at: at - 1, run, isCancelled })
+      else if (this.areGenerated) this.first.push(run)
+      else run()
     }
+    if (this.first.length > 0) scheduler.after(0, () => this.startFirst())
+  }
+
+  /** Starts the steps that are due at the start of the body. They precede the body's own steps. */
+  startFirst(): void {
+    for (const run of this.first.splice(0)) run()
   }
 
   /**
@@ -64,11 +73,11 @@ export class FaultSchedule {
   }
 
   /**
-   * Cancels the steps that have not started, so that no new fault begins after a test has applied
-   * `heal: true`.
+   * Cancels the steps that are due from a time on, so that no new fault begins at or after a
+   * test's `heal: true`.
    */
-  cancel(): void {
-    this.cancelledAt ??= this.scheduler.now
+  cancel(from: SimTime): void {
+    this.cancelledAt = Math.min(from, this.cancelledAt ?? from)
   }
 
   /** @throws {Error} If a step that was written by hand has not started. */

@@ -1,6 +1,7 @@
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
 import { parseV3Response } from '../../../etcd/client/v3-call.ts'
 import type { GrpcBody } from '../../../sim/network/http.ts'
+import type { AnswerKind } from '../runtime/process.ts'
 import type { Call } from './calls.ts'
 
 const MAX_BODY_LENGTH = 200
@@ -41,6 +42,26 @@ export function describeResponse(
     (message) => 'compactRevision' in message && message.compactRevision !== 0,
   )
   return { text: messages.map(formatFields).join(' '), isFailure }
+}
+
+/** The body of a v2 response that is a result, not a failure: no such key, or a failed comparison. */
+const V2_RESULT = /"errorCode":(100|101|105)\b/
+const GRPC_UNIMPLEMENTED = 12
+
+/** Classifies a response, or one chunk of it. */
+export function classifyAnswer(
+  call: Call,
+  status: number,
+  { body, grpc }: { readonly body: string; readonly grpc?: GrpcBody },
+): AnswerKind {
+  const rpc = rpcOf(call)
+  if (rpc === undefined) {
+    if (status < 400 || V2_RESULT.test(body)) return 'success'
+    return status === 404 || status === 405 ? 'misdirected' : 'error'
+  }
+  const { failure } = parseV3Response(rpc, grpc)
+  if (grpc === undefined || failure?.code === GRPC_UNIMPLEMENTED) return 'misdirected'
+  return failure === undefined ? 'success' : 'error'
 }
 
 const clip = (text: string, length: number): string =>

@@ -8,7 +8,7 @@ import { type Exchange, maxMessageBytesOn, type UpstreamRequest } from '../../wi
 import { attachSocket } from '../node/socket.ts'
 import { AppProcess, type Runtime } from '../runtime/process.ts'
 import type { Call } from './calls.ts'
-import { describeCall, describeResponse } from './describe-call.ts'
+import { classifyAnswer, describeCall, describeResponse } from './describe-call.ts'
 import type { TcpSocket } from './tcp.ts'
 
 /** An accepted connection, with the simulated process that parses its bytes into requests. */
@@ -218,11 +218,19 @@ export class SimulatedPorts {
   private record(request: OpenRequest, event: TraceEvent): 'lost' | SimTime {
     const { network, timeline } = this.runtime
     const { call, upstream } = request
-    if (event.kind === 'client.head') request.status = event.status
+    const answers = request.connection.socket.peer?.contacts?.answers
+    if (event.kind === 'client.head') {
+      request.status = event.status
+      // A v2 watch sends its head long before any chunk.
+      if (classifyAnswer(call, event.status, { body: '' }) === 'success')
+        answers?.set('success', '')
+    }
     if (event.kind !== 'client.chunk') return 0
     const faultEffect = network.calls.respond(call)
     const { text, isFailure } = describeResponse(call, request.status, event)
     const row = `${describeCall(call, upstream.request.body)}: ${text}`
+    if (answers?.has('success') === false)
+      answers.set(classifyAnswer(call, request.status, event), row)
     if (faultEffect === 'lost') timeline.add('failed', call.caller, `${row} (the response is lost)`)
     else timeline.add(isFailure ? 'failed' : 'call', call.caller, row)
     return faultEffect

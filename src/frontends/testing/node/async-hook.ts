@@ -169,15 +169,19 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
   }
   // Code that the world has only woken outlives the test, so its timer returns to the real clock.
   const restore = () => Object.assign(timer, { _idleTimeout: delayMs, refresh }).refresh()
+  const isOwn = hasAsyncContext()
+  let dueAt = 0
   const handle: Handle = {
     hasRef: () => !isCleared() && timer.hasRef(),
-    release: hasAsyncContext() ? () => clearTimeout(timer) : restore,
+    dueAt: () => (isOwn && timer._repeat === null && handle.hasRef() ? dueAt : undefined),
+    release: isOwn ? () => clearTimeout(timer) : restore,
   }
   let generation = 0
   const arm = (): NodeTimeout => {
     if (isCleared() || !process.isAlive) return timer
     generation += 1
     const armed = generation
+    dueAt = process.runtime.scheduler.now + delayUs
     process.handles.add(handle)
     process.schedule(delayUs, fire, () => armed !== generation || isCleared())
     return timer

@@ -1,5 +1,6 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
 import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
+import { formatResult, isFalse } from '../condition.ts'
 import { AppProcess, type Contacts, type Exit, type Runtime } from './process.ts'
 
 /**
@@ -60,6 +61,8 @@ export class RunningApp {
     firstTarget: undefined,
     hasDialled: false,
     etcdCalls: 0,
+    answers: new Map(),
+    hasReadUrl: false,
     opened: 0,
     accepted: 0,
   }
@@ -125,6 +128,13 @@ export class Apps {
     app.process?.end({ kind: 'killed', reason })
   }
 
+  /** Sends the test's signal. A process that the signal kills restarts only with `restartsOnExit`. */
+  signal(app: RunningApp, signal: string): void {
+    const { process, spec } = app
+    process?.kill(signal)
+    if (process?.isAlive === false && !spec.restartsOnExit) this.stop(app, signal)
+  }
+
   stopAll(): void {
     for (const app of this.apps) this.stop(app, 'the end of the test')
   }
@@ -177,8 +187,8 @@ export class Apps {
       try {
         const returned = await main(process)
         if (!process.isAlive) return
-        if (finishes === 'on-return' && returned.exports === false) {
-          const message = `The application on ${host} returned false.`
+        if (app.spec.isFunction && isFalse(returned.exports)) {
+          const message = `The application on ${host} returned ${formatResult(returned.exports)}.`
           runtime.scheduler.fail(Object.assign(app.spec.origin, { message }))
         }
         app.returned = returned
@@ -211,16 +221,18 @@ export class Apps {
   private handleExit(app: RunningApp, exit: Exit): void {
     const { scheduler, timeline } = this.runtime
     const { host, finishes, restarts, restartsOnExit, allow } = app.spec
+    const isCutShort = finishes === 'on-return' && app.returned === undefined
     app.process = undefined
     app.returned = undefined
     if (scheduler.failure === undefined && !app.isStopped)
       timeline.add('process', host, formatExit(exit))
     const isOwn = exit.kind !== 'killed'
-    const isSuccess = exit.kind === 'exited' && (exit.code === 0 || allow.includes('exit'))
+    const isSuccess =
+      exit.kind === 'exited' && ((exit.code === 0 && !isCutShort) || allow.includes('exit'))
     if (isOwn && !restartsOnExit) {
       if (exit.kind === 'threw') scheduler.fail(exit.value)
       else if (!isSuccess) {
-        const message = `The application on ${host} ${formatExit(exit)}. If that is intended, pass allow: ['exit'].`
+        const message = `The application on ${host} ${formatExit(exit)}${isCutShort ? ' before its function had returned' : ''}. If that is intended, pass allow: ['exit'].`
         scheduler.fail(Object.assign(app.spec.origin, { message }))
       }
     }

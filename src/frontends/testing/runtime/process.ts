@@ -24,6 +24,8 @@ export interface Handle {
   hasRef(): boolean
   /** Frees the resource when the process exits, without running any application code. */
   release(): void
+  /** When the resource is due, if it is a timeout that began in the process and keeps it alive. */
+  dueAt?(): SimTime | undefined
   /** Describes the call that is pending on the resource, if any. */
   describeCall?(): string | undefined
 }
@@ -37,6 +39,9 @@ export type Exit =
   | { readonly kind: 'threw'; readonly value: unknown }
   | { readonly kind: 'killed'; readonly reason: string }
 
+/** `error` comes from etcd's API, whereas a `misdirected` request has a wrong port or path. */
+export type AnswerKind = 'success' | 'error' | 'misdirected'
+
 /** The network activity of an application, across its restarts. */
 export interface Contacts {
   /** The first name that it failed to resolve, or the first address that it dialled. */
@@ -44,6 +49,10 @@ export interface Contacts {
   hasDialled: boolean
   /** The number of its requests that reached a simulated program. */
   etcdCalls: number
+  /** The last answer of each kind that those requests got until one succeeded, described as in the timeline. */
+  readonly answers: Map<AnswerKind, string>
+  /** True once it has asked the world for a URL of etcd. */
+  hasReadUrl: boolean
   /** The number of connections that it opened to an application. */
   opened: number
   /** The number of connections that it accepted. */

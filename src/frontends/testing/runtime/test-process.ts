@@ -72,6 +72,19 @@ export class TestProcess extends AppProcess {
     return Promise.race([result, interrupted.then(() => result)])
   }
 
+  /**
+   * Lets the code that the body has left behind finish, since it may still assert something: its
+   * promises, and its timeouts that are due within `limitUs`.
+   */
+  async drain(limitUs: Micros): Promise<void> {
+    const { scheduler } = this.runtime
+    const by = scheduler.now + limitUs
+    const isDone = () =>
+      [...this.handles].every(({ dueAt }) => (dueAt?.() ?? Number.POSITIVE_INFINITY) > by)
+    await scheduler.settle()
+    if (!isDone()) await scheduler.runUntil(by, isDone)
+  }
+
   /** Records a call of the world, which lets time pass up to a limit of its own. */
   trackCall(settled: Promise<void>): void {
     this.runningCalls += 1

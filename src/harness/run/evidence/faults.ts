@@ -2,11 +2,12 @@
 // (world/runtime/effects.ts), and this file attributes those counts to the steps of a run.
 
 import { formatAction } from '../../../analysis/render/format-action.ts'
-import { formatDuration } from '../../../base/text/duration.ts'
+import { formatLiteral } from '../../../base/text/format-literal.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { isHarmful } from '../../../world/runtime/action-properties.ts'
 import { type Effect, isEffective } from '../../../world/runtime/effects.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
+import { formatTimeMs } from '../assertions/actual.ts'
 import type { FailureFacts } from '../failure.ts'
 
 /** A number of faults. A step counts once for each machine, or once if it is a network fault. */
@@ -115,11 +116,13 @@ function describeNoEffect({ step, effects }: EffectGroup): readonly FailureFacts
   const noun = action.kind === 'drop-message' ? 'messages' : 'requests'
   const reason =
     'nth' in action && touched > 0 ? `only ${touched} of ${action.nth} ${noun} matched` : none
-  const time = formatDuration(at)
+  const time = formatTimeMs(at)
+  const text =
+    step.written === undefined ? `(${formatAction(action)})` : formatLiteral(step.written.step)
   const message =
     action.kind === 'select'
       ? `A step at ${time} was skipped because ${reason}.`
-      : `The step at ${time} (${formatAction(action)}) had no effect, because ${reason}.`
+      : `The step at ${time} ${text} had no effect, because ${reason}.`
   return [
     {
       kind: 'step',

@@ -1,4 +1,5 @@
 import { renderWalkSections, type WalkSections } from '../../../analysis/render/walk/walk.ts'
+import type { SimTime } from '../../../base/time.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Simulation } from '../simulation.ts'
@@ -24,6 +25,8 @@ interface LastRowsOptions {
   readonly width: number
   /** Sequence number of the last event to include. Default: the end of the trace. */
   readonly upTo?: number
+  /** The time of the first event to include. Default: 0. */
+  readonly since?: SimTime
 }
 
 /**
@@ -32,12 +35,13 @@ interface LastRowsOptions {
  */
 export function renderLastRows(
   run: Simulation,
-  { count, width, upTo = run.trace.length }: LastRowsOptions,
+  { count, width, upTo = run.trace.length, since = 0 }: LastRowsOptions,
 ): readonly string[] {
   for (let windowSize = INITIAL_WINDOW; ; windowSize *= 4) {
     const { names, body } = renderSections(run, lastEvents(run, upTo, windowSize), width)
     if (body.length < count && windowSize < upTo) continue
-    return [...names, ...body.slice(-count).flatMap(({ lines }) => lines)]
+    const rows = body.slice(-count).filter(({ t }) => t >= since)
+    return rows.length === 0 ? [] : [...names, ...rows.flatMap(({ lines }) => lines)]
   }
 }
 

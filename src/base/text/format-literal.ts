@@ -1,0 +1,13 @@
+/** Formats plain data, such as a list of steps, as text that is both JavaScript and YAML. */
+export function formatLiteral(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(formatLiteral).join(', ')}]`
+  if (typeof value === 'string' && !/['\\\n]/.test(value)) return `'${value}'`
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  const fields = Object.entries(value)
+    .filter(([, field]) => field !== undefined)
+    .map(
+      ([key, field]) =>
+        `${/^[a-z]\w*$/i.test(key) ? key : formatLiteral(key)}: ${formatLiteral(field)}`,
+    )
+  return `{ ${fields.join(', ')} }`
+}
