@@ -5,6 +5,7 @@
 // tells them apart, so the methods accept only conditions, and `passes` converts an assertion.
 
 import { inspect } from 'node:util'
+import { isNativeError } from 'node:util/types'
 import { promiseHooks } from 'node:v8'
 import { FUNCTION, requireArgument } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
@@ -19,8 +20,8 @@ import { currentSandbox } from './runtime/process.ts'
 export type Condition = () => NonNullable<unknown> | null | undefined
 
 /**
- * Converts an assertion into a condition, which holds unless the assertion throws or returns what a
- * condition returns when it does not hold, such as `false` or `null`. It may return nothing.
+ * Converts an assertion into a condition, which holds unless the assertion throws or returns an
+ * error, or a result that does not hold, such as `false` or `null`. It may return nothing.
  * @param assertion May be asynchronous, for `eventually`.
  * @example
  * ```ts
@@ -35,10 +36,11 @@ export type Condition = () => NonNullable<unknown> | null | undefined
  */
 export function passes(assertion: () => unknown): Condition {
   requireArgument('assertion of passes', assertion, FUNCTION)
-  const convert = (result: unknown) =>
-    result === undefined || (typeof result === 'object' && readTruth(result) === undefined)
-      ? !isFalse(result)
-      : result
+  const convert = (result: unknown) => {
+    if (isNativeError(result)) throw result
+    const isNeutral = typeof result === 'object' && readTruth(result) === undefined
+    return result === undefined || isNeutral ? !isFalse(result) : result
+  }
   return () => {
     const result = callWithoutLoosePromise(assertion)
     return isThenable(result) ? Promise.resolve(result).then(convert) : convert(result)
@@ -79,8 +81,20 @@ function failTest(raise: () => never): never {
   }
 }
 
-/** Whether a body or an application has returned `false`, alone or in a list of booleans. */
-export const isFalse = (result: unknown): boolean =>
+/**
+ * Describes the result of a body or an application's function if it fails the test.
+ * @param mayBeFunction False if nobody will call a function that is returned.
+ */
+export function describeBadResult(result: unknown, mayBeFunction = false): string | undefined {
+  if (isFalse(result)) return `returned ${formatResult(result)}.`
+  if (typeof result !== 'function' || mayBeFunction) return undefined
+  return `returned ${formatResult(result)}, ${NEVER_CALLED}`
+}
+
+const NEVER_CALLED = 'a function that was never called. Call it.'
+
+/** Whether a result is `false`, alone or in a list of booleans. */
+const isFalse = (result: unknown): boolean =>
   result === false ||
   (Array.isArray(result) &&
     result.includes(false) &&
@@ -109,7 +123,7 @@ export function requireHolds(method: string, result: unknown, error: Error): voi
   }
   error.message =
     typeof result === 'function'
-      ? `${summary}, a function that was never called. Call it.`
+      ? `${summary}, ${NEVER_CALLED}`
       : `${summary}, which is neither true nor false. Return a comparison, such as result.count > 0. ${advice}`
   failTest(() => {
     throw error
@@ -125,7 +139,7 @@ function readTruth(result: unknown): boolean | undefined {
   return typeof ok === 'boolean' ? ok : undefined
 }
 
-export const formatResult = (result: unknown): string =>
+const formatResult = (result: unknown): string =>
   result instanceof Response
     ? `a response with status ${result.status}`
     : inspect(result, { depth: 0, compact: true, breakLength: Number.POSITIVE_INFINITY })

@@ -26,7 +26,7 @@ import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
 import { loadWithAppHosts } from './cluster.ts'
-import { formatResult, isFalse } from './condition.ts'
+import { describeBadResult } from './condition.ts'
 import { createFailure, type Failure, InvariantViolationError } from './failure.ts'
 import { extendStepsToApps } from './faults/effects.ts'
 import { generatedSteps, violatedInvariants } from './faults/format.ts'
@@ -239,7 +239,8 @@ export async function runWorld<T>(
     timeline.start()
     parts.faults.start(faults)
     value = await testProcess.run(() => body(world), DEFAULT_TIMEOUT_US + parts.faults.extraTimeUs)
-    if (isFalse(value)) throw new Error(`The body of the test returned ${formatResult(value)}.`)
+    const problem = describeBadResult(value)
+    if (problem !== undefined) throw new Error(`The body of the test ${problem}`)
     bodyEndedAt = scheduler.now
     await world.finish({ hasGeneratedFaults, isSearch, allowViolations })
   } catch (thrown) {

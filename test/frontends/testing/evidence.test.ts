@@ -101,6 +101,8 @@ describe('a condition', () => {
       (world) => world.eventually(passes(async () => void put(world).then(() => assert.fail()))),
       /left a promise unawaited/,
     ],
+    ['an error in passes', (world) => world.assert(passes(() => new Error('Caught'))), /^Caught/],
+    ['a body that returns a function', () => put, /^The body .* never called/],
     ['a body that returns a list with false', () => [true, false], /returned \[ true, false \]/],
     [
       'a service that returns false',
@@ -228,6 +230,7 @@ describe('a job', () => {
       (world) => fetch(`${world.url('m1')}/v3/kv/putt`),
       /no request succeeded \(m1 GET \/v3\/kv\/putt: 404/,
     ],
+    ['that returns a function', () => put, /^The application on m1 .* never called/],
     ['that may have asserted an error of etcd', putWithoutLease, PASSED],
     ['that throws', () => assert.fail('boom'), /^boom\nThrown by the application on m1\./],
   ])('%s', async (_, job, message) =>

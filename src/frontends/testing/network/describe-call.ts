@@ -29,7 +29,8 @@ export function describeResponse(
   { body, grpc }: { readonly body: string; readonly grpc?: GrpcBody },
 ) {
   const rpc = rpcOf(call)
-  if (rpc === undefined) return { text: `${status} ${shorten(body)}`, isFailure: status >= 400 }
+  if (rpc === undefined || status >= 400)
+    return { text: `${status} ${shorten(body)}`, isFailure: status >= 400 }
   const { messages, failure } = parseV3Response(rpc, grpc)
   if (failure !== undefined)
     return { text: `${failure.text} (code ${failure.code})`, isFailure: true }

@@ -1,6 +1,6 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
 import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
-import { formatResult, isFalse } from '../condition.ts'
+import { describeBadResult } from '../condition.ts'
 import { AppProcess, type Contacts, type Exit, type Runtime } from './process.ts'
 
 /**
@@ -187,8 +187,9 @@ export class Apps {
       try {
         const returned = await main(process)
         if (!process.isAlive) return
-        if (app.spec.isFunction && isFalse(returned.exports)) {
-          const message = `The application on ${host} returned ${formatResult(returned.exports)}.`
+        const problem = describeBadResult(returned.exports, finishes === 'never')
+        if (app.spec.isFunction && problem !== undefined) {
+          const message = `The application on ${host} ${problem}`
           runtime.scheduler.fail(Object.assign(app.spec.origin, { message }))
         }
         app.returned = returned
