@@ -81,6 +81,7 @@ const PLACES: Record<string, (code: Code) => Promise<unknown>> = {
     inWorld(async (world) => {
       world.simulation.once('machine.paused', code)
       await onA(world, () => world.apply({ pause: 'b', duration: '1s' }))
+      await world.advance('1ms')
     }),
   'a predicate': (code) =>
     inWorld((world) => void world.simulation.runUntil(() => code() !== false, { by: '1m' })),
