@@ -185,6 +185,11 @@ function addJobOptions(command: Command): Command {
       ),
     )
     .addOption(bugOption())
+    .option(
+      '--module <FILE>',
+      'add the `invariants` and `bugs` that this JavaScript or TypeScript file exports',
+    )
+    .option('--fail-on-known-bugs', 'fail a run that hits a known upstream bug')
 }
 
 function defineNew({ program, terminal, setExitCode }: CommandContext): void {

@@ -9,7 +9,7 @@ import { formatLiteral } from '../../base/text/format-literal.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
 import { addLeadingEvents, type RunFailure, signatureOf } from '../../harness/run/failure.ts'
 import { formatCause, formatFailure, formatFailures } from '../../harness/run/format-failures.ts'
-import { evaluateRun } from '../../harness/run/run.ts'
+import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Decision } from '../../harness/run/verdict.ts'
 import { renderLastRows } from '../../harness/run/view/last-rows.ts'
@@ -203,8 +203,7 @@ function formatFailureReport(
       baseName,
       description: isTestAssertion ? REPLAY_DESCRIPTION : '',
     }
-    const replayFile = write(`${baseName}.json`, `${JSON.stringify(replay, null, 2)}\n`)
-    const rerun = toUserShell(`ETCDSIM_REPLAY=${replayFile} ${test.command}`)
+    const rerun = saveReplay(baseName, replay, test)
     const trace = writeTrace(
       failed,
       options,
@@ -219,6 +218,39 @@ function formatFailureReport(
     lines.push(`Could not save the run: ${thrown instanceof Error ? thrown.message : thrown}`)
   }
   return lines
+}
+
+/** Saves a replay file, and returns the command that reruns the test with it. */
+function saveReplay(baseName: string, replay: Replay, { command }: TestIdentity): string {
+  const file = writeOutput(`${baseName}.json`, `${JSON.stringify(replay, null, 2)}\n`)
+  return toUserShell(`ETCDSIM_REPLAY=${file} ${command}`)
+}
+
+interface SavedScenario {
+  readonly test: TestIdentity
+  /** The path that `writeOutput` returned. */
+  readonly scenarioFile: string
+  readonly note?: string
+}
+
+/** Returns the error for a failed run of a scenario file that `fuzz` has saved. */
+export function createScenarioError(run: Run, { test, scenarioFile, note }: SavedScenario): Error {
+  const { seed, failures, verdict } = run
+  const baseName = scenarioFile.slice(OUTPUT_DIR.length + 1).replace(/\.yaml$/, '')
+  const lines = serializeTrace(run, { version: packageVersion() })
+  const trace = writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
+  const replay = { test: test.name, seed, faults: [], hasGeneratedFaults: true, isSearch: true }
+  return new Error(
+    [
+      ...formatFailures(failures),
+      ...(verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)),
+      ...(note === undefined ? [] : [note]),
+      `Scenario: ${scenarioFile}`,
+      `Open in the browser: npx etcdsim playground ${trace}`,
+      `Full run: npx etcdsim walk ${trace}`,
+      `Rerun the test in this world: ${saveReplay(baseName, { ...replay, scenarioFile }, test)}`,
+    ].join('\n'),
+  )
 }
 
 function toLine(value: string): string {
@@ -278,8 +310,8 @@ function toScenario(
 /** Saves the run as a scenario that `etcdsim run` replays. Returns the path. */
 function writeScenario(failed: FailedRun, options: SaveOptions): string {
   const { yaml, files } = serializeScenario(toScenario(failed, options))
-  for (const [name, bytes] of files) write(name, Buffer.from(bytes, 'latin1'))
-  return write(`${options.baseName}.yaml`, yaml)
+  for (const [name, bytes] of files) writeOutput(name, Buffer.from(bytes, 'latin1'))
+  return writeOutput(`${options.baseName}.yaml`, yaml)
 }
 
 /**
@@ -305,10 +337,11 @@ function writeTrace(failed: FailedRun, options: SaveOptions, error: TestError | 
   // Use `Object.assign`: spreading `result` would run the getter that computes its diagnoses.
   const saved = Object.assign(result, { scenario, failures })
   const lines = serializeTrace(saved, { version: packageVersion(), applicationLog: timeline.rows })
-  return write(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
+  return writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
 }
 
-function write(name: string, content: string | Buffer): string {
+/** Writes a file under `.etcdsim/`, and returns its path. */
+export function writeOutput(name: string, content: string | Buffer): string {
   const path = `${OUTPUT_DIR}/${name}`
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, content)

@@ -22,6 +22,8 @@ export interface Replay {
   readonly hasGeneratedFaults: boolean
   /** True for a run of `check`. */
   readonly isSearch: boolean
+  /** For `fuzz`, the shrunk scenario, which has its own seed and faults. */
+  readonly scenarioFile?: string
 }
 
 interface MatcherState {

@@ -79,6 +79,8 @@ export interface WorldOptions {
   readonly programs?: NonNullable<SimulationOptions['programs']>
   /** Custom invariants, checked in addition to the built-in ones. */
   readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
+  /** If true, a known upstream bug that an invariant exempts fails the test. Default: false. */
+  readonly failOnKnownBugs?: boolean
   /** Names of invariants whose violation does not fail the test. */
   readonly allowViolations?: readonly string[]
   /**
@@ -97,6 +99,7 @@ export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
   bugs: SIMULATION_OPTIONS.bugs,
   programs: SIMULATION_OPTIONS.programs,
   invariants: SIMULATION_OPTIONS.invariants,
+  failOnKnownBugs: BOOLEAN,
   allowViolations: listOf(STRING),
   name: STRING,
 }
@@ -305,13 +308,14 @@ function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simul
 }
 
 function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {
-  const { seed, hosts = [], bugs, programs, invariants } = options
+  const { seed, hosts = [], bugs, programs, invariants, failOnKnownBugs = false } = options
   enableDiagnosis()
   return Simulation.start(loadWithAppHosts(cluster, hosts), {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),
     ...(programs === undefined ? {} : { programs }),
     ...(invariants === undefined ? {} : { invariants }),
+    failOnKnownBugs,
   })
 }
 

@@ -7,6 +7,7 @@
  * simulated process. runtime/ interleaves the processes deterministically with the simulation, and
  * network/ carries their connections. faults/ injects the test's faults, which check.ts generates
  * and shrinks. When a test fails, failure.ts reports the timeline and saves the run for replay.
+ * fuzz.ts runs the fuzzer of etcd itself, without application code.
  *
  * @module etcdsim/testing
  */
@@ -14,6 +15,7 @@
 export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 export type { Message, MessageInit } from '../../etcd/api/schema.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
+export type { FuzzKind } from '../../harness/scenario/fuzz-options.ts'
 export type { RequestStep } from '../steps/step-runner.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export type { AppEvidence } from './app-evidence.ts'
@@ -22,6 +24,7 @@ export { type Condition, passes } from './condition.ts'
 export { type Coverage, coverage } from './coverage.ts'
 export { type FaultOptions, faults } from './faults/generate.ts'
 export type { FaultKind } from './faults/kinds.ts'
+export { type FuzzResult, type FuzzSearchOptions, fuzz } from './fuzz.ts'
 export { simulate, type WorldOptions } from './simulate.ts'
 export {
   type Compare,

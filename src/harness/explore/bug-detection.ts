@@ -70,7 +70,9 @@ const fuzzOptionsFor = ({ name }: InjectedBug): FuzzOptions => ({
 
 function fuzzWithBug(bug: InjectedBug, seed: string): FailureFacts | undefined {
   const scenario = generateFuzzScenario(fuzzOptionsFor(bug), seed)
-  const { verdict, failures } = attempt(scenario, [BUG_NAMES.includes(bug.name) ? bug.name : bug])
+  const { verdict, failures } = attempt(scenario, {
+    bugs: [BUG_NAMES.includes(bug.name) ? bug.name : bug],
+  })
   const isNew = verdict.kind === 'failed' && attempt(scenario).failures.length === 0
   return isNew ? findMainFailure(failures) : undefined
 }

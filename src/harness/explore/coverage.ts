@@ -23,7 +23,7 @@ const FAULTS: readonly Action['kind'][] = [
   'discovery',
 ]
 const RESPONSES = ['response 201', 'response 404', 'response 412', 'response 500', 'no response']
-const PROTOCOL = /^(raft|store|cluster|membership|link)\./
+const PROTOCOL = /^(raft|store|cluster|membership|member|discovery|link)\./
 
 /** All coverage points of fuzzing, in report order. */
 export const COVERAGE_POINTS: readonly string[] = [

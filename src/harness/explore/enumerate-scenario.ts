@@ -12,6 +12,7 @@ import type { FailureFacts } from '../run/failure.ts'
 import { explainStuckCluster } from '../run/known-bugs/explain.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
+import type { SimulationOptions } from '../run/simulation-options.ts'
 import { decideVerdict } from '../run/verdict.ts'
 import { parseSteps } from '../scenario/parse-steps.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
@@ -33,7 +34,8 @@ import { findMainFailure } from './failure.ts'
 /** Options for `ScenarioSearch`. */
 export interface ScenarioSearchOptions
   extends Pick<EnumerationOptions, 'maxFaults'>,
-    CompileOptions {
+    CompileOptions,
+    Pick<SimulationOptions, 'failOnKnownBugs'> {
   /** The kinds of fault to inject. Default: all. */
   readonly kinds?: readonly StepFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. Default: 10 s. */
@@ -199,8 +201,9 @@ class ScenarioSubject implements EnumerationSubject {
   constructor(scenario: Scenario, options: ScenarioSearchOptions) {
     this.options = options
     this.durationUs = options.durationUs ?? DEFAULT_FAULT_DURATION_US
-    const { seed = scenario.seed, bugs = [], programs = [] } = options
-    const original = Simulation.start(scenario, { seed, bugs, programs })
+    const { seed = scenario.seed, bugs = [], programs = [], failOnKnownBugs = false } = options
+    const startOptions = { seed, bugs, programs, failOnKnownBugs }
+    const original = Simulation.start(scenario, startOptions)
     const { verdict, failures, evidence } = decideVerdict(original, { end: original.runToEnd() })
     this.ownFailure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
     this.scenario = {
@@ -208,7 +211,7 @@ class ScenarioSubject implements EnumerationSubject {
       allowsEtcdFailure: scenario.allowsEtcdFailure === true || evidence.system.exits > 0,
       narration: { ...scenario.narration, steps: [] },
     }
-    this.start = Simulation.start(this.scenario, { seed, bugs, programs })
+    this.start = Simulation.start(this.scenario, startOptions)
   }
 
   faultsAt(step: RunStep): readonly StepFault[] {
@@ -326,7 +329,8 @@ function decideTrial(
     bug === undefined
       ? `Only ${following} of ${members} members have the same leader.`
       : describeKnownBug(bug)
-  return { kind: 'stuck', name: bug ?? 'no-known-cause', message }
+  const kind = bug !== undefined && run.options.failOnKnownBugs === true ? 'failed' : 'stuck'
+  return { kind, name: bug ?? 'no-known-cause', message }
 }
 
 /** The problem name for a run that creates more clusters than the run without faults. */

@@ -1,19 +1,25 @@
-import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import { describeViolation, type FailureFacts, signatureOf } from '../run/failure.ts'
 import { explainFailure } from '../run/known-bugs/explain.ts'
 import { Simulation } from '../run/simulation.ts'
+import type { SimulationOptions } from '../run/simulation-options.ts'
 import { type Decision, decideVerdict } from '../run/verdict.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
 const MAX_EVENTS = 1_000_000
 
+/** What a run needs besides its scenario to fail in the same way, and a file cannot contain. */
+export type Extensions = Pick<
+  SimulationOptions,
+  'invariants' | 'bugs' | 'failOnKnownBugs' | 'allowIdleInvariants'
+>
+
 /** Runs a scenario to its end and decides its verdict. This is cheaper than `runScenario`. */
 export function attempt(
   scenario: Scenario,
-  bugs: readonly (string | InjectedBug)[] = [],
+  extensions: Extensions = {},
 ): Decision & { readonly run: Simulation } {
-  const run = Simulation.start(scenario, { bugs, keepSteps: false })
+  const run = Simulation.start(scenario, { ...extensions, keepSteps: false })
   const end = run.runToEnd({ maxEvents: MAX_EVENTS })
   return { ...decideVerdict(run, { end }), run }
 }
@@ -45,11 +51,12 @@ const STRIDE_US = 1_000_000
 export function reproduceFailure(
   scenario: Scenario,
   original: FailureFacts,
+  extensions: Extensions,
 ): FailureFacts | undefined {
   const isSame = (failure: FailureFacts) =>
     signatureOf(failure) === signatureOf(original) && failure.knownBug === original.knownBug
-  if (original.kind !== 'invariant') return attempt(scenario).failures.find(isSame)
-  const run = Simulation.start(scenario, { keepSteps: false })
+  if (original.kind !== 'invariant') return attempt(scenario, extensions).failures.find(isSame)
+  const run = Simulation.start(scenario, { ...extensions, keepSteps: false })
   for (
     let until = scenario.endsAt;
     until <= scenario.endsAt + GRACE_PERIOD_US;

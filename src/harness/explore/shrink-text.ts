@@ -11,9 +11,9 @@ import { findLastChange } from '../run/failure-events.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { formatFields } from '../scenario/serialize-assertions.ts'
-import { attempt, findMainFailure } from './failure.ts'
+import { attempt, type Extensions, findMainFailure } from './failure.ts'
 import { withoutFaults } from './shrink-steps.ts'
-import type { ShrinkerOptions } from './shrinker.ts'
+import { extensionsOf, type ShrinkerOptions } from './shrinker.ts'
 
 /** The text of a scenario, and the function that parses it with its files. */
 export interface ScenarioText {
@@ -70,19 +70,24 @@ export function shrinkText(
   options: ShrinkerOptions = {},
 ): ShrunkText | undefined {
   const scenario = tryParse(source, source.text)
-  const failures = scenario === undefined ? [] : listFailures(scenario)
+  const extensions = extensionsOf(options)
+  const failures = scenario === undefined ? [] : listFailures(scenario, extensions)
   const facts = findMainFailure(failures.map(({ facts }) => facts))
   const target = failures.find((failure) => failure.facts === facts)
   if (scenario === undefined || target === undefined) return undefined
-  const controls = [withoutFaults, withoutBugs].filter((control) => !has(control(scenario), target))
+  const hasTarget = (found: readonly KeyedFailure[]) => found.some(({ key }) => key === target.key)
+  const controls = [
+    (one: Scenario) => listFailures(withoutFaults(one), extensions),
+    (one: Scenario) => listFailures({ ...one, bugs: [] }, { ...extensions, bugs: [] }),
+  ].filter((control) => !hasTarget(control(scenario)))
   // The same assertion could fail for another reason if etcd no longer failed as it did.
   const required = [target, ...failures.filter(({ facts }) => facts.kind === 'system').slice(0, 1)]
   const isAccepted = (candidate: Scenario): boolean => {
-    const found = listFailures(candidate)
+    const found = listFailures(candidate, extensions)
     return (
       required.every((known) => found.some(({ key }) => key === known.key)) &&
       found.every(({ key }) => failures.some((known) => known.key === key)) &&
-      !controls.some((control) => has(control(candidate), target))
+      !controls.some((control) => hasTarget(control(candidate)))
     )
   }
   return new TextShrinker(source, isAccepted, options).run(target.facts)
@@ -97,16 +102,14 @@ function tryParse({ parse }: ScenarioText, text: string): Scenario | undefined {
   }
 }
 
-const withoutBugs = (scenario: Scenario): Scenario => ({ ...scenario, bugs: [] })
-
 interface KeyedFailure {
   readonly facts: FailureFacts
   /** Equal for failures that happen in the same way, even if steps have been renumbered. */
   readonly key: string
 }
 
-function listFailures(scenario: Scenario): readonly KeyedFailure[] {
-  const { failures, run } = attempt(scenario)
+function listFailures(scenario: Scenario, extensions: Extensions): readonly KeyedFailure[] {
+  const { failures, run } = attempt(scenario, extensions)
   return failures.map((facts) => {
     const { kind, received = '', expectation, hint = '', at } = facts
     // A key that has expired and one that was never written give the same value, so the last
@@ -123,9 +126,6 @@ function listFailures(scenario: Scenario): readonly KeyedFailure[] {
     }
   })
 }
-
-const has = (scenario: Scenario, target: KeyedFailure): boolean =>
-  listFailures(scenario).some(({ key }) => key === target.key)
 
 /** The top-level keys whose defaults would change a run without making it any simpler. */
 const KEPT_KEYS = ['etcd-version', 'seed', 'bugs', 'cluster', 'duration']

@@ -5,7 +5,7 @@
 // shrink-text.ts.
 //
 // bug-detection.ts and coverage.ts measure the fuzzer itself: which injected bugs it detects, and
-// which faults and events it reaches.
+// which faults and events it reaches. search.ts adds up the runs of a search.
 
 import { throwIssue } from '../../base/errors.ts'
 import type { Action } from '../../world/runtime/action.ts'
@@ -14,16 +14,15 @@ import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { type FailureFacts, signatureOf } from '../run/failure.ts'
 import { withoutChecks } from '../run/recording.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { attempt, findMainFailure } from './failure.ts'
-import { scenarioSize } from './scenario-size.ts'
+import { serializeScenario } from '../scenario/serialize.ts'
+import { attempt, type Extensions, findMainFailure } from './failure.ts'
+import { formatScenarioSize, scenarioSize } from './scenario-size.ts'
 import { withFixedSteps } from './shrink-steps.ts'
-import { Shrinker, type ShrinkerOptions } from './shrinker.ts'
+import { extensionsOf, Shrinker, type ShrinkerOptions } from './shrinker.ts'
 
 export interface ShrinkOptions extends ShrinkerOptions {
   /** The failing seed. Default: the scenario's seed. */
   readonly seed?: string
-  /** Bugs to inject in addition to those of the scenario. */
-  readonly bugs?: readonly string[]
 }
 
 /** The smallest failing scenario that was found. */
@@ -51,9 +50,12 @@ export interface ShrinkResult {
  */
 export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkResult {
   const { bugs: extraBugs = [], seed = scenario.seed } = options
-  const bugs = [...new Set([...scenario.bugs, ...extraBugs])]
+  const bugs = [
+    ...new Set([...scenario.bugs, ...extraBugs.filter((bug) => typeof bug === 'string')]),
+  ]
+  const extensions = extensionsOf(options)
   const { fuzz: _, ...original } = { ...scenario, seed, bugs }
-  const { run, failures } = attempt(original)
+  const { run, failures } = attempt(original, extensions)
   const first = findMainFailure(failures)
   if (first === undefined) {
     return throwIssue({
@@ -78,7 +80,7 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   shrinker.run()
   const { best, failure, tries, isMinimal } = shrinker
   return {
-    scenario: withChecks(best, failure),
+    scenario: withChecks(best, failure, extensions),
     failure,
     size: scenarioSize(best),
     tries,
@@ -90,11 +92,17 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
  * Requires etcd and every step to succeed, except where they fail with or without the injected bugs.
  * Only those failures stay allowed, unless they are the failure that was shrunk.
  */
-function withChecks(scenario: Scenario, failure: FailureFacts): Scenario {
+function withChecks(scenario: Scenario, failure: FailureFacts, extensions: Extensions): Scenario {
   if (failure.kind === 'system') return scenario
   const listOthers = (steps: Scenario['steps']): readonly FailureFacts[] =>
-    [scenario.bugs, []]
-      .flatMap((bugs) => attempt({ ...scenario, steps, bugs, allowsEtcdFailure: false }).failures)
+    [{}, { bugs: [] }]
+      .flatMap(
+        (control) =>
+          attempt(
+            { ...scenario, steps, allowsEtcdFailure: false, ...control },
+            { ...extensions, ...control },
+          ).failures,
+      )
       .filter((other) => signatureOf(other) !== signatureOf(failure))
   const checked = scenario.steps.map((step) => ({ ...step, check: { location: null } }))
   const failing = listOthers(checked).flatMap(({ kind, name }) => (kind === 'step' ? name : []))
@@ -105,6 +113,25 @@ function withChecks(scenario: Scenario, failure: FailureFacts): Scenario {
   )
   const allowsEtcdFailure = listOthers(steps).some(({ kind }) => kind === 'system')
   return { ...scenario, steps, allowsEtcdFailure }
+}
+
+/** A shrunk scenario, ready to be saved. */
+export interface ShrunkFiles extends Pick<ShrinkResult, 'tries' | 'isMinimal'> {
+  readonly yaml: string
+  /** The files that the scenario includes, by name, with one character per byte. */
+  readonly files: ReadonlyMap<string, string>
+  /** A phrase such as "size 5 (3 machines, 2 steps)". */
+  readonly size: string
+}
+
+/** Like `shrink`, but returns the files to save. `label` names the original run. */
+export function shrinkToFiles(run: Scenario, label: string, options: ShrinkOptions): ShrunkFiles {
+  const shrunk = shrink(run, options)
+  return {
+    ...shrunk,
+    ...serializeScenario(labelShrunkScenario(shrunk, label)),
+    size: `size ${shrunk.size} (${formatScenarioSize(shrunk.scenario)})`,
+  }
 }
 
 /** Gives a shrunk scenario its name, title and source. */

@@ -9,7 +9,7 @@ import { parseScenario } from '../scenario/parse.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { serializeScenario } from '../scenario/serialize.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { attempt, reproduceFailure } from './failure.ts'
+import { attempt, type Extensions, reproduceFailure } from './failure.ts'
 import {
   hasDefaultNetwork,
   isBootstrapStep,
@@ -27,11 +27,21 @@ import {
   withoutMachine,
 } from './shrink-steps.ts'
 
-export interface ShrinkerOptions {
+export interface ShrinkerOptions extends Extensions {
   /** Called before each attempt. Returning true stops the search with the best scenario so far. */
   readonly shouldStop?: () => boolean
   /** Called whenever a smaller failing scenario is found. */
   readonly onProgress?: (size: number, tries: number) => void
+}
+
+/**
+ * Returns the extensions for the attempts of a shrinker. Built-in bugs are left out, because they
+ * belong in the scenario.
+ */
+export function extensionsOf(options: ShrinkerOptions): Extensions {
+  const { invariants = [], bugs = [], failOnKnownBugs = false } = options
+  const custom = bugs.filter((bug) => typeof bug !== 'string')
+  return { invariants, bugs: custom, failOnKnownBugs, allowIdleInvariants: true }
 }
 
 /**
@@ -81,6 +91,7 @@ export class Shrinker {
   failure: FailureFacts
   tries = 0
   private readonly options: ShrinkerOptions
+  private readonly extensions: Extensions
   /**
    * True if the original scenario fails only with its faults. A shrunk scenario must then also pass
    * without its faults.
@@ -96,6 +107,7 @@ export class Shrinker {
     this.best = best
     this.failure = failure
     this.options = options
+    this.extensions = extensionsOf(options)
     this.needsFaults = !this.isFailureMeaningful && !this.failsWithoutFaults(best)
   }
 
@@ -139,13 +151,20 @@ export class Shrinker {
     if (failure === undefined) return false
     const isInvariant = failure.kind === 'invariant'
     const trimmed = isInvariant ? { ...truncateAt(scenario, failure.at), expect: [] } : scenario
-    const control = { ...trimmed, bugs: [] }
-    if (scenario.bugs.length > 0 && attempt(control).failures.length > 0) return false
+    if (this.hasBugs && this.failsWithoutBugs(trimmed)) return false
     if (!isValid(trimmed) || (this.needsFaults && this.failsWithoutFaults(trimmed))) return false
     this.best = trimmed
     this.failure = failure
     this.options.onProgress?.(scenarioSize(trimmed), this.tries)
     return true
+  }
+
+  private get hasBugs(): boolean {
+    return this.best.bugs.length + (this.extensions.bugs ?? []).length > 0
+  }
+
+  private failsWithoutBugs(scenario: Scenario): boolean {
+    return attempt({ ...scenario, bugs: [] }, { ...this.extensions, bugs: [] }).failures.length > 0
   }
 
   /**
@@ -162,7 +181,7 @@ export class Shrinker {
    */
   private reproduce(scenario: Scenario): FailureFacts | undefined {
     try {
-      return reproduceFailure(scenario, this.failure)
+      return reproduceFailure(scenario, this.failure, this.extensions)
     } catch (error) {
       if (error instanceof SimError) return undefined
       throw error
@@ -175,7 +194,7 @@ export class Shrinker {
    * out.
    */
   private get isFailureMeaningful(): boolean {
-    return this.failure.kind === 'invariant' || this.best.bugs.length > 0
+    return this.failure.kind === 'invariant' || this.hasBugs
   }
 
   /** Removes the other expectations and the time after the failure. */

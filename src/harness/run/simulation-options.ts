@@ -61,6 +61,13 @@ export interface SimulationOptions extends CompileOptions {
    * exempts it, or a fuzz run fails as expected. Default: false.
    */
   readonly failOnKnownBugs?: boolean
+  /**
+   * Accepts invariants whose events the scenario cannot produce. A search requires them of its runs
+   * as a whole.
+   *
+   * @internal
+   */
+  readonly allowIdleInvariants?: boolean
 }
 
 const COUNT = either(integer(0), oneOf(Number.POSITIVE_INFINITY))
@@ -99,4 +106,5 @@ export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
   retainEvents: COUNT,
   keepSteps: BOOLEAN,
   failOnKnownBugs: BOOLEAN,
+  allowIdleInvariants: BOOLEAN,
 }

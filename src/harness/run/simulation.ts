@@ -178,7 +178,8 @@ export class Simulation {
     requireArgument('scenario', scenario, SCENARIO)
     validateOptions('Simulation.start', options, SIMULATION_OPTIONS)
     const hasCustomPrograms = (options.programs ?? []).length > 0
-    for (const { name, kinds } of hasCustomPrograms ? [] : (options.invariants ?? [])) {
+    const mayBeIdle = hasCustomPrograms || options.allowIdleInvariants === true
+    for (const { name, kinds } of mayBeIdle ? [] : (options.invariants ?? [])) {
       requirePossibleKind(scenario, kinds, `The invariant "${name}"`)
     }
     return new Simulation({

@@ -22,7 +22,7 @@ enableDiagnosis()
  */
 function demonstratesBug(scenario: Scenario, check: FailureFacts): boolean {
   try {
-    const failure = reproduceFailure(scenario, check)
+    const failure = reproduceFailure(scenario, check, {})
     if (failure === undefined) return false
     const endsAt = Math.max(scenario.endsAt, failure.at + 1000)
     return attempt({ ...scenario, bugs: [], endsAt }).failures.length === 0

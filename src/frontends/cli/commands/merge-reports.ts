@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
-import { COVERAGE_POINTS } from '../../../harness/explore/coverage.ts'
+import { SearchTally } from '../../../harness/explore/search.ts'
 import { packageVersion } from '../../../package.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
@@ -192,18 +192,7 @@ function formatFailures(failed: readonly RunReport[], program: string): readonly
  * reached.
  */
 function formatCoverage(all: readonly RunReport[]): readonly string[] {
-  const counts = new Map<string, number>()
-  let fuzzRuns = 0
-  for (const { coverage = [] } of all) {
-    if (coverage.length > 0) fuzzRuns += 1
-    for (const name of coverage) counts.set(name, (counts.get(name) ?? 0) + 1)
-  }
-  if (fuzzRuns === 0) return []
-  const rare = COVERAGE_POINTS.filter((name) => (counts.get(name) ?? fuzzRuns) * 50 < fuzzRuns)
-  const never = COVERAGE_POINTS.filter((name) => !counts.has(name))
-  return [
-    `coverage: the fuzz runs reached ${counts.size} of ${COVERAGE_POINTS.length} coverage points`,
-    ...(rare.length === 0 ? [] : [`  rare: ${rare.join(', ')}`]),
-    ...(never.length === 0 ? [] : [`  never: ${never.join(', ')}`]),
-  ]
+  const tally = new SearchTally()
+  for (const report of all) if (report.coverage?.length) tally.add(report)
+  return tally.formatSituations()
 }

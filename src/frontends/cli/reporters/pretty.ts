@@ -108,6 +108,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const { applied = 0, effective } = end.generatedFaults ?? {}
       if (applied > 0)
         out(`${effective} of ${formatCount(applied, 'generated fault')} had an effect\n`)
+      for (const line of end.situations ?? []) out(`${line}\n`)
       printEarlyStop(out, job, end)
     },
   }

@@ -49,6 +49,8 @@ export interface JobResult {
   readonly completed: number
   /** True if some planned runs did not run. */
   readonly stoppedEarly: boolean
+  /** For `fuzz`, the lines of `SearchTally.formatSituations`. */
+  readonly situations?: readonly string[]
   /** The faults that `fuzz` generated in all runs. Absent for other commands. */
   readonly generatedFaults?: FaultCounts | undefined
 }

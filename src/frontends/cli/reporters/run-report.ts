@@ -12,6 +12,7 @@ import type { RunTotals } from '../../../harness/run/totals.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { loadDiagnosis } from '../load-diagnosis.ts'
 import { withProgramName } from '../program-name.ts'
+import type { ExtensionOptions } from '../run/extensions.ts'
 import { formatSeedList } from '../seed-range.ts'
 
 /** The result of one run. Plain JSON data, so that a worker process can send it. */
@@ -24,6 +25,8 @@ export interface RunReport {
   readonly bugs: readonly string[]
   /** The value of `--etcd-version`, if it replaced the scenario's version. */
   readonly etcdVersion?: EtcdVersion | undefined
+  /** The values of `--module` and `--fail-on-known-bugs`, if one was given. */
+  readonly extensions?: ExtensionOptions | undefined
   /** With `--every-step`, the number of the fault, from 1. */
   readonly fault?: number | undefined
   /** For `fuzz FILE`, the faults that were added, such as `crash m1 after raft.voted on m2 at 1s`. */
@@ -62,9 +65,7 @@ export interface RunReport {
   readonly comparison: BaselineComparison | null
   /** The command that reproduces the run. Always starts with plain `etcdsim`. */
   readonly reproCommand: string
-  /**
-   * Coverage points that a fuzz run reached. Present only in `--resume` files, for `merge-reports`.
-   */
+  /** The coverage points that a fuzz run reached. Present only for `fuzz` and with `--resume`. */
   readonly coverage?: readonly string[]
 }
 

@@ -8,6 +8,7 @@
 import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { SearchTally } from '../../../harness/explore/search.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { formatWarnings, renderIssues } from '../error-handler.ts'
@@ -18,6 +19,7 @@ import type { SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { openTaskPool } from '../worker-pool.ts'
 import { executePlan } from './execute-plan.ts'
+import { type ExtensionOptions, loadExtensions } from './extensions.ts'
 import { type FailedRuns, readFailedRuns } from './failed-runs.ts'
 import { type FaultSettings, requestEveryStep } from './fault-runs.ts'
 import { JobLimits } from './limits.ts'
@@ -28,7 +30,7 @@ import { ResumeFile } from './resume-file.ts'
 import { RUN_TASKS, type RunSettings } from './run-task.ts'
 import { FailureShrinker, type ShrinkOptions } from './shrink-failures.ts'
 
-export interface RunCommandOptions extends ShrinkOptions {
+export interface RunCommandOptions extends ShrinkOptions, ExtensionOptions {
   /** Simulate this version instead of each scenario's own. */
   readonly etcdVersion?: EtcdVersion | undefined
   readonly seed?: string
@@ -100,6 +102,7 @@ async function runOnce(
   terminal.err(formatWarnings(loaded.warnings))
   const { seed, seeds, shard, bail } = options
   const settings = createRunSettings(inputs, options)
+  const { invariants } = loadExtensions(settings.extensions)
   const requests =
     options.everyStep === true
       ? await requestEveryStep(loaded.scenarios, { ...options.addedFaults?.search, bugs }, options)
@@ -144,6 +147,7 @@ async function runOnce(
     reporter,
     limits,
     isSearch: options.isSearch === true,
+    tally: new SearchTally(invariants.map(({ name }) => name)),
     err: terminal.err,
     onRun: (finished) => shrinker?.add(finished),
   }).finally(pool.close)
@@ -160,6 +164,7 @@ interface JobInputs {
   readonly loaded: LoadedScenarios
   readonly bugs: readonly string[]
   readonly etcdVersion: EtcdVersion | undefined
+  readonly extensions: ExtensionOptions
 }
 
 const NO_FAILED_RUNS: FailedRuns = { runs: [], invalidFiles: [], bugs: [] }
@@ -181,7 +186,9 @@ async function loadInputs(args: readonly string[], options: RunCommandOptions): 
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
-  return { requests, loaded, bugs: [...new Set([...requestedBugs, ...previous.bugs])], etcdVersion }
+  const { module, failOnKnownBugs } = { ...previous.extensions, ...options }
+  const bugs = [...new Set([...requestedBugs, ...previous.bugs])]
+  return { requests, loaded, bugs, etcdVersion, extensions: { module, failOnKnownBugs } }
 }
 
 function rejectReportsOverInputs(
@@ -224,7 +231,7 @@ function chooseJobCount(
 }
 
 function createRunSettings(
-  { loaded: { scenarios }, bugs, etcdVersion }: JobInputs,
+  { loaded: { scenarios }, bugs, etcdVersion, extensions }: JobInputs,
   options: RunCommandOptions,
 ): RunSettings {
   const { checkDeterminism = false, reporter = [], trace, traceOn = 'all', baseline } = options
@@ -232,10 +239,11 @@ function createRunSettings(
     scenarios,
     bugs,
     etcdVersion,
+    extensions,
     faults: options.addedFaults,
     checkDeterminism,
     needsTraceHash: reporter.some(({ name }) => /json|junit/.test(name)),
-    needsCoverage: options.resume !== undefined,
+    needsCoverage: options.resume !== undefined || options.isSearch === true,
     trace,
     traceOn,
     baseline,

@@ -5,10 +5,10 @@ import type { PlannedRun, RunPlan, RunTask } from './plan.ts'
 import type { ProgressLogger } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'
 import type { ResumeFile } from './resume-file.ts'
-import { createBareReport, type RunSettings, type RunTaskResult, toTask } from './run-task.ts'
+import { createBareReport, type RunSettings, toTask } from './run-task.ts'
 
 export interface JobContext {
-  readonly pool: TaskPool<RunTask, RunTaskResult>
+  readonly pool: TaskPool<RunTask, RunReport>
   /** The number of tasks that the pool runs at once. */
   readonly jobs: number
   readonly settings: RunSettings
@@ -36,8 +36,8 @@ export async function* executePlan(
   /** Returns undefined for a run that was abandoned because the job was aborted. */
   async function execute(run: PlannedRun): Promise<RunReport | undefined> {
     try {
-      const { report, coverage } = await pool.run(toTask(run, settings))
-      resumeFile?.add(run, { ...report, coverage })
+      const report = await pool.run(toTask(run, settings))
+      resumeFile?.add(run, report)
       return report
     } catch (thrown) {
       if (!(thrown instanceof TaskLostError)) throw thrown

@@ -12,6 +12,7 @@ export interface FailedRuns {
   readonly bugs: readonly string[]
   /** The value of `--etcd-version`. */
   readonly etcdVersion?: EtcdVersion | undefined
+  readonly extensions?: RunReport['extensions']
 }
 
 /**
@@ -32,6 +33,7 @@ export function readFailedRuns(path: string): FailedRuns {
         invalidFiles: invalidFiles.map(({ file }) => file),
         bugs,
         etcdVersion: runs.find(({ etcdVersion }) => etcdVersion)?.etcdVersion,
+        extensions: runs[0]?.extensions,
       }
     }
   } catch {

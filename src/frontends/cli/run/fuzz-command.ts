@@ -21,7 +21,13 @@ export interface FuzzCommandOptions extends RunCommandOptions {
 type OptionNames = readonly (keyof FuzzCommandOptions)[]
 
 const NEED_FILE: OptionNames = ['everyStep', 'faults', 'duration', 'from', 'to']
-const NEED_NO_FILE: OptionNames = ['allowQuorumLoss', 'checkDeterminism', 'trace', 'baseline']
+const NEED_NO_FILE: OptionNames = [
+  'allowQuorumLoss',
+  'checkDeterminism',
+  'trace',
+  'baseline',
+  'module',
+]
 
 /**
  * Implements `etcdsim fuzz`, which is `etcdsim run --shrink` on a generated scenario such as
@@ -76,12 +82,14 @@ function parseKinds<K extends string>(
   )
 }
 
-function toFaultSettings({ faults, kind, duration, from, to }: FuzzCommandOptions): FaultSettings {
+function toFaultSettings(options: FuzzCommandOptions): FaultSettings {
+  const { faults, kind, duration, from, to, failOnKnownBugs = false } = options
   const times = Object.entries({ duration, from, to }).flatMap(([name, time]) =>
     time === undefined ? [] : [`--${name}`, formatDuration(time)],
   )
   return {
     search: {
+      failOnKnownBugs,
       maxFaults: faults === '2' ? 2 : 1,
       kinds: kind && parseKinds(kind, STEP_FAULT_KINDS, 'with'),
       durationUs: duration,

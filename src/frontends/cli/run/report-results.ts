@@ -1,4 +1,4 @@
-import { addFaultCounts, NO_FAULTS } from '../../../harness/run/evidence/faults.ts'
+import type { SearchTally } from '../../../harness/explore/search.ts'
 import type { Reporter, RunGroup } from '../reporters/reporter.ts'
 import { hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import type { JobLimits } from './limits.ts'
@@ -14,29 +14,25 @@ interface ReportContext {
   readonly limits: JobLimits
   /** True for `fuzz`, whose faults must have an effect. */
   readonly isSearch: boolean
+  readonly tally: SearchTally
   /** Writes to standard error. */
   readonly err: (text: string) => unknown
   /** Called for each run that is reported. */
   readonly onRun: (finished: FinishedRun) => void
 }
 
-const IDLE_SEARCH =
-  'The search failed, because none of its faults had an effect. Run more seeds, or give a scenario longer faults with --duration.'
-
 /**
  * Passes finished runs to the reporter. Returns true if all had the expected outcome, and false if
- * any did not, if runs were planned but none ran, or if no fault of a search had an effect. Groups
+ * any did not, if runs were planned but none ran, or if a search tested nothing. Groups
  * without runs are never reported.
  */
 export async function reportRuns(
   { groups, count }: RunPlan,
   finished: AsyncIterable<FinishedRun>,
-  { reporter, limits, isSearch, err, onRun }: ReportContext,
+  { reporter, limits, isSearch, tally, err, onRun }: ReportContext,
 ): Promise<boolean> {
   let current: RunGroup | undefined
-  let completed = 0
   let succeeded = true
-  let faults = NO_FAULTS
   for await (const { run, report } of finished) {
     const group = groups[run.group]
     if (group !== undefined && group !== current) {
@@ -46,21 +42,23 @@ export async function reportRuns(
     }
     reporter.add(report)
     onRun({ run, report })
-    completed += 1
-    faults = addFaultCounts(faults, report.generatedFaults ?? report.evidence?.faults.generated)
+    tally.add(report)
     if (hasExpectedOutcome(report)) continue
     succeeded = false
     limits.countFailure()
     if (limits.hasBailed) break
   }
   if (current !== undefined) reporter.close?.(current)
+  const completed = tally.runs
   reporter.end({
     completed,
     stoppedEarly: completed < count,
-    generatedFaults: isSearch ? faults : undefined,
+    generatedFaults: isSearch ? tally.faults : undefined,
+    situations: isSearch && completed > 1 ? tally.formatSituations() : [],
   })
-  // Some seeds of the fuzzer plan no fault on purpose, and such a seed can be run alone.
-  const isIdle = isSearch && faults.effective === 0 && (faults.applied > 0 || completed > 1)
-  if (succeeded && isIdle) err(`${IDLE_SEARCH}\n`)
-  return succeeded && !isIdle && (completed > 0 || count === 0)
+  if (!succeeded || completed === 0) return succeeded && count === 0
+  const problems = isSearch ? tally.listProblems() : []
+  const warnings = isSearch ? [] : tally.describeIdleInvariants().map((text) => `warning: ${text}`)
+  for (const line of [...problems, ...warnings]) err(`${line}\n`)
+  return problems.length === 0
 }

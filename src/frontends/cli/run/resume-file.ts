@@ -6,6 +6,7 @@ import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { packageVersion } from '../../../package.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import type { SeedRange } from '../seed-range.ts'
+import type { ExtensionOptions } from './extensions.ts'
 import type { FaultSettings } from './fault-runs.ts'
 import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
 
@@ -45,6 +46,7 @@ export interface PlannedBatch {
 
 export interface ResumeOptions {
   readonly bugs: readonly string[]
+  readonly extensions?: ExtensionOptions
   readonly checkDeterminism: boolean
   readonly faults: FaultSettings | undefined
 }
@@ -116,10 +118,19 @@ export class ResumeFile {
    * contains their content.
    */
   private inputOf(scenario: Scenario): string {
-    const { bugs, checkDeterminism, faults } = this.options
+    const { bugs, checkDeterminism, faults, extensions = {} } = this.options
+    const { module, failOnKnownBugs } = extensions
     const input =
       this.inputs.get(scenario) ??
-      hash([packageVersion(), scenario, bugs, checkDeterminism, faults])
+      hash([
+        packageVersion(),
+        scenario,
+        bugs,
+        checkDeterminism,
+        faults,
+        failOnKnownBugs,
+        module && readFileSync(module, 'utf8'),
+      ])
     this.inputs.set(scenario, input)
     return input
   }

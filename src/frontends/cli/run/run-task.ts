@@ -8,6 +8,7 @@ import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporter
 import { loadScenarioSource } from '../scenario-files.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
 import { BaselineTraces } from './baseline-traces.ts'
+import { type ExtensionOptions, formatExtensionArgs, loadExtensions } from './extensions.ts'
 import { FaultRunner, type FaultSettings, NO_FAULT_INJECTED } from './fault-runs.ts'
 import type { PlannedRun, RunTask } from './plan.ts'
 import { TraceFolder } from './trace-folder.ts'
@@ -18,6 +19,7 @@ export interface RunSettings {
   readonly bugs: readonly string[]
   /** The value of `--etcd-version`. It has already been applied to `scenarios`. */
   readonly etcdVersion: EtcdVersion | undefined
+  readonly extensions: ExtensionOptions
   /** The faults that `fuzz FILE` adds. Undefined if the scenarios run as they are. */
   readonly faults: FaultSettings | undefined
   /** Run everything twice and compare the two runs. */
@@ -45,9 +47,11 @@ export const toTask = (
  */
 export function createBareReport(
   { scenario, seed, fault }: Omit<PlannedRun, 'group'>,
-  { bugs, etcdVersion, faults }: RunSettings,
+  { bugs, etcdVersion, extensions, faults }: RunSettings,
 ): RunReport {
+  const extensionArgs = formatExtensionArgs(extensions)
   const args = [
+    ...extensionArgs,
     ...(etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]),
     ...(faults?.args ?? []),
     // Select the single fault with `--shard`: if there are more shards than faults, shard N
@@ -61,6 +65,7 @@ export function createBareReport(
     seed,
     bugs,
     etcdVersion,
+    ...(extensionArgs.length === 0 ? {} : { extensions }),
     fault,
     verdict: 'passed',
     stats: null,
@@ -88,31 +93,26 @@ export function createScenarioLookup({
     (await assertDefined(sources[scenario], 'the task names a scenario of the job'))(seed)
 }
 
-export interface RunTaskResult {
-  readonly report: RunReport
-  /** The coverage points that the run reached. Empty unless `needsCoverage` is set. */
-  readonly coverage: readonly string[]
-}
-
 /** Each task is one run of one scenario. */
-export const RUN_TASKS: TaskKind<RunSettings, RunTask, RunTaskResult> = {
+export const RUN_TASKS: TaskKind<RunSettings, RunTask, RunReport> = {
   name: 'run',
   createHandler,
 }
 
 /** @throws {SimError} if the directory of `--trace` or `--baseline` is unusable. */
-function createHandler(settings: RunSettings): TaskHandler<RunTask, RunTaskResult> {
+function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
   const { bugs, needsTraceHash, needsCoverage, traceOn } = settings
   const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
   const baseline = settings.baseline === undefined ? null : new BaselineTraces(settings.baseline)
   const faults = settings.faults === undefined ? null : new FaultRunner(settings.faults, bugs)
   const findScenario = createScenarioLookup(settings)
+  const extensions = loadExtensions(settings.extensions, bugs)
   return async (task) => {
     const scenario = await findScenario(task)
     const bare = createBareReport({ ...task, scenario }, settings)
     const withFaults = await faults?.report(scenario, task)
-    if (withFaults !== undefined) return { report: { ...bare, ...withFaults }, coverage: [] }
-    const options = { seed: task.seed, bugs }
+    if (withFaults !== undefined) return { ...bare, ...withFaults }
+    const options = { ...extensions, seed: task.seed }
     const startedAt = performance.now()
     const run = runScenario(scenario, options)
     const seconds = (performance.now() - startedAt) / 1000
@@ -124,6 +124,6 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunTaskResul
     })
     if (traceOn === 'all' || !hasExpectedOutcome(report)) traces?.write(run)
     const details = faults === null ? report.details : [...report.details, NO_FAULT_INJECTED]
-    return { report: { ...report, details }, coverage: needsCoverage ? collectCoverage(run) : [] }
+    return { ...report, details, ...(needsCoverage ? { coverage: collectCoverage(run) } : {}) }
   }
 }

@@ -10,6 +10,7 @@ import { quotePath, toPortablePath } from '../../../platform.ts'
 import { failureKey, formatRunName } from '../reporters/run-report.ts'
 import type { Terminal } from '../terminal.ts'
 import { openTaskPool, type TaskKind, TaskLostError, type TaskPool } from '../worker-pool.ts'
+import { formatExtensionArgs } from './extensions.ts'
 import type { RunPlan } from './plan.ts'
 import { LOG_INTERVAL_MS } from './progress-logger.ts'
 import type { FinishedRun } from './report-results.ts'
@@ -122,7 +123,8 @@ export class FailureShrinker {
     }
     try {
       const result = await pool.run(task, showProgress).finally(() => status(''))
-      err(`${task.path}: ${result}.\n  Reproduce: ${name} run ${quotePath(task.path)}\n`)
+      const args = [quotePath(task.path), ...formatExtensionArgs(this.settings.extensions)]
+      err(`${task.path}: ${result}.\n  Reproduce: ${name} run ${args.join(' ')}\n`)
     } catch (thrown) {
       if (!(thrown instanceof SimError || thrown instanceof TaskLostError)) throw thrown
       if (!this.isStopped) err(`${task.label} was not shrunk: ${thrown.message}\n`)

@@ -1,8 +1,7 @@
 import { basename, dirname, join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
-import { formatScenarioSize } from '../../../harness/explore/scenario-size.ts'
-import { labelShrunkScenario, shrink } from '../../../harness/explore/shrink.ts'
+import { type ShrunkFiles, shrinkToFiles } from '../../../harness/explore/shrink.ts'
 import {
   includeOverrides,
   type ScenarioText,
@@ -12,10 +11,10 @@ import type { ShrinkerOptions } from '../../../harness/explore/shrinker.ts'
 import { parseScenario, stripByteOrderMark } from '../../../harness/scenario/parse.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
-import { serializeScenario } from '../../../harness/scenario/serialize.ts'
 import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import { writeWithDirectory } from '../write-file.ts'
+import { loadExtensions } from './extensions.ts'
 import { FaultRunner } from './fault-runs.ts'
 import type { RunTask } from './plan.ts'
 import type { RunSettings } from './run-task.ts'
@@ -28,48 +27,33 @@ export interface ShrinkTask extends RunTask {
   readonly timeoutMs: number
 }
 
-interface Shrunk {
-  readonly yaml: string
-  /** The files that the scenario includes, by name, with one character per byte. */
-  readonly files: ReadonlyMap<string, string>
-  readonly size: string
-  readonly tries: number
-  readonly isMinimal: boolean
-}
-
 /** Shrinks one run, writes the resulting scenario and returns a summary. */
 export async function shrinkToFile(
   original: Scenario,
   task: ShrinkTask,
-  { bugs, faults }: RunSettings,
+  { bugs, faults, extensions }: RunSettings,
   onProgress: (text: string) => void,
 ): Promise<string> {
   const deadline = Date.now() + task.timeoutMs
+  const loaded = loadExtensions(extensions, bugs)
   const options: ShrinkerOptions = {
+    ...loaded,
     shouldStop: () => Date.now() > deadline,
     onProgress: (size, tries) => onProgress(`size ${size} after ${tries} attempts`),
   }
   const faulty = faults && (await new FaultRunner(faults, bugs).toScenario(original, task))
   const scenario = faulty?.scenario ?? original
-  const run = { ...scenario, seed: task.seed, bugs: [...new Set([...scenario.bugs, ...bugs])] }
+  const builtIn = loaded.bugs.filter((bug) => typeof bug === 'string')
+  const run = { ...scenario, seed: task.seed, bugs: [...new Set([...scenario.bugs, ...builtIn])] }
   const file = original.fuzz === undefined ? original.file : null
   const { yaml, files, size, tries, isMinimal } =
     (file === null ? undefined : shrinkFile(file, run, faulty?.addedSteps, options)) ??
-    shrinkGenerated(run, task.label, options)
+    shrinkToFiles(run, task.label, options)
   const write = (name: string, content: string | Buffer): void =>
     writeWithDirectory({ path: join(dirname(task.path), name), example: '--output out' }, content)
   write(basename(task.path), yaml)
   for (const [name, bytes] of files) write(name, Buffer.from(bytes, 'latin1'))
   return `${size}; ${isMinimal ? 'minimal' : 'time limit reached, may not be minimal'} (${tries} attempts)`
-}
-
-function shrinkGenerated(run: Scenario, label: string, options: ShrinkerOptions): Shrunk {
-  const shrunk = shrink(run, options)
-  return {
-    ...shrunk,
-    ...serializeScenario(labelShrunkScenario(shrunk, label)),
-    size: `size ${shrunk.size} (${formatScenarioSize(shrunk.scenario)})`,
-  }
 }
 
 /**
@@ -81,7 +65,7 @@ function shrinkFile(
   run: Scenario,
   addedSteps: readonly Step[] | undefined,
   options: ShrinkerOptions,
-): Shrunk | undefined {
+): ShrunkFiles | undefined {
   const { path } = resolveScenarioFile(file)
   const { read, readBytes, paths } = new IncludedFiles(path)
   const parse = (text: string): Scenario => parseScenario(text, { file, read, readBytes })

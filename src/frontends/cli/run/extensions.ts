@@ -1,0 +1,98 @@
+// Implements `--module` and `--fail-on-known-bugs`. A worker process cannot receive functions, so
+// each process loads the module itself.
+
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { resolve } from 'node:path'
+import type * as Sucrase from 'sucrase'
+import { startChecks } from '../../../analysis/invariants/registry.ts'
+import { throwIssue } from '../../../base/errors.ts'
+import { shellQuote } from '../../../base/text/shell-quote.ts'
+import type { Extensions } from '../../../harness/explore/failure.ts'
+import { createWorldExtensions } from '../../../harness/run/compile.ts'
+import { SIMULATION_OPTIONS } from '../../../harness/run/simulation-options.ts'
+
+/** The options that change how every run of a job is checked. Plain JSON data. */
+export interface ExtensionOptions {
+  /** The path of a module that exports `invariants`, `bugs` or both. */
+  readonly module?: string | undefined
+  readonly failOnKnownBugs?: boolean | undefined
+}
+
+/** Returns the arguments with which a command repeats the options. */
+export const formatExtensionArgs = ({ module, failOnKnownBugs }: ExtensionOptions): string[] => [
+  ...(module === undefined ? [] : ['--module', shellQuote(module)]),
+  ...(failOnKnownBugs === true ? ['--fail-on-known-bugs'] : []),
+]
+
+/**
+ * Returns the options for the simulations of a job.
+ * @param bugs The values of `--bug`.
+ * @throws {SimError} CLI_BAD_MODULE, and the codes of `Simulation.start` for invariants and bugs.
+ */
+export function loadExtensions(
+  { module, failOnKnownBugs = false }: ExtensionOptions,
+  bugs: readonly string[] = [],
+): Required<Extensions> {
+  const { invariants = [], bugs: ownBugs = [] } = module === undefined ? {} : readExports(module)
+  const all = [...bugs, ...ownBugs]
+  // Report a misspelt name or kind of event once, before the first run.
+  startChecks(invariants)
+  createWorldExtensions({ bugs: all })
+  return { invariants, bugs: all, failOnKnownBugs, allowIdleInvariants: true }
+}
+
+function readExports(path: string): Extensions {
+  const exported = blameModule(path, 'cannot be loaded', () => requireModule(path))
+  const { invariants = [], bugs = [] }: Extensions = Object(exported)
+  for (const [name, value] of [
+    ['invariants', invariants],
+    ['bugs', bugs],
+  ] as const) {
+    const { accepts, expected } = SIMULATION_OPTIONS[name]
+    if (!accepts(value)) throwBadModule(path, `must export as "${name}" ${expected}`)
+  }
+  if (invariants.length + bugs.length === 0) throwBadModule(path, 'exports no invariant and no bug')
+  // An error in the user's code must not be reported as a defect in etcdsim.
+  const guarded = invariants.map((invariant): typeof invariant =>
+    Object.assign(Object.create(invariant), {
+      onEvent: (...args: Parameters<typeof invariant.onEvent>) =>
+        blameModule(path, `threw an error in "${invariant.name}"`, () =>
+          invariant.onEvent(...args),
+        ),
+    }),
+  )
+  return { invariants: guarded, bugs }
+}
+
+/** Loads a CommonJS, ES or TypeScript module. Node 20 cannot load TypeScript by itself. */
+function requireModule(path: string): unknown {
+  const require = createRequire(import.meta.url)
+  for (const extension of ['.ts', '.mts', '.cts']) {
+    require.extensions[extension] ??= (module, filePath) => {
+      const { transform }: typeof Sucrase = require('sucrase')
+      const source = readFileSync(filePath, 'utf8')
+      const { code } = transform(source, { filePath, transforms: ['typescript', 'imports'] })
+      Reflect.get(module, '_compile').call(module, code, filePath)
+    }
+  }
+  return require(resolve(path))
+}
+
+function blameModule<T>(path: string, problem: string, call: () => T): T {
+  try {
+    return call()
+  } catch (thrown) {
+    const [reason] = String(Object(thrown).message ?? thrown).split('\n')
+    return throwBadModule(path, `${problem}: ${reason?.replace(/\.$/, '')}`)
+  }
+}
+
+function throwBadModule(file: string, problem: string): never {
+  return throwIssue({
+    code: 'CLI_BAD_MODULE',
+    file,
+    message: `The module ${problem}.`,
+    hint: 'Pass a JavaScript or TypeScript file with `export const invariants = [...]`, `export const bugs = [...]` or both.',
+  })
+}
