@@ -59,12 +59,99 @@ Keys, watches and leases:
     etcd: The member panics with a nil pointer
     simulator: Returns the keys
     evidence: measured
+  read-at-leader-change:
+    releases: ["3.4"]
+    when: A read index arrives together with a leader change
+    etcd: May serve the read
+    simulator: Fails it with `leader changed`, as 3.5 does
+    evidence: source
+  read-resent-in-new-term:
+    when: A read index is pending at the first commit of a term
+    etcd: Sends it again at once
+    simulator: Sends it again after 500 ms
+    evidence: source
+  abandoned-range:
+    releases: ["3.5", "3.6", "3.7"]
+    when: The caller of a long range disconnects
+    etcd: Stops reading
+    simulator: Reads take no time
+    evidence: source
+  range-stream:
+    releases: ["3.7"]
+    when: "`KV/RangeStream`"
+    etcd: Sends the range in chunks
+    simulator: Code 12, `unknown method`
+    evidence: source
+  priority-request:
+    releases: ["3.7"]
+    when: With the gate `PriorityRequest`, over 5,000 entries wait to be applied
+    etcd: Still admits LeaseRevoke, up to 10,000
+    simulator: Answers `too many requests`
+    evidence: source
+  revision-after-interrupted-compaction:
+    releases: ["3.4"]
+    when: A crash during a compaction that removes the newest deletions
+    etcd: The revision can go down
+    simulator: Compaction is atomic
+    evidence: source
+  slow-watcher-at-compaction:
+    releases: ["3.4"]
+    when: A watcher's buffer is full when its next revision is compacted
+    etcd: Skips the lost events without cancelling it
+    simulator: Cancels it, as 3.5 does
+    evidence: source
+  negative-watch-revision:
+    releases: ["3.4"]
+    when: A watch starts at revision -1
+    etcd: It misses the events of up to 100 ms, and watchers that catch up with it lose their past events
+    simulator: It gets all later events, and other watchers are not affected
+    evidence: source
+  renewal-waits-for-apply:
+    when: A lease is renewed on a leader that lags in applying
+    etcd: Waits up to 1 s for the applied index, and then fails. With `FastLeaseKeepAlive`, 3.7 does not wait for a lease that it knows
+    simulator: Never waits
+    evidence: source
+  renewal-at-revocation:
+    releases: ["3.4"]
+    when: A renewal races with the revocation
+    etcd: Can report success for a revoked lease
+    simulator: TTL 0, as on 3.5
+    evidence: source
+  ttl-at-step-down:
+    releases: ["3.4"]
+    when: LeaseTimeToLive races with the loss of leadership
+    etcd: Can report a TTL of centuries
+    simulator: Asks the new leader
+    evidence: source
+  lease-expiry-wall-clock:
+    releases: ["3.4"]
+    when: The wall clock of the leader steps back
+    etcd: Leases expire late
+    simulator: Uses the monotonic clock, as 3.5 does
+    evidence: source
+  cancelled-call-codes:
+    when: A client cancels a call or a keep-alive stream
+    etcd: Ends it with code 2 or `no leader`, and on 3.7 with code 1
+    simulator: Sends nothing
+    evidence: source
 
 Authentication:
   jwt:
     when: "`--auth-token=jwt`"
     etcd: Issues signed tokens
     simulator: Issues simple tokens
+    evidence: source
+  v2-auth:
+    releases: ["3.4", "3.5"]
+    when: A valid request creates a v2 user or role
+    etcd: Creates it
+    simulator: Answers 500, so v2 authentication cannot be enabled
+    evidence: source
+  hashed-password:
+    releases: ["3.5", "3.6", "3.7"]
+    when: "`hashedPassword` in UserAdd or UserChangePassword"
+    etcd: Stores the hash if the password is empty
+    simulator: Ignores the field
     evidence: source
 
 Maintenance and HTTP endpoints:
@@ -84,6 +171,46 @@ Maintenance and HTTP endpoints:
     etcd: The error of Go's protobuf library
     simulator: Other wording after `proto:`
     evidence: source
+  unknown-alarm-type:
+    releases: ["3.5"]
+    when: An alarm of an unknown type is activated
+    etcd: Every member panics, `unimplemented alarm activation`
+    simulator: Stores the alarm
+    evidence: measured
+  v2-read-statistics:
+    releases: ["3.5"]
+    when: "`getsSuccess` and `getsFail` in `/v2/stats/store`"
+    etcd: Also counts the member's own reads of the membership
+    simulator: Counts only the reads of requests
+    evidence: measured
+  defragment-at-snapshot:
+    releases: ["3.4"]
+    when: Defragment races with a snapshot from the leader
+    etcd: Can corrupt the database
+    simulator: Both are atomic
+    evidence: source
+  alarm-text:
+    releases: ["3.7"]
+    when: Alarms in `Status.errors`
+    etcd: No trailing space, and the spacing varies between builds
+    simulator: The text of 3.6
+    evidence: source
+  client-api-version:
+    when: The metadata `client-api-version` is not UTF-8
+    etcd: "3.4 and 3.5 panic. Later releases answer code 3"
+    simulator: Ignores the metadata
+    evidence: source
+  request-limits:
+    releases: ["3.6", "3.7"]
+    when: Request headers take over 5 minutes, a forwarded lease request has over 64 KiB, or the envelope of a snapshot over 64 MiB
+    etcd: Refuses the request
+    simulator: Has no such limits
+    evidence: source
+  database-size:
+    when: "`dbSize`, and the write at which the quota is exceeded"
+    etcd: Allocates pages, also for the copies that each commit makes
+    simulator: "Estimates it from keys and values: 1.18 times the real size for 1,500 values of 100 bytes, 0.56 for 300 of 2,100 bytes, and 0.99 for 300 of 10,000 bytes. Quotas below 1 MB fill later than in etcd"
+    evidence: measured
 
 Flags:
   flags-without-effect:

@@ -5,6 +5,7 @@ import { containsKey, type KeyRange } from './v3-kv.ts'
 interface User {
   /** Null for a user who cannot log in with a password. */
   readonly password: string | null
+  readonly hasNoPassword: boolean
   readonly roles: readonly string[]
 }
 
@@ -61,7 +62,12 @@ const withoutRole = (user: User, role: string): User => ({
   roles: user.roles.filter((other) => other !== role),
 })
 
-export function changeAuth(auth: AuthModel, change: AuthChange): AuthModel | RpcErrorName {
+/** @param refusesEmptyPassword Whether nobody can log in after a change to the empty password. */
+export function changeAuth(
+  auth: AuthModel,
+  change: AuthChange,
+  refusesEmptyPassword = false,
+): AuthModel | RpcErrorName {
   switch (change.kind) {
     case 'auth-enable':
       if (!auth.users.has(ROOT)) return 'root-user-missing'
@@ -72,7 +78,12 @@ export function changeAuth(auth: AuthModel, change: AuthChange): AuthModel | Rpc
       const { name, password, options } = change.request
       if (name === '') return 'user-name-empty'
       if (auth.users.has(name)) return 'user-exists'
-      return withUser(auth, name, { password: options?.noPassword ? null : password, roles: [] })
+      const hasNoPassword = options?.noPassword === true
+      return withUser(auth, name, {
+        password: hasNoPassword ? null : password,
+        hasNoPassword,
+        roles: [],
+      })
     }
     case 'user-delete': {
       const { name } = change.request
@@ -82,7 +93,10 @@ export function changeAuth(auth: AuthModel, change: AuthChange): AuthModel | Rpc
     case 'user-change-password': {
       const { name, password } = change.request
       const user = auth.users.get(name)
-      return user === undefined ? 'user-not-found' : withUser(auth, name, { ...user, password })
+      if (user === undefined) return 'user-not-found'
+      // Undocumented: a user who was added without a password never gets one.
+      const isUsable = !user.hasNoPassword && !(refusesEmptyPassword && password === '')
+      return withUser(auth, name, { ...user, password: isUsable ? password : null })
     }
     case 'user-grant-role':
       return grantRole(auth, change.request)
@@ -160,7 +174,9 @@ export const isAdmin = ({ users }: AuthModel, name: string): boolean =>
   users.get(name)?.roles.includes(ROOT) === true
 
 export function acceptsPassword(auth: AuthModel, login: Message<'AuthenticateRequest'>): boolean {
-  return auth.isEnabled && auth.users.get(login.name)?.password === login.password
+  // bcrypt reads only the first 72 bytes.
+  const password = auth.users.get(login.name)?.password?.slice(0, 72)
+  return auth.isEnabled && password === login.password.slice(0, 72)
 }
 
 /** A read or write of a key range. */
@@ -169,13 +185,15 @@ export interface Access {
   readonly range: KeyRange
 }
 
-const [READ, WRITE] = [0, 1]
+const [READ, WRITE, READWRITE] = [0, 1, 2]
+
+export const ALL_ACCESS = { permType: READWRITE, key: '', rangeEnd: '\0' }
 
 /** Whether the user's roles together grant the access to every key of its range. */
 export function mayAccess(auth: AuthModel, name: string, { isWrite, range }: Access): boolean {
   const granted = (auth.users.get(name)?.roles ?? [])
     .flatMap((role) => auth.roles.get(role) ?? [])
-    .filter(({ permType }) => permType !== (isWrite ? READ : WRITE))
+    .filter(({ permType }) => permType === READWRITE || permType === (isWrite ? WRITE : READ))
   // A gap in the permissions can begin only at the start of the requested range, or where one
   // permission ends. Checking those keys is therefore enough.
   const ends = granted.map(({ key, rangeEnd }) => (rangeEnd === '' ? `${key}\0` : rangeEnd))

@@ -38,6 +38,13 @@ export interface Rejection {
   readonly error: RpcErrorName
 }
 
+/** The behaviours in which etcd versions differ (see `ServerProfile`). Default: as in 3.4. */
+export interface KvModelRules {
+  readonly checksTxnInOrder?: boolean
+  readonly checksLeaseBeforeKey?: boolean
+  readonly omitsLeaseFromKeysOnly?: boolean
+}
+
 export function createKvModel(): KvModel {
   return { revision: 1, compacted: -1, latest: new Map(), keys: [], events: [] }
 }
@@ -146,11 +153,16 @@ const isWithin = (value: number, min: number, max: number): boolean =>
 export function range(
   kv: KvModel,
   request: Message<'RangeRequest'>,
+  rules: KvModelRules,
 ): MessageInit<'RangeResponse'> | Rejection {
-  return checkRevision(kv, Math.max(request.revision, 0)) ?? readRange(kv, request)
+  return checkRevision(kv, Math.max(request.revision, 0)) ?? readRange(kv, request, rules)
 }
 
-function readRange(kv: KvModel, request: Message<'RangeRequest'>): MessageInit<'RangeResponse'> {
+function readRange(
+  kv: KvModel,
+  request: Message<'RangeRequest'>,
+  rules: KvModelRules,
+): MessageInit<'RangeResponse'> {
   const { limit, minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request
   const header = { revision: kv.revision }
   const all = getRange(kv, request, request.revision > 0 ? request.revision : kv.revision)
@@ -171,10 +183,10 @@ function readRange(kv: KvModel, request: Message<'RangeRequest'>): MessageInit<'
   if (field !== undefined) found.sort((a, b) => sign * compareValues(a[field], b[field]))
   const more = limit > 0 && found.length > limit
   const kvs = more ? found.slice(0, limit) : found
-  return { header, count, more, kvs: request.keysOnly ? kvs.map(withoutValue) : kvs }
+  if (!request.keysOnly) return { header, count, more, kvs }
+  const omitted = rules.omitsLeaseFromKeysOnly && field !== 'value' ? { lease: '0' } : {}
+  return { header, count, more, kvs: kvs.map((each) => ({ ...each, ...omitted, value: '' })) }
 }
-
-const withoutValue = (value: KeyValue): KeyValue => ({ ...value, value: '' })
 
 /** The IDs of the leases that exist. */
 type Leases = Pick<ReadonlySet<string>, 'has'>
@@ -290,32 +302,39 @@ export function txn(
   kv: KvModel,
   request: Message<'TxnRequest'>,
   leases: Leases,
+  rules: KvModelRules,
 ): MessageInit<'TxnResponse'> | Rejection {
   const branch = chooseBranch(kv, request)
   const operations = operationsOf(branch)
   const puts = operations.flatMap(({ requestPut }) => requestPut ?? [])
   if (new Set(puts.map(({ key }) => key)).size < puts.length) return { error: 'duplicate-key' }
-  for (const requestPut of puts) {
-    if (lacksKey(kv, requestPut)) return { error: 'key-not-found' }
-    if (lacksLease(requestPut, leases)) return { error: 'lease-not-found' }
-  }
-  for (const { requestRange } of operations) {
+  const checkedFirst = rules.checksTxnInOrder ? [] : operations.filter((op) => op.requestPut)
+  for (const { requestPut, requestRange } of [...checkedFirst, ...operations]) {
+    const isKeyMissing = requestPut !== undefined && lacksKey(kv, requestPut)
+    if (isKeyMissing && !rules.checksLeaseBeforeKey) return { error: 'key-not-found' }
+    if (requestPut && lacksLease(requestPut, leases)) return { error: 'lease-not-found' }
+    if (isKeyMissing) return { error: 'key-not-found' }
     const rejection = checkRevision(kv, requestRange?.revision ?? 0)
     if (rejection !== undefined) return rejection
   }
-  const response = runBranch(kv, branch, kv.revision + 1)
+  const response = runBranch(kv, branch, kv.revision + 1, rules)
   return { ...response, header: { revision: kv.revision } }
 }
 
-function runBranch(kv: KvModel, branch: Branch, revision: number): MessageInit<'TxnResponse'> {
+function runBranch(
+  kv: KvModel,
+  branch: Branch,
+  revision: number,
+  rules: KvModelRules,
+): MessageInit<'TxnResponse'> {
   const responses = branch.steps.map((step): MessageInit<'ResponseOp'> => {
-    if ('steps' in step) return { responseTxn: runBranch(kv, step, revision) }
+    if ('steps' in step) return { responseTxn: runBranch(kv, step, revision, rules) }
     const { requestPut, requestDeleteRange, requestRange } = step
     if (requestPut !== undefined) return { responsePut: putAt(kv, requestPut, revision) }
     if (requestDeleteRange !== undefined) {
       return { responseDeleteRange: deleteRange(kv, requestDeleteRange, revision) }
     }
-    return { responseRange: requestRange && readRange(kv, requestRange) }
+    return { responseRange: requestRange && readRange(kv, requestRange, rules) }
   })
   return { header: {}, succeeded: branch.succeeded, responses }
 }

@@ -10,7 +10,7 @@
 
 import type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
 import { type RpcResult, typedMessage } from '../../etcd/api/typed-message.ts'
-import { type AuthChange, type AuthModel, changeAuth, NO_AUTH } from './v3-auth.ts'
+import { ALL_ACCESS, type AuthChange, type AuthModel, changeAuth, NO_AUTH } from './v3-auth.ts'
 import {
   cloneKvModel,
   compact,
@@ -20,6 +20,7 @@ import {
   getKey,
   type KeyValue,
   type KvModel,
+  type KvModelRules,
   put,
   type Rejection,
   range,
@@ -77,7 +78,9 @@ export type V3Request =
   | { readonly kind: 'authenticate' | 'auth-status' | 'user-list' | 'role-list' }
 
 /** The behaviours in which etcd versions differ (see `ServerProfile`). Default: as in 3.4. */
-interface ModelRules {
+interface ModelRules extends KvModelRules {
+  readonly hashesPasswordFirst?: boolean
+  readonly showsRootPermission?: boolean
   readonly hasAlarmHeader?: boolean
   readonly hasStrictAuth?: boolean
 }
@@ -125,13 +128,13 @@ function dispatch(
   const header = { revision: kv.revision }
   switch (operation.kind) {
     case 'range':
-      return toResult('RangeResponse', range(kv, operation.request))
+      return toResult('RangeResponse', range(kv, operation.request, rules))
     case 'put':
       return toResult('PutResponse', put(kv, operation.request, leases))
     case 'delete-range':
       return toResult('DeleteRangeResponse', deleteRange(kv, operation.request))
     case 'txn':
-      return toResult('TxnResponse', txn(kv, operation.request, leases))
+      return toResult('TxnResponse', txn(kv, operation.request, leases, rules))
     case 'compaction':
       return toResult('HeaderResponse', compact(kv, operation.request.revision))
     case 'lease-grant':
@@ -163,8 +166,10 @@ function dispatch(
       return typedMessage('AuthRolesResponse', { header, roles })
     }
     case 'role-get': {
-      const perm = auth.roles.get(operation.request.role)
-      if (perm === undefined) return { error: 'role-not-found' }
+      const { role } = operation.request
+      const stored = auth.roles.get(role)
+      if (stored === undefined) return { error: 'role-not-found' }
+      const perm = rules.showsRootPermission && role === 'root' ? [ALL_ACCESS] : stored
       return typedMessage('AuthRoleGetResponse', { header, perm })
     }
     case 'user-list':
@@ -173,7 +178,8 @@ function dispatch(
       return typedMessage('AuthRolesResponse', { header, roles: [...auth.roles.keys()].sort() })
     default: {
       const changed =
-        (rules.hasStrictAuth && validateGrant(operation)) || changeAuth(auth, operation)
+        (rules.hasStrictAuth && validateGrant(operation)) ||
+        changeAuth(auth, operation, rules.hashesPasswordFirst)
       if (typeof changed === 'string') return { error: changed }
       model.auth = changed
       return typedMessage('HeaderResponse', { header })

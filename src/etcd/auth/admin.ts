@@ -1,4 +1,4 @@
-import { type AuthError, type AuthStore, type Permission, ROOT } from './store.ts'
+import { type AuthError, type AuthStore, type Permission, ROOT, type User } from './store.ts'
 
 // User and role administration. Each function returns an error, or undefined on success.
 //
@@ -31,11 +31,7 @@ export function addUser(
   return putUser(auth, name, { password, roles: [] })
 }
 
-function putUser(
-  auth: AuthStore,
-  name: string,
-  user: { readonly password: string | null; readonly roles: readonly string[] },
-): undefined {
+function putUser(auth: AuthStore, name: string, user: User): undefined {
   auth.users.set(name, user)
   auth.revision += 1
 }
@@ -48,13 +44,24 @@ export function deleteUser(auth: AuthStore, name: string): AuthError | undefined
   return undefined
 }
 
+/**
+ * A user who was added without a password does not get one.
+ * @param password Null for an empty hash.
+ */
 export function changePassword(
   auth: AuthStore,
   name: string,
-  password: string,
+  password: string | null,
 ): AuthError | undefined {
   const user = auth.users.get(name)
-  return user === undefined ? 'user-not-found' : putUser(auth, name, { ...user, password })
+  if (user === undefined) return 'user-not-found'
+  if (user.password === null) return putUser(auth, name, user)
+  const { roles } = user
+  return putUser(
+    auth,
+    name,
+    password === null ? { password: '', roles, isLocked: true } : { password, roles },
+  )
 }
 
 /** Grants a role to a user. Does nothing if the user already has it. */

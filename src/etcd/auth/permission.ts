@@ -41,8 +41,10 @@ export function checkKeyPermission(
   if (user === undefined) return 'permission-denied'
   if (hasRootRole(auth, authInfo.user)) return undefined
   const granted = user.roles.flatMap((role) => auth.roles.get(role) ?? [])
-  const oppositeType = access.kind === 'read' ? PERMISSION.WRITE : PERMISSION.READ
-  const applicable = granted.filter(({ permType }) => permType !== oppositeType)
+  const type = access.kind === 'read' ? PERMISSION.READ : PERMISSION.WRITE
+  const applicable = granted.filter(
+    ({ permType }) => permType === type || permType === PERMISSION.READWRITE,
+  )
   return isCovered(applicable, access) ? undefined : 'permission-denied'
 }
 

@@ -20,6 +20,8 @@ export interface Permission {
 /** `password` is in plain text, or null for a user without one. `roles` is sorted in byte order. */
 export interface User {
   readonly password: string | null
+  /** Set if the stored hash is empty, so that no password matches. */
+  readonly isLocked?: true
   readonly roles: readonly string[]
 }
 
@@ -50,6 +52,9 @@ export type AuthError =
   | 'auth-not-enabled'
   | 'invalid-auth-management'
   | 'old-auth-revision'
+
+/** bcrypt reads no further. */
+export const MAX_PASSWORD_BYTES = 72
 
 /** Name of the superuser and of its role. */
 export const ROOT = 'root'
@@ -101,5 +106,7 @@ export function checkPassword(
   const user = users.get(name)
   if (user === undefined) return 'auth-failed'
   if (user.password === null) return 'no-password-user'
-  return user.password === password ? undefined : 'auth-failed'
+  const isSame =
+    user.password.slice(0, MAX_PASSWORD_BYTES) === password.slice(0, MAX_PASSWORD_BYTES)
+  return isSame && !user.isLocked ? undefined : 'auth-failed'
 }

@@ -2,7 +2,7 @@ import { type Int64Text, type KeyValue, NO_ID, type Version } from './event.ts'
 import { lowerBound, sortedKeys } from './key-index.ts'
 import { type KeyRange, OPEN_RANGE_END } from './key-range.ts'
 import type { Mvcc } from './mvcc.ts'
-import { type RangeRequest, SORT_ORDER, SORT_TARGET } from './request.ts'
+import { type KvRules, type RangeRequest, SORT_ORDER, SORT_TARGET } from './request.ts'
 import type { RangeResponse, Rejected } from './response.ts'
 
 /** Returns a key as of a revision, or undefined if it did not exist then. */
@@ -47,6 +47,7 @@ export function keysAt(store: Mvcc, range: KeyRange, revision: number): readonly
 export function readRange(
   store: Mvcc,
   request: RangeRequest,
+  rules: KvRules,
   currentRevision = store.revision,
 ): RangeResponse | Rejected {
   const { revision, countOnly, keysOnly, limit, sortOrder } = request
@@ -64,7 +65,9 @@ export function readRange(
   const sorted = sortKeys(fetched.filter(createRevisionFilter(request)), request)
   const more = limit > 0 && sorted.length > limit
   const kvs = more ? sorted.slice(0, limit) : sorted
-  return { header, kvs: keysOnly ? kvs.map(withoutValue) : kvs, more, count }
+  if (!keysOnly) return { header, kvs, more, count }
+  const omitsLease = rules.omitsLeaseFromKeysOnly && request.sortTarget !== SORT_TARGET.VALUE
+  return { header, kvs: kvs.map((kv) => withoutValue(kv, omitsLease)), more, count }
 }
 
 function hasFilter(request: RangeRequest): boolean {
@@ -84,9 +87,9 @@ function createRevisionFilter(request: RangeRequest): (found: KeyValue) => boole
     (minCreateRevision === 0 || createRevision >= minCreateRevision)
 }
 
-function withoutValue(kv: KeyValue): KeyValue {
+function withoutValue(kv: KeyValue, omitsLease: boolean): KeyValue {
   const { key, createRevision, modRevision, version, lease } = kv
-  return { key, createRevision, modRevision, version, value: '', lease }
+  return { key, createRevision, modRevision, version, value: '', lease: omitsLease ? NO_ID : lease }
 }
 
 type Comparator = (a: KeyValue, b: KeyValue) => number

@@ -85,3 +85,19 @@ export const DEFAULT_RANGE_REQUEST: RangeRequest = {
   minCreateRevision: 0,
   maxCreateRevision: 0,
 }
+
+/** The differences between releases in how they execute KV requests. */
+export interface KvRules {
+  /** Whether a transaction reports its first invalid operation. Otherwise puts come before ranges. */
+  readonly checksTxnInOrder: boolean
+  /** Whether a put in a transaction reports a missing lease before a missing key. */
+  readonly checksLeaseBeforeKey: boolean
+  /** Whether `keysOnly` also omits the lease, unless the keys are sorted by value (etcd issue 22209). */
+  readonly omitsLeaseFromKeysOnly: boolean
+}
+
+export const KV_RULES_3_4: KvRules = {
+  checksTxnInOrder: false,
+  checksLeaseBeforeKey: false,
+  omitsLeaseFromKeysOnly: false,
+}

@@ -7,6 +7,7 @@ import {
   COMPARE_TARGET,
   type Compare,
   type DeleteRangeRequest,
+  type KvRules,
   type PutRequest,
   type RequestOp,
   type TxnRequest,
@@ -78,19 +79,23 @@ export function applyTransaction(
   txn: WriteTxn,
   request: TxnRequest,
   hasLease: LeaseCheck,
+  rules: KvRules,
 ): TxnResponse | Rejected | TxnPanic {
   const { store } = txn
   const steps: Step[] = []
   const { succeeded, responses } = plan(store, request, steps)
-  // Any error of a put takes precedence over any error of a range, wherever they are.
-  const errors = [
-    ...steps.map(({ op }) => op.requestPut && putError(store, op.requestPut, hasLease)),
-    ...steps.map(({ op }) => revisionError(store, op.requestRange?.revision ?? 0)),
-  ]
-  const error = errors.find((found) => found !== undefined)
+  const errors = steps.map(({ op }) =>
+    op.requestPut === undefined
+      ? revisionError(store, op.requestRange?.revision ?? 0)
+      : putError(store, op.requestPut, hasLease, rules),
+  )
+  const earlyErrors = rules.checksTxnInOrder
+    ? []
+    : errors.filter((_, at) => steps[at]?.op.requestPut)
+  const error = [...earlyErrors, ...errors].find((found) => found !== undefined)
   if (error !== undefined) return error
   for (const step of steps) {
-    const response = execute(txn, step)
+    const response = execute(txn, step, rules)
     if (response === 'key-not-found') return { kind: 'panic', reason: response }
     if (response !== undefined) step.into.push(response)
   }
@@ -176,12 +181,19 @@ function compareTarget(condition: Compare, found: KeyValue | undefined): number 
   }
 }
 
-function putError(store: Mvcc, put: PutRequest, hasLease: LeaseCheck): Rejected | undefined {
+function putError(
+  store: Mvcc,
+  put: PutRequest,
+  hasLease: LeaseCheck,
+  rules: KvRules,
+): Rejected | undefined {
+  const lacksLease = put.lease !== NO_ID && !hasLease(put.lease)
+  if (lacksLease && rules.checksLeaseBeforeKey) return { error: 'lease-not-found' }
   const needsKey = put.ignoreValue || put.ignoreLease
   if (needsKey && keyAt(store, put.key, store.revision) === undefined) {
     return { error: 'key-not-found' }
   }
-  return put.lease === NO_ID || hasLease(put.lease) ? undefined : { error: 'lease-not-found' }
+  return lacksLease ? { error: 'lease-not-found' } : undefined
 }
 
 function revisionError(store: Mvcc, revision: number): Rejected | undefined {
@@ -190,7 +202,11 @@ function revisionError(store: Mvcc, revision: number): Rejected | undefined {
 }
 
 /** Returns undefined for an operation that has no response. */
-function execute(txn: WriteTxn, { op, nested }: Step): ResponseOp | TxnPanic['reason'] | undefined {
+function execute(
+  txn: WriteTxn,
+  { op, nested }: Step,
+  rules: KvRules,
+): ResponseOp | TxnPanic['reason'] | undefined {
   if (nested !== undefined) return { responseTxn: { header: {}, ...nested } }
   if (op.requestPut !== undefined) {
     const responsePut = executePut(txn, op.requestPut)
@@ -200,6 +216,6 @@ function execute(txn: WriteTxn, { op, nested }: Step): ResponseOp | TxnPanic['re
     return { responseDeleteRange: applyDeleteRange(txn, op.requestDeleteRange) }
   }
   if (op.requestRange === undefined) return undefined
-  const responseRange = readRange(txn.store, op.requestRange, txnRevision(txn))
+  const responseRange = readRange(txn.store, op.requestRange, rules, txnRevision(txn))
   return isRejected(responseRange) ? undefined : { responseRange }
 }

@@ -7,10 +7,11 @@
 import { assert } from '../../base/assert.ts'
 import { capabilitiesOf, type EtcdCapabilities, type EtcdVersion } from '../../base/version.ts'
 import type { System } from '../../sim/host/system.ts'
-import { RAFT_3_4, RAFT_3_5, RAFT_3_6, type RaftVersion } from '../raft/version.ts'
+import { KV_RULES_3_4, type KvRules } from '../mvcc/request.ts'
+import { RAFT_3_4, RAFT_3_5, RAFT_3_6, RAFT_LATEST, type RaftVersion } from '../raft/version.ts'
 
 /** How one release of the server behaves. */
-export interface ServerProfile extends EtcdCapabilities, Startup, Replication, ClientApi {
+export interface ServerProfile extends EtcdCapabilities, Startup, Replication, ClientApi, KvRules {
   readonly version: EtcdVersion
 }
 
@@ -102,15 +103,39 @@ interface ClientApi {
   readonly learnerCode: number
   /**
    * Whether the stricter auth checks apply: every call needs a user once auth is enabled, Compact
-   * needs root, nested transactions are checked, and a permission with an empty range is rejected.
+   * and MoveLeader need root, nested transactions are checked, and a permission with an empty range
+   * is rejected.
    */
   readonly hasStrictAuth: boolean
   readonly statusNeedsRoot: boolean
+  readonly authStatusNeedsRoot: boolean
+  /** Whether Authenticate ignores an attached token, which may be outdated. */
+  readonly ignoresTokenAtLogin: boolean
+  /**
+   * Whether the member that receives a password hashes it before proposing. It then refuses more
+   * than 72 bytes, and a change to the empty password stores no hash.
+   */
+  readonly hashesPasswordFirst: boolean
+  readonly acceptsBearerPrefix: boolean
+  /** Whether RoleGet reports access to all keys for `root`, instead of its stored permissions. */
+  readonly showsRootPermission: boolean
   /** Whether maintenance calls report authentication errors with their gRPC codes. */
   readonly translatesMaintenanceErrors: boolean
+  /** Whether Alarm reports errors with their gRPC codes. */
+  readonly translatesAlarmErrors: boolean
+  /** Whether the CORRUPT alarm of the periodic check has the ID of the differing member, or 0. */
+  readonly namesCorruptMember: boolean
+  /** Whether a member refuses to tell its KV hash to a member of another cluster. */
+  readonly checksClusterOfHashRequest: boolean
   /** Whether puts in nested transactions count towards the quota. */
   readonly countsNestedPuts: boolean
   readonly validatesSortOptions: boolean
+  /** Whether periodic compaction skips a revision that it has already compacted. */
+  readonly skipsRepeatedCompaction: boolean
+  /** Whether a v2 update with `prevExist=true` can change the TTL of a directory. */
+  readonly updatesV2Directories: boolean
+  /** The panic when a put in a transaction needs a key that the transaction has deleted. */
+  readonly txnPanic: string
   /** Whether compaction keeps a deletion made at exactly the compacted revision. */
   readonly keepsTombstoneAtCompaction: boolean
   /**
@@ -130,6 +155,7 @@ interface ClientApi {
 
 const V3_4: ServerProfile = {
   ...capabilitiesOf('3.4'),
+  ...KV_RULES_3_4,
   version: '3.4',
   goVersion: 'go1.19.8',
   doubleQuotesArguments: false,
@@ -161,9 +187,20 @@ const V3_4: ServerProfile = {
   learnerCode: 14,
   hasStrictAuth: false,
   statusNeedsRoot: false,
+  authStatusNeedsRoot: false,
+  ignoresTokenAtLogin: false,
+  hashesPasswordFirst: false,
+  acceptsBearerPrefix: false,
+  showsRootPermission: false,
   translatesMaintenanceErrors: false,
+  translatesAlarmErrors: false,
+  namesCorruptMember: false,
+  checksClusterOfHashRequest: false,
   countsNestedPuts: false,
   validatesSortOptions: false,
+  skipsRepeatedCompaction: false,
+  updatesV2Directories: true,
+  txnPanic: 'unexpected error during txn: etcdserver: key not found',
   keepsTombstoneAtCompaction: false,
   cachesCompactionHashes: false,
   reportsHashRevision: false,
@@ -194,11 +231,18 @@ const V3_5: ServerProfile = {
   deadlineCode: 4,
   hasStrictAuth: true,
   statusNeedsRoot: true,
+  authStatusNeedsRoot: true,
+  ignoresTokenAtLogin: true,
+  hashesPasswordFirst: true,
   keepsTombstoneAtCompaction: true,
   cachesCompactionHashes: true,
   ignoresProgressUnlessSynced: true,
   rejectsNegativeWatchRevision: true,
   checksLockKey: true,
+  translatesAlarmErrors: true,
+  checksClusterOfHashRequest: true,
+  updatesV2Directories: false,
+  txnPanic: 'unexpected error during txn with writes',
 }
 
 const V3_6: ServerProfile = {
@@ -220,7 +264,12 @@ const V3_6: ServerProfile = {
   translatesMaintenanceErrors: true,
   countsNestedPuts: true,
   validatesSortOptions: true,
+  checksTxnInOrder: true,
+  skipsRepeatedCompaction: true,
   reportsHashRevision: true,
+  acceptsBearerPrefix: true,
+  showsRootPermission: true,
+  namesCorruptMember: true,
 }
 
 const V3_7: ServerProfile = {
@@ -228,6 +277,11 @@ const V3_7: ServerProfile = {
   ...capabilitiesOf('3.7'),
   version: '3.7',
   minStorageVersion: '3.6.0',
+  raft: RAFT_LATEST,
+  checksLeaseBeforeKey: true,
+  omitsLeaseFromKeysOnly: true,
+  authStatusNeedsRoot: false,
+  txnPanic: 'runtime error: index out of range [0] with length 0',
 }
 
 const PROFILES: Readonly<Record<Exclude<EtcdVersion, '0.4'>, ServerProfile>> = {

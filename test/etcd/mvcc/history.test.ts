@@ -10,7 +10,7 @@ import {
   saveMvcc,
 } from '../../../src/etcd/mvcc/mvcc.ts'
 import { keysAt, readRange } from '../../../src/etcd/mvcc/range.ts'
-import { DEFAULT_RANGE_REQUEST } from '../../../src/etcd/mvcc/request.ts'
+import { DEFAULT_RANGE_REQUEST, KV_RULES_3_4 } from '../../../src/etcd/mvcc/request.ts'
 import { readChangeBatch } from '../../../src/etcd/mvcc/watch.ts'
 import { beginWriteTxn, deleteKeys, endWriteTxn, putKey } from '../../../src/etcd/mvcc/write.ts'
 
@@ -73,7 +73,11 @@ test('every revision stays readable until it is compacted', () => {
       for (let revision = compacted; revision <= store.revision; revision += 1) {
         expect(readAll(store, revision)).toEqual(contents[revision])
       }
-      const old = readRange(store, { ...DEFAULT_RANGE_REQUEST, ...ALL, revision: compacted - 1 })
+      const old = readRange(
+        store,
+        { ...DEFAULT_RANGE_REQUEST, ...ALL, revision: compacted - 1 },
+        KV_RULES_3_4,
+      )
       if (compacted > 1) expect(old).toEqual({ error: 'compacted' })
     }),
   )

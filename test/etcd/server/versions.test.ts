@@ -299,8 +299,8 @@ test.each(['3.5', '3.6'] as const)('%s logs both commit indexes of a forced rest
   )
 })
 
-test('auth status needs no user', () => {
-  const { run, etcdctl } = startCluster('3.6', 1)
+test('auth status needs no user on 3.7', () => {
+  const { run, etcdctl } = startCluster('3.7', 1)
   for (const command of ['user add root:r', 'user grant-role root root', 'auth enable'])
     etcdctl(command)
 

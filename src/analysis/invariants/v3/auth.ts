@@ -109,9 +109,8 @@ function decide(context: Context, user: string, operation: V3Request): Decision 
       return operation.request.name === user ? 'either' : 'deny'
     case 'role-get':
       return auth.users.get(user)?.roles.includes(operation.request.role) ? 'allow' : 'deny'
-    // Early releases of 3.5 and 3.6 require the root role for AuthStatus.
     case 'auth-status':
-      return 'either'
+      return context.profile.authStatusNeedsRoot ? 'deny' : 'allow'
     default:
       return /^(auth|user|role)-/.test(operation.kind) ? 'deny' : 'either'
   }
@@ -169,7 +168,7 @@ const ADMIN_CALL =
 
 /** The calls that need a user in releases with `hasStrictAuth`, and were open to anyone before. */
 const STRICT_CALL =
-  /^etcdserverpb\.(Lease\/.*|KV\/Compact|Cluster\/MemberList|Maintenance\/(Status|Alarm))$/
+  /^etcdserverpb\.(Lease\/.*|KV\/Compact|Cluster\/MemberList|Maintenance\/(Status|Alarm|MoveLeader))$/
 
 /**
  * Returns true if the member must reject a request as soon as it arrives. KV requests are checked
@@ -182,7 +181,7 @@ export function isForbidden(context: Context, call: Call): boolean {
   if (ADMIN_CALL.test(method)) return true
   if (!context.profile.hasStrictAuth || !STRICT_CALL.test(method)) return false
   const changesAlarm = Boolean(requestOf(call, 'etcdserverpb.Maintenance/Alarm')?.action)
-  if (user === '' || method === 'etcdserverpb.KV/Compact' || changesAlarm) return true
+  if (user === '' || /\/(Compact|MoveLeader)$/.test(method) || changesAlarm) return true
   const renewed = requestOf(call, 'etcdserverpb.Lease/LeaseKeepAlive')
   const inspected = requestOf(call, 'etcdserverpb.Lease/LeaseTimeToLive')
   const revealed = [

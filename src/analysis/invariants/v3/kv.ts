@@ -78,7 +78,7 @@ export function checkAgainstModel(context: Context, call: Call, outcome: Outcome
   if (read === undefined && !(call.method in LOGGED_CALLS)) return
   const invariant = invariantFor(call)
   context.state.checked[invariant] += 1
-  const expected = read && execute(context.history.model, read)
+  const expected = read && execute(context.history.model, read, 0, context.profile)
   const problem = expected ? findContradiction(outcome, expected) : checkWrite(call, outcome)
   if (problem === undefined) return
   const key = requestOf(call, 'etcdserverpb.KV/Range', 'etcdserverpb.KV/Put')?.key

@@ -43,6 +43,7 @@ export function startRaftTrack(
     confirmedRead: 0,
     leaderTerm: 0,
     termStart: 0,
+    readsInTerm: 0,
     commit: 0,
     lastIndex: 0,
     firstObservedIndex: 0,
@@ -277,6 +278,7 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
   const report = (problem: string) =>
     context.report('raft-quorum', `the leader of term ${term} ${problem}`, { term })
   if (raft.leaderTerm !== term) {
+    raft.readsInTerm = 0
     raft.termStart = entries.find((entry) => entry.term === term)?.index ?? 0
     if (!hasQuorum(context, ({ votedFor }) => votedFor === settings.raft.id)) {
       report('was elected without the votes of a majority')
@@ -321,12 +323,20 @@ function checkReads(
   }
   // Confirming a read also releases all earlier reads, so only the newest read needs a quorum.
   const newest = [...readStates.slice(-1), ...forwarded.slice(-1)]
-  if (
-    !newest.some(({ token }) => hasQuorum(context, ({ confirmed }) => confirmed.includes(token)))
-  ) {
-    report('served a read that no majority had confirmed')
-  }
+  raft.readsInTerm += reads.length
+  const confirms = (answered: string, token: string): boolean =>
+    context.profile.raft.readContext === 'token'
+      ? answered === token
+      : sequenceNumberOf(answered) >= raft.readsInTerm
+  const isConfirmed = newest.some(({ token }) =>
+    hasQuorum(context, ({ confirmed }) => confirmed.some((answered) => confirms(answered, token))),
+  )
+  if (!isConfirmed) report('served a read that no majority had confirmed')
 }
+
+/** Decodes a heartbeat context that numbers the reads of a term, in little-endian bytes. */
+const sequenceNumberOf = (context: string): number =>
+  [...context].reduceRight((number, byte) => number * 256 + byte.charCodeAt(0), 0)
 
 const supportOf = ({ state, shadow, source }: Context) =>
   supportIn(state, shadow.settings.clusterId, source.leaderTerm)

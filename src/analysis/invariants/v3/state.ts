@@ -178,6 +178,8 @@ export interface RaftTrack {
   /** The term that the member leads (or 0), and the index of that term's first entry. */
   leaderTerm: number
   termStart: number
+  /** The number of reads that the member has released in that term after a round of heartbeats. */
+  readsInTerm: number
   commit: number
   lastIndex: number
   /**

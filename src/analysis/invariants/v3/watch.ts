@@ -49,6 +49,13 @@ export function checkWatchResponse(
       const early = checkProgress(context, each, response)
       if (early !== undefined) report(context, each.request, early, knownBug)
     }
+  } else if (
+    watcher?.isCompacted &&
+    context.history.model.kv.compacted === 0 &&
+    events.length === 0
+  ) {
+    // A cancellation is marked only by its compact revision, which is 0 here.
+    watchers.delete(watchId)
   } else if (response.canceled) {
     watchers.delete(watchId)
     if (response.compactRevision) problem = watcher && checkCompacted(context, watcher, response)
@@ -96,7 +103,9 @@ function checkCreated(
   if (watchers.has(watchId) || (request.watchId !== '0' && request.watchId !== watchId)) {
     return `was created with the wrong ID ${watchId}`
   }
-  const next = startRevision === 0 ? kv.revision + 1 : startRevision
+  // Undocumented: 3.4 treats -1 like 0 until the first compaction.
+  const isFromNow = startRevision === 0 || (startRevision === -1 && kv.compacted === -1)
+  const next = isFromNow ? kv.revision + 1 : startRevision
   const isCompacted = next < kv.compacted
   const progress = { next, cursor: next, fragments: [], behindSince: undefined, skipped: undefined }
   watchers.set(watchId, { request, isCompacted, ...progress })

@@ -8,7 +8,7 @@ import { quoteJson } from '../../v2store/go-json-quote.ts'
 import { compareBytes } from '../../v2store/path.ts'
 import { renderStoreStatistics } from '../../v2store/render.ts'
 import { profileOf } from '../profile.ts'
-import { sendWithClusterId, versionResponse } from './cluster.ts'
+import { versionResponse } from './cluster.ts'
 import { findProbeChecks, handleHealth, handleProbe } from './health.ts'
 import { metricsResponse } from './metrics.ts'
 import { parseRequestTarget } from './request-target.ts'
@@ -26,7 +26,7 @@ import {
   textResponse,
 } from './responses.ts'
 import type { ApiMember, RoutedRequest } from './state.ts'
-import { INVALID_PATH, isV2AuthPath, readAuthFlag, v2AuthResponse } from './v2-auth.ts'
+import { handleV2Auth, isV2AuthPath } from './v2-auth.ts'
 import { handleV2Keys } from './v2-keys.ts'
 import { handleV2Members } from './v2-members.ts'
 import { handleGateway, handleGrpcRequest, isGrpcRequest } from './v3/serve.ts'
@@ -90,7 +90,7 @@ function route(server: ApiMember, routed: RoutedRequest, system: System): void {
     sendResponse(system, recipient, redirectResponse('/v3/', request.method))
   } else if (isV2Enabled && isWithin(path, '/v2/keys')) handleV2Keys(server, routed, system)
   else if (isV2Enabled && isWithin(path, '/v2/members')) handleV2Members(server, routed, system)
-  else if (isV2Enabled && isV2AuthPath(path)) handleAuth(server, routed, system)
+  else if (isV2Enabled && isV2AuthPath(path)) handleV2Auth(server, routed, system)
   else routeStatus(server, routed, system)
 }
 
@@ -159,20 +159,6 @@ function v2InfoResponse(
 function clientUrlsOf({ membership }: ApiMember): readonly string[] {
   const members = [...membership.members.values()]
   return members.flatMap(({ clientUrls }) => clientUrls).sort(compareBytes)
-}
-
-function handleAuth(
-  server: ApiMember,
-  { recipient, request, path }: RoutedRequest,
-  system: System,
-): void {
-  readAuthFlag(server, system)
-  const { method, body } = request
-  const response = v2AuthResponse({ method, path, body: typeof body === 'string' ? body : '' })
-  // An unknown method or path is rejected before the cluster ID header is set.
-  const isUnroutable = response.status === 405 || response === INVALID_PATH
-  if (isUnroutable) sendResponse(system, recipient, response)
-  else sendWithClusterId(server, recipient, response, system)
 }
 
 const STATES = { leader: 'StateLeader', follower: 'StateFollower' } as const

@@ -33,7 +33,7 @@ import { HEALTH_COMPLETIONS } from './health.ts'
 import { handlePeerRequest } from './peer.ts'
 import { PROMOTION_COMPLETIONS } from './promotion.ts'
 import type { ApiMember, CompletionHandlers, IncomingRequest } from './state.ts'
-import { readAuthFlag } from './v2-auth.ts'
+import { readAuthFlag, V2_AUTH_COMPLETIONS } from './v2-auth.ts'
 import { KEYS_COMPLETIONS } from './v2-keys.ts'
 import { MEMBERS_COMPLETIONS } from './v2-members.ts'
 import { runContinuation } from './v3/continuations.ts'
@@ -72,6 +72,7 @@ export function routeRequest(server: ApiMember, incoming: IncomingRequest, syste
  */
 const COMPLETION_HANDLERS: CompletionHandlers<RequestContextKind> = {
   ...KEYS_COMPLETIONS,
+  ...V2_AUTH_COMPLETIONS,
   ...MEMBERS_COMPLETIONS,
   ...PROMOTION_COMPLETIONS,
   ...HEALTH_COMPLETIONS,

@@ -1,12 +1,15 @@
 import type { System } from '../../../sim/host/system.ts'
 import { emitExpiredKeys, emitStoreChange, type V2StoreAdapter } from '../../shared/store-events.ts'
+import { createStoreError } from '../../v2store/error.ts'
 import type { StoreResult } from '../../v2store/event.ts'
 import type { ComparedIndex, ListingDraw } from '../../v2store/options.ts'
 import { getKey } from '../../v2store/read.ts'
 import { compareAndDelete, expireKeys, removeKey } from '../../v2store/remove.ts'
 import { renderStoreEvent } from '../../v2store/render.ts'
 import type { Store } from '../../v2store/store.ts'
+import { findNode } from '../../v2store/tree.ts'
 import { compareAndSwap, createKey, setKey, updateKey } from '../../v2store/write.ts'
+import { profileOf } from '../profile.ts'
 import { setClusterVersion } from './cluster-version.ts'
 import { CLUSTER_VERSION_PATH, memberAttributesPath, updateAttributes } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
@@ -134,11 +137,32 @@ export function applyV2Request(
     return { kind: 'done' }
   }
   const draw = (low: number, high: number) => system.randomInt('listing-order', low, high)
-  const result = applyToStore(store, request, { nowUs: system.wallClock(), draw })
+  const result =
+    refuseDirectoryUpdate(store, request, system) ??
+    applyToStore(store, request, { nowUs: system.wallClock(), draw })
   const { index } = store
   if (result.kind === 'event' && method !== 'QGET')
     emitStoreChange(replica, V2_KEYS_ADAPTER, result.event, system)
   return { kind: 'stored', result, index }
+}
+
+/**
+ * Fails the update of a directory's TTL where the release cannot do it. The statistics count a
+ * success. Source: etcd v3.5.30, v2store/store.go, Update.
+ */
+function refuseDirectoryUpdate(
+  store: Store,
+  request: V2LogRequest,
+  system: System,
+): StoreResult | undefined {
+  const { method, path, prevExist, prevIndex, prevValue, value } = request
+  if (method !== 'PUT' || !prevExist || profileOf(system).updatesV2Directories) return undefined
+  if (prevIndex !== 0 || prevValue !== '' || value !== '' || path === KEYS_NAMESPACE)
+    return undefined
+  const lookup = findNode(store, path)
+  if (lookup.kind !== 'found' || lookup.node.kind !== 'directory') return undefined
+  store.counters.updateSuccess += 1
+  return { kind: 'error', error: createStoreError(300, `nodePath ${path} : Not a file ()`, 0) }
 }
 
 function applySync(

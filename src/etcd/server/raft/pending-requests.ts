@@ -11,6 +11,8 @@ import type { Continuation } from './continuation.ts'
 interface RequestContexts {
   /** `isSilent` is the `noValueOnSuccess` parameter. */
   readonly keys: { readonly isSilent: boolean }
+  /** The JSON response to send once the entry is applied. */
+  readonly 'v2-auth': { readonly status: number; readonly body: string }
   readonly 'member-add': { readonly member: Member }
   readonly 'member-update': { readonly member: Member }
   readonly 'member-remove': { readonly member: Member }

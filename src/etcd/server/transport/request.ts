@@ -109,13 +109,18 @@ const memberTarget = memoize(parseRequestTarget)
 /** Sends a non-Raft request to one of a member's peer URLs. */
 export function sendPeerRequest(
   { url, dialer }: { readonly url: string; readonly dialer: PeerDialer },
-  { method, path, body }: Pick<HttpRequest, 'method' | 'path' | 'body'>,
+  {
+    method,
+    path,
+    body,
+    headers: own = [],
+  }: Omit<HttpRequest, 'headers'> & { readonly headers?: Headers },
   timeouts: Timeouts,
   system: System,
 ): ExchangeId {
   const target = memberTarget(url)
   const endpoint = routeToPeer(dialer, target?.endpoint ?? { host: '', port: 0 })
-  const headers: Headers = [['Host', target?.authority ?? '']]
+  const headers: Headers = [['Host', target?.authority ?? ''], ...own]
   return system.request(endpoint, { method, path, headers, body }, timeouts)
 }
 

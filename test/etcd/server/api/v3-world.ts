@@ -1,4 +1,5 @@
 import { seconds } from '../../../../src/base/time.ts'
+import type { EtcdVersion } from '../../../../src/base/version.ts'
 import type { MethodName, RequestOf } from '../../../../src/etcd/api/methods.ts'
 import type { MessageInit } from '../../../../src/etcd/api/schema.ts'
 import { parseV3Response, type V3Response, v3Call } from '../../../../src/etcd/client/v3-call.ts'
@@ -14,14 +15,14 @@ export function startMembers(
   count: number,
   flags: readonly string[] = [],
   bugs: readonly string[] = [],
-  options: SimulationOptions = {},
+  { etcdVersion = '3.4', ...options }: SimulationOptions & { etcdVersion?: EtcdVersion } = {},
 ): Simulation {
   const names = Array.from({ length: count }, (_, index) => `m${index + 1}`)
   const ipOf = (name: string): string => `10.0.0.${name.slice(1)}`
   const cluster = names.map((name) => `${name}=http://${ipOf(name)}:2380`).join(',')
   const config = scenario({
     title: 'Members of version 3',
-    'etcd-version': '3.4',
+    'etcd-version': etcdVersion,
     seed: 'v3',
     machines: names.map((name) => ({ name, 'private-ipv4': ipOf(name), bare: true })),
     steps: names.map((name) => {
@@ -61,6 +62,7 @@ export function startCall<M extends MethodName>(
   member: string,
   method: M,
   message: MessageInit<RequestOf<M>>,
+  token?: string,
 ): PendingCall<M> {
   calls += 1
   const id = `ask-${calls}`
@@ -84,7 +86,10 @@ export function startCall<M extends MethodName>(
   run.on('client.responded', onEnd)
   run.on('client.failed', onEnd)
   const to = { host: `10.0.0.${member.slice(1)}`, port: 2379 }
-  run.applyAction(v3Call({ id, from: 'operator', to, method, messages: [message], isOpen: true }))
+  const metadata = token === undefined ? [] : [['token', token] as const]
+  run.applyAction(
+    v3Call({ id, from: 'operator', to, method, messages: [message], metadata, isOpen: true }),
+  )
   return { id, received: () => parseV3Response(method, body), isDone: () => isDone }
 }
 
@@ -94,8 +99,9 @@ export function callRpc<M extends MethodName>(
   member: string,
   method: M,
   message: MessageInit<RequestOf<M>>,
+  token?: string,
 ): V3Response<M> {
-  const pending = startCall(run, member, method, message)
+  const pending = startCall(run, member, method, message, token)
   run.runUntil(pending.isDone, { by: run.now + seconds(20) })
   return pending.received()
 }

@@ -33,6 +33,7 @@ const REQUIREMENTS: { readonly [M in MethodName]?: RequirementOf<M> } = {
   'etcdserverpb.Maintenance/Status': (_, { config }) =>
     profileOf(config).statusNeedsRoot ? 'root' : 'user',
   'etcdserverpb.Maintenance/Alarm': ({ action }) => (action === ALARM_GET ? 'user' : 'root'),
+  'etcdserverpb.Maintenance/MoveLeader': () => 'root',
   'etcdserverpb.Lease/LeaseGrant': () => 'user',
   'etcdserverpb.Lease/LeaseRevoke': () => 'user',
   'etcdserverpb.Lease/LeaseKeepAlive': ({ id }) => ({ kind: 'write', leases: [id] }),

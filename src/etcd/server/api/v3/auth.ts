@@ -1,7 +1,8 @@
 import type { System } from '../../../../sim/host/system.ts'
-import { checkPassword } from '../../../auth/store.ts'
+import { checkPassword, MAX_PASSWORD_BYTES } from '../../../auth/store.ts'
 import type { V3OperationKind, V3OperationRequests } from '../../apply/v3/internal-raft-request.ts'
 import { logLine } from '../../logger.ts'
+import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
 import type { RpcHandlers } from './handler.ts'
@@ -56,6 +57,18 @@ const viaRaft =
   (server: ApiMember, call: V3Call, request: V3OperationRequests[K], system: System): void =>
     proposeForCall(server, { call, operation: { kind, request } as never }, system)
 
+/** Like `viaRaft`, for a request with a password. Source: etcd v3.5.30, etcdserver/v3_server.go, UserAdd. */
+const withPassword =
+  <K extends 'user-add' | 'user-change-password'>(kind: K) =>
+  (server: ApiMember, call: V3Call, request: V3OperationRequests[K], system: System): void => {
+    const { password, options }: Partial<V3OperationRequests['user-add']> & { password: string } =
+      request
+    const isHashed = profileOf(system).hashesPasswordFirst && !options?.noPassword
+    if (isHashed && password.length > MAX_PASSWORD_BYTES) {
+      failCall(server, call, { code: 2, text: 'bcrypt: password length exceeds 72 bytes' }, system)
+    } else viaRaft(kind)(server, call, request, system)
+  }
+
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/auth.go; etcdserver/v3_server.go, Authenticate. */
 export const AUTH_HANDLERS: RpcHandlers<'etcdserverpb.Auth/'> = {
   'etcdserverpb.Auth/Authenticate': (server, call, request, system) =>
@@ -63,11 +76,11 @@ export const AUTH_HANDLERS: RpcHandlers<'etcdserverpb.Auth/'> = {
   'etcdserverpb.Auth/AuthEnable': viaRaft('auth-enable'),
   'etcdserverpb.Auth/AuthDisable': viaRaft('auth-disable'),
   'etcdserverpb.Auth/AuthStatus': viaRaft('auth-status'),
-  'etcdserverpb.Auth/UserAdd': viaRaft('user-add'),
+  'etcdserverpb.Auth/UserAdd': withPassword('user-add'),
   'etcdserverpb.Auth/UserGet': viaRaft('user-get'),
   'etcdserverpb.Auth/UserList': viaRaft('user-list'),
   'etcdserverpb.Auth/UserDelete': viaRaft('user-delete'),
-  'etcdserverpb.Auth/UserChangePassword': viaRaft('user-change-password'),
+  'etcdserverpb.Auth/UserChangePassword': withPassword('user-change-password'),
   'etcdserverpb.Auth/UserGrantRole': viaRaft('user-grant-role'),
   'etcdserverpb.Auth/UserRevokeRole': viaRaft('user-revoke-role'),
   'etcdserverpb.Auth/RoleAdd': viaRaft('role-add'),

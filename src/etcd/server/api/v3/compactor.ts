@@ -4,6 +4,7 @@ import type { System } from '../../../../sim/host/system.ts'
 import { ANONYMOUS } from '../../../auth/permission.ts'
 import { logLine } from '../../logger.ts'
 import type { AutoCompaction } from '../../options/v3-config.ts'
+import { profileOf } from '../../profile.ts'
 import type { RequestOutcome } from '../../raft/pending-requests.ts'
 import { proposeV3Request } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
@@ -60,9 +61,12 @@ function dueRevision(
     const revision = backend.keys.revision - compaction.retainedRevisions
     return revision > 0 && revision !== compactor.lastRevision ? revision : undefined
   }
+  const [revision] = compactor.revisions
+  if (revision === compactor.lastRevision && profileOf(system).skipsRepeatedCompaction)
+    return undefined
   const { retentionUs } = compaction
   const intervalUs = compactor.isFirst ? retentionUs : Math.min(retentionUs, MAX_PERIOD_US)
-  return system.monotonic() - compactor.lastUs < intervalUs ? undefined : compactor.revisions[0]
+  return system.monotonic() - compactor.lastUs < intervalUs ? undefined : revision
 }
 
 const retentionOf = (compaction: AutoCompaction): string =>

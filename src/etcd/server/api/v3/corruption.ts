@@ -2,12 +2,14 @@ import { formatGoDuration } from '../../../../base/go/duration.ts'
 import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
-import { type HttpRequest, peerMessageOf } from '../../../../sim/network/http.ts'
+import { getHeader, type HttpRequest, peerMessageOf } from '../../../../sim/network/http.ts'
 import { hashKeys, type KeyHash } from '../../../mvcc/key-hash.ts'
 import { isRejected } from '../../../mvcc/response.ts'
 import { ALARM_TYPE } from '../../apply/v3/backend.ts'
+import { formatDecimalId, type HexId } from '../../ids.ts'
 import { logLine } from '../../logger.ts'
 import { type Member, sortedMembers } from '../../member.ts'
+import { profileOf } from '../../profile.ts'
 import { awaitLinearizableRead, requestTimeoutUs } from '../../raft/propose.ts'
 import { formatRequestFailure } from '../../transport/failure.ts'
 import { sendPeerRequest } from '../../transport/request.ts'
@@ -18,6 +20,7 @@ import {
   methodNotAllowed,
   type ResponseRecipient,
   sendResponse,
+  textError,
 } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
 import { proposeInternal } from './propose.ts'
@@ -120,7 +123,8 @@ function requestHash(
 ): void {
   const { revision } = check.local
   const body = { kind: 'peer-call', message: { revision } } as const
-  const request = { method: 'GET', path: HASH_KV_PATH, body } as const
+  const headers = profileOf(system).checksClusterOfHashRequest ? [clusterIdHeader(server)] : []
+  const request = { method: 'GET', path: HASH_KV_PATH, headers, body } as const
   const limits = { dial: NEVER, header: NEVER, total: requestTimeoutUs(server) }
   const exchange = sendPeerRequest(
     { url: current.member.peerUrls[current.position] ?? '', dialer: server.config.peerDialer },
@@ -211,7 +215,7 @@ function finishInitialCheck(
 
 /**
  * Runs after the leader's ReadIndex. Compares the peers' KV hashes and, on any mismatch, raises a
- * CORRUPT alarm without a member ID.
+ * CORRUPT alarm.
  * Source: checkHashKV.
  */
 export function finishPeriodicCheck(
@@ -232,6 +236,7 @@ function comparePeerHashes(
 ): void {
   const latest = localHash(server)
   const mismatches: string[] = []
+  let suspect: HexId | undefined
   for (const { member, keys } of peerHashes) {
     const { revision, compactRevision, hash } = keys
     const by = `from member ${member.id}, expected`
@@ -245,11 +250,13 @@ function comparePeerHashes(
     if (compactRevision === local.compactRevision && hash !== local.hash) {
       mismatches.push(`hash ${hash} at revision ${local.revision} ${by} hash ${local.hash}`)
     }
+    if (mismatches.length > 0) suspect ??= member.id
   }
   for (const mismatch of mismatches) logLine(system, 'W', 'etcdserver', mismatch)
   logLine(system, 'I', 'etcdserver', 'finished peer corruption check')
-  if (mismatches.length === 0) return
-  const request = { action: 1, memberId: '0', alarm: ALARM_TYPE.CORRUPT }
+  if (suspect === undefined) return
+  const memberId = profileOf(system).namesCorruptMember ? formatDecimalId(suspect) : '0'
+  const request = { action: 1, memberId, alarm: ALARM_TYPE.CORRUPT }
   proposeInternal(server, { kind: 'alarm', request }, system)
 }
 
@@ -261,11 +268,16 @@ function comparePeerHashes(
 export function handleHashKvRequest(
   server: ApiMember,
   recipient: ResponseRecipient,
-  { method, body }: Pick<HttpRequest, 'method' | 'body'>,
+  { method, headers, body }: HttpRequest,
   system: System,
 ): void {
   if (method !== 'GET') {
     sendResponse(system, recipient, methodNotAllowed('GET'))
+    return
+  }
+  const clusterId = getHeader(headers, 'X-Etcd-Cluster-Id') || server.membership.clusterId
+  if (clusterId !== server.membership.clusterId && profileOf(system).checksClusterOfHashRequest) {
+    sendResponse(system, recipient, textError(412, 'cluster ID mismatch'))
     return
   }
   const revision = parseRevision(body)

@@ -92,7 +92,8 @@ export function onForwardRetryTimer(server: ApiMember, system: System): void {
   calls.awaitingLeader = []
   for (const forwarded of awaitingLeader) {
     if (forwarded.deadlineUs > system.monotonic()) attemptForward(server, forwarded, system)
-    else failCall(server, forwarded.call, 'no-leader', system)
+    else
+      failCall(server, forwarded.call, server.raft.leader === 0 ? 'no-leader' : 'timed-out', system)
   }
 }
 

@@ -41,7 +41,7 @@ export function rangeLocally(
   if ('error' in authInfo) return authInfo
   const error = checkKeyPermission(backend.users, authInfo, { ...request, kind: 'read' })
   if (error !== undefined) return { error }
-  const result = readRange(backend.keys, request)
+  const result = readRange(backend.keys, request, profileOf(system))
   return isRejected(result) ? result : typedMessage('RangeResponse', result)
 }
 
@@ -57,7 +57,12 @@ export function readTxnLocally(
   if ('error' in authInfo) return authInfo
   const error = checkTxnPermission(backend, authInfo, request, profileOf(system))
   if (error !== undefined) return { error }
-  const result = applyTransaction(beginWriteTxn(backend.keys), request, () => false)
+  const result = applyTransaction(
+    beginWriteTxn(backend.keys),
+    request,
+    () => false,
+    profileOf(system),
+  )
   if ('kind' in result) return { error: result.reason }
   return isRejected(result) ? result : typedMessage('TxnResponse', result)
 }

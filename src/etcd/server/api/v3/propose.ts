@@ -54,7 +54,8 @@ export function proposeForCall(
     failCall(server, call, 'too-many-requests', system)
     return
   }
-  const authInfo = resolveAuthInfo(server, call, system)
+  const isAnonymous = operation.kind === 'authenticate' && profileOf(system).ignoresTokenAtLogin
+  const authInfo = isAnonymous ? ANONYMOUS : resolveAuthInfo(server, call, system)
   if ('error' in authInfo) {
     failCall(server, call, authInfo.error, system)
     return

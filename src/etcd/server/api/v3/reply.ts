@@ -1,7 +1,12 @@
 import { memoize } from '../../../../base/memoize.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Body, ExchangeId, GrpcBody, ResponseHead } from '../../../../sim/network/http.ts'
-import { type RpcErrorName, type RpcStatus, toRpcStatus } from '../../../api/errors.ts'
+import {
+  internalErrorMessage,
+  type RpcErrorName,
+  type RpcStatus,
+  toRpcStatus,
+} from '../../../api/errors.ts'
 import { compactMessage } from '../../../api/message-forms.ts'
 import { METHODS } from '../../../api/methods.ts'
 import { encodeTypedMessage, type TypedMessage } from '../../../api/typed-message.ts'
@@ -106,7 +111,11 @@ function toClientStatus(
   error: RpcErrorName | RpcStatus,
   system: System,
 ): RpcStatus {
-  const { deadlineCode, learnerCode } = profileOf(system)
+  const { deadlineCode, learnerCode, translatesAlarmErrors } = profileOf(system)
+  if (method === 'etcdserverpb.Maintenance/Alarm' && !translatesAlarmErrors) {
+    if (typeof error !== 'string') return { ...error, code: 2 }
+    if (!INTERCEPTOR_ERRORS.has(error)) return { code: 2, text: internalErrorMessage(error) }
+  }
   if (typeof error !== 'string') {
     return error.text === DEADLINE_EXCEEDED && error.code === 2
       ? { ...error, code: deadlineCode }

@@ -83,7 +83,7 @@ export function handleGateway(server: ApiMember, routed: RoutedRequest, system: 
   } else if (request.method !== 'POST') {
     sendResponse(system, recipient, gatewayOf(system).wrongMethod)
   } else {
-    const metadata = parseMetadata(request.headers, 'Grpc-Metadata-')
+    const metadata = parseMetadata(request.headers, 'Grpc-Metadata-', system)
     const { exchange } = recipient
     const call: V3Call = { exchange, method, protocol: 'gateway', token: metadata.token }
     const timeout = getHeader(request.headers, 'Grpc-Timeout')
@@ -100,10 +100,11 @@ export function handleGateway(server: ApiMember, routed: RoutedRequest, system: 
 const hasCall = (name: string, system: System): boolean =>
   !profileOf(system).missingCalls.includes(name)
 
-function parseMetadata(headers: Headers, prefix: string): Metadata {
-  const token = getHeader(headers, `${prefix}Token`) ?? getHeader(headers, 'Authorization')
+function parseMetadata(headers: Headers, prefix: string, system: System): Metadata {
+  const given = getHeader(headers, `${prefix}Token`) ?? getHeader(headers, 'Authorization') ?? ''
+  const token = profileOf(system).acceptsBearerPrefix ? given.replace(/^Bearer /, '') : given
   const needsLeader = getHeader(headers, `${prefix}Hasleader`) === 'true'
-  return { token: token ?? '', needsLeader }
+  return { token, needsLeader }
 }
 
 /** An HTTP/2 pseudo-header that marks a request as gRPC. HTTP/1.1 clients cannot send it. */
@@ -121,7 +122,7 @@ export function handleGrpcRequest(
   system: System,
 ): void {
   const name = request.path.slice(1)
-  const metadata = parseMetadata(request.headers, '')
+  const metadata = parseMetadata(request.headers, '', system)
   if (name in METHODS && hasCall(name, system)) {
     const method = name as MethodName
     const plain: V3Call = { exchange, method, protocol: 'rpc', token: metadata.token }

@@ -4,6 +4,7 @@ import type { Message, MessageInit } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import { checkKeyPermission } from '../../../auth/permission.ts'
 import { OPEN_RANGE_END } from '../../../mvcc/key-range.ts'
+import type { Mvcc } from '../../../mvcc/mvcc.ts'
 import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import type { ApiMember } from '../state.ts'
@@ -105,8 +106,7 @@ function createWatch(
     id = String(nextId)
     nextId += 1
   }
-  const { revision } = server.backend.keys
-  const number = addWatcher(server, toWatcher(call, id, request, revision), system)
+  const number = addWatcher(server, toWatcher(call, id, request, server.backend.keys), system)
   const updated = new Map(watchers).set(id, number)
   updateStream(server, call.exchange, { watchers: updated, nextId })
   if (request.progressNotify) startProgressNotify(server, call.exchange, system)
@@ -138,7 +138,7 @@ function toWatcher(
   { exchange }: V3Call,
   id: string,
   request: CreateRequest,
-  revision: number,
+  { revision, compacted }: Mvcc,
 ): Watcher {
   const { key, rangeEnd, startRevision, filters, prevKv, fragment, progressNotify } = request
   return {
@@ -148,7 +148,11 @@ function toWatcher(
     rangeEnd,
     isWithoutPuts: filters.includes(FILTER.NOPUT),
     isWithoutDeletes: filters.includes(FILTER.NODELETE),
-    next: startRevision === 0 ? revision + 1 : startRevision,
+    // A negative revision is looked up as an unsigned one, so it has no past events.
+    next:
+      startRevision === 0 || (startRevision < 0 && startRevision >= compacted)
+        ? revision + 1
+        : startRevision,
     startRevision,
     withPrevKv: prevKv,
     isFragmented: fragment,

@@ -219,7 +219,8 @@ function cancelCompacted(
   removeWatcher(server, number)
   if (call === undefined) return
   const { compacted: compactRevision } = server.backend.keys
-  const message = { header: {}, watchId: id, canceled: true, compactRevision }
+  // After a compaction at revision 0, the response for a negative start revision is empty.
+  const message = { header: {}, watchId: id, canceled: compactRevision !== 0, compactRevision }
   sendRpcResponse(server, call, typedMessage('WatchResponse', message), system)
 }
 

@@ -15,7 +15,7 @@ import {
   revokePermission,
   revokeRole,
 } from '../../../auth/admin.ts'
-import { type AuthError, digestAuthStore } from '../../../auth/store.ts'
+import { type AuthError, digestAuthStore, PERMISSION, ROOT } from '../../../auth/store.ts'
 import { type KeyRange, OPEN_RANGE_END } from '../../../mvcc/key-range.ts'
 import { logLine } from '../../logger.ts'
 import { applyingProfile } from '../cluster-version.ts'
@@ -104,7 +104,8 @@ export const AUTH_APPLIERS: { readonly [K in AuthOperationKind]: Applier<K> } = 
     return finishAuthChange(replica, error, `deleted a user: ${name}`, system)
   },
   'user-change-password': (replica, { name, password }, system) => {
-    const error = changePassword(replica.backend.users, name, password)
+    const hasNoHash = password === '' && applyingProfile(replica).hashesPasswordFirst
+    const error = changePassword(replica.backend.users, name, hasNoHash ? null : password)
     if (error === undefined) invalidateTokens(replica.backend, name)
     return finishAuthChange(replica, error, `changed a password of a user: ${name}`, system)
   },
@@ -120,9 +121,12 @@ export const AUTH_APPLIERS: { readonly [K in AuthOperationKind]: Applier<K> } = 
     const error = addRole(replica.backend.users, name)
     return finishAuthChange(replica, error, `Role ${name} is created`, system)
   },
-  'role-get': ({ backend }, { role }) => {
-    const perm = backend.users.roles.get(role)
-    if (perm === undefined) return { error: 'role-not-found' }
+  'role-get': (replica, { role }) => {
+    const { backend } = replica
+    const stored = backend.users.roles.get(role)
+    if (stored === undefined) return { error: 'role-not-found' }
+    const isAll = role === ROOT && applyingProfile(replica).showsRootPermission
+    const perm = isAll ? [{ permType: PERMISSION.READWRITE, rangeEnd: OPEN_RANGE_END }] : stored
     return typedMessage('AuthRoleGetResponse', { header: headerOf(backend), perm })
   },
   'role-list': ({ backend }) => {

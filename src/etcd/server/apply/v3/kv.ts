@@ -81,15 +81,19 @@ export const deleteRangeApplier: Applier<'delete-range'> = (replica, request, sy
   return typedMessage('DeleteRangeResponse', response)
 }
 
-/** Applies a transaction, or exits the process in the cases where etcd 3.4.23 panics. */
+/** Applies a transaction, or exits the process in the cases where etcd panics. */
 export const txnApplier: Applier<'txn'> = (replica, request, system) => {
   const { backend } = replica
   const writing = beginWriteTxn(backend.keys)
-  const response = applyTransaction(writing, request, leaseCheck(backend))
+  const profile = applyingProfile(replica)
+  const response = applyTransaction(writing, request, leaseCheck(backend), profile)
   if ('kind' in response) {
     // A partially applied txn cannot be rolled back, so etcd panics.
-    const text = 'unexpected error during txn: etcdserver: key not found'
-    crashDuringApply(replica, { kind: 'panic', source: 'etcdserver', text }, system)
+    crashDuringApply(
+      replica,
+      { kind: 'panic', source: 'etcdserver', text: profile.txnPanic },
+      system,
+    )
     return { error: response.reason }
   }
   if (isRejected(response)) return response

@@ -9,6 +9,7 @@ import {
 } from '../../../lease/lessor.ts'
 import { beginWriteTxn, deleteKeys } from '../../../mvcc/write.ts'
 import type { Config } from '../../options/config.ts'
+import { isOlder, MIN_CLUSTER_VERSION } from '../cluster-version.ts'
 import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
 import { commitWrite } from './kv.ts'
@@ -58,17 +59,19 @@ export const leaseGrantApplier: Applier<'lease-grant'> = (replica, { id, ttl }, 
 
 /**
  * Records the remaining TTLs of leases. They survive a restart only with
- * `--experimental-enable-lease-checkpoint-persist`.
- * Source: etcd v3.4.23, lease/lessor.go, Checkpoint.
+ * `--experimental-enable-lease-checkpoint-persist`, or from cluster version 3.6 on.
+ * Source: etcd v3.6.14, lease/lessor.go, Checkpoint and shouldPersistCheckpoints.
  */
 export const leaseCheckpointApplier: Applier<'lease-checkpoint'> = (
   replica,
   { checkpoints },
   system,
 ) => {
-  const { backend, config, applied } = replica
+  const { backend, config, applied, membership } = replica
   const { leases, keys } = backend
-  const isPersisted = config.v3.checkpoints === 'persisted'
+  const isPersisted =
+    config.v3.checkpoints === 'persisted' ||
+    !isOlder(membership.version ?? MIN_CLUSTER_VERSION, '3.6.0')
   for (const { id, remainingTtl: seconds } of checkpoints) {
     const lease = leases.byId.get(id)
     if (lease === undefined || (!isPersisted && applied.index <= backend.replayEndIndex)) continue

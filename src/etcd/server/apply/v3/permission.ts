@@ -66,6 +66,8 @@ export function checkOperationPermission(
       return checkTxnPermission(backend, authInfo, operation.request, profile)
     case 'lease-revoke':
       return checkLeasePermission(backend, authInfo, operation.request.id)
+    case 'auth-status':
+      return profile.authStatusNeedsRoot ? checkAdminPermission(users, authInfo) : undefined
     case 'user-get': {
       // An anonymous caller passes this check for the empty user name, and then gets "user not
       // found".

@@ -93,8 +93,8 @@ const field = (number: number, bytes: string): string =>
   bytes === '' ? '' : `${encodeVarint(number * 8 + 2)}${encodeVarint(bytes.length)}${bytes}`
 
 /** Source: etcd v3.4.23, auth/authpb/auth.proto, User. */
-function userBytes(name: string, { password, roles }: User): string {
-  const hash = password === null ? '' : hashPassword(name, password)
+function userBytes(name: string, { password, roles, isLocked }: User): string {
+  const hash = password === null || isLocked ? '' : hashPassword(name, password)
   const options = password === null ? '\x22\x02\x08\x01' : '\x22\0'
   return `${field(1, name)}${field(2, hash)}${roles.map((role) => field(3, role)).join('')}${options}`
 }
