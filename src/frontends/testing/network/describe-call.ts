@@ -1,8 +1,8 @@
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
 import { parseV3Response } from '../../../etcd/client/v3-call.ts'
 import type { GrpcBody } from '../../../sim/network/http.ts'
-import type { AnswerKind } from '../runtime/process.ts'
 import type { Call } from './calls.ts'
+import type { AnswerKind } from './contacts.ts'
 
 const MAX_BODY_LENGTH = 200
 const MAX_REQUEST_LENGTH = 60

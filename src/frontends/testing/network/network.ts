@@ -15,10 +15,10 @@ import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
 import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
 import type { Hosts } from '../runtime/hosts.ts'
-import { currentProcess } from '../runtime/process.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 import type { Timeline } from '../timeline.ts'
 import { Calls } from './calls.ts'
+import type { Contacts } from './contacts.ts'
 import { type Path, type TcpAddress, TcpSocket } from './tcp.ts'
 
 export type Acceptor = (socket: TcpSocket) => void
@@ -64,12 +64,11 @@ export class AppNetwork {
    * Resolves `localhost`, a host's name or one of its DNS names to an IP address. Returns undefined
    * for any other name.
    */
-  lookup(name: string): string | undefined {
+  lookup(name: string, contacts?: Contacts): string | undefined {
     const bare = name.toLowerCase().replace(/\.$/, '')
     if (bare === 'localhost') return '127.0.0.1'
     const { hosts, names } = this.state
     const address = hosts[names.get(bare) ?? this.numberOf(name.replace(/\.$/, ''))]?.addresses[0]
-    const contacts = currentProcess()?.options.contacts
     if (address === undefined && contacts !== undefined) contacts.firstTarget ??= name
     return address
   }
@@ -83,7 +82,11 @@ export class AppNetwork {
   }
 
   /** Opens a port, or an ephemeral one for port 0. Returns the bound address or an error code. */
-  listen(wanted: TcpAddress, accept: Acceptor): TcpAddress | 'EADDRINUSE' | 'EADDRNOTAVAIL' {
+  listen(
+    wanted: TcpAddress,
+    accept: Acceptor,
+    contacts?: Contacts,
+  ): TcpAddress | 'EADDRINUSE' | 'EADDRNOTAVAIL' {
     const { host, address } = wanted
     const port = wanted.port || this.allocatePort()
     const isLoopback = isLoopbackAddress(address)
@@ -96,7 +99,6 @@ export class AppNetwork {
     const conflicts = (open: TcpAddress) => isTaken(open) && (isWildcard || covers(open, address))
     if ([...this.listeners.keys()].some(conflicts)) return 'EADDRINUSE'
     if (this.scheduler.simulation.openPorts().some(isTaken)) return 'EADDRINUSE'
-    const contacts = currentProcess()?.options.contacts
     this.listeners.set(bound, (socket) => {
       const client = socket.peer?.contacts
       // A connection of an application to itself, such as a health check, proves nothing.
@@ -115,7 +117,7 @@ export class AppNetwork {
   }
 
   /** Starts connecting to an IP address. The socket's listener is notified of the outcome. */
-  connect(host: string, address: string, port: number): TcpSocket {
+  connect(host: string, address: string, port: number, contacts?: Contacts): TcpSocket {
     const { state } = this
     const from = this.numberOf(host)
     const resolved = resolveHost(state, from, address)
@@ -128,7 +130,7 @@ export class AppNetwork {
     const name = state.hosts[to]?.name ?? address
     const remote = { host: name, address: destinationAddress(state, to, address), port }
     const socket = this.createSocket({ local, remote, isServer: false })
-    socket.contacts = currentProcess()?.options.contacts
+    socket.contacts = contacts
     if (socket.contacts?.hasDialled === false)
       Object.assign(socket.contacts, { hasDialled: true, firstTarget: `${address}:${port}` })
     const isAbsent = state.hosts[to]?.mode === 'absent'

@@ -1,8 +1,8 @@
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { seconds } from '../../../base/time.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
-import type { Contacts } from '../runtime/process.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
+import type { Contacts } from './contacts.ts'
 
 /** The network path from one host to another, in one direction. */
 export interface Path {

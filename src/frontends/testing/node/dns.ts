@@ -12,8 +12,8 @@ const has = (options: unknown, key: string): boolean =>
 
 const TTL_SECONDS = 30
 
-const lookup: Query = ({ runtime }, name, options) => {
-  const address = isIP(name) === 0 ? runtime.network.lookup(name) : name
+const lookup: Query = ({ runtime, options: { contacts } }, name, options) => {
+  const address = isIP(name) === 0 ? runtime.network.lookup(name, contacts) : name
   if (address === undefined)
     throw createSystemError('ENOTFOUND', 'getaddrinfo', name, { hostname: name })
   const family = isIP(address)
@@ -22,8 +22,8 @@ const lookup: Query = ({ runtime }, name, options) => {
 
 /** Creates the query for one record type. A simulated host has an A record and no other records. */
 function resolve(type: string): Query {
-  return ({ runtime }, name, options) => {
-    const address = runtime.network.lookup(name)
+  return ({ runtime, options: { contacts } }, name, options) => {
+    const address = runtime.network.lookup(name, contacts)
     const wanted = type || (typeof options === 'string' ? options : '4')
     if (address !== undefined && (wanted === '4' || wanted === 'A')) {
       return [[has(options, 'ttl') ? { address, ttl: TTL_SECONDS } : address]]

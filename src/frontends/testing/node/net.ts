@@ -120,7 +120,9 @@ function connect({ process, self: socket }: InterceptedCall<Socket>, ...args: un
   if (options.keepAlive === true) socket.setKeepAlive(true, options.keepAliveInitialDelay)
   const dial = (address: string): void => {
     if (socket.destroyed || !process.isAlive) return
-    backend.attach(process.runtime.network.connect(process.host, address, port))
+    backend.attach(
+      process.runtime.network.connect(process.host, address, port, process.options.contacts),
+    )
   }
   if (isIP(name) !== 0) dial(name)
   else {
@@ -150,12 +152,15 @@ function listen(
   if (callback !== null) server.once('listening', callback)
   if (!process.isAlive) return server
   const { network } = process.runtime
+  const { contacts } = process.options
   const name = options.host || '::'
-  const address = isIP(name) === 0 ? (network.lookup(name) ?? name) : name
+  const address = isIP(name) === 0 ? (network.lookup(name, contacts) ?? name) : name
   const port = typeof options.port === 'function' ? 0 : Number(options.port ?? 0)
   const context = captureContext()
-  const bound = network.listen({ host: process.host, address, port }, (tcp) =>
-    context.runInAsyncScope(() => accept(process, server, tcp)),
+  const bound = network.listen(
+    { host: process.host, address, port },
+    (tcp) => context.runInAsyncScope(() => accept(process, server, tcp)),
+    contacts,
   )
   if (typeof bound === 'string') {
     const error = createSystemError(bound, 'listen', `${address}:${port}`, { address, port })

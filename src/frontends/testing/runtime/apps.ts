@@ -1,7 +1,8 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
 import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
 import { describeBadResult } from '../condition.ts'
-import { AppProcess, type Contacts, type Exit, type Runtime } from './process.ts'
+import type { Contacts } from '../network/contacts.ts'
+import { AppProcess, type Exit, type Runtime } from './process.ts'
 
 /**
  * The specification of an application on one host. Each time the application starts, it gets a new

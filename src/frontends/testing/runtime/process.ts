@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events'
 import seedrandom from 'seedrandom'
 import { throwIssue } from '../../../base/errors.ts'
 import type { SimTime } from '../../../base/time.ts'
+import type { Contacts } from '../network/contacts.ts'
 import type { AppNetwork } from '../network/network.ts'
 import type { Timeline } from '../timeline.ts'
 import { currentOwner, runAs, type TaskOwner } from './context.ts'
@@ -38,26 +39,6 @@ export type Exit =
   | { readonly kind: 'exited'; readonly code: number }
   | { readonly kind: 'threw'; readonly value: unknown }
   | { readonly kind: 'killed'; readonly reason: string }
-
-/** `error` comes from etcd's API, whereas a `misdirected` request has a wrong port or path. */
-export type AnswerKind = 'success' | 'error' | 'misdirected'
-
-/** The network activity of an application, across its restarts. */
-export interface Contacts {
-  /** The first name that it failed to resolve, or the first address that it dialled. */
-  firstTarget: string | undefined
-  hasDialled: boolean
-  /** The number of its requests that reached a simulated program. */
-  etcdCalls: number
-  /** The last answer of each kind that those requests got until one succeeded, described as in the timeline. */
-  readonly answers: Map<AnswerKind, string>
-  /** True once it has asked the world for a URL of etcd. */
-  hasReadUrl: boolean
-  /** The number of connections that it opened to an application. */
-  opened: number
-  /** The number of connections that it accepted. */
-  accepted: number
-}
 
 export interface ProcessOptions {
   readonly host: string
