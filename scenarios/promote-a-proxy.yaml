@@ -35,7 +35,7 @@ expect:
   - { at: 16s, response: add, output: { contains: added to cluster } }
   - { by: 22s, members: [m1, m2, m3, m4], on: m4 }
   - { at: 23s, healthy: true, store: { /message: hello }, on: m4 }
-  - { never: { event: { kind: process.started, machine: m3 } }, since: 24s }
+  - { always: { healthy: false }, since: 24s, until: 30s }
   - { at: 30s, response: as-member, status: 200, body: { contains: hello } }
   - { at: 30s, registry: [m1, m2, m3] }
   - { never: { diagnosis: full-cluster } }

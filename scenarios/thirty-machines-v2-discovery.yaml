@@ -20,7 +20,7 @@ expect:
   - { at: 40s, journal: "falling back to proxy", on: m4 }
   - { at: 40s, journal: "falling back to proxy", on: m30 }
   - { at: 46s, response: last, status: 201 }
-  - { never: { event: { kind: process.started, machine: m2 } }, since: 50s }
+  - { always: { healthy: false }, since: 50s, until: 70s }
   - { at: 70s, response: after, status: 200 }
   - { at: 70s, members: [m1, m2, m3], on: m1 }
   - { always: discovery-size-respected }
