@@ -45,10 +45,12 @@ export function formatFailures(
     const isShown = failure === firstAssertion || (isNew && detailed.length < MAX_DETAILED)
     if (isVerbose || isShown) detailed.push(failure)
   }
-  const printed = new Set<number>()
+  const printed = new Set<string>()
+  // A row for several machines has the `seq` of the first, but does not replace its own row.
+  const keyOf = ({ seq, text }: RunFailure['events'][number]): string => `${seq} ${text}`
   const blocks = detailed.flatMap((failure, index) => {
-    const events = (failure.events ?? []).filter(({ seq }) => !printed.has(seq))
-    for (const { seq } of events) printed.add(seq)
+    const events = (failure.events ?? []).filter((row) => !printed.has(keyOf(row)))
+    for (const row of events) printed.add(keyOf(row))
     const isSaid = detailed.slice(0, index).some(({ message }) => message === failure.message)
     const message = isSaid ? `For the same reason, this ${failure.kind} fails.` : failure.message
     return formatFailure({ ...failure, message, events })
@@ -100,8 +102,8 @@ export function formatFailure(failure: PrintedFailure): readonly string[] {
 }
 
 /** Returns the received value, without any part that only repeats the message. */
-function formatReceived({ message, received = '' }: PrintedFailure): string {
-  if (received.includes(' ') && message.includes(received)) return 'see above'
+function formatReceived({ message, received = '' }: PrintedFailure): string | undefined {
+  if (received.includes(' ') && message.includes(received)) return undefined
   return received.replace(` (${message.slice(0, -1)})`, '')
 }
 

@@ -294,7 +294,8 @@ function resolveResponseAssertions(
   if (step === undefined) {
     const data = { name: id, known: steps.flatMap(({ response }) => response ?? []) }
     context.errors.push(createIssue('SCENARIO_UNKNOWN_RESPONSE', [...path, 'response'], data))
-  } else validateResponseKeys(input, id, isCommand, requests.some(isKeyRequest))
+  } else if (requests.length > 0)
+    validateResponseKeys(input, id, isCommand, requests.some(isKeyRequest))
   if (failure !== null && !CONNECTION_FAILURES.some((known) => known === failure)) {
     const data = { name: failure, known: CONNECTION_FAILURES }
     context.errors.push(createIssue('SCENARIO_UNKNOWN_FAILURE', [...path, 'failure'], data))

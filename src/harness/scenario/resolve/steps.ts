@@ -43,12 +43,15 @@ export function resolveSteps(
     const path: DocumentPath = ['steps', index]
     const at = resolveDuration(context, [...path, 'at'], shape.at)
     const name = shape.as ?? `step-${index + 1}`
+    const errorCount = context.errors.length
     const actions = resolveStepActions(context, path, shape, name)
     const sendsRequest = actions.some(isRequestAction)
     if (sendsRequest && names.has(name)) {
       context.errors.push(createIssue('SCENARIO_DUPLICATE_RESPONSE', [...path, 'as'], { id: name }))
     }
-    if (sendsRequest) names.add(name)
+    // An invalid step has no actions. It keeps its name, so that references to it are not errors too.
+    const hasResponse = sendsRequest || (actions.length === 0 && context.errors.length > errorCount)
+    if (hasResponse) names.add(name)
     const isChecked = shape['allow-failure'] !== true && actions.some(canFail)
     const step = {
       at,
@@ -57,7 +60,7 @@ export function resolveSteps(
     }
     return {
       step,
-      response: sendsRequest ? name : null,
+      response: hasResponse ? name : null,
       name: shape.as,
       isTriggered: shape.when !== undefined,
     }
