@@ -110,7 +110,11 @@ function classifyMember(
  * partition only after an election timeout, but is unable to commit as soon as the partition
  * begins. A firewall rule alone does not count, because it leaves established connections open.
  */
-function isCutOff({ reachability }: IntendedCluster, leader: string, entry: ListedMember): boolean {
+export function isCutOff(
+  { reachability }: Pick<IntendedCluster, 'reachability'>,
+  leader: string,
+  entry: ListedMember,
+): boolean {
   const target = parseRequestTarget(entry.peerUrl)
   const outcome = target && reachability(leader, target.endpoint)
   return outcome?.kind === 'silent' && ['partition', 'host-silent'].includes(outcome.reason)

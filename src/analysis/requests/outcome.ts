@@ -173,9 +173,38 @@ export const readOutput = ({ action, text }: RequestOutcome, offset = 0): string
 
 export const isSuccessStatus = (status: number): boolean => status >= 200 && status < 300
 
-/** Returns true after a connection failure, a status other than 2xx, or a non-zero exit code. */
-export const hasFailed = ({ failure, status, exitCode }: RequestOutcome): boolean =>
-  failure !== null || (status !== null && !isSuccessStatus(status)) || (exitCode ?? 0) !== 0
+/** Returns true if a v2 watch has ended without an event. Its status of 200 was sent beforehand. */
+export const isEmptyWatch = ({ action, endedAt, status, text }: RequestOutcome): boolean =>
+  endedAt !== null && status === 200 && text === '' && isV2Watch(action)
+
+const isV2Watch = (action: RequestAction): boolean =>
+  isV2KeyRequest(action) && /[?&]wait=true/.test(action.url)
+
+/**
+ * Returns true after a connection failure, a status other than 2xx, a non-zero exit code, or a v2
+ * watch that timed out.
+ */
+export function hasFailed(outcome: RequestOutcome): boolean {
+  const { failure, status, exitCode } = outcome
+  if (failure !== null || (exitCode ?? 0) !== 0) return true
+  return (status !== null && !isSuccessStatus(status)) || isEmptyWatch(outcome)
+}
+
+/** Returns the key or the prefix that a request watches. Undefined for a range or another request. */
+export function findWatchedKey(
+  action: RequestAction,
+): { readonly key: string; readonly isPrefix: boolean } | undefined {
+  if (action.kind === 'request' && isV2Watch(action)) {
+    const key = /\/v2\/keys([^?%]*)\?/.exec(action.url)?.[1]
+    return key === undefined ? undefined : { key, isPrefix: action.url.includes('recursive=true') }
+  }
+  if (action.kind !== 'etcdctl') return undefined
+  const line = parseEtcdctlArgs(action.args)
+  if ('kind' in line || line.name !== 'watch') return undefined
+  const [key, end] = line.positionals
+  const isPrefix = line.flags.get('prefix') === 'true'
+  return key === undefined || end !== undefined ? undefined : { key, isPrefix }
+}
 
 /** Returns true if the request has completed successfully, or is streaming its response. */
 export function hasSucceeded(outcome: RequestOutcome): boolean {

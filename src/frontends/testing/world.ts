@@ -457,7 +457,11 @@ export class World {
     if (!hasGeneratedFaults && apps.failures.length === 0)
       parts.runtime.network.calls.requireTriggersFired()
     this.simulation.decideExpectations()
-    const decision = decideVerdict(this.simulation, { ...options, appFailures: apps.failures })
+    const decision = decideVerdict(this.simulation, {
+      ...options,
+      appFailures: apps.failures,
+      hasTestBody: true,
+    })
     const { verdict, evidence } = decision
     if (verdict.kind === 'failed') throw new VerdictError(decision, this.simulation)
     if (unobserved !== undefined) throw unobserved

@@ -4,6 +4,7 @@ import {
   getLifetime,
   hasFailed,
   hasSucceeded,
+  isEmptyWatch,
   isSuccessStatus,
   type RequestOutcome,
   requestIdOf,
@@ -20,6 +21,7 @@ import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
+import { hasConnected } from './assertions/vacuous.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import type { RunView } from './run-view.ts'
@@ -96,7 +98,8 @@ export class StepMonitor implements WorldSink {
   /** Returns the failed steps that no expectation covers, as if the run ended at `now`. */
   failures(expectations: readonly ExpectationResult[], now: SimTime): readonly FailureFacts[] {
     const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {
-      if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome)) return []
+      if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome, this.view))
+        return []
       if (expectations.some((result) => coversFailure(result, outcome))) return []
       return [describeRequestFailure(step, outcome, this.view, now)]
     })
@@ -174,9 +177,10 @@ const listCheckedRequests = ({ steps }: Scenario): readonly [string, CheckedRequ
         .map(({ id }): [string, CheckedRequest] => [id, { step, outcome: null }]),
     )
 
-function isFailedOrStuck(outcome: RequestOutcome): boolean {
+function isFailedOrStuck(outcome: RequestOutcome, view: RunView): boolean {
   if (outcome.isDisconnected || hasSucceeded(outcome)) return false
-  return hasFailed(outcome) || getLifetime(outcome.action) !== 'listening'
+  if (hasFailed(outcome) || getLifetime(outcome.action) !== 'listening') return true
+  return view.isTraceComplete && !hasConnected(outcome, view.now, view)
 }
 
 /**
@@ -192,8 +196,8 @@ function coversFailure(
   const assertion = expectation.assertions.find((one) => 'id' in one && one.id === action.id)
   if (assertion === undefined) return false
   if (!holds) return true
-  // A scenario may intend a `lock` or `elect` to be still waiting when the run ends.
-  if (!hasFailed(outcome)) return getLifetime(action) === 'holding'
+  // A scenario may intend a `lock`, `elect` or `watch` to be still waiting when the run ends.
+  if (!hasFailed(outcome)) return getLifetime(action) !== 'finite'
   if (at !== null && endedAt !== null && at < endedAt) return false
   return expectation.timing.kind !== 'never' || describesSuccess(assertion)
 }
@@ -216,16 +220,22 @@ function describeRequestFailure(
   const { action, endedAt } = outcome
   const isPending = !hasFailed(outcome)
   const { status, exitCode } = toRequestResult(outcome)
-  const summary = isPending ? 'A step was still pending when the run ended' : 'A step failed'
-  const remedy = isPending
-    ? 'Give it more time'
-    : `If that is intended, assert its result with \`response: ${action.id}\``
+  const [summary, remedy] = !isPending
+    ? ['A step failed', `If that is intended, assert its result with \`response: ${action.id}\``]
+    : getLifetime(action) === 'listening'
+      ? ['A step never connected', 'Send it to a member that it can reach']
+      : ['A step was still pending when the run ended', 'Give it more time']
   return {
     kind: 'step',
     name: action.id,
     signature: `step ${action.id} ${isPending ? 'pending' : (status ?? exitCode)}`,
     message: `${summary}: ${describeRequest(outcome, view)}`.replace(/\.?$/, '.'),
-    expected: action.kind === 'etcdctl' ? 'exit-code: 0' : 'a 2xx status',
+    expected:
+      action.kind === 'etcdctl'
+        ? 'exit-code: 0'
+        : isEmptyWatch(outcome)
+          ? 'a change'
+          : 'a 2xx status',
     received: formatRequestResult(outcome),
     hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
     at: endedAt ?? now,

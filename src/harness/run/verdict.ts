@@ -13,6 +13,7 @@ import { type AssertionEvidence, examineAssertions } from './evidence/assertions
 import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
+import { findUncheckedFault } from './evidence/unchecked.ts'
 import {
   describeExpectationFailure,
   describeViolation,
@@ -57,6 +58,8 @@ export interface VerdictOptions {
   readonly hasGeneratedFaults?: boolean
   /** The failures of a test's applications, which a simulation cannot see. Default: none. */
   readonly appFailures?: readonly FailureFacts[]
+  /** True for a test of the library, whose body can check what the scenario does not. Default: false. */
+  readonly hasTestBody?: boolean
   /** The invariants that a test allows to be violated. Default: none. */
   readonly allowViolations?: readonly string[] | undefined
 }
@@ -95,7 +98,9 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
     ...listNarrationFailures(simulation),
   ]
   // Scenarios often cause an outage on purpose, so it is reported only if nothing else has failed.
-  const failures = (found.length > 0 ? found : system.outage).map((failure) =>
+  const reported = found.length > 0 ? found : system.outage
+  const needsChecks = reported.length === 0 && !hasGeneratedFaults && options.hasTestBody !== true
+  const failures = (needsChecks ? findUncheckedFault(input) : reported).map((failure) =>
     explainFailure(simulation, failure),
   )
   return {

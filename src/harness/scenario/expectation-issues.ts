@@ -96,11 +96,13 @@ export const EXPECTATION_ISSUES = {
     message: (d) => `This can never match: ${d.reason}.`,
     hint: (d) => d.hint,
   }),
-  SCENARIO_NEVER_JOURNAL: defineIssue<{ text: string }>({
+  SCENARIO_NEVER_JOURNAL: defineIssue<{ text: string; isRegExp: boolean }>({
     message: () =>
       'Under "never", "journal" must say whether its text is a substring or a regular expression.',
     hint: (d) =>
-      `Write \`journal: { contains: ${JSON.stringify(d.text)} }\`, or "matches" instead of "contains".`,
+      d.isRegExp === true
+        ? `Write \`journal: { matches: ${JSON.stringify(d.text)} }\`.`
+        : `Write \`journal: { contains: ${JSON.stringify(d.text)} }\`, or "matches" instead of "contains".`,
   }),
   SCENARIO_EMPTY_INTERVAL: defineIssue<{ from: string; until: string }>({
     message: (d) => `The interval from ${d.from} until ${d.until} is empty.`,

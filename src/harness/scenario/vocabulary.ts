@@ -84,6 +84,7 @@ const FEATURE_NAMES: Readonly<Record<Feature, string>> = {
   snapshot: 'an `etcdctl snapshot` step',
   request: 'a client',
   lease: 'a lease',
+  removal: 'a step that removes a member',
   app: 'an application of a test',
 }
 
@@ -116,6 +117,8 @@ const SYNTAX: Readonly<Partial<Record<Format, readonly [RegExp, string]>>> = {
 
 /** The keys of a workload, with either API. */
 const WORKLOAD_KEY = /^\/?k(\/|$)/
+/** The kinds of event that need a machine that boots, which the operator's host is not. */
+const MACHINE_KIND = /^(machine|config|datasource|unit)\./
 const MAX_LISTED = 12
 
 export class Vocabulary {
@@ -162,6 +165,15 @@ export class Vocabulary {
     return this.checkString('key', key)
   }
 
+  /** Explains why a watch can never report a change. Returns undefined if it can. */
+  checkWatch(key: string, isPrefix: boolean): Impossibility | undefined {
+    const keys = [...this.listed('key'), ...this.observed('key')]
+    const isWritten = keys.some((one) => (isPrefix ? one.startsWith(key) : one === key))
+    if (isWritten || this.hasGeneratedRequests) return undefined
+    const hint = 'Correct the key, or write it once to show that the watch works.'
+    return { reason: `nothing writes the watched key "${key}"`, hint }
+  }
+
   /** Explains why no key can have this value. Returns undefined if one can, or if that is unknown. */
   checkValue(value: PatternValue): Impossibility | undefined {
     const values = this.writtenWords
@@ -175,6 +187,12 @@ export class Vocabulary {
 
   private checkField(kind: string, field: string, value: PatternValue): Impossibility | undefined {
     if (field === 'action.kind') return this.checkString(ACTION_KINDS, value)
+    if (field === 'machine' && value === 'operator' && MACHINE_KIND.test(kind)) {
+      return {
+        reason: `the operator has no ${kind} events`,
+        hint: 'Name a machine of the scenario.',
+      }
+    }
     if (field === 'machine' && listMachines({ machine: value }).length > 0) return undefined
     if (field === 'machine' || field === 'action.machine') return this.checkString('host', value)
     if (field === 'port') return this.checkPort(value)
@@ -384,7 +402,21 @@ export class Vocabulary {
           this.actions.some((one) => hasProperty(one, 'traffic'))
         )
       case 'lease':
-        return isBeforeRun || this.hasGeneratedRequests || mentions(/^(lease|lock|elect)$|ttl/)
+        return (
+          isBeforeRun ||
+          this.hasGeneratedRequests ||
+          mentions(/^(lease|lock|elect)$|ttl/) ||
+          this.actions.some((one) => one.kind === 'etcdctl' && one.keyRequest?.ttl !== undefined)
+        )
+      case 'removal':
+        // The leader of etcd 0.4 removes a member that has been down for long.
+        return (
+          isBeforeRun ||
+          !hasV3Api(etcdVersion) ||
+          this.hasGeneratedRequests ||
+          this.has('join') ||
+          mentions(/^(remove|members)$|force.new.cluster/i)
+        )
       case 'app':
         return isBeforeRun || this.hasAction('app-call', 'raw-request')
     }
@@ -396,9 +428,7 @@ export class Vocabulary {
 
   /** True if some requests are random, or have encoded keys and values. */
   private get hasGeneratedRequests(): boolean {
-    const isJsonGateway = (action: Action) =>
-      action.kind === 'request' && action.url.includes('/v3')
-    return this.hasAction('workload', 'raw-request') || this.actions.some(isJsonGateway)
+    return this.actions.some(isOpaqueTraffic)
   }
 
   private get actions(): readonly Action[] {
@@ -417,24 +447,8 @@ export class Vocabulary {
     return this.cachedWords
   }
 
-  /** The words of the requests that are not just reads. They include all keys and values written. */
   private get writtenWords(): readonly string[] {
-    const texts = this.actions.flatMap((action) => {
-      if (action.kind === 'etcdctl') {
-        const { keyRequest, args, input } = action
-        const isRead = ['get', 'watch'].includes(keyRequest?.operation ?? args[0] ?? '')
-        return isRead ? [] : listStrings([keyRequest, args, input])
-      }
-      if (action.kind === 'raw-request' || action.kind === 'send')
-        return listStrings(action.body).map(decodeUtf8)
-      if (action.kind !== 'request' || action.method === 'GET') return []
-      return action.url
-        .replace(/^.*?\/v2\/keys/, '')
-        .concat('&', action.body)
-        .split(/[?&=]/)
-        .map(decodeForm)
-    })
-    return [...new Set(texts.flatMap(splitWords))]
+    return [...new Set(this.actions.flatMap(listWrittenWords))]
   }
 
   /** The versions of etcd that the scenario names anywhere, also in an image tag. */
@@ -442,6 +456,32 @@ export class Vocabulary {
     const named = this.words.flatMap((word) => parseEtcdVersion(word) ?? [])
     return [...new Set([this.configuration.etcdVersion, ...named])]
   }
+}
+
+/** Returns true if the requests of an action are random, or have encoded keys and values. */
+export const isOpaqueTraffic = (action: Action): boolean =>
+  action.kind === 'workload' ||
+  action.kind === 'raw-request' ||
+  (action.kind === 'request' && action.url.includes('/v3'))
+
+/** Returns the words of a request that is not just a read. They include its keys and values. */
+export const listWrittenWords = (action: Action): readonly string[] =>
+  listWrittenTexts(action).flatMap(splitWords)
+
+function listWrittenTexts(action: Action): readonly string[] {
+  if (action.kind === 'etcdctl') {
+    const { keyRequest, args, input } = action
+    const isRead = ['get', 'watch'].includes(keyRequest?.operation ?? args[0] ?? '')
+    return isRead ? [] : listStrings([keyRequest, args, input])
+  }
+  if (action.kind === 'raw-request' || action.kind === 'send')
+    return listStrings(action.body).map(decodeUtf8)
+  if (action.kind !== 'request' || action.method === 'GET') return []
+  return action.url
+    .replace(/^.*?\/v2\/keys/, '')
+    .concat('&', action.body)
+    .split(/[?&=]/)
+    .map(decodeForm)
 }
 
 const addressesOf = ({ privateIpv4, publicIpv4 }: Scenario['machines'][number]) => [

@@ -95,6 +95,7 @@ export type Feature =
   | 'snapshot'
   | 'request'
   | 'lease'
+  | 'removal'
   | 'app'
 
 type StringsOf<V> = V extends readonly (infer E)[] ? Extract<E, string> : Extract<V, string>
@@ -369,7 +370,7 @@ const TABLE: FieldTable = {
   'cluster.id-learned': { needs: ['etcd'], ...MEMBER, clusterId: ID, token: TOKEN },
   'member.added': { needs: ['etcd'], ...MEMBER, ...PEER, peerUrl: URL },
   'member.updated': { needs: ['etcd-3'], ...MEMBER, ...PEER, peerUrl: URL },
-  'member.removed': { needs: ['etcd'], ...MEMBER, ...PEER },
+  'member.removed': { needs: ['etcd', 'removal'], ...MEMBER, ...PEER },
   'standby.started': { needs: ['etcd-0.4'], ...MEMBER, leaderUrl: URL },
   'standby.promoted': { needs: ['etcd-0.4'], ...MEMBER, via: 'text' },
   'proxy.started': { needs: ['etcd-3', 'proxy'], name: NAME },

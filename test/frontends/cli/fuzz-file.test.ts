@@ -52,7 +52,10 @@ longTest('shards try every fault once, and merge-reports writes them as JUnit', 
     /<error message="INCOMPLETE.*Missing shards of 2: 2/,
   )
   await everyStep(`${CRASHES} --shard 2/2 --resume ${parts}/2.ndjson`)
-  expect(await merge()).toMatchObject({ code: 0 })
+  expect(await merge()).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/^\d+ of \d+ generated faults had an effect/m),
+  })
   expect(readFileSync(`${merged}`, 'utf8')).toBe(readFileSync(`${whole}`, 'utf8'))
   expect(readFileSync(`${merged}`, 'utf8')).toContain('name="seed 1, fault 2"')
 })

@@ -59,7 +59,16 @@ steps:
     [never('raft.became-leader, memberId: abc123'), /^failed.*not an ID/],
     [never('raft.became-leader, machine: { matches: "^n" }'), /^rejected.*not a host/],
     [never('member.removed, peerMachine: m4'), /^rejected.*not a host/],
-    [never('member.removed, peerMachine: m3'), PASSED],
+    [never('member.removed, peerMachine: m3'), /^failed.*a step that removes a member/],
+    [never('raft.became-leader, machine: m1, name: m2'), /^failed.*is named "m1", not "m2"/],
+    [never('machine.crashed, machine: operator'), /^rejected.*operator has no/],
+    ['never: { leader: none, healthy: true }', /^rejected.*contradict/],
+    ['never: { leader: m1, followers: [m1] }', /^rejected.*contradict/],
+    ['never: { leader: none, followers: [m3] }, since: 10s', PASSED],
+    ['never: { journal: { contains: elceted leader } }', /^failed.*printed "elected leader"/],
+    ['never: { journal: { contains: electeds } }', PASSED],
+    ['never: { response: w, output: { contains: DELTE } }', /^failed.*printed "DELETE"/],
+    ['at: 9s, store: { /colour: null }, on: m1', /^failed.*nothing writes \/colour until 10s/],
     [never('member.added, peerUrl: "http://10.10.10.1:2381"'), /^failed.*not a URL/],
     [never('raft.became-leader, name: write'), /^rejected.*not the name of a member/],
     [never('raft.became-leader, term: -1'), /^rejected.*not negative/],
@@ -92,7 +101,7 @@ steps:
     ['never: { exit-code: 3 }', /^rejected.*never exits with code 3/],
     ['never: { exit-code: 1, on: m3 }, since: 16s', /^failed.*no etcd was running/],
     ['never: { exit-code: 1, on: m3 }', PASSED],
-    ['never: { journal: "panic|fatal" }', /^rejected.*substring or a regular expression/],
+    ['never: { journal: "panic|fatal" }', /^rejected.*regular expression.*\{ matches: /],
     ['never: { journal: { contains: "panic|fatal" } }', /^rejected.*matched literally/],
     [
       'never: { journal: { contains: panic }, on: m3 }, since: 16s',
@@ -110,6 +119,39 @@ steps:
     ['at: 20s, linearizable: true', PASSED],
     ['always: one-cluster-per-token', /^failed.*nothing to check/],
     ['always: election-safety', PASSED],
+  ],
+)
+
+describeCases(
+  'keys and leases',
+  `cluster: 3
+steps:
+  - { at: 8s, etcdctl: watch /other, as: other }
+  - { at: 8s, etcdctl: watch --prefix /, as: all }
+  - { at: 10s, etcdctl: put /a 1 --lease=1234, allow-failure: true, as: bad }
+  - { at: 10s, put: { key: /b, value: "1", ttl: 600 } }
+  - { at: 12s, etcdctl: { run: member remove $m3, to: m1 } }`,
+  [
+    ['never: { response: other, output: { contains: DELETE } }', /^failed.*watched key "\/other"/],
+    ['never: { response: all, output: { contains: DELETE } }', PASSED],
+    ['at: 20s, store: { /a: null }, on: m1', /^failed.*every write of \/a had failed/],
+    ['at: 20s, store: { /a: null }, on: m1 }, { at: 20s, response: bad, exit-code: 1', PASSED],
+    ['at: 9s, store: { /b: null }, on: m1 }, { at: 20s, store: { /b: "1" }, on: m1', PASSED],
+    [never('lease.expired'), /^failed.*no lease can expire before 10m10s/],
+    [never('member.removed, peerMachine: m2'), PASSED],
+  ],
+)
+
+describeCases(
+  'a short TTL, and a write during a fault',
+  `cluster: 1
+steps:
+  - { at: 5s, put: { key: /a, value: "1", ttl: 10 } }
+  - { at: 6s, partition: [[operator], [m1]], duration: 7s }
+  - { at: 7s, etcdctl: put /b 1, allow-failure: true }`,
+  [
+    [never('lease.expired', ', until: 14s'), PASSED],
+    ['at: 20s, store: { /b: null }, on: m1', PASSED],
   ],
 )
 
@@ -134,6 +176,7 @@ describeCases(
   'requests that cannot connect',
   `cluster: 3
 steps:
+  - { at: 9s, etcdctl: put /a old }
   - { at: 10s, partition: [[operator], [m1, m2, m3]] }
   - { at: 11s, etcdctl: watch /a, as: w, allow-failure: true }
   - { at: 12s, get: { key: /a }, as: r, allow-failure: true }`,
@@ -167,7 +210,7 @@ describeCases(
 discovery: { url: "${TOKEN_URL}", ip: 10.10.10.200, members: 3 }
 machines: [{ name: m1, private-ipv4: 10.10.10.1, bare: true }]
 steps:
-  - { at: 5s, partition: [[discovery], [discovery-2, discovery-3, m1]] }
+  - { at: 5s, partition: [[discovery], [discovery-2, discovery-3, m1]], allow-failure: true }
   - { at: 10s, start: { machine: m1, flags: [-name=m1, -peer-addr=10.10.10.1:7001, "-discovery=${TOKEN_URL}"] } }`,
   [
     ['at: 20s, discovery-state: started, registry: [m1]', PASSED],

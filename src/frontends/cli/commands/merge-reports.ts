@@ -8,6 +8,7 @@ import { withProgramName } from '../program-name.ts'
 import { openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
 import {
   failureKey,
+  formatGeneratedFaults,
   formatKnownCauses,
   hasExpectedOutcome,
   type RunReport,
@@ -53,12 +54,17 @@ export function mergeReportsCommand(
   const isComplete = gaps.length === 0 || (allowIncomplete && all.length > 0)
   const failed = all.filter((run) => !hasExpectedOutcome(run))
   const expectedFailures = all.filter(({ verdict }) => verdict === 'expected-failure').length
+  const tally = new SearchTally()
+  for (const run of all) tally.add(run)
+  const isSearch = tally.faults.applied > 0
+  const searchProblems = isSearch ? tally.listProblems() : []
   const lines = [
     ...formatSummaries(all),
     ...formatKnownCauses(all),
     ...formatFailures(failed, terminal.name),
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
     ...formatCoverage(all),
+    ...(isSearch ? [formatGeneratedFaults(tally.faults), ...searchProblems] : []),
     ...gaps,
     `${all.length - failed.length - expectedFailures} passed, ${failed.length} failed, ${expectedFailures} failed as expected${gaps.length === 0 ? '' : ', incomplete'}`,
   ]
@@ -74,7 +80,8 @@ export function mergeReportsCommand(
     reporter.end({ completed: all.length, stoppedEarly: false })
   }
   terminal.out(`${lines.join('\n')}\n`)
-  return failed.length === 0 && invalidFiles.length === 0 && isComplete ? 0 : 1
+  const problemCount = failed.length + invalidFiles.length + searchProblems.length
+  return problemCount === 0 && isComplete ? 0 : 1
 }
 
 /**

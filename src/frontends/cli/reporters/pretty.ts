@@ -1,6 +1,5 @@
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { formatCount } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
@@ -8,6 +7,7 @@ import {
   CheckTally,
   failureKey,
   formatChecked,
+  formatGeneratedFaults,
   formatKnownCauses,
   formatOutcome,
   formatRunStats,
@@ -105,9 +105,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       if (hasOutput && (!isSummarized || job.isVerbose === true)) {
         out(`${baseline.summary}${formatTotals(count, job)} (${formatVersions(job)})\n`)
       }
-      const { applied = 0, effective } = end.generatedFaults ?? {}
-      if (applied > 0)
-        out(`${effective} of ${formatCount(applied, 'generated fault')} had an effect\n`)
+      const faults = end.generatedFaults
+      if (faults !== undefined && faults.applied > 0) out(`${formatGeneratedFaults(faults)}\n`)
       for (const line of end.situations ?? []) out(`${line}\n`)
       printEarlyStop(out, job, end)
     },

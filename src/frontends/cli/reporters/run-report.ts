@@ -4,7 +4,7 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
-import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
+import { type FaultCounts, isIdleFault } from '../../../harness/run/evidence/faults.ts'
 import type { RunFailure } from '../../../harness/run/failure.ts'
 import { formatFailures } from '../../../harness/run/format-failures.ts'
 import type { Run } from '../../../harness/run/run.ts'
@@ -115,7 +115,9 @@ export async function createRunReport(
   const { knownBugs } = verdict
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const isExpected = verdict.kind === 'expected-failure'
-  const diagnoses = reasons.length === 0 || isExpected ? [] : await diagnose(run)
+  // A diagnosis would describe the idle fault as if it had done harm.
+  const isOnlyIdle = run.failures.length > 0 && run.failures.every(isIdleFault)
+  const diagnoses = reasons.length === 0 || isExpected || isOnlyIdle ? [] : await diagnose(run)
   return {
     ...bare,
     verdict: details.length === 0 ? verdict.kind : 'failed',
@@ -165,7 +167,10 @@ export function formatOutcome(
   if (isVerbose) return [...full, ...remarks, ...diagnoses.flatMap(formatDiagnosis), reproduce]
   if (hasExpectedOutcome(report)) return details.length === 0 ? remarks : [...remarks, reproduce]
   const short = formatFailures(failures)
-  const lines = [...short, ...remarks, ...formatCauses(report), reproduce]
+  // The error with which etcd exits is often only a symptom, so the diagnosis comes first.
+  const lines = failures.some(({ kind }) => kind === 'system')
+    ? [...formatCauses(report), ...short, ...remarks, reproduce]
+    : [...short, ...remarks, ...formatCauses(report), reproduce]
   if (diagnoses.some(({ fix }) => fix !== null))
     return [...lines, `Show the fix: ${command} --verbose`]
   return short.at(-1) === full.at(-1) ? lines : [...lines, `Show all: ${command} --verbose`]
@@ -288,3 +293,6 @@ export function formatKnownCauses(reports: readonly RunReport[]): readonly strin
     return `${cause} with ${count}: ${formatSeedList(affected.map(runLabel), MAX_KNOWN_BUG_SEEDS)}`
   })
 }
+
+export const formatGeneratedFaults = ({ applied, effective }: FaultCounts): string =>
+  `${effective} of ${formatCount(applied, 'generated fault')} had an effect`

@@ -1,5 +1,10 @@
 import { formatAction } from '../../../analysis/render/format-action.ts'
-import { hasFailed, type RequestOutcome, readOutput } from '../../../analysis/requests/outcome.ts'
+import {
+  hasFailed,
+  isEmptyWatch,
+  type RequestOutcome,
+  readOutput,
+} from '../../../analysis/requests/outcome.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
@@ -149,6 +154,7 @@ export function describeRequest(request: RequestOutcome, view: RunView): string 
     const shown = exitCode === 0 ? text : (text.trimEnd().split('\n').at(-1) ?? '')
     return `${subject} exited with code ${exitCode} at ${at}${formatExcerpt(shown)}`
   }
+  if (isEmptyWatch(request)) return `${subject} ended at ${at} without having seen a change`
   if (failure === null) return `${subject} returned ${status} at ${at}${formatExcerpt(text)}`
   const failures = failure === 'refused' ? describeEtcdFailures(view) : ''
   const reason = `${describeTimeout(request, endedAt)}${off}${failures === '' ? '' : `; ${failures}`}`

@@ -175,7 +175,7 @@ function describeHealth(view: RunView): string {
 const isPaused = (view: RunView, machine: string): boolean => view.machine(machine)?.paused === true
 
 /** Returns the members that can satisfy an assertion. A paused member only remembers a past state. */
-const activeMembers = (view: RunView): readonly RunningMember[] =>
+export const activeMembers = (view: RunView): readonly RunningMember[] =>
   view.members().filter(({ machine }) => !isPaused(view, machine))
 
 /** Returns the leader's machine, or null if there is no leader or it is paused. */

@@ -1,7 +1,12 @@
 // Finds the expectations that held only because they could not have failed, for reasons that are
 // known only after the run. `scenario/resolve/soundness.ts` rejects the others before it.
 
-import { getLifetime, type RequestOutcome } from '../../../analysis/requests/outcome.ts'
+import {
+  findWatchedKey,
+  getLifetime,
+  type RequestOutcome,
+  readOutput,
+} from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { isEtcd } from '../../../world/runtime/is-etcd.ts'
@@ -13,6 +18,8 @@ import { type Impossibility, Vocabulary } from '../../scenario/vocabulary.ts'
 import type { Aliases, RunView } from '../run-view.ts'
 import { formatTimeMs } from './actual.ts'
 import type { History } from './history.ts'
+import { checkExpiry, checkNeverWritten } from './key-history.ts'
+import { findIntendedText } from './misspelt.ts'
 
 /** An assertion of an expectation that has held. */
 interface Subject {
@@ -65,12 +72,20 @@ function checkWindow(subject: Subject, view: RunView, aliases: Aliases): Impossi
     const hint = 'Add steps that exercise the invariant, or remove the expectation.'
     return { reason: `the invariant ${invariant} had nothing to check`, hint }
   }
+  if (view.isTraceComplete && assertion.kind === 'store' && assertion.value === null) {
+    return timing.kind === 'never'
+      ? undefined
+      : checkNeverWritten(assertion.key, deadlineOf(timing), view)
+  }
   const isAboutAbsence = view.isTraceComplete && isNegative(assertion, timing)
   return isAboutAbsence ? checkAbsence(subject, view, aliases) : undefined
 }
 
 /** Explains why something whose absence is asserted, such as a misspelt key, cannot exist at all. */
-function checkNames({ assertion, timing }: Subject, view: RunView): Impossibility | undefined {
+function checkNames(
+  { assertion, timing, history }: Subject,
+  view: RunView,
+): Impossibility | undefined {
   const checkValue = (value: TextMatcher | null = null) =>
     value === null ? undefined : createVocabulary(view).checkValue(value)
   if (assertion.kind === 'store') {
@@ -79,8 +94,55 @@ function checkNames({ assertion, timing }: Subject, view: RunView): Impossibilit
     return wasSeen ? undefined : (createVocabulary(view).checkKey(key) ?? checkValue(value))
   }
   if (!isNegative(assertion, timing)) return undefined
-  if (assertion.kind === 'event') return createVocabulary(view).checkPattern(assertion.pattern)[0]
-  return 'id' in assertion ? checkValue(assertion.value) : undefined
+  if (assertion.kind === 'event') {
+    const { pattern } = assertion
+    return createVocabulary(view).checkPattern(pattern)[0] ?? checkMemberName(pattern, view)
+  }
+  if (assertion.kind === 'journal') {
+    const lines = [...view.eventsOfKind(new Set(['journal.line']))].flatMap(({ event }) =>
+      event.kind === 'journal.line' ? event.text : [],
+    )
+    return checkSpelling(assertion.matcher, lines, view)
+  }
+  const { request } = history
+  if (!('id' in assertion) || request === null) return undefined
+  const text = assertion.kind === 'command' ? assertion.output : assertion.body
+  const watched =
+    (text ?? assertion.value) === undefined ? undefined : findWatchedKey(request.action)
+  return (
+    checkValue(assertion.value) ??
+    checkSpelling(text, [readOutput(request)], view) ??
+    (watched && createVocabulary(view).checkWatch(watched.key, watched.isPrefix))
+  )
+}
+
+function checkSpelling(
+  matcher: TextMatcher | null,
+  texts: readonly string[],
+  { scenario }: RunView,
+): Impossibility | undefined {
+  if (matcher === null || typeof matcher === 'string' || !('contains' in matcher)) return undefined
+  const steps = JSON.stringify(scenario.steps.map(({ actions }) => actions))
+  const intended = findIntendedText(matcher.contains, texts, steps)
+  if (intended === undefined) return undefined
+  return {
+    reason: `"${matcher.contains}" looks misspelt, because the run printed "${intended}"`,
+    hint: 'Correct the text. If it is right, write it with "matches".',
+  }
+}
+
+/** Reports a pattern whose `name` belongs to another machine than its `machine`. */
+function checkMemberName(
+  { machine, name }: EventPattern,
+  view: RunView,
+): Impossibility | undefined {
+  if (typeof machine !== 'string' || typeof name !== 'string') return undefined
+  const names = [...view.eventsOfKind(new Set(['etcd.configured']))].flatMap((record) =>
+    record.machine === machine && record.event.kind === 'etcd.configured' ? record.event.name : [],
+  )
+  if (names.length === 0 || names.includes(name)) return undefined
+  const reason = `the member on ${machine} is named "${names[0]}", not "${name}"`
+  return { reason, hint: 'Remove "name" or "machine".' }
 }
 
 /** Returns the vocabulary of the scenario's own steps and of those that were applied to the run. */
@@ -112,7 +174,8 @@ function checkAbsence(
     case 'event': {
       const { pattern } = assertion
       const program = findEmitter(pattern)
-      return program === undefined ? undefined : requireRunning(program, listMachines(pattern))
+      if (program === undefined) return undefined
+      return requireRunning(program, listMachines(pattern)) ?? checkExpiry(pattern.kind, view)
     }
     case 'exit':
       return requireRunning(assertion.program, on)
@@ -127,7 +190,7 @@ function checkAbsence(
       const content =
         assertion.value ?? (assertion.kind === 'command' ? assertion.output : assertion.body)
       if (content === null) return undefined
-      if (!hasConnected(request, timing, view))
+      if (!hasConnected(request, deadlineOf(timing), view))
         return { reason: `"${assertion.id}" never connected`, hint }
       return getLifetime(request.action) === 'listening' ? requireRunning('etcd', []) : undefined
     }
@@ -195,19 +258,28 @@ const CONNECTION_KINDS = new Set([
   'client.requested',
   'http.requested',
   'http.failed',
+  'machine.powered-on',
+  'machine.powered-off',
+  'machine.crashed',
 ])
 
-/** Returns false if every dial of a request has failed. Follows the causes of the events. */
-function hasConnected({ action }: RequestOutcome, timing: Timing, view: RunView): boolean {
+/** Returns false if a client's machine was off, or every dial has failed. Follows the causes of the events. */
+export function hasConnected({ action }: RequestOutcome, until: SimTime, view: RunView): boolean {
   const caused = new Set<number>()
   let hasFailed = false
-  for (const { seq, t, cause, event } of view.eventsOfKind(CONNECTION_KINDS)) {
-    if (t > deadlineOf(timing)) break
+  let wasOff = false
+  for (const { seq, t, cause, machine, event } of view.eventsOfKind(CONNECTION_KINDS)) {
+    if (t > until) break
+    if (event.kind.startsWith('machine.')) {
+      if (machine !== action.from) continue
+      wasOff = event.kind !== 'machine.powered-on' && (wasOff || caused.size === 0)
+      continue
+    }
     if (!('id' in event ? event.id === action.id : caused.has(cause))) continue
     if (event.kind === 'http.requested') return true
     hasFailed ||= event.kind === 'http.failed'
     caused.add(seq)
   }
   // A call to the member on the client's own machine is not recorded.
-  return !hasFailed
+  return !hasFailed && !wasOff
 }

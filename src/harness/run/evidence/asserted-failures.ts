@@ -2,6 +2,7 @@
 
 import { hasFailed, isSuccessStatus } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
+import { hasProperty, isDisruptive, isFault } from '../../../world/runtime/action-properties.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import { holdsInitially } from '../../scenario/resolve/soundness.ts'
@@ -67,7 +68,29 @@ export function assertsExit(input: EvidenceInput, exit: EtcdExit): boolean {
   })
 }
 
-function listAliases({ simulation }: EvidenceInput): Aliases {
+/**
+ * Returns true if etcd exited during a fault, and an expectation requires a healthy cluster after
+ * the exit. etcd 0.4 relies on such restarts to wait for the discovery service.
+ */
+export function assertsRecovery(
+  { simulation, expectations }: EvidenceInput,
+  exit: EtcdExit,
+): boolean {
+  const isDuringFault = simulation.effects.all.some(
+    ({ action, at }) =>
+      isFault(action) &&
+      isDisruptive(action) &&
+      !hasProperty(action, 'outage') &&
+      at <= exit.at &&
+      exit.at <= at + (action.durationUs ?? Number.POSITIVE_INFINITY),
+  )
+  const later = expectations.filter(({ holds, at }) => holds && at !== null && at > exit.at)
+  return (
+    isDuringFault && listAssertions(later).some((one) => one.kind === 'healthy' && one.expected)
+  )
+}
+
+export function listAliases({ simulation }: EvidenceInput): Aliases {
   const actions = simulation.steps.flatMap((step) => step.actions.map(withoutTrigger))
   const names = actions.flatMap((action) => (action.kind === 'select' ? action.name : []))
   return new Map(names.map((name) => [name, simulation.machinesOf(name) ?? []]))

@@ -45,8 +45,8 @@ export const markGenerated = (steps: readonly ScenarioStep[]): readonly Scenario
   steps.map(({ check: _, ...step }) => ({ ...step, isGenerated: true }))
 
 /**
- * Counts the faults, and reports the steps without `allow-failure` that had no effect. None is
- * reported in a run with generated faults, since those can take a step's target away.
+ * Counts the faults, and reports the steps without `allow-failure` that had no effect. Generated
+ * faults can take a step's target away, so they excuse the steps that could still act after them.
  */
 export function examineFaults(input: {
   readonly simulation: RunWithEffects
@@ -56,7 +56,13 @@ export function examineFaults(input: {
   const groups = groupEffects(effects.all, steps)
   const faults = groups.filter(({ effects: [{ action }] }) => isHarmful(action))
   const generated = countFaults(faults.filter(({ step }) => step?.isGenerated === true))
-  const failures = input.hasGeneratedFaults ? [] : groups.flatMap(describeNoEffect)
+  const generatedTimes = steps.flatMap(({ at, isGenerated }) => (isGenerated === true ? at : []))
+  const excusedFrom = generatedTimes.length === 0 ? 0 : Math.min(...generatedTimes)
+  const isExcused = ({ isFinal, at }: Effect): boolean =>
+    input.hasGeneratedFaults && (!isFinal || at >= excusedFrom)
+  const failures = groups
+    .filter(({ effects }) => !effects.some(isExcused))
+    .flatMap(describeNoEffect)
   return {
     counts: { ...countFaults(faults), generated },
     failures: failures.filter(({ message }) => !reportedSteps.has(message)),
@@ -74,6 +80,12 @@ export function findFinalFailures(run: RunWithEffects, from: number): readonly F
     .filter((group) => group.effects.every(({ isFinal }) => isFinal))
     .flatMap(describeNoEffect)
 }
+
+const TOUCHED_NOTHING = 'touched nothing'
+
+/** Returns true for the failure of a fault that was active, but touched nothing. */
+export const isIdleFault = ({ signature }: { readonly signature: string }): boolean =>
+  signature.endsWith(TOUCHED_NOTHING)
 
 /** Returns the sum of two counts. */
 export const addFaultCounts = (a: FaultCounts, b: FaultCounts = NO_FAULTS): FaultCounts => ({
@@ -127,7 +139,7 @@ function describeNoEffect({ step, effects }: EffectGroup): readonly FailureFacts
     {
       kind: 'step',
       name: action.kind,
-      signature: `step ${action.kind} ${isFinal ? 'had no target' : 'touched nothing'}`,
+      signature: `step ${action.kind} ${isFinal ? 'had no target' : TOUCHED_NOTHING}`,
       message,
       expected: 'the step to take effect',
       received: reason,

@@ -15,7 +15,13 @@ import { findEtcdError, formatEtcdErrors } from '../etcd-errors.ts'
 import type { FailureFacts } from '../failure.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import type { Simulation } from '../simulation.ts'
-import { assertsExit, assertsOutage, assertsProgress, type EtcdExit } from './asserted-failures.ts'
+import {
+  assertsExit,
+  assertsOutage,
+  assertsProgress,
+  assertsRecovery,
+  type EtcdExit,
+} from './asserted-failures.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
 
 /** Evidence that the system ran. The discovery service's own etcd does not count. */
@@ -113,7 +119,9 @@ function listUnexpectedExits(input: EvidenceInput, exits: readonly EtcdExit[]) {
   for (const exit of exits) {
     if (!asserted.has(keyOf(exit)) && assertsExit(input, exit)) asserted.add(keyOf(exit))
   }
-  return exits.filter((exit) => !asserted.has(keyOf(exit)) && !allowedToFail.includes(exit.machine))
+  return exits
+    .filter((exit) => !asserted.has(keyOf(exit)) && !allowedToFail.includes(exit.machine))
+    .filter((exit) => exit.code === PANIC_CODE || !assertsRecovery(input, exit))
 }
 
 /** Returns one failure for each exit code. */

@@ -144,7 +144,12 @@ function validateNever(
   }
   const line = typeof fields.journal === 'string' ? fields.journal : fields.journal?.equals
   if (line !== undefined) {
-    context.errors.push(createIssue('SCENARIO_NEVER_JOURNAL', [...path, 'journal'], { text: line }))
+    context.errors.push(
+      createIssue('SCENARIO_NEVER_JOURNAL', [...path, 'journal'], {
+        text: line,
+        isRegExp: REGEXP_SYNTAX.test(line),
+      }),
+    )
   }
   for (const key of ['journal', 'output', 'body', 'value'] as const) {
     const matcher = fields[key]
@@ -157,11 +162,32 @@ function validateNever(
     if (instead === undefined) continue
     context.errors.push(createIssue('SCENARIO_DOUBLE_NEGATIVE', path, { instead }))
   }
+  if (assertions.some((one) => assertions.some((other) => excludes(one, other)))) {
+    const reason =
+      'these assertions contradict each other, and "never" forbids only that all hold at once'
+    const hint = 'Write one expectation for each.'
+    context.errors.push(createIssue('SCENARIO_IMPOSSIBLE', path, { reason, hint }))
+  }
   const isOneOff = (assertion: Assertion): boolean =>
     isHistoryAssertion(assertion) || assertion.kind === 'violated' || assertion.kind === 'diagnosed'
   if (assertions.filter(isOneOff).length > 1) {
     context.errors.push(createIssue('SCENARIO_NEVER_SEVERAL', path, {}))
   }
+}
+
+/** Returns true if `other` cannot hold while an assertion about the leaders does. */
+function excludes(assertion: Assertion, other: Assertion): boolean {
+  const isHealthy = other.kind === 'healthy' && other.expected
+  if (assertion.kind === 'leaders') {
+    const { machines } = assertion
+    if (other.kind === 'followers') return machines.some((name) => other.machines.includes(name))
+    if (other.kind === 'leader') return machines.length === 0 && other.machine !== null
+    return isHealthy && machines.length === 0
+  }
+  if (assertion.kind !== 'leader') return false
+  if (assertion.machine === null)
+    return isHealthy || (other.kind === 'members' && other.on === null)
+  return other.kind === 'followers' && other.machines.includes(assertion.machine)
 }
 
 /**

@@ -1,6 +1,7 @@
 // What each kind of action must touch to have an effect. A rule is evaluated just before its action
 // is applied. Things that the action touches later are counted where they meet it: see effects.ts.
 
+import { capabilitiesOf } from '../../../base/version.ts'
 import { connectionsOf, idleConnectionsOf } from '../../../sim/network/connection-faults.ts'
 import type { Action, Fault } from '../action.ts'
 import { isFault } from '../action-properties.ts'
@@ -42,12 +43,7 @@ const RULES: {
   hold: onLink,
   duplicate: onLink,
   reorder: onLink,
-  firewall: (core, { from, to, action }) =>
-    action === 'accept'
-      ? always()
-      : later(
-          `it applies only to new connections, and it matched none except for the probes between peers${whileActive(core, [from, to])}`,
-        ),
+  firewall: onFirewall,
   host: (core, { host, state }) =>
     state === 'up'
       ? always()
@@ -100,11 +96,12 @@ const RULES: {
     return now(power === 'on' || config?.bare === true, `${machine} had not finished booting`)
   },
   respawn: onRespawn,
-  upgrade: (core, { machine }) =>
-    later(
-      `no etcd ran on ${machine} afterwards`,
-      processesOn(core, machine).filter(runsEtcd).length,
-    ),
+  upgrade(core, { machine, etcdVersion }) {
+    const running = processesOn(core, machine).filter(runsEtcd)
+    return running.length > 0 && running.every((process) => process.etcdVersion === etcdVersion)
+      ? impossible(`${machine} was already running etcd ${etcdVersion}`)
+      : later(`no etcd ran on ${machine} afterwards`, running.length)
+  },
   kill: (core, { machine, program }) =>
     now(countProcesses(core, machine, program), `${program} was not running on ${machine}`),
 
@@ -184,6 +181,17 @@ function onLink(core: Core, { from, to }: { from: string; to: string }): Initial
   if (from === to && from !== '*') return impossible(`both ends of the link were ${from}`)
   const [sender, receiver] = [from, to].map((host) => (host === '*' ? 'any host' : host))
   return later(`no packet got from ${sender} to ${receiver}${whileActive(core, [from, to])}`)
+}
+
+function onFirewall(core: Core, { from, to, port, action }: Of<'firewall'>): InitialEffect {
+  if (action === 'accept') return always()
+  const { etcdVersion } = core.worldConfig
+  const { clientPort, peerPort } = capabilitiesOf(etcdVersion)
+  return later(
+    typeof port === 'number' && port !== clientPort && port !== peerPort
+      ? `no new connection to port ${port} matched it (etcd ${etcdVersion} uses ${clientPort} and ${peerPort} by default)`
+      : `it applies only to new connections, and it matched none except for the probes between peers${whileActive(core, [from, to])}`,
+  )
 }
 
 function onConnections(core: Core, { host }: { host: string }): InitialEffect {

@@ -70,7 +70,7 @@ describe('a fault fails the run unless it touches something', () => {
       [{ at: '7s', 'clock-skew': { machine: 'm2', drift: 5 } }],
       'no drift to remove',
     ],
-    [{ upgrade: { machine: 'm2', to: '3.6' } }, [CRASH], [], 'no etcd ran on m2'],
+    [{ upgrade: { machine: 'm2', to: '3.7' } }, [CRASH], [], 'no etcd ran on m2'],
     [{ 'slow-disk': { machine: 'm1', by: '1ms' } }, [], [PUT], 'm1 wrote nothing'],
     [{ 'full-disk': 'm1' }, [PUT], [REBOOT], 'while the disk was full'],
     [
@@ -135,6 +135,30 @@ it('counts generated faults apart, and does not require them to have an effect',
   expect(failures).toEqual([])
   const generated = { applied: 2, effective: 1 }
   expect(evidence.faults).toEqual({ applied: 3, effective: 2, generated })
+})
+
+it.each([
+  ['7s', []],
+  ['9s', ['m1 was not paused']],
+])('a fault that is generated at %s excuses only the idle steps after it', (at, reasons) => {
+  const run = Simulation.start(build([{ resume: 'm1' }]))
+  run.scheduleSteps(markGenerated(build([{ at, crash: 'm2' }]).steps))
+  run.runToEnd()
+  const { failures } = decideVerdict(run, { hasGeneratedFaults: true })
+  expect(failures.map(({ received }) => received)).toEqual(reasons)
+})
+
+it('names the ports of etcd if a firewall blocks another one in vain', () => {
+  expect(reasonsOf([{ firewall: { port: 2380 } }], { 'etcd-version': '0.4' })).toEqual([
+    expect.stringContaining('etcd 0.4 uses 4001 and 7001'),
+  ])
+})
+
+it('does not report a reference to an invalid step as a second error', () => {
+  const steps = [{ etcdctl: 'get /a | grep 2', as: 'r' }]
+  expect(() => build(steps, { expect: [{ at: '9s', response: 'r', output: '2' }] })).toThrow(
+    expect.objectContaining({ message: expect.not.stringMatching(/Unknown step|"output"/) }),
+  )
 })
 
 it('has the same counts after a fork and after fast-forwarding', () => {

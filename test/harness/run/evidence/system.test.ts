@@ -6,7 +6,7 @@ import { ScenarioSearch } from '../../../../src/harness/explore/enumerate-scenar
 import { signatureOf } from '../../../../src/harness/run/failure.ts'
 import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
-import { runScenario, Simulation } from '../../../../src/index.ts'
+import { runScenario, Simulation, scenario } from '../../../../src/index.ts'
 import { runCli, writeTempFile } from '../../../frontends/cli/run-cli.ts'
 import { sampleCases } from '../../../support/long-suite.ts'
 
@@ -26,6 +26,13 @@ const DOWN = '{ at: 8s, crash: [m1, m2, m3] }'
 const WORKLOAD = '{ at: 5s, workload: { for: 5s } }'
 const WIPED = 'steps: [{ at: 5s, crash: { machine: m2, disk: wiped }, duration: 1s }]'
 const NEVER_VOTES = 'at: 8s, when: { kind: raft.voted, machine: follower }, crash: leader'
+
+const PUT = '{ at: 7s, etcdctl: put /a 1 }'
+const NO_QUORUM = `steps: [${PUT}, { at: 8s, crash: [m1, m2] }]`
+const STORED = '{ at: 20s, store: { /a: "1" }, on: m3 }'
+const DEAD_WATCH = '{ at: 8s, crash: m3 }, { at: 9s, etcdctl: { run: watch /a, to: m3 }, as: w }'
+const V2_WATCH =
+  'cluster: { size: 1, flags: [--enable-v2] }, steps: [{ at: 8s, watch: { key: /a, api: v2, timeout: 2s }, as: w }]'
 
 const FAILING: readonly (readonly [name: string, keys: string, signature: string])[] = [
   ['etcd cannot start', BAD_FLAG, 'system exit 2'],
@@ -65,6 +72,34 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
     'steps: [{ at: 0s, when: { kind: raft.voted }, after: 1m, crash: m1 }]',
     'step pending',
   ],
+  [
+    'a fault is at the last instant',
+    `steps: [${PUT}, { at: 20s, crash: m1 }], expect: [${STORED}]`,
+    'step crash unchecked',
+  ],
+  [
+    'a fault follows every expectation',
+    'steps: [{ at: 9s, crash: m1 }], expect: [{ at: 8s, healthy: true }]',
+    'step crash unchecked',
+  ],
+  [
+    'only a line from before a fault is asserted',
+    'steps: [{ at: 9s, crash: m1 }], expect: [{ at: 19s, journal: ready to serve, on: m1 }]',
+    'step crash unchecked',
+  ],
+  ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`, 'step crash lost quorum'],
+  [
+    'the members stay separated',
+    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [{ at: 20s, linearizable: true }]`,
+    'step partition lost quorum',
+  ],
+  [
+    'an upgrade changes nothing',
+    'steps: [{ at: 8s, upgrade: { machine: m1, to: "3.5" } }]',
+    'step upgrade had no target',
+  ],
+  ['a watch never connects', `steps: [${DEAD_WATCH}]`, 'step w pending'],
+  ['a v2 watch times out', V2_WATCH, 'step w 200'],
   ['a step has no effect', 'steps: [{ at: 8s, resume: m1 }]', 'step resume had no target'],
   [
     'the narration does not happen',
@@ -86,9 +121,39 @@ test.each([
   ['a campaign', `${ALONE}, expect: [{ by: 9s, journal: starting a new election }]`],
   ['a removal', 'steps: [{ at: 10s, etcdctl: { run: member remove $m3, to: m1 } }]'],
   ['a restart', 'steps: [{ at: 5s, kill: m1 }, { at: 6s, reboot: m2 }]'],
+  ['a lost quorum', `${NO_QUORUM}, expect: [${STORED}, { at: 20s, healthy: false }]`],
+  [
+    'an election in progress',
+    `steps: [${PUT}, { at: 19.9s, crash: leader }], expect: [{ at: 20s, linearizable: true }]`,
+  ],
+  [
+    'the immediate effect of a fault',
+    'steps: [{ at: 20s, crash: leader }], expect: [{ at: 20s, leader: none }]',
+  ],
+  [
+    'a request after a fault',
+    'steps: [{ at: 6s, crash: m3 }, { at: 12s, etcdctl: { run: put a 1, to: m1 } }], expect: [{ at: 5s, leader: any }]',
+  ],
+  ['a silent watch', `steps: [${DEAD_WATCH}], expect: [{ at: 20s, response: w, output: "" }]`],
+  ['an empty v2 watch', `${V2_WATCH}, expect: [{ at: 20s, response: w, body: "" }]`],
   ['an optional step', `steps: [{ ${NEVER_VOTES}, allow-failure: true }]`],
 ])('a scenario allows its outcome with %s', (_, keys) => {
   expect(signaturesOf(keys)).toEqual([])
+})
+
+test.each([
+  [{ healthy: true }, []],
+  [{ leader: 'any' }, ['system exit 1']],
+])('etcd may exit during a fault only if its recovery is asserted: %j', (assertion, signatures) => {
+  const outage = scenario({
+    'etcd-version': '0.4',
+    cluster: { size: 3, bootstrap: 'discovery' },
+    steps: [{ at: '0s', discovery: 'refusing', duration: '10s' }],
+    expect: [{ at: '30s', ...assertion }],
+    duration: '30s',
+  })
+
+  expect(runScenario(outage).failures.map(({ signature }) => signature)).toEqual(signatures)
 })
 
 test('a run counts its evidence', () => {

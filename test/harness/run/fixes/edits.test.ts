@@ -153,10 +153,12 @@ test('run diagnoses a failure only if it is unexpected', async () => {
   const failing =
     'cluster: { size: 1, flags: [--election-timeout=60000] }\nexpect: [{ by: 5s, leader: any }]\nduration: 5s\n'
 
-  expect((await runOn({ 'a.yaml': failing }, ['run'])).out).toContain('The edit is verified')
+  expect((await runOn({ 'a.yaml': failing }, ['run'])).out).toContain(
+    'Diagnosis: The election timeout',
+  )
   expect(
     (await runOn({ 'a.yaml': `${failing}expected-failure: leader\n` }, ['run'])).out,
-  ).not.toContain('Cause:')
+  ).not.toContain('Diagnosis:')
 })
 
 test('the playground shows a diff of the scenario, unless the run differs from its text', () => {

@@ -1,0 +1,37 @@
+// Free text cannot be checked against a list of what programs print. A misspelling under `never`
+// does harm only if the intended text occurs, though, and then the run shows the right spelling.
+
+/** Shorter words have too many neighbours. */
+const WORD = /[a-z]{5,}/gi
+
+/**
+ * Returns the text that `forbidden` was probably meant to be: one that occurs in `texts`, and in
+ * which one word has a letter more or less, or two letters swapped. A word that itself occurs in
+ * `texts` or `known` is not a misspelling.
+ */
+export function findIntendedText(
+  forbidden: string,
+  texts: readonly string[],
+  known: string,
+): string | undefined {
+  const all = texts.join('\n')
+  const printed = [...new Set(all.match(/[a-z]{4,}/gi))]
+  for (const word of forbidden.match(WORD) ?? []) {
+    if (all.includes(word) || known.includes(word)) continue
+    const intended = printed
+      .filter((other) => isTypoOf(word, other))
+      .map((other) => forbidden.replace(word, other))
+      .find((text) => all.includes(text))
+    if (intended !== undefined) return intended
+  }
+  return undefined
+}
+
+/** A difference in the first or last letter often makes another word, as in `remove` and `removed`. */
+function isTypoOf(word: string, other: string): boolean {
+  const index = [...word].findIndex((letter, position) => letter !== other[position])
+  if (index <= 0 || index === other.length) return false
+  const [rest, otherRest] = [word.slice(index), other.slice(index)]
+  const swapped = rest.charAt(1) + rest.charAt(0) + rest.slice(2)
+  return rest.slice(1) === otherRest || rest === otherRest.slice(1) || swapped === otherRest
+}
