@@ -32,7 +32,7 @@ const GROUPS = {
     'render',
   ],
   harness: ['scenario', 'fuzz', 'run', 'explore', 'deployment'],
-  frontends: ['steps', 'wire', 'testing', 'gateway', 'web', 'cli'],
+  frontends: ['steps', 'wire', 'testing', 'gateway', 'confirm', 'web', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
@@ -128,7 +128,7 @@ module.exports = {
       {
         path: '^src/',
         pathNot:
-          '^src/(frontends/(wire|testing|gateway|cli)/|(package|platform|load-scenario)\\.ts$)',
+          '^src/(frontends/(wire|testing|gateway|confirm|cli)/|(package|platform|load-scenario)\\.ts$)',
       },
       { dependencyTypes: ['core'] },
     ),

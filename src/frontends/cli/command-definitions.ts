@@ -51,6 +51,7 @@ export function defineCommands(context: CommandContext): void {
   defineValidate(context)
   defineDiagnose(context)
   defineServe(context)
+  defineConfirm(context)
   defineMergeReports(context)
 }
 
@@ -465,6 +466,34 @@ function definePlayground({ program, terminal, setExitCode }: CommandContext): v
     .action(async (file: string | undefined, options) => {
       const { playgroundCommand } = await import('./commands/playground.ts')
       setExitCode(await playgroundCommand(file, options, terminal))
+    })
+}
+
+function defineConfirm({ program, terminal, setExitCode }: CommandContext): void {
+  program
+    .command('confirm')
+    .description('run scenarios on real etcd too, and compare the results (Linux only)')
+    .showHelpAfterError(formatUsageHint(terminal, 'confirm', 'quorum-lost'))
+    .argument('<FILE...>', 'scenario files, directories or built-in scenario names')
+    .option(
+      '--etcd <DIR>',
+      'directory with etcd and etcdctl; repeat it for several versions (default: the PATH)',
+      collectValues,
+    )
+    .addOption(etcdVersionOption(terminal, 'use this version instead of the one in each file'))
+    .addOption(seedOption())
+    .addOption(bugOption())
+    .option(
+      '--repeat <N>',
+      'number of real runs (default: one, and a second if the first differs)',
+      parsePositiveInteger,
+    )
+    .option('--exact-timeouts', 'give no extra time to requests that succeed in the simulator')
+    .option('--logs <DIR>', 'write the logs of the real members to this directory')
+    .addHelpText('after', '\nExit codes: 0 confirmed, 1 differs or inconclusive, 2 cannot run.')
+    .action(async (files: string[], options) => {
+      const { confirmCommand } = await import('./commands/confirm.ts')
+      setExitCode(await confirmCommand(files, options, terminal))
     })
 }
 

@@ -33,6 +33,7 @@ import { isV3Registry } from '../../world/runtime/config.ts'
 import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
 import type { Effects } from '../../world/runtime/effects.ts'
 import type { PendingJoin } from '../../world/runtime/joins.ts'
+import type { ProcessObserver } from '../../world/runtime/processes.ts'
 import type { RaftHistory } from '../../world/runtime/raft-history.ts'
 import type { RaftObserver } from '../../world/runtime/raft-observer.ts'
 import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
@@ -243,6 +244,15 @@ export class Simulation {
    */
   observeRaft(): void {
     this.raftObserver ??= this.world.observeRaft()
+  }
+
+  /**
+   * Reports the starts of processes and the signals sent to them from now on.
+   *
+   * @internal
+   */
+  observeProcesses(observer: ProcessObserver): void {
+    this.world.observeProcesses(observer)
   }
 
   /**

@@ -31,7 +31,7 @@ import { fingerprintedPartOf } from './fingerprinted.ts'
 import { buildMachines, buildNetwork } from './hosts.ts'
 import { cloneMachine, type Listener, type Machine } from './machines.ts'
 import { isCountedBy, type MessageDrop, withoutMessage } from './message-drops.ts'
-import { cloneProcess, type Process } from './processes.ts'
+import { cloneProcess, type Process, type ProcessObserver } from './processes.ts'
 import type { ProgramEntry, ProgramTable } from './programs.ts'
 import type { TraceRecord, WorldSink } from './trace-record.ts'
 
@@ -142,8 +142,9 @@ export class Core implements NetworkEnv {
   readonly effects: Effects
   /** The `drop-message` actions so far, oldest first. */
   messageDrops: readonly MessageDrop[] = []
-  /** A fork does not inherit the observer. */
+  /** A fork inherits neither of the two observers. */
   observer: CoreObserver | null = null
+  processObserver: ProcessObserver | null = null
   /** Called for each recorded event. Unlike a `WorldSink`, this callback may schedule steps. */
   observe: (record: TraceRecord<DomainEvent>) => void = () => undefined
   /** Cache of contexts for live processes only, because a run can spawn millions of clients. */

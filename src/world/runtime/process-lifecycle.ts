@@ -72,6 +72,7 @@ export function startProcess(core: Core, id: ProcessId): void {
   core.record(process.machine, event)
   const { name, config } = core.machine(process.machine)
   if (config !== null) core.effects.countProcess(name, process.program)
+  core.processObserver?.onStart(process, name, options)
   const { entry, system } = core.contextOf(process)
   const state = entry.program.start(system as never, options)
   // A program may exit during `start`.
@@ -149,6 +150,7 @@ export const SIGINT = 3
  */
 export function signalProcess(core: Core, process: Process, signal: Signal): void {
   if (process.status === 'ended') return
+  core.processObserver?.onSignal(process, signal)
   const machine = core.machine(process.machine)
   if (machine.paused && signal !== 'SIGKILL') {
     const serial = signal === 'SIGTERM' ? SIGTERM : SIGINT

@@ -1,5 +1,5 @@
 import type { EtcdVersion } from '../../base/version.ts'
-import type { ProcessId, Program } from '../../sim/host/program.ts'
+import type { ProcessId, Program, Signal } from '../../sim/host/program.ts'
 
 /** A simulated process. The world owns this record, and the program owns `state`. */
 export interface Process {
@@ -34,4 +34,11 @@ export type AnyProgram = Program<unknown, unknown, never>
 export function cloneProcess(process: Process, program: AnyProgram): Process {
   const state = process.status === 'running' ? program.clone(process.state) : undefined
   return { ...process, state }
+}
+
+/** Receives what the trace omits about processes. It must not affect the run. */
+export interface ProcessObserver {
+  /** @param options What the program is started with: `StartOptions` for etcd. */
+  onStart(process: Process, machine: string, options: unknown): void
+  onSignal(process: Process, signal: Signal): void
 }

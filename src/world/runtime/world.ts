@@ -32,7 +32,7 @@ import { FIRST_MACHINE, OPERATOR } from './hosts.ts'
 import { isJoinAction, Joins, type PendingJoin } from './joins.ts'
 import { connectMachine } from './power.ts'
 import { ProcessHost } from './process-host.ts'
-import type { AnyProgram } from './processes.ts'
+import type { AnyProgram, ProcessObserver } from './processes.ts'
 import { createProgramTable } from './programs.ts'
 import { RaftObserver } from './raft-observer.ts'
 import { RoleAliases, type UnresolvedRole } from './role-aliases.ts'
@@ -386,6 +386,10 @@ export class World {
     const observer = new RaftObserver(this.core)
     this.core.observer = observer
     return observer
+  }
+
+  observeProcesses(observer: ProcessObserver): void {
+    this.core.processObserver = observer
   }
 
   /**

@@ -1,0 +1,126 @@
+import { join } from 'node:path'
+import { formatDuration } from '../../../base/text/duration.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
+import { differs, type Row } from '../../confirm/compare.ts'
+import { type Confirmation, confirm, type Prepared, prepare } from '../../confirm/confirm.ts'
+import { findInstallations, readInstallation } from '../../confirm/installations.ts'
+import type { RealRun } from '../../confirm/replay.ts'
+import { formatWarnings, renderIssues } from '../error-handler.ts'
+import { openScenarios } from '../open-scenario.ts'
+import { loadScenarioSource } from '../scenario-files.ts'
+import type { ExitCode, Terminal } from '../terminal.ts'
+import { writeWithDirectory } from '../write-file.ts'
+
+export interface ConfirmCommandOptions {
+  readonly etcd?: readonly string[]
+  readonly etcdVersion?: EtcdVersion
+  readonly seed?: string
+  readonly bug?: readonly string[]
+  readonly repeat?: number
+  readonly exactTimeouts?: boolean
+  readonly logs?: string
+}
+
+const MAX_SUMMARY_LENGTH = 60
+
+/** Implements `etcdsim confirm`. Every scenario is simulated before the first real process starts. */
+export async function confirmCommand(
+  files: readonly string[],
+  options: ConfirmCommandOptions,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const { scenarios, invalidFiles, warnings } = await openScenarios(files, [], options.etcdVersion)
+  terminal.err(
+    formatWarnings(warnings) + renderIssues(invalidFiles.flatMap(({ issues }) => issues)),
+  )
+  const available =
+    options.etcd?.map(readInstallation) ?? findInstallations(terminal.env.PATH ?? '')
+  let code: ExitCode = invalidFiles.length > 0 ? 2 : 0
+  const runnable: Prepared[] = []
+  for (const loaded of scenarios) {
+    const { seed = loaded.seed, bug: bugs } = options
+    const prepared = prepare((await loadScenarioSource(loaded))(seed), available, { seed, bugs })
+    if ('reason' in prepared) {
+      terminal.out(`${loaded.name}: cannot run: ${prepared.reason}.\n`)
+      code = 2
+    } else runnable.push(prepared)
+  }
+  for (const prepared of runnable) {
+    const confirmation = await runWithProgress(prepared, options, terminal)
+    terminal.out(formatConfirmation(prepared, confirmation))
+    if (confirmation.answer !== 'confirmed' && code === 0) code = 1
+  }
+  return code
+}
+
+async function runWithProgress(
+  prepared: Prepared,
+  { repeat, exactTimeouts, logs }: ConfirmCommandOptions,
+  terminal: Terminal,
+): Promise<Confirmation> {
+  const { scenario, operations, hosts } = prepared.plan
+  const format = (at: SimTime) => formatDuration(seconds(Math.round(at / seconds(1))))
+  const duration = format(operations.at(-1)?.at ?? 0)
+  let announced = 0
+  const onProgress = (run: number, at: SimTime) => {
+    if (run > announced) {
+      terminal.status('')
+      terminal.err(
+        `${scenario.name}: run ${run} on ${prepared.releases} takes about ${duration}.\n`,
+      )
+    }
+    announced = run
+    terminal.status(`${format(at)} of ${duration}`)
+  }
+  const onRun = (run: number, result: RealRun) => {
+    if (logs === undefined) return
+    const processes = [...result].filter(([{ kind }]) => kind === 'process')
+    for (const [number, { name }] of hosts.entries()) {
+      const own = processes.filter(([{ host }]) => host === number)
+      const text = own.map(([{ label }, log]) => `-- ${label} --\n${log.text}`).join('')
+      const file = `${encodeURIComponent(`${scenario.name}-${run}-${name}`)}.log`
+      if (own.length > 0)
+        writeWithDirectory({ path: join(logs, file), example: '--logs logs' }, text)
+    }
+  }
+  try {
+    return await confirm(prepared, { repeat, hasExactTimeouts: exactTimeouts, onProgress, onRun })
+  } finally {
+    terminal.status('')
+  }
+}
+
+/** Formats the rows of one real run, which is the first that differs, and then the answer. */
+function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirmation): string {
+  const { runs } = confirmation
+  const rows = runs.find((one) => one.some(differs)) ?? runs[0] ?? []
+  const count = `${rows.length} outcomes, ${runs.length} real run${runs.length === 1 ? '' : 's'}`
+  const answer = `${plan.scenario.name}: ${confirmation.answer} on ${releases}`
+  const ending =
+    confirmation.answer === 'confirmed'
+      ? [`${answer}: ${count}.`]
+      : [
+          confirmation.answer === 'differs'
+            ? `${answer}, in each of ${runs.length} real runs.`
+            : `${answer}: ${confirmation.reason}.`,
+          formatRow(confirmation.difference),
+          'To keep the logs of the real members, pass --logs DIR.',
+        ]
+  return `${[...rows.map(formatRow), ...ending].join('\n')}\n`
+}
+
+function formatRow(row: Row): string {
+  if (!differs(row)) {
+    const summary = row.real.replaceAll('\n', ' ')
+    const isLong = summary.length > MAX_SUMMARY_LENGTH
+    return `  same     ${row.label}: ${isLong ? `${summary.slice(0, MAX_SUMMARY_LENGTH)}...` : summary}`
+  }
+  const side = (name: string, text: string) =>
+    `           ${name} ${text.replaceAll('\n', `\n${' '.repeat(22)}`)}`
+  return [
+    `  DIFFERS  ${row.label}`,
+    side('simulated:', row.simulated),
+    side('real:     ', row.real),
+  ].join('\n')
+}

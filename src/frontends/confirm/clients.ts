@@ -1,0 +1,251 @@
+// Sends the requests of a plan with the real etcdctl and curl, and adds what a step does beyond a
+// plain command line: variables, leases for a TTL, and snapshots that every machine can read.
+
+import { getLifetime, hasFailed } from '../../analysis/requests/outcome.ts'
+import { hostOf } from '../../base/address.ts'
+import { parseGoDuration } from '../../base/go/duration.ts'
+import { type Micros, seconds } from '../../base/time.ts'
+import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
+import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import {
+  deriveLeaseId,
+  expandIdVariables,
+  parseMemberReference,
+} from '../../etcd/etcdctl/id-variables.ts'
+import type { Plan, PlannedRequest } from './plan.ts'
+import type { Command, Sandbox, SandboxProcess } from './sandbox.ts'
+
+/** What a client saw. */
+export interface Response {
+  /** The exit code of etcdctl, the HTTP status, or why there is neither. */
+  readonly status: number | string
+  readonly text: string
+}
+
+/** Added to the timeout of a request that succeeded in the simulator, because a real host is noisy. */
+const EXTRA_TIME_US = seconds(5)
+const DEFAULT_TIMEOUT_US = seconds(5)
+
+/** The failures that the exit codes of curl stand for. */
+const CURL_FAILURES: Readonly<Record<string, string>> = {
+  6: 'unknown-host',
+  7: 'refused',
+  28: 'timeout',
+  35: 'scheme-mismatch',
+  52: 'reset',
+  56: 'reset',
+}
+
+const GENERATED_ID = /^(?:Member +|lease )([0-9a-f]+) (?:added|granted)/m
+
+type Of<K> = Extract<PlannedRequest['action'], { readonly kind: K }>
+
+export interface ClientContext {
+  readonly plan: Plan
+  readonly sandbox: Sandbox
+  readonly hasExactTimeouts: boolean
+  /** Starts a program on the host of a request, as the process that receives its signals. */
+  readonly start: (request: PlannedRequest, command: Command) => SandboxProcess
+}
+
+export class Clients {
+  private readonly context: ClientContext
+  /** The real ID of each lease and added member, by its simulated ID. */
+  private readonly ids = new Map<string, string>()
+  /** The number of the sandbox directory that holds a copy of each saved snapshot. */
+  private readonly storage: number
+
+  constructor(context: ClientContext, storage: number) {
+    this.context = context
+    this.storage = storage
+  }
+
+  send(request: PlannedRequest): Promise<Response> {
+    const { action } = request
+    return action.kind === 'request'
+      ? this.sendHttp(request, action)
+      : this.sendCommand(request, action)
+  }
+
+  private timeoutOf({ outcome }: PlannedRequest, limitUs: Micros): Micros {
+    const isExact = this.context.hasExactTimeouts || hasFailed(outcome) || outcome.endedAt === null
+    return isExact ? limitUs : limitUs + EXTRA_TIME_US
+  }
+
+  private async run(request: PlannedRequest, command: Command): Promise<Response> {
+    const process = this.context.start(request, command)
+    await process.ended
+    return { status: process.exit ?? '', text: process.output }
+  }
+
+  private async sendHttp(request: PlannedRequest, action: Of<'request'>): Promise<Response> {
+    const { method, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
+    let url = action.url
+    if (url !== replaceMemberVariable(url, () => '')) {
+      const list = { ...action, method: 'GET', url: replaceMemberVariable(url, () => '') } as const
+      const { text } = await this.sendHttp(request, { ...list, body: '' })
+      const members = [...text.matchAll(/"id":"(\w+)","name":"[^"]*","peerURLs":\["([^"]*)/g)]
+      url = replaceMemberVariable(url, (name) => {
+        const found = members.find(([, , peerUrl = '']) =>
+          this.hostsOf(name)?.includes(hostOf(peerUrl)),
+        )
+        return found?.[1] ?? name
+      })
+    }
+    const options = [
+      ['--request', method],
+      ['--max-time', `${this.timeoutOf(request, timeoutUs) / seconds(1)}`],
+      ['--write-out', '\n%{http_code}'],
+      ['--proto', '=http,https'],
+      connectTimeoutUs === undefined
+        ? []
+        : ['--connect-timeout', `${connectTimeoutUs / seconds(1)}`],
+      redirects === 0 ? [] : ['--location', '--max-redirs', `${redirects}`],
+      body === '' ? [] : ['--data-binary', '@-'],
+      ...headers.map(([name, value]) => ['--header', `${name}: ${value}`]),
+      ['--url', this.withRealIds(url)],
+    ]
+    const args = [
+      '--silent',
+      '--globoff',
+      '--path-as-is',
+      '--no-buffer',
+      '--insecure',
+      ...options.flat(),
+    ]
+    const { status, text } = await this.run(request, { program: 'curl', args, input: body })
+    const httpStatus = Number(text.slice(-3))
+    if (httpStatus > 0) return { status: httpStatus, text: text.slice(0, -4) }
+    return { status: CURL_FAILURES[status] ?? status, text: '' }
+  }
+
+  private async sendCommand(request: PlannedRequest, action: Of<'etcdctl'>): Promise<Response> {
+    if (action.keyRequest !== undefined) return this.sendKeyRequest(request, action)
+    const expand = (text: string) =>
+      this.withRealIds(
+        expandIdVariables(
+          text,
+          (name) => this.hostsOf(name),
+          () => request.revision,
+        ),
+      )
+    const args = action.args.map(expand)
+    // As in the simulator, a machine's name is looked up in the member list of the same endpoints.
+    for (const [index, arg] of args.entries()) {
+      const reference = parseMemberReference(arg)
+      if (reference === undefined) continue
+      const login = args.filter((one) => /^--(user|password)=/.test(one))
+      const list = await this.etcdctl(request, action, ['member', 'list', ...login])
+      if (list.status !== 0) return list
+      const rows = list.text.split('\n').map((line) => line.split(', '))
+      const found =
+        rows.find(([, , , urls = '']) =>
+          urls.split(',').some((url) => reference.hosts.includes(hostOf(url))),
+        ) ?? rows.find(([, , name]) => name === reference.machine)
+      args[index] = found?.[0] ?? `$${reference.machine}`
+    }
+    const line = parseEtcdctlArgs(args, action.tool)
+    const file =
+      'flags' in line && line.name.startsWith('snapshot') ? line.positionals[0] : undefined
+    const { sandbox } = this.context
+    if (file !== undefined) await this.prepareSnapshot(request.host, file)
+    const response = await this.etcdctl(request, action, args, expand(action.input))
+    if (file !== undefined && args[1] === 'save' && response.status === 0)
+      await sandbox.copy(request.host, file, this.storage, file)
+    const [simulated, real] = [request.outcome, response].map(
+      ({ text }) => GENERATED_ID.exec(text)?.[1],
+    )
+    if (simulated !== undefined && real !== undefined) this.ids.set(simulated, real)
+    return response
+  }
+
+  /** Simulated machines have every directory, and share the snapshots that any of them has saved. */
+  private async prepareSnapshot(host: number, file: string): Promise<void> {
+    const { sandbox } = this.context
+    if (/^\/.+\/./.test(file) && !file.endsWith('/member/snap/db'))
+      await sandbox.writeFile(host, `${file}/../.keep`, '').catch(ignoreFileError)
+    await sandbox.copy(this.storage, file, host, file).catch(ignoreFileError)
+  }
+
+  private async sendKeyRequest(request: PlannedRequest, action: Of<'etcdctl'>): Promise<Response> {
+    const { ttl, operation } = action.keyRequest ?? {}
+    if (ttl !== undefined) {
+      const grant = await this.etcdctl(request, action, ['lease', 'grant', `${ttl}`])
+      if (grant.status !== 0) return grant
+      this.ids.set(deriveLeaseId(action.id), GENERATED_ID.exec(grant.text)?.[1] ?? '')
+    }
+    const args = action.args.map((arg) => this.withRealIds(arg))
+    if (operation === 'watch') return this.watchOnce(request, action)
+    const response = await this.etcdctl(request, action, args, this.withRealIds(action.input))
+    if (args[0] !== 'txn' || response.status !== 0) return response
+    if (response.text.startsWith('FAILURE')) return { status: 1, text: 'Error: compare failed\n' }
+    return { status: 0, text: response.text.replace('SUCCESS\n\n', '') }
+  }
+
+  /** A `watch` step ends with its first event, which is three lines, or at its timeout. */
+  private async watchOnce(request: PlannedRequest, action: Of<'etcdctl'>): Promise<Response> {
+    const findEvent = () => /^(PUT|DELETE)\n.*\n.*\n/m.exec(watch.output)?.[0]
+    const stop = () => void watch.signal('SIGKILL')
+    const onOutput = () => findEvent() !== undefined && stop()
+    const watch = this.context.start(request, {
+      ...this.toCommand(request, action, action.args),
+      onOutput,
+    })
+    const timer = setTimeout(
+      stop,
+      this.timeoutOf(request, action.limitUs ?? DEFAULT_TIMEOUT_US) / 1000,
+    )
+    await watch.ended
+    clearTimeout(timer)
+    const event = findEvent()
+    if (event !== undefined) return { status: 0, text: event }
+    if (watch.exit === 'SIGKILL') return { status: 1, text: 'Error: context deadline exceeded\n' }
+    return { status: watch.exit ?? '', text: watch.output }
+  }
+
+  private etcdctl(
+    request: PlannedRequest,
+    action: Of<'etcdctl'>,
+    args: readonly string[],
+    input = '',
+  ): Promise<Response> {
+    return this.run(request, { ...this.toCommand(request, action, args), input })
+  }
+
+  private toCommand(
+    request: PlannedRequest,
+    action: Of<'etcdctl'>,
+    args: readonly string[],
+  ): Command {
+    const { tool = 'etcdctl', endpoints, limitUs } = action
+    const program = `${request.version}/${tool}`
+    if (tool === 'etcdutl') return { program, args }
+    const line = parseEtcdctlArgs(args)
+    const flags = 'flags' in line ? line.flags : new Map<string, string>()
+    const ownUs = parseGoDuration(flags.get('command-timeout') ?? '')
+    const timeoutUs = this.timeoutOf(request, limitUs ?? ownUs ?? DEFAULT_TIMEOUT_US)
+    const defaults = [
+      ...(flags.has('endpoints') ? [] : [`--endpoints=${endpoints.join()}`]),
+      `--dial-timeout=${timeoutUs}us`,
+      ...(getLifetime(action) === 'finite' ? [`--command-timeout=${timeoutUs}us`] : []),
+    ]
+    return { program, args: [...defaults, ...args] }
+  }
+
+  /** Returns the addresses and DNS names of a machine, or undefined if there is no such machine. */
+  private hostsOf(machine: string): readonly string[] | undefined {
+    const { hosts, names } = this.context.plan
+    const host = hosts.findIndex(({ name }) => name === machine)
+    if (host < 0) return undefined
+    return [...names].filter(([, owner]) => owner === host).map(([name]) => name)
+  }
+
+  private withRealIds(text: string): string {
+    return text.replace(/\b[0-9a-f]{13,16}\b/g, (id) => this.ids.get(id) ?? id)
+  }
+}
+
+/** A path that a scenario names may be unusable. What etcd makes of that is then compared. */
+export function ignoreFileError(error: unknown): void {
+  if (!(error instanceof Error && 'code' in error)) throw error
+}

@@ -1,0 +1,117 @@
+// Checks a simulated run against real etcd.
+//
+// plan.ts simulates the scenario and lists what happened to the machines. replay.ts repeats that with
+// real processes in a sandbox (sandbox.ts), and compare.ts pairs the outcomes that clients and
+// operators can observe. This file repeats real runs and draws the conclusion. A scenario's `expect`
+// plays no part, because most assertions read internal events.
+
+import type { SimTime } from '../../base/time.ts'
+import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { isV3Registry } from '../../world/runtime/config.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
+import { compare, differs, type Row } from './compare.ts'
+import type { Installation } from './installations.ts'
+import { type CannotRun, createPlan, type Plan, type PlanOptions } from './plan.ts'
+import { type RealRun, replay } from './replay.ts'
+import { requireSandbox } from './sandbox.ts'
+
+/** A scenario that has been simulated and can run on the real etcd at hand. */
+export interface Prepared {
+  readonly plan: Plan
+  readonly installations: ReadonlyMap<EtcdVersion, Installation>
+  /** The real and the simulated patch releases, such as `etcd 3.5.16 (simulated: 3.5.30)`. */
+  readonly releases: string
+}
+
+/** Simulates a scenario and selects the programs for its real run. It starts no real process. */
+export function prepare(
+  scenario: Scenario,
+  available: readonly Installation[],
+  options: PlanOptions = {},
+): Prepared | CannotRun {
+  const plan = createPlan(scenario, options)
+  if ('reason' in plan) return plan
+  const installations = new Map<EtcdVersion, Installation>()
+  const releases = new Set<string>()
+  for (const { version, host, label } of plan.subjects) {
+    const isService = isDiscoveryHost(plan.hosts[host]?.name ?? null)
+    // Any release with the v2 API can serve v2 discovery.
+    const accepted = isService && !isV3Registry(scenario.discovery) ? ['3.4', '3.5'] : [version]
+    const candidates = available.filter((one) => accepted.includes(one.version))
+    const found = candidates.find((one) => one.version === version) ?? candidates[0]
+    if (found === undefined) {
+      const has = available.map(({ release }) => release).join(', ') || 'none'
+      return {
+        reason: `${label}: it needs etcd ${accepted.join(' or ')} (found: ${has}). Pass --etcd DIR, or choose another version with --etcd-version`,
+      }
+    }
+    installations.set(version, found)
+    if (!isService) releases.add(`${found.release} (simulated: ${capabilitiesOf(version).release})`)
+  }
+  if (releases.size === 0) return { reason: 'it starts no etcd, so there is nothing to compare' }
+  return { plan, installations, releases: `etcd ${[...releases].sort().join(' and ')}` }
+}
+
+export interface ConfirmOptions {
+  /** The number of real runs. Default: one, and a second if the first differs. */
+  readonly repeat?: number | undefined
+  readonly hasExactTimeouts?: boolean | undefined
+  /** @param run Counts from 1. */
+  readonly onProgress?: (run: number, at: SimTime) => void
+  readonly onRun?: (run: number, result: RealRun) => void
+}
+
+export type Confirmation = {
+  /** The rows of each real run. All runs have the same labels, in the same order. */
+  readonly runs: readonly (readonly Row[])[]
+} & (
+  | { readonly answer: 'confirmed' }
+  | { readonly answer: 'differs'; readonly difference: Row }
+  | { readonly answer: 'inconclusive'; readonly difference: Row; readonly reason: string }
+)
+
+/** @throws {SimError} CONFIRM_NO_SANDBOX. */
+export async function confirm(
+  { plan, installations }: Prepared,
+  { repeat, hasExactTimeouts, onProgress, onRun }: ConfirmOptions = {},
+): Promise<Confirmation> {
+  requireSandbox()
+  const runs: (readonly Row[])[] = []
+  while (runs.length < (repeat ?? (runs[0]?.some(differs) ? 2 : 1))) {
+    const number = runs.length + 1
+    const report = (at: SimTime) => onProgress?.(number, at)
+    const result = await replay(plan, { installations, hasExactTimeouts, onProgress: report })
+    onRun?.(number, result)
+    runs.push(compare(result))
+  }
+  return conclude(runs)
+}
+
+/** A difference counts only if every run has it, and if it cannot be the result of a race. */
+export function conclude(runs: Confirmation['runs']): Confirmation {
+  const firsts = runs.flatMap((rows) => rows.find(differs) ?? [])
+  const [first] = firsts
+  if (first === undefined) return { answer: 'confirmed', runs }
+  const inconclusive = (difference: Row, reason: string): Confirmation => ({
+    answer: 'inconclusive',
+    runs,
+    difference,
+    reason,
+  })
+  if (firsts.length < runs.length)
+    return inconclusive(
+      first,
+      `${runs.length - firsts.length} of ${runs.length} real runs agree with the simulator`,
+    )
+  const racing = firsts.find(({ race }) => race !== undefined)
+  if (racing?.race !== undefined) return inconclusive(racing, racing.race)
+  if (runs.length === 1)
+    return inconclusive(first, 'one run cannot show that the difference repeats')
+  const difference = runs[0]?.find((_, index) =>
+    runs.every((rows) => rows[index] !== undefined && differs(rows[index])),
+  )
+  if (difference === undefined)
+    return inconclusive(first, 'the real runs differ in different places')
+  return { answer: 'differs', runs, difference }
+}

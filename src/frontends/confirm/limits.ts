@@ -1,0 +1,82 @@
+// What a real host cannot do as the simulator does. Each function returns the reason, or undefined.
+
+import { formatDuration } from '../../base/text/duration.ts'
+import { ms, seconds } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
+import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { Action } from '../../world/runtime/action.ts'
+
+const MAX_DURATION_US = seconds(3600)
+const MAX_MACHINES = 12
+/** Real links and disks are not slowed down. Smaller delays than this are lost in the noise. */
+const MAX_DELAY_US = ms(20)
+
+export function findScenarioLimit(scenario: Scenario): string | undefined {
+  const { etcdVersion, endsAt, machines, network, discovery, limits } = scenario
+  const delays = [network.latency, network.fsyncLatency, ...network.links.map((l) => l.latency)]
+  if (!hasV3Api(etcdVersion)) return `etcd ${etcdVersion} is not supported`
+  if (endsAt > MAX_DURATION_US) return `it would take ${formatDuration(endsAt)} of real time`
+  if (machines.length > MAX_MACHINES) return `it has more than ${MAX_MACHINES} machines`
+  if (limits !== undefined) return '"limits" changes constants that are compiled into etcd'
+  if (machines.some(({ region, isBehindNat }) => region !== undefined || isBehindNat === true))
+    return 'regions and NAT are not supported'
+  if (delays.some(({ to }) => to > MAX_DELAY_US)) return 'slow links and disks are not supported'
+  if ((network.srv ?? []).length > 0) return 'DNS SRV records are not supported'
+  if (discovery?.service?.kind === 'registry' && discovery.service.isHttps)
+    return 'a discovery service with TLS is not supported'
+  return undefined
+}
+
+export function findActionLimit(action: Action): string | undefined {
+  if (JSON.stringify(action).includes('\\u0000')) return 'a command line cannot contain a NUL byte'
+  switch (action.kind) {
+    case 'trigger':
+      return findActionLimit(action.action)
+    case 'start':
+    case 'kill':
+      return action.program === 'etcd' ? undefined : 'only etcd is run'
+    case 'etcdctl': {
+      const line = parseEtcdctlArgs(action.args)
+      const runsProgram = 'flags' in line && line.name === 'lock' && line.positionals.length > 1
+      return runsProgram ? 'only etcd is run, and this command starts another program' : undefined
+    }
+    case 'crash':
+      return action.disk === 'kept' || action.disk === 'wiped'
+        ? undefined
+        : 'a real disk cannot be made to lose writes'
+    case 'boot':
+    case 'reboot':
+      return (action.change?.privateIpv4 ?? action.change?.publicIpv4) === undefined
+        ? undefined
+        : 'a change of address is not supported'
+    case 'host':
+    case 'discovery':
+      return ['up', 'silent', 'refusing'].includes(action.state)
+        ? undefined
+        : `the state "${action.state}" is not supported`
+    case 'backup-disk':
+    case 'bug':
+    case 'copy-dir':
+    case 'disconnect':
+    case 'firewall':
+    case 'heal':
+    case 'join':
+    case 'move-dir':
+    case 'partition':
+    case 'partition-oneway':
+    case 'pause':
+    case 'replace-member':
+    case 'request':
+    case 'respawn':
+    case 'restore-disk':
+    case 'resume':
+    case 'select':
+    case 'stop':
+    case 'upgrade':
+    case 'wipe':
+      return undefined
+    default:
+      return 'this kind of step exists only in the simulator'
+  }
+}

@@ -1,0 +1,436 @@
+// Turns a simulated run into the operations that repeat it on real hosts.
+//
+// The plan follows the run and not the scenario file, so roles, triggers, joins, user-data and
+// systemd's restarts are already resolved. What remains are starts of etcd, signals, changes of the
+// network and of disks, and requests. The plan ends with the same probes for every member.
+
+import { formatAction } from '../../analysis/render/format-action.ts'
+import {
+  getLifetime,
+  hasFailed,
+  type RequestOutcome,
+  updateOutcomes,
+} from '../../analysis/requests/outcome.ts'
+import { hostOf } from '../../base/address.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import { ms, type SimTime, seconds } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import { curlRequest } from '../../etcd/client/v2-requests.ts'
+import { Simulation } from '../../harness/run/simulation.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
+import type { StartOptions } from '../../sim/host/process.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import { isDisruptive, isRequestAction } from '../../world/runtime/action-properties.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
+import { isEtcd } from '../../world/runtime/is-etcd.ts'
+import { isPartOfJoin } from '../../world/runtime/joins.ts'
+import type { Process } from '../../world/runtime/processes.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { findActionLimit, findScenarioLimit } from './limits.ts'
+import { toNetworkRules } from './network-rules.ts'
+
+/** Events that are closer together than this can happen in either order on a real host. */
+const RESOLUTION_US = ms(100)
+/** Simulated and real elections can end this far apart. */
+const ELECTION_SPREAD_US = seconds(1)
+const PROBE_TIMEOUT_US = seconds(3)
+
+/** A request of the simulated run. */
+export interface PlannedRequest {
+  readonly kind: 'request'
+  readonly action: Extract<Action, { readonly kind: 'etcdctl' | 'request' }>
+  readonly host: number
+  /** The version of etcdctl. */
+  readonly version: EtcdVersion
+  /** The value of `$revision`. */
+  readonly revision: number
+  readonly label: string
+  readonly isPartOfJoin: boolean
+  /** The simulated outcome at the end of the run. */
+  outcome: RequestOutcome
+  /** Why the outcome depends on finer timing than a real run keeps, if it does. */
+  race?: string
+}
+
+/** An etcd process of the simulated run. */
+export interface PlannedProcess {
+  readonly kind: 'process'
+  readonly host: number
+  readonly version: EtcdVersion
+  readonly options: StartOptions
+  readonly label: string
+  /** The exit code or the name of the fatal signal. Undefined if it still runs at the end. */
+  exit?: number | string
+  /** See `PlannedRequest.race`. */
+  race?: string
+}
+
+/** Something whose outcome is compared. */
+export type Subject = PlannedRequest | PlannedProcess
+
+/** The simulated leader and the members that follow it, which are a majority. */
+export interface Leadership {
+  readonly leader: number
+  /** The client URL of each of them, including the leader, by host. */
+  readonly members: ReadonlyMap<number, string>
+}
+
+/** Hosts are identified by their number in the simulated network. */
+export type Operation =
+  | { readonly kind: 'start'; readonly subject: Subject }
+  | { readonly kind: 'signal'; readonly subject: Subject; readonly signal: NodeJS.Signals }
+  | { readonly kind: 'signal-host'; readonly host: number; readonly signal: NodeJS.Signals }
+  | { readonly kind: 'network'; readonly rules: readonly string[] }
+  | { readonly kind: 'wipe'; readonly host: number }
+  | { readonly kind: 'backup-disk'; readonly host: number }
+  | { readonly kind: 'restore-disk'; readonly host: number; readonly of: number }
+  | {
+      readonly kind: 'copy-dir' | 'move-dir'
+      readonly host: number
+      readonly from: string
+      readonly to: string
+    }
+  // The rest wait until the real run has come as far as the simulated one.
+  | { readonly kind: 'await-ready' | 'await-output' | 'await-end'; readonly subject: Subject }
+  | ({ readonly kind: 'await-leader' } & Leadership)
+  | { readonly kind: 'await-time' }
+
+export interface Plan {
+  readonly scenario: Scenario
+  readonly hosts: readonly { readonly name: string; readonly addresses: readonly string[] }[]
+  /** The host of each DNS name and address. */
+  readonly names: ReadonlyMap<string, number>
+  readonly operations: readonly (Operation & { readonly at: SimTime })[]
+  /** In the order in which they ended in the simulated run. Those that did not end come last. */
+  readonly subjects: readonly Subject[]
+}
+
+/** Why a scenario cannot run on real etcd. */
+export interface CannotRun {
+  readonly reason: string
+}
+
+export interface PlanOptions {
+  readonly seed?: string | undefined
+  /** Bugs to inject into the simulated run, in addition to the scenario's. */
+  readonly bugs?: readonly string[] | undefined
+}
+
+/** Simulates a scenario and returns the plan of its real run. It starts no real process. */
+export function createPlan(scenario: Scenario, options: PlanOptions = {}): Plan | CannotRun {
+  const reason = findStepLimit(scenario) ?? findScenarioLimit(scenario)
+  if (reason !== undefined) return { reason }
+  const { seed = scenario.seed, bugs = [] } = options
+  return new Planner(Simulation.start(scenario, { seed, bugs })).run()
+}
+
+function findStepLimit({ steps }: Scenario): string | undefined {
+  for (const [index, { at, actions }] of steps.entries()) {
+    for (const action of actions) {
+      const limit = findActionLimit(action)
+      if (limit === undefined) continue
+      return `step ${index + 1} at ${formatDuration(at)} (${formatAction(action)}): ${limit}`
+    }
+  }
+  return undefined
+}
+
+const formatTime = (at: SimTime): string => `${(at / seconds(1)).toFixed(1)}s`
+
+class Planner {
+  private readonly simulation: Simulation
+  private readonly operations: Plan['operations'][number][] = []
+  /** The operations of the current event. They follow the change of the network that it causes. */
+  private pending: Operation[] = []
+  private rules = ''
+  private readonly outcomes = new Map<string, RequestOutcome>()
+  /** The subjects that have not ended, by request ID or process ID. */
+  private readonly running = new Map<string | number, Subject>()
+  private readonly ended: Subject[] = []
+  private readonly clientUrls = new Map<string, string>()
+  /** The name of each probe, by request ID. */
+  private readonly probes = new Map<string, string>()
+  /** Set once a fault has followed an internal event at once. Everything later depends on it. */
+  private race: string | undefined
+  private limit: string | undefined
+  private hasEvents = false
+
+  constructor(simulation: Simulation) {
+    this.simulation = simulation
+    simulation.on('*', (record) => this.onRecord(record))
+    simulation.observeProcesses({
+      onStart: (process, machine, options) => this.onStart(process, machine, options),
+      onSignal: ({ id }, signal) => {
+        const subject = this.running.get(id)
+        if (subject !== undefined) this.pending.push({ kind: 'signal', subject, signal })
+      },
+    })
+  }
+
+  run(): Plan | CannotRun {
+    const { scenario, network } = this.simulation
+    this.advance(scenario.endsAt, () => false)
+    this.probe()
+    if (this.limit !== undefined) return { reason: this.limit }
+    // A request that was given up has no counterpart in the real run.
+    const subjects = [...this.ended, ...this.running.values()]
+    const isPlanned = (operation: Operation) =>
+      !('subject' in operation) || subjects.includes(operation.subject)
+    const operations = this.operations.filter(isPlanned)
+    operations.push({ kind: 'await-time', at: this.simulation.now })
+    return { scenario, hosts: network.hosts, names: network.names, operations, subjects }
+  }
+
+  private advance(by: SimTime, isDone: () => boolean): void {
+    const afterEvent = () => {
+      this.flush()
+      return isDone()
+    }
+    this.simulation.runUntil(afterEvent, { by })
+    this.flush()
+  }
+
+  private flush(): void {
+    if (!this.hasEvents && this.pending.length === 0) return
+    const { network, now: at } = this.simulation
+    const rules = toNetworkRules(network)
+    const [first] = this.pending
+    // The leader has to be in place before the fault that is aimed at it.
+    const position = first?.kind === 'await-leader' ? 1 : 0
+    if (rules.join() !== this.rules) this.pending.splice(position, 0, { kind: 'network', rules })
+    this.operations.push(...this.pending.map((operation) => ({ ...operation, at })))
+    this.rules = rules.join()
+    this.pending = []
+    this.hasEvents = false
+  }
+
+  /** Asks every member for what an operator would look at. */
+  private probe(): void {
+    const { simulation } = this
+    const hasV2Requests = [...this.outcomes.values()].some(
+      ({ action }) => action.kind === 'request' && action.url.includes('/v2/keys'),
+    )
+    const send = (name: string, action: PlannedRequest['action']) => {
+      this.probes.set(action.id, name)
+      simulation.applyAction(action)
+    }
+    for (const { machine: from } of simulation.members()) {
+      const url = this.clientUrls.get(from)
+      if (url === undefined || simulation.machine(from)?.paused === true) continue
+      const base = (name: string) => ({ id: `probe:${from}:${name}`, from })
+      const etcdctl = (name: string, ...args: readonly string[]) => {
+        const command = { args, input: '', endpoints: [url], limitUs: PROBE_TIMEOUT_US }
+        send(name, { kind: 'etcdctl', ...base(name), ...command })
+      }
+      etcdctl('member list', 'member', 'list')
+      etcdctl('keys', 'get', '', '--from-key', '--consistency=s')
+      etcdctl('quorum', 'get', 'quorum')
+      if (!hasV2Requests) continue
+      const keys = `${url}/v2/keys/?recursive=true&sorted=true`
+      const request = curlRequest({ url: keys, method: 'GET', timeoutUs: PROBE_TIMEOUT_US })
+      send('v2 keys', { kind: 'request', ...base('v2 keys'), ...request })
+    }
+    const isPending = (subject: Subject) =>
+      subject.kind === 'request' && getLifetime(subject.action) === 'finite'
+    const isDone = () => ![...this.running.values()].some(isPending)
+    if (!isDone()) this.advance(simulation.now + 4 * PROBE_TIMEOUT_US, isDone)
+  }
+
+  private hostOf(name: string | null): number {
+    return this.simulation.network.hosts.findIndex((host) => host.name === name)
+  }
+
+  private onStart({ id, program, etcdVersion }: Process, machine: string, options: unknown): void {
+    if (!isEtcd(program)) return
+    const label = `etcd on ${machine}, started at ${formatTime(this.simulation.now)}`
+    if (program !== 'etcd') this.limit ??= `${machine} runs ${program}, which is not supported`
+    const host = this.hostOf(machine)
+    const start = { host, version: etcdVersion, options: options as StartOptions }
+    this.begin(id, { kind: 'process', label, ...start })
+  }
+
+  private begin(id: string | number, subject: Subject): void {
+    this.running.set(id, subject)
+    this.pending.push({ kind: 'start', subject })
+  }
+
+  private end(id: string | number, exit: number | string): void {
+    const subject = this.running.get(id)
+    if (subject === undefined) return
+    this.running.delete(id)
+    if (subject.kind === 'process') subject.exit = exit
+    else if (subject.isPartOfJoin && subject.outcome.text.includes('unhealthy cluster')) return
+    if (this.race !== undefined) subject.race ??= this.race
+    this.ended.push(subject)
+    this.pending.push({ kind: 'await-end', subject })
+  }
+
+  private onRecord(record: TraceRecord): void {
+    const { event, machine, t } = record
+    const outcome = updateOutcomes(this.outcomes, record)
+    const request = outcome && this.running.get(outcome.action.id)
+    if (outcome !== undefined && request?.kind === 'request') {
+      if (outcome.firstOutputAt === t && request.outcome.firstOutputAt === null)
+        this.pending.push({ kind: 'await-output', subject: request })
+      request.outcome = outcome
+      if (outcome.endedAt !== null) this.end(outcome.action.id, 0)
+    }
+    this.hasEvents ||= /^(action|fault|machine|process)\./.test(event.kind)
+    const host = this.hostOf(machine)
+    switch (event.kind) {
+      case 'action.applied':
+        this.onAction(event.action)
+        return
+      case 'process.exited':
+        this.end(event.process, event.code ?? event.signal ?? 0)
+        return
+      case 'server.listening':
+        this.onListening(machine ?? '', event.clientUrl)
+        return
+      case 'raft.became-leader':
+        if (isDiscoveryHost(machine)) return
+        this.markRaces('an election', ELECTION_SPREAD_US)
+        return
+      case 'machine.crashed':
+      case 'machine.powered-off':
+        this.pending.push({ kind: 'signal-host', host, signal: 'SIGKILL' })
+        for (const [id, subject] of this.running) if (subject.host === host) this.end(id, 'SIGKILL')
+        if ('disk' in event && event.disk === 'wiped') this.pending.push({ kind: 'wipe', host })
+        return
+      case 'machine.wiped':
+        // `restore-disk` erases the disk itself.
+        if (this.pending.at(-1)?.kind !== 'restore-disk') this.pending.push({ kind: 'wipe', host })
+        return
+      case 'machine.paused':
+      case 'machine.resumed': {
+        const signal = event.kind === 'machine.paused' ? 'SIGSTOP' : 'SIGCONT'
+        this.pending.push({ kind: 'signal-host', host, signal })
+      }
+    }
+  }
+
+  private onListening(machine: string, clientUrl: string): void {
+    this.clientUrls.set(machine, clientUrl)
+    const host = this.hostOf(machine)
+    const subject = [...this.running.values()].findLast(
+      (one) => one.kind === 'process' && one.host === host,
+    )
+    if (subject !== undefined) this.pending.push({ kind: 'await-ready', subject })
+  }
+
+  private onAction(action: Action): void {
+    if (action.kind === 'select' || action.kind === 'trigger') return
+    const leadership = this.pending.length === 0 ? this.findLeadership() : undefined
+    if (leadership !== undefined) this.pending.push({ kind: 'await-leader', ...leadership })
+    if (!isRequestAction(action) && isDisruptive(action)) this.onFault(action)
+    switch (action.kind) {
+      case 'etcdctl':
+      case 'request':
+        this.onRequest(action)
+        return
+      case 'disconnect': {
+        const subject = this.running.get(action.id)
+        if (subject !== undefined) this.pending.push({ kind: 'signal', subject, signal: 'SIGINT' })
+        return
+      }
+      case 'copy-dir':
+      case 'move-dir':
+      case 'backup-disk':
+        this.pending.push({ ...action, host: this.hostOf(action.machine) })
+        return
+      case 'restore-disk':
+        this.pending.push({
+          ...action,
+          host: this.hostOf(action.machine),
+          of: this.hostOf(action.of),
+        })
+    }
+  }
+
+  private onFault(action: Action): void {
+    const { scenario, now } = this.simulation
+    this.markRaces(`"${formatAction(action)}"`, 0)
+    const isScheduled = scenario.steps.some(
+      ({ at, actions }) => at === now && actions.some(({ kind }) => kind === action.kind),
+    )
+    const hasQuickTrigger = scenario.steps
+      .flatMap(({ actions }) => actions)
+      .some(
+        (one) =>
+          one.kind === 'trigger' && one.action.kind === action.kind && one.afterUs < RESOLUTION_US,
+      )
+    if (hasQuickTrigger && !isScheduled)
+      this.race ??= `"${formatAction(action)}" follows an internal event within 100 ms`
+  }
+
+  /** Marks the requests that are in flight, or that have just failed, as racing with an event. */
+  private markRaces(event: string, sinceUs: number): void {
+    const { now } = this.simulation
+    for (const subject of [...this.ended, ...this.running.values()]) {
+      if (subject.kind !== 'request' || getLifetime(subject.action) !== 'finite') continue
+      const { sentAt, endedAt } = subject.outcome
+      const isClose =
+        sinceUs === 0
+          ? endedAt === null && now - sentAt < RESOLUTION_US
+          : endedAt === null || (now - endedAt < sinceUs && hasFailed(subject.outcome))
+      if (isClose) subject.race ??= `the request races with ${event}`
+    }
+  }
+
+  private onRequest(action: PlannedRequest['action']): void {
+    const { simulation } = this
+    const { scenario, now } = simulation
+    const probe = this.probes.get(action.id)
+    const label =
+      probe === undefined
+        ? `${formatTime(now)} ${formatAction(action)}`
+        : `${probe} on ${action.from}`
+    const isPublic = scenario.discovery?.service?.kind !== 'registry'
+    const target = action.kind === 'request' ? simulation.network.names.get(hostOf(action.url)) : -1
+    if (isPublic && isDiscoveryHost(simulation.network.hosts[target ?? -1]?.name ?? null))
+      this.limit ??= `${label}: the front end of the public discovery service is not run`
+    // A machine that is off runs no client.
+    if (simulation.machine(action.from)?.power === 'off') return
+    const host = this.hostOf(action.from)
+    this.begin(action.id, {
+      kind: 'request',
+      action,
+      host,
+      version: this.findClientVersion(action.from),
+      revision: findLeader(simulation.members())?.view.keys().v3?.revision ?? 0,
+      label,
+      isPartOfJoin: isPartOfJoin(action, new Set()),
+      outcome: assertDefined(this.outcomes.get(action.id), 'an applied request has an outcome'),
+    })
+  }
+
+  private findClientVersion(machine: string): EtcdVersion {
+    const { scenario, effects } = this.simulation
+    const upgrade = effects.all
+      .map(({ action }) => action)
+      .findLast((action) => action.kind === 'upgrade' && action.machine === machine)
+    if (upgrade?.kind === 'upgrade') return upgrade.etcdVersion
+    return (
+      scenario.machines.find(({ name }) => name === machine)?.etcdVersion ?? scenario.etcdVersion
+    )
+  }
+
+  /** Returns undefined unless the leader is connected to a majority. */
+  private findLeadership(): Leadership | undefined {
+    const { simulation } = this
+    const active = simulation
+      .members()
+      .filter(({ machine }) => !simulation.machine(machine)?.paused)
+    const { leader, following } = clusterStatus(active)
+    if (leader === undefined) return undefined
+    const cutOff = simulation.machine(leader.machine)?.partitionedFrom ?? []
+    const connected = following.filter(({ machine }) => !cutOff.includes(machine))
+    if (2 * connected.length <= leader.view.members.length) return undefined
+    const members = connected.map(
+      ({ machine }) => [this.hostOf(machine), this.clientUrls.get(machine) ?? ''] as const,
+    )
+    return { leader: this.hostOf(leader.machine), members: new Map(members) }
+  }
+}

@@ -1,0 +1,283 @@
+// Carries out a plan on real etcd, in a sandbox.
+//
+// Steps at fixed wall-clock times would give false differences on a busy host. The replay therefore
+// keeps the order of the simulated run: it waits for every start, exit and response that came before
+// an operation, keeps the pause after them, and moves the leadership to the simulated leader.
+
+import { existsSync } from 'node:fs'
+import { isIPv4 } from 'node:net'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { assertDefined } from '../../base/assert.ts'
+import type { SimTime } from '../../base/time.ts'
+import { unreachable } from '../../base/unreachable.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
+import { Clients, ignoreFileError, type Response } from './clients.ts'
+import { listTokenCommands, redirectDiscovery } from './discovery.ts'
+import type { Installation } from './installations.ts'
+import type {
+  Leadership,
+  Operation,
+  Plan,
+  PlannedProcess,
+  PlannedRequest,
+  Subject,
+} from './plan.ts'
+import { type Command, Sandbox, type SandboxProcess } from './sandbox.ts'
+
+/** How long the replay waits for something that has already happened in the simulated run. */
+const PATIENCE_MS = 15_000
+const POLL_INTERVAL_MS = 10
+
+const READY = 'ready to serve client requests'
+const ROLE_CHANGE = /([0-9a-f]+) became ([a-z-]+) at term (\d+)/g
+
+export interface ReplayOptions {
+  /** The real etcd to use for each version in the plan. */
+  readonly installations: ReadonlyMap<EtcdVersion, Installation>
+  /** If true, requests get no more time than the scenario gives them. */
+  readonly hasExactTimeouts?: boolean | undefined
+  /** Called with the virtual time of each operation. */
+  readonly onProgress?: ((at: SimTime) => void) | undefined
+}
+
+/** The real outcome of each subject. That of a process has its log as the text. */
+export type RealRun = ReadonlyMap<Subject, Response>
+
+/** @throws {SimError} CONFIRM_NO_SANDBOX. */
+export async function replay(plan: Plan, options: ReplayOptions): Promise<RealRun> {
+  const programs = new Map<string, string>()
+  for (const [version, { directory }] of options.installations) {
+    for (const name of ['etcd', 'etcdctl', 'etcdutl']) {
+      // Before 3.5, etcdctl has the commands of etcdutl.
+      const path = join(directory, existsSync(join(directory, name)) ? name : 'etcdctl')
+      programs.set(`${version}/${name}`, path)
+    }
+  }
+  const sandbox = await Sandbox.create({
+    hosts: plan.hosts.map(({ addresses }) => addresses),
+    programs,
+  })
+  try {
+    return await new Replay(plan, sandbox, options).run()
+  } finally {
+    await sandbox.close()
+  }
+}
+
+/** What the log of a real member has said about its part in Raft. */
+interface RaftState {
+  readonly id: string
+  readonly role: string
+  readonly term: number
+}
+
+class Replay {
+  private readonly plan: Plan
+  private readonly sandbox: Sandbox
+  private readonly options: ReplayOptions
+  private readonly clients: Clients
+  /** The latest process of each subject. A request can take several commands. */
+  private readonly processes = new Map<Subject, SandboxProcess>()
+  private readonly results = new Map<Subject, Response>()
+  private readonly raft = new Map<Subject, RaftState>()
+  /** The last transfer of the leadership that failed, so that it is not tried before every step. */
+  private failedTransfer = ''
+  private failure: unknown
+
+  constructor(plan: Plan, sandbox: Sandbox, options: ReplayOptions) {
+    this.plan = plan
+    this.sandbox = sandbox
+    this.options = options
+    const start = (request: PlannedRequest, command: Command) => this.start(request, command)
+    const hasExactTimeouts = options.hasExactTimeouts === true
+    this.clients = new Clients(
+      { plan, sandbox, hasExactTimeouts, start },
+      this.storageOf('snapshots'),
+    )
+  }
+
+  async run(): Promise<RealRun> {
+    // The wall-clock time that corresponds to virtual time 0. Every delay moves it.
+    let originMs = performance.now()
+    for (const operation of this.plan.operations) {
+      const dueMs = originMs + operation.at / 1000
+      if (dueMs > performance.now()) await sleep(dueMs - performance.now())
+      this.options.onProgress?.(operation.at)
+      await this.perform(operation)
+      if (this.failure !== undefined) throw this.failure
+      originMs = Math.max(originMs, performance.now() - operation.at / 1000)
+    }
+    return new Map(this.plan.subjects.map((subject) => [subject, this.resultOf(subject)]))
+  }
+
+  private resultOf(subject: Subject): Response {
+    const { exit = 'running', output = '' } = this.processes.get(subject) ?? {}
+    return this.results.get(subject) ?? { status: exit, text: output }
+  }
+
+  /** Returns the number of a directory beside those of the hosts, which no program can reach. */
+  private storageOf(owner: number | 'snapshots'): number {
+    return this.plan.hosts.length + (owner === 'snapshots' ? 0 : 1 + owner)
+  }
+
+  private async perform(operation: Operation): Promise<unknown> {
+    const { sandbox } = this
+    switch (operation.kind) {
+      case 'start': {
+        const { subject } = operation
+        return subject.kind === 'process' ? this.startEtcd(subject) : this.startRequest(subject)
+      }
+      case 'signal':
+        return this.processes.get(operation.subject)?.signal(operation.signal)
+      case 'signal-host':
+        return this.signalHost(operation.host, operation.signal)
+      case 'network':
+        return sandbox.filter(operation.rules)
+      case 'wipe':
+        return sandbox.remove(operation.host, '/')
+      case 'backup-disk':
+        return sandbox.copy(operation.host, '/', this.storageOf(operation.host), '/')
+      case 'restore-disk':
+        return sandbox.copy(this.storageOf(operation.of), '/', operation.host, '/')
+      case 'copy-dir':
+      case 'move-dir': {
+        const { kind, host, from, to } = operation
+        const done =
+          kind === 'copy-dir' ? sandbox.copy(host, from, host, to) : sandbox.move(host, from, to)
+        return done.catch(ignoreFileError)
+      }
+      case 'await-ready':
+        return this.awaitOutput(operation.subject, READY)
+      case 'await-output':
+        return this.awaitOutput(operation.subject, '\n')
+      case 'await-end':
+        return this.awaitEnd(operation.subject)
+      case 'await-leader':
+        return this.awaitLeader(operation)
+      case 'await-time':
+        return undefined
+      default:
+        return unreachable(operation)
+    }
+  }
+
+  private start(subject: Subject, command: Command): SandboxProcess {
+    const process = this.sandbox.start(subject.host, command)
+    this.processes.set(subject, process)
+    return process
+  }
+
+  private async startEtcd(subject: PlannedProcess): Promise<void> {
+    const { host, version } = subject
+    const { discovery } = this.plan.scenario
+    const { args, env, files = [] } = redirectDiscovery(subject.options, discovery)
+    for (const [path, text] of files)
+      await this.sandbox.writeFile(host, path, text).catch(ignoreFileError)
+    await this.writeHostsFile(host)
+    const onOutput = (text: string) => {
+      for (const [, id = '', role = '', term] of text.matchAll(ROLE_CHANGE))
+        this.raft.set(subject, { id, role, term: Number(term) })
+    }
+    this.start(subject, { program: `${version}/etcd`, args, env, onOutput })
+    const backends = this.plan.subjects.filter(
+      (one) => one.kind === 'process' && isDiscoveryHost(this.plan.hosts[one.host]?.name ?? null),
+    )
+    const isLastBackend =
+      backends.includes(subject) && backends.every((one) => this.processes.has(one))
+    if (discovery === null || !isLastBackend) return
+    await this.awaitOutput(subject, READY)
+    for (const command of listTokenCommands(discovery, version))
+      await this.sandbox.start(host, command).ended
+  }
+
+  private writeHostsFile(host: number): Promise<void> {
+    const { hosts, names } = this.plan
+    const lines = [...names]
+      .filter(([name]) => !isIPv4(name))
+      .map(([name, owner]) => `${hosts[owner]?.addresses[0]} ${name}\n`)
+    const text = ['127.0.0.1 localhost\n', ...lines].join('')
+    return this.sandbox.writeFile(host, '/etc/hosts', text).catch(ignoreFileError)
+  }
+
+  private async startRequest(request: PlannedRequest): Promise<void> {
+    if (![...this.processes.keys()].some(({ host }) => host === request.host))
+      await this.writeHostsFile(request.host)
+    this.send(request).then(
+      (response) => this.results.set(request, response),
+      (error) => {
+        this.failure ??= error
+      },
+    )
+  }
+
+  /** A join repeats its request until the members have been connected for long enough. */
+  private async send(request: PlannedRequest): Promise<Response> {
+    const deadline = performance.now() + PATIENCE_MS / 2
+    for (;;) {
+      const response = await this.clients.send(request)
+      const isEarly = request.isPartOfJoin && response.text.includes('unhealthy cluster')
+      if (!isEarly || performance.now() > deadline) return response
+      await sleep(500)
+    }
+  }
+
+  private async signalHost(host: number, signal: NodeJS.Signals): Promise<void> {
+    for (const [subject, process] of this.processes)
+      if (subject.host === host) await process.signal(signal)
+  }
+
+  private awaitOutput(subject: Subject, text: string): Promise<boolean> {
+    return waitFor(() => {
+      const process = this.processes.get(subject)
+      return process?.exit !== undefined || process?.output.includes(text) === true
+    })
+  }
+
+  /** A process that outlives its simulated counterpart is killed, so that a restart can proceed. */
+  private async awaitEnd(subject: Subject): Promise<void> {
+    const hasEnded = () =>
+      subject.kind === 'request'
+        ? this.results.has(subject)
+        : this.resultOf(subject).status !== 'running'
+    if ((await waitFor(hasEnded)) || subject.kind === 'request') return
+    this.results.set(subject, this.resultOf(subject))
+    const process = assertDefined(this.processes.get(subject), 'a running subject has a process')
+    await process.signal('SIGKILL')
+    await process.ended
+  }
+
+  private async awaitLeader({ leader, members }: Leadership): Promise<void> {
+    const listStates = () =>
+      [...this.raft]
+        .filter(
+          ([subject]) => members.has(subject.host) && this.resultOf(subject).status === 'running',
+        )
+        .map(([{ host, version }, state]) => ({ host, version, ...state }))
+    const findLeader = () =>
+      listStates().find(
+        ({ role, term }, _, all) => role === 'leader' && all.every((other) => other.term <= term),
+      )
+    const attempt = `${leader} of ${[...members.keys()]}`
+    if (findLeader()?.host === leader || attempt === this.failedTransfer) return
+    await waitFor(() => findLeader() !== undefined)
+    const current = findLeader()
+    const target = listStates().find(({ host }) => host === leader)
+    if (current !== undefined && target !== undefined && current.host !== leader) {
+      const args = [`--endpoints=${members.get(current.host)}`, 'move-leader', target.id]
+      await this.sandbox.start(current.host, { program: `${current.version}/etcdctl`, args }).ended
+    }
+    this.failedTransfer = findLeader()?.host === leader ? '' : attempt
+  }
+}
+
+/** Resolves to false if the condition does not hold in time. */
+async function waitFor(condition: () => boolean): Promise<boolean> {
+  const deadline = performance.now() + PATIENCE_MS
+  while (!condition()) {
+    if (performance.now() > deadline) return false
+    await sleep(POLL_INTERVAL_MS)
+  }
+  return true
+}

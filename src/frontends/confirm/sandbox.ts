@@ -1,0 +1,333 @@
+// Runs real programs on private hosts, without privileges.
+//
+// A sandbox has its own user, mount, PID and network namespaces. Its temporary directory is a file
+// system in memory, mounted only there. Each host has a network namespace, and a root directory that
+// holds nothing of the real host but read-only mounts of the programs and their libraries. Whatever
+// paths a scenario names, a program can therefore reach nothing else.
+//
+// The first process of the PID namespace reads a pipe from this process. When the pipe closes, even
+// after SIGKILL, the kernel ends the other processes and frees the namespaces and the files.
+
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, existsSync, openSync } from 'node:fs'
+import { cp, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { isIPv4 } from 'node:net'
+import { delimiter, dirname, join, posix, relative } from 'node:path'
+import type { Readable } from 'node:stream'
+import { throwIssue } from '../../base/errors.ts'
+
+/** The mount point of the temporary directory. Every Linux has it, and no program is below it. */
+const TOP = '/sys'
+
+/** The system's programs that a sandbox needs, each with its Debian package. */
+const TOOLS = {
+  unshare: 'util-linux',
+  nsenter: 'util-linux',
+  setpriv: 'util-linux',
+  mount: 'mount',
+  chroot: 'coreutils',
+  ldd: 'libc-bin',
+  ip: 'iproute2',
+  nft: 'nftables',
+  curl: 'curl',
+}
+
+const PATH = [process.env.PATH, '/usr/sbin', '/sbin'].join(delimiter)
+
+/** The router between the hosts. Its end of the link to host 3 is the interface `host3`. */
+const ROUTER = '169.254.0.1'
+
+/** Limits the memory that the output of a process takes, in characters. The end is kept. */
+const MAX_OUTPUT_LENGTH = 8_000_000
+
+const findTool = (name: string): string | undefined =>
+  PATH.split(delimiter)
+    .map((directory) => join(directory, name))
+    .find((path) => posix.isAbsolute(path) && existsSync(path))
+
+/** @throws {SimError} CONFIRM_NO_SANDBOX if this host cannot run a sandbox. */
+export function requireSandbox(): void {
+  if (process.platform !== 'linux') failSetup('This is not Linux.', 'Use a virtual machine.')
+  const missing = Object.entries(TOOLS).filter(([name]) => findTool(name) === undefined)
+  if (missing.length === 0) return
+  const packages = new Set(missing.map(([, name]) => name))
+  failSetup(
+    `These programs are missing: ${missing.map(([name]) => name).join(', ')}.`,
+    `On Debian or Ubuntu: apt-get install ${[...packages].join(' ')}`,
+  )
+}
+
+function failSetup(problem: string, hint: string): never {
+  return throwIssue({
+    code: 'CONFIRM_NO_SANDBOX',
+    message: `Cannot set up the namespaces for real etcd. ${problem}`,
+    hint,
+  })
+}
+
+/** A process that was started in a sandbox. */
+export class SandboxProcess {
+  /** Standard output and standard error so far. */
+  output = ''
+  /** The exit code or the name of the fatal signal. Undefined while the process runs. */
+  exit: number | string | undefined
+  readonly ended: Promise<void>
+  private readonly wrapper: ChildProcess
+  private readonly pid: Promise<number>
+
+  /** @param wrapper A parent that mirrors the state of the process, and has its ID on descriptor 3. */
+  constructor(wrapper: ChildProcess, input: string, onOutput: (text: string) => void) {
+    this.wrapper = wrapper
+    // A process may exit without reading its input.
+    wrapper.stdin?.on('error', () => {}).end(input)
+    wrapper.stdout?.setEncoding('utf8').on('data', (text: string) => {
+      this.output = (this.output + text).slice(-MAX_OUTPUT_LENGTH)
+      onOutput(text)
+    })
+    this.pid = new Promise((resolve) => {
+      wrapper.stdio[3]?.once('data', (line) => resolve(Number(line))).once('close', () => resolve(0))
+    })
+    this.ended = once(wrapper, 'close').then(([code, signal]) => {
+      this.exit = code ?? signal
+    })
+  }
+
+  /** Does nothing if the process has exited. */
+  async signal(signal: NodeJS.Signals): Promise<void> {
+    const pid = await this.pid
+    if (this.exit !== undefined || pid === 0) return
+    try {
+      process.kill(pid, signal)
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
+    }
+    // The wrapper stops itself when its child stops.
+    if (signal === 'SIGCONT' || signal === 'SIGKILL') this.wrapper.kill('SIGCONT')
+  }
+}
+
+export interface Command {
+  /** A key of `SandboxOptions.programs`, or `curl`. */
+  readonly program: string
+  readonly args: readonly string[]
+  /** Only the `ETCD_*` variables are passed on. Others could affect the wrappers outside the root. */
+  readonly env?: ReadonlyMap<string, string>
+  readonly input?: string
+  readonly onOutput?: (text: string) => void
+}
+
+export interface SandboxOptions {
+  /** The IPv4 addresses of each host. Hosts are identified by their index. */
+  readonly hosts: readonly (readonly string[])[]
+  /** The path of each program on the real host, by its path below /bin in the sandbox. */
+  readonly programs: ReadonlyMap<string, string>
+}
+
+export class Sandbox {
+  private readonly init: ChildProcess
+  private readonly ended: Promise<unknown>
+  private readonly processes: SandboxProcess[] = []
+  /** The path on the real host of each mounted file, by its path in a root directory. */
+  private readonly mounts: ReadonlyMap<string, string>
+  /** A descriptor of the temporary directory, through which this process reaches its files. */
+  private top = -1
+
+  private constructor(mounts: ReadonlyMap<string, string>) {
+    this.mounts = mounts
+    // On ramfs, etcd's preallocated log files take no memory. With noexec, a file that a scenario
+    // has written cannot be loaded as a library.
+    const script = `mount -n -t ramfs -o noexec,nosuid,nodev ramfs ${TOP} && echo && exec cat`
+    const namespaces = ['--map-root-user', '--net', '--mount', '--pid', '--fork']
+    this.init = spawn('unshare', [...namespaces, 'sh', '-c', script], { env: { PATH }, cwd: '/' })
+    this.ended = once(this.init, 'close')
+  }
+
+  /** @throws {SimError} CONFIRM_NO_SANDBOX. */
+  static async create({ hosts, programs }: SandboxOptions): Promise<Sandbox> {
+    const sandbox = new Sandbox(listMounts(new Map(programs).set('curl', findTool('curl') ?? '')))
+    try {
+      await sandbox.open()
+      await sandbox.createRoots(hosts.length)
+      await sandbox.createNetwork(hosts)
+      return sandbox
+    } catch (error) {
+      await sandbox.close()
+      throw error
+    }
+  }
+
+  /** Ends all processes and discards all files. */
+  async close(): Promise<void> {
+    await Promise.all(this.processes.map((running) => running.signal('SIGKILL')))
+    this.init.stdin?.destroy()
+    await Promise.all([this.ended, ...this.processes.map(({ ended }) => ended)])
+    if (this.top >= 0) closeSync(this.top)
+  }
+
+  start(host: number, { program, args, env, input = '', onOutput }: Command): SandboxProcess {
+    const variables = [...(env ?? [])].filter(([name]) => /^ETCD_\w+$/.test(name))
+    // /proc is that of the real host, so it has the ID by which this process can send signals.
+    const script = 'read -r pid _ </proc/self/stat; echo $pid >&3; exec chroot "$@" 2>&1 3>&-'
+    const network = `--net=/proc/${this.init.pid}/root${TOP}/${host}.net`
+    const pids = `--pid=/proc/${this.init.pid}/ns/pid_for_children`
+    const command = ['sh', '-c', script, 'sh', `${TOP}/${host}`, `/bin/${program}`, ...args]
+    const wrapper = spawn(
+      'setpriv',
+      ['--pdeathsig=KILL', 'nsenter', ...this.entrance, network, pids, '--', ...command],
+      {
+        env: { ...Object.fromEntries(variables), PATH, GODEBUG: 'netdns=go' },
+        stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
+      },
+    )
+    const started = new SandboxProcess(wrapper, input, onOutput ?? (() => {}))
+    this.processes.push(started)
+    return started
+  }
+
+  /** Atomically replaces the nftables rules that apply to the packets between hosts. */
+  filter(rules: readonly string[]): Promise<void> {
+    const chain = ['type filter hook forward priority 0', ...rules].join('\n')
+    return this.run(
+      'cat | nft -f -',
+      `flush ruleset\ntable inet faults {\nchain forward {\n${chain}\n}\n}\n`,
+    )
+  }
+
+  async writeFile(host: number, path: string, content: string): Promise<void> {
+    await mkdir(dirname(this.locate(host, path)), { recursive: true })
+    await writeFile(this.locate(host, path), content)
+  }
+
+  /** Copies a file or directory in place of whatever is at the target. */
+  async copy(fromHost: number, from: string, toHost: number, to: string): Promise<void> {
+    const [source, target] = [this.locate(fromHost, from), this.locate(toHost, to)]
+    if (source === target || !existsSync(source)) return
+    await this.remove(toHost, to)
+    const isOwnFile = (path: string) =>
+      !this.mounts.has(posix.resolve('/', from, relative(source, path)))
+    await cp(source, target, { recursive: true, filter: isOwnFile })
+  }
+
+  /** Renames a directory in place of whatever is at the target. */
+  async move(host: number, from: string, to: string): Promise<void> {
+    const [source, target] = [this.locate(host, from), this.locate(host, to)]
+    if (source === target || !existsSync(source)) return
+    await this.remove(host, to)
+    await mkdir(dirname(target), { recursive: true })
+    await rename(source, target)
+  }
+
+  /** Removes a file or directory, except for the programs and libraries in it. */
+  async remove(host: number, path: string): Promise<void> {
+    const absolute = posix.resolve('/', path)
+    if (this.mounts.has(absolute) || !existsSync(this.locate(host, path))) return
+    const prefix = posix.join(absolute, '/')
+    if (![...this.mounts.keys()].some((mounted) => mounted.startsWith(prefix))) {
+      return rm(this.locate(host, path), { recursive: true, force: true, maxRetries: 3 })
+    }
+    for (const name of await readdir(this.locate(host, path)))
+      await this.remove(host, prefix + name)
+  }
+
+  /** No program in the sandbox creates symbolic links, so the path stays below the host's root. */
+  private locate(host: number, path: string): string {
+    return `/proc/self/fd/${this.top}/${host}${posix.resolve('/', path)}`
+  }
+
+  private get entrance(): readonly string[] {
+    return [`--target=${this.init.pid}`, '--user', '--mount', '--preserve-credentials']
+  }
+
+  private async open(): Promise<void> {
+    const errors = (this.init.stderr as Readable).toArray()
+    const isReady = await Promise.race([
+      once(this.init.stdout as Readable, 'data').then(() => true),
+      this.ended.then(() => false),
+    ])
+    if (!isReady) failSetup((await errors).join('').trim(), RESTRICTED_HINT)
+    this.top = openSync(`/proc/${this.init.pid}/root${TOP}`, 'r')
+  }
+
+  private async createRoots(count: number): Promise<void> {
+    const table: string[] = []
+    const escapeField = (path: string) =>
+      path.replace(/[\s\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, '0')}`)
+    for (let host = 0; host < count; host += 1) {
+      await Promise.all([...this.mounts.keys()].map((path) => this.writeFile(host, path, '')))
+      for (const [path, source] of this.mounts) {
+        const fields = [source, `${TOP}/${host}${path}`].map(escapeField)
+        table.push(`${fields.join(' ')} none bind,ro,nosuid,nodev\n`)
+      }
+    }
+    await this.run(`cat >${TOP}/fstab; mount -n -a -T ${TOP}/fstab`, table.join(''))
+  }
+
+  /** Connects each host to the router. Packets to other addresses go to a link without hosts. */
+  private createNetwork(hosts: SandboxOptions['hosts']): Promise<void> {
+    const batch = (lines: readonly string[]) => `ip -batch - <<END\n${lines.join('\n')}\nEND`
+    const connect = (addresses: readonly string[], host: number) => [
+      `: >${host}.net; unshare --net mount -n -c --bind /proc/self/ns/net ${TOP}/${host}.net`,
+      batch([
+        `link add name host${host} up type veth peer name eth0 netns ${TOP}/${host}.net`,
+        ...addresses.map((address) => `route replace ${requireIpv4(address)} dev host${host}`),
+      ]),
+      `nsenter --net=${host}.net ${batch([
+        'link set lo up',
+        'link set eth0 up',
+        ...addresses.map((address) => `address replace ${address}/32 dev eth0`),
+        `route add default via ${ROUTER} dev eth0 onlink`,
+      ])}`,
+    ]
+    const router = batch([
+      'link set lo up',
+      `address add ${ROUTER}/32 dev lo`,
+      'link add name void up type veth peer name void-end',
+      'link set void-end up',
+      'route add default dev void',
+    ])
+    const forward = 'echo 1 >/proc/sys/net/ipv4/ip_forward'
+    return this.run(
+      'sh -e',
+      [`cd ${TOP}`, forward, router, ...hosts.flatMap(connect), ''].join('\n'),
+    )
+  }
+
+  /** Runs a script on the router. It sees the real host's files, so it must contain no scenario text. */
+  private async run(script: string, input: string): Promise<void> {
+    const child = spawn('nsenter', [...this.entrance, '--net', 'sh', '-ec', script], {
+      env: { PATH },
+      stdio: ['pipe', 'ignore', 'pipe'],
+    })
+    child.stdin.on('error', () => {}).end(input)
+    const [errors, [code]] = await Promise.all([child.stderr.toArray(), once(child, 'close')])
+    if (code !== 0) failSetup(errors.join('').trim(), RESTRICTED_HINT)
+  }
+}
+
+const RESTRICTED_HINT =
+  'If this system restricts user namespaces, use sudo. A container needs --privileged.'
+
+function requireIpv4(address: string): string {
+  if (isIPv4(address)) return address
+  return failSetup(`"${address}" is not an IPv4 address.`, 'Correct the address of the machine.')
+}
+
+const librariesByProgram = new Map<string, readonly string[]>()
+
+function listMounts(programs: SandboxOptions['programs']): ReadonlyMap<string, string> {
+  const mounts = new Map<string, string>()
+  for (const [name, path] of programs) {
+    const libraries = librariesByProgram.get(path) ?? listLibraries(path)
+    librariesByProgram.set(path, libraries)
+    mounts.set(`/bin/${name}`, path)
+    for (const library of libraries) mounts.set(posix.normalize(library), library)
+  }
+  return mounts
+}
+
+/** Returns an empty list for a statically linked program, such as upstream's builds of etcd. */
+function listLibraries(program: string): readonly string[] {
+  const { stdout } = spawnSync('ldd', [program], { encoding: 'utf8', env: { PATH } })
+  return stdout.match(/\/\S+(?= \(0x)/g) ?? []
+}
