@@ -41,6 +41,9 @@ const ROUTER = '169.254.0.1'
 /** Limits the memory that the output of a process takes, in characters. The end is kept. */
 const MAX_OUTPUT_LENGTH = 8_000_000
 
+/** Other variables, such as LD_PRELOAD, would affect the wrappers that run outside the root. */
+const PASSED_VARIABLES = /^(ETCD_\w+|(https?|no)_proxy)$/i
+
 const findTool = (name: string): string | undefined =>
   PATH.split(delimiter)
     .map((directory) => join(directory, name))
@@ -111,7 +114,7 @@ export interface Command {
   /** A key of `SandboxOptions.programs`, or `curl`. */
   readonly program: string
   readonly args: readonly string[]
-  /** Only the `ETCD_*` variables are passed on. Others could affect the wrappers outside the root. */
+  /** Only `PASSED_VARIABLES` reach the program. */
   readonly env?: ReadonlyMap<string, string>
   readonly input?: string
   readonly onOutput?: (text: string) => void
@@ -166,7 +169,7 @@ export class Sandbox {
   }
 
   start(host: number, { program, args, env, input = '', onOutput }: Command): SandboxProcess {
-    const variables = [...(env ?? [])].filter(([name]) => /^ETCD_\w+$/.test(name))
+    const variables = [...(env ?? [])].filter(([name]) => PASSED_VARIABLES.test(name))
     // /proc is that of the real host, so it has the ID by which this process can send signals.
     const script = 'read -r pid _ </proc/self/stat; echo $pid >&3; exec chroot "$@" 2>&1 3>&-'
     const network = `--net=/proc/${this.init.pid}/root${TOP}/${host}.net`
