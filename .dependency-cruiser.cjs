@@ -31,7 +31,7 @@ const GROUPS = {
     'diagnosis',
     'render',
   ],
-  harness: ['scenario', 'fuzz', 'run', 'explore', 'deployment'],
+  harness: ['scenario', 'run', 'fuzz', 'explore', 'deployment'],
   frontends: ['steps', 'wire', 'testing', 'gateway', 'confirm', 'web', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
@@ -100,8 +100,6 @@ module.exports = {
         dependencyTypesNot: ['type-only'],
       },
     ),
-    // The engine runs any scenario, without knowing where the scenario came from.
-    forbid('engine-knows-no-fuzzer', { path: '^src/harness/run/' }, { path: '^src/harness/fuzz/' }),
     // Diagnosis is loaded only when a run needs it: see `Diagnoser` in run/simulation.ts.
     forbid(
       'engine-knows-no-diagnosis',

@@ -150,7 +150,10 @@ export class Checker implements WorldSink {
   }
 
   private recordViolation(violation: Violation): void {
-    if (violation.knownBug !== undefined && !this.failOnKnownBugs) this.exempted.push(violation)
+    // A client has seen a stale read, so it remains a violation even if its cause is known.
+    const isExempt =
+      violation.knownBug !== undefined && violation.invariant !== 'revisions-increase'
+    if (isExempt && !this.failOnKnownBugs) this.exempted.push(violation)
     else if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
     else this.dropped += 1
   }

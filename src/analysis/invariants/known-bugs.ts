@@ -17,6 +17,10 @@ export const KNOWN_BUGS = {
     'a removed member stops before the others learn that its removal is committed, and they still need its vote',
   'read-from-removed-leader':
     'a leader that has removed itself from a cluster of two serves linearizable reads without asking the remaining member',
+  'read-index-retry':
+    'a retried ReadIndex has the same request ID, so a late heartbeat response to its first attempt confirms newer reads, which can be stale (etcd issue 20418)',
+  'read-before-first-commit':
+    'a new leader that is the only voter serves linearizable reads before it has committed an entry of its own term, although its commit index may be outdated',
   'watch-misses-compacted-deletion':
     'a watcher does not receive a deletion at exactly the compacted revision (etcd issues 18089 and 19179)',
   'progress-overtakes-events':

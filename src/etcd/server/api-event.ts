@@ -100,6 +100,8 @@ type ApiEventDetails =
     }
   /** The member requested a read index from Raft. Not emitted for a retry with the same token. */
   | { readonly kind: 'raft.read-requested'; readonly token: string; readonly isRetry: boolean }
+  /** The member received the response to a heartbeat that was sent for a ReadIndex request. */
+  | { readonly kind: 'raft.confirmation-received'; readonly message: Message }
   | { readonly kind: 'lease.renewed'; readonly lease: string }
   /** The member proposes a periodic checkpoint. */
   | { readonly kind: 'lease.checkpointed'; readonly lease: string; readonly seconds: number }

@@ -4,6 +4,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { Extensions } from '../../harness/explore/failure.ts'
 import { parseFuzzName } from '../../harness/fuzz/names.ts'
 import type { FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
@@ -43,8 +44,8 @@ export async function loadResolvedFile(
   return loaded
 }
 
-/** Returns the scenario to run with a seed. */
-export type ScenarioSource = (seed: string) => Scenario
+/** Returns the scenario to run with a seed, and with injected bugs or custom invariants. */
+export type ScenarioSource = (seed: string, extensions?: Extensions) => Scenario
 
 /**
  * Returns the `ScenarioSource` of a loaded scenario. A scenario file is the same for every seed,
@@ -59,7 +60,7 @@ export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSo
 
 async function loadFuzzer(options: FuzzOptions): Promise<ScenarioSource> {
   const { generateFuzzScenario } = await import('../../harness/fuzz/generate.ts')
-  return (seed) => generateFuzzScenario(options, seed)
+  return (seed, extensions) => generateFuzzScenario(options, seed, extensions)
 }
 
 export const builtinScenarioFiles = (): readonly ResolvedFile[] =>

@@ -115,7 +115,8 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
   for (let seed = seeds.from; seed <= seeds.to; seed += 1) {
     // A test runner needs the event loop to report progress and to enforce its timeout.
     await setImmediate()
-    const run = runScenario(generateFuzzScenario(fuzzOptions, String(seed)), extensions)
+    const scenario = generateFuzzScenario(fuzzOptions, String(seed), extensions)
+    const run = runScenario(scenario, extensions)
     options.onRun?.(run)
     tally.add({ totals: run.totals, evidence: run.evidence, coverage: collectCoverage(run) })
     for (const name of run.verdict.knownBugs ?? [])

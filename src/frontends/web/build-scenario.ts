@@ -50,9 +50,9 @@ export function readScenarioText(spec: RunSpec, library: ScenarioLibrary): strin
   return library.scenarios[scenarioName] ?? ''
 }
 
-function generateScenario({ scenarioName, seed = '1' }: RunSpec): Scenario | undefined {
+function generateScenario({ scenarioName, seed = '1', bugs = [] }: RunSpec): Scenario | undefined {
   const options = parseFuzzName(scenarioName)
-  return options === undefined ? undefined : generateFuzzScenario(options, seed)
+  return options === undefined ? undefined : generateFuzzScenario(options, seed, { bugs })
 }
 
 /**

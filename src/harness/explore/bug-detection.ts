@@ -55,7 +55,8 @@ export function shrinkDetectedBug(
   seed: string,
   options: ShrinkerOptions,
 ): ShrinkResult {
-  return shrink(generateFuzzScenario(fuzzOptionsFor(bug), seed), { ...options, bugs: [bug.name] })
+  const bugs = [bug.name]
+  return shrink(generateFuzzScenario(fuzzOptionsFor(bug), seed, { bugs }), { ...options, bugs })
 }
 
 /**
@@ -69,10 +70,9 @@ const fuzzOptionsFor = ({ name }: InjectedBug): FuzzOptions => ({
 })
 
 function fuzzWithBug(bug: InjectedBug, seed: string): FailureFacts | undefined {
-  const scenario = generateFuzzScenario(fuzzOptionsFor(bug), seed)
-  const { verdict, failures } = attempt(scenario, {
-    bugs: [BUG_NAMES.includes(bug.name) ? bug.name : bug],
-  })
+  const bugs = [BUG_NAMES.includes(bug.name) ? bug.name : bug]
+  const scenario = generateFuzzScenario(fuzzOptionsFor(bug), seed, { bugs })
+  const { verdict, failures } = attempt(scenario, { bugs })
   const isNew = verdict.kind === 'failed' && attempt(scenario).failures.length === 0
   return isNew ? findMainFailure(failures) : undefined
 }

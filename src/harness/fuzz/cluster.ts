@@ -36,12 +36,14 @@ export interface FuzzPlan extends Pick<Scenario, 'machines' | 'network' | 'disco
   readonly steps: readonly ScheduledStep[]
   /** The time at which all faults have ended and the final audit starts. */
   readonly healedAt: Micros
+  /** If false, the run ends at `healedAt`, and the cluster need not recover. Default: true. */
+  readonly hasAudit?: boolean
   /** Events that this run must produce, in addition to the expectations of every fuzz run. */
   readonly expect?: readonly ExpectedEvent[]
 }
 
 /** A cluster, before faults and clients are added. */
-export interface Cluster extends Omit<FuzzPlan, 'healedAt' | 'expect'> {
+export interface Cluster extends Omit<FuzzPlan, 'healedAt' | 'hasAudit' | 'expect'> {
   readonly etcdVersion: EtcdVersion
   /** Names of the initial members. */
   readonly members: readonly string[]
@@ -184,13 +186,20 @@ export const DEFAULT_TUNING: Tuning = {
   limits: {},
 }
 
-export function drawTuning(random: Random, size: number, shortLogsPercent = 25): Tuning {
+export interface TuningOdds {
+  readonly shortLogsPercent?: number
+  /** The relative frequencies of election timeouts of 100 ms, 300 ms and 1 s. */
+  readonly timeoutWeights?: readonly [number, number, number]
+}
+
+export function drawTuning(random: Random, size: number, odds: TuningOdds = {}): Tuning {
+  const { shortLogsPercent = 25, timeoutWeights = [7, 2, 1] } = odds
   // Short timeouts make elections frequent enough to overlap with leases, watches and requests in
   // flight.
   const [heartbeatMs, electionMs] = random.weighted([
-    [7, [20, 100]],
-    [2, [30, 300]],
-    [1, [100, 1000]],
+    [timeoutWeights[0], [20, 100]],
+    [timeoutWeights[1], [30, 300]],
+    [timeoutWeights[2], [100, 1000]],
   ] as const)
   const hasShortLogs = size > 1 && random.chance(shortLogsPercent)
   const takesSnapshots = hasShortLogs || random.chance(60)

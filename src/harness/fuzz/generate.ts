@@ -3,7 +3,8 @@
 // are injected (schedule.ts, faults.ts, sequences.ts). Other runs only bootstrap a cluster
 // (bootstrap.ts), or have one fault (single-fault.ts) or none (no-faults.ts), which allows stricter
 // expectations. Once all faults have ended, the cluster must pass an audit, and the run ends as
-// soon as the audit passes.
+// soon as the audit passes. The exception is a run that a search of forks has chosen (branches.ts).
+// kinds.ts decides how often each kind of run occurs.
 //
 // The result is an ordinary `Scenario`, so it can be replayed, saved and shrunk.
 
@@ -13,9 +14,12 @@ import { type Micros, ms, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
+import { Simulation } from '../run/simulation.ts'
+import type { SimulationOptions } from '../run/simulation-options.ts'
 import type { FuzzOptions } from '../scenario/fuzz-options.ts'
 import type { Assertion, Expectation, Scenario } from '../scenario/scenario.ts'
 import { generateBootstrapPlan } from './bootstrap.ts'
+import { MAX_BRANCH_ELECTIONS, searchBranches, TRUNK_ELECTIONS } from './branches.ts'
 import {
   type Cluster,
   createStaticCluster,
@@ -23,6 +27,7 @@ import {
   drawTuning,
   type ExpectedEvent,
   type FuzzPlan,
+  type TuningOdds,
   toPlan,
 } from './cluster.ts'
 import { endOf } from './faults.ts'
@@ -45,6 +50,7 @@ import {
  * by systemd, the backoff of discovery, and several split votes.
  */
 const RECOVERY_US = seconds(45)
+const RECOVERY: ExpectedEvent = { pattern: { kind: 'workload.finished' }, count: null }
 
 /**
  * Every seed divisible by this is a canary: its network never heals, so it must fail. A canary that
@@ -60,19 +66,28 @@ const TITLE = 'Fuzz run'
  * Generates the scenario of one fuzz run.
  *
  * @param seed Determines the cluster, its flags, the faults and the workload, and seeds the run.
+ * @param extensions The bugs and invariants with which the scenario will run. A `branches` run is
+ *   the result of a search, which simulates the cluster with them.
  * @throws {SimError} FUZZ_KIND_UNAVAILABLE.
  */
-export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenario {
-  const { etcdVersion } = options
+export function generateFuzzScenario(
+  options: FuzzOptions,
+  seed: string,
+  extensions: Omit<SimulationOptions, 'seed'> = {},
+): Scenario {
   const random = new Random(`fuzz ${seed}`)
-  const isCanary = /^\d+$/.test(seed) && Number(seed) % CANARY_INTERVAL === 0
-  const {
-    steps,
-    healedAt,
-    expect = [],
-    ...world
-  } = isCanary ? generateCanary(random, options) : generatePlan(random, options)
-  const endsAt = healedAt + maxStallAfter(healedAt) + RECOVERY_US
+  if (/^\d+$/.test(seed) && Number(seed) % CANARY_INTERVAL === 0) {
+    const canary = toScenario(generateCanary(random, options), options, seed)
+    return { ...canary, expectedFailure: ['event'] }
+  }
+  const start = (plan: FuzzPlan) => Simulation.start(toScenario(plan, options, seed), extensions)
+  return toScenario(generatePlan(random, options, start), options, seed)
+}
+
+function toScenario(plan: FuzzPlan, options: FuzzOptions, seed: string): Scenario {
+  const { etcdVersion } = options
+  const { steps, healedAt, expect = [], hasAudit = true, ...world } = plan
+  const endsAt = hasAudit ? healedAt + maxStallAfter(healedAt) + RECOVERY_US : healedAt
   return {
     ...world,
     name: formatFuzzName(options).replaceAll(':', '-'),
@@ -82,7 +97,7 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
     etcdVersion,
     seed,
     fixedSeed: false,
-    expectedFailure: isCanary ? ['event'] : null,
+    expectedFailure: null,
     // A fault can stop a correct etcd. The expectations rule out a panic, and require recovery.
     allowsEtcdFailure: true,
     startUs: START_US,
@@ -91,15 +106,19 @@ export function generateFuzzScenario(options: FuzzOptions, seed: string): Scenar
       .sort((a, b) => a.at - b.at)
       .map(({ at, action }) => ({ at, actions: [action], isGenerated: true })),
     bugs: [],
-    expect: createExpectations(endsAt, expect),
+    expect: createExpectations(endsAt, hasAudit ? [...expect, RECOVERY] : expect),
     narration: { title: TITLE, source: '', description: '', takeaway: '', steps: [] },
     endsAt,
-    endsWithWorkload: true,
+    endsWithWorkload: hasAudit,
     fuzz: options,
   }
 }
 
-function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
+function generatePlan(
+  random: Random,
+  options: FuzzOptions,
+  start: (plan: FuzzPlan) => Simulation,
+): FuzzPlan {
   const { etcdVersion } = options
   const kind = drawKind(random, options)
   switch (kind) {
@@ -109,6 +128,8 @@ function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
       return generateSingleFaultPlan(random, etcdVersion)
     case 'no-faults':
       return generateFaultFreePlan(random, etcdVersion)
+    case 'branches':
+      return generateBranch(random, options, start)
     case 'upgrade':
       return generateUpgrade(random, options)
     case 'traffic':
@@ -121,28 +142,25 @@ function generatePlan(random: Random, options: FuzzOptions): FuzzPlan {
 function drawCluster(
   random: Random,
   { etcdVersion }: FuzzOptions,
-  size: number,
-  spares = 0,
-  mix: Mix = {},
+  mix: Mix,
+  { size = drawSize(random, mix), ...odds }: TuningOdds & { readonly size?: number } = {},
 ): Cluster {
   if (!hasV3Api(etcdVersion)) return drawCoreOsCluster(random, size)
+  const spares = mix.membership ? random.between(1, 3) : 0
   const flags = drawFlagsFor(random, mix, etcdVersion)
   // Administrative state is rarely changed, so snapshots must be frequent to carry a change.
   const shortLogsPercent = mix.auth || mix.alarm || mix.membership ? 40 : 25
-  const tuning = drawTuning(random, size, shortLogsPercent)
+  const tuning = drawTuning(random, size, { shortLogsPercent, ...odds })
   return createStaticCluster({ etcdVersion, size, spares, flags }, tuning)
 }
 
-/**
- * Generates a run in which clients use a cluster that has already formed, while faults are
- * injected.
- */
-function generateTraffic(random: Random, options: FuzzOptions, mix: Mix): FuzzPlan {
-  const size = random.weighted(
+/** With membership changes, two members are common, because a removal then leaves one voter. */
+const drawSize = (random: Random, mix: Mix): number =>
+  random.weighted(
     mix.membership
       ? [
           [2, 1],
-          [3, 2],
+          [4, 2],
           [7, 3],
           [1, 4],
         ]
@@ -153,7 +171,35 @@ function generateTraffic(random: Random, options: FuzzOptions, mix: Mix): FuzzPl
           [3, 5],
         ],
   )
-  const cluster = drawCluster(random, options, size, mix.membership ? random.between(1, 3) : 0, mix)
+
+/** Generates a trunk with clients and without faults, and returns the result of its search. */
+function generateBranch(
+  random: Random,
+  options: FuzzOptions,
+  start: (plan: FuzzPlan) => Simulation,
+): FuzzPlan {
+  const mix = drawMix(random, options.etcdVersion, false)
+  // With a short timeout, an election always overtakes etcd's fixed timers, such as the retry of a
+  // ReadIndex after 500 ms.
+  const cluster = drawCluster(random, options, mix, { timeoutWeights: [1, 1, 3] })
+  const { electionUs, formedAt } = cluster
+  const lengthUs = (TRUNK_ELECTIONS + MAX_BRANCH_ELECTIONS) * electionUs
+  const pauseUs = random.duration(electionUs / 2, 2 * electionUs)
+  const workload = {
+    at: formedAt,
+    action: { ...drawWorkload(random, cluster, mix, lengthUs), pauseUs },
+  }
+  const trunk = start(toPlan(cluster, [workload], formedAt + lengthUs))
+  const { steps, endsAt } = searchBranches(random, cluster, trunk)
+  return { ...toPlan(cluster, [workload, ...steps], endsAt), hasAudit: false }
+}
+
+/**
+ * Generates a run in which clients use a cluster that has already formed, while faults are
+ * injected.
+ */
+function generateTraffic(random: Random, options: FuzzOptions, mix: Mix): FuzzPlan {
+  const cluster = drawCluster(random, options, mix)
   const { electionUs, formedAt, members, isBare } = cluster
   const from = formedAt + electionUs
   const minLengthUs = hasExpiry(mix) ? seconds(2) : 0
@@ -172,7 +218,7 @@ function generateTraffic(random: Random, options: FuzzOptions, mix: Mix): FuzzPl
     (machine): ScheduledStep => ({ at: healedAt, action: { kind: 'respawn', machine } }),
   )
   // Sometimes one member is lost permanently, and the others must recover without it.
-  const isLossy = size >= 3 && !mix.membership && random.chance(15)
+  const isLossy = members.length >= 3 && !mix.membership && random.chance(15)
   const loss = isLossy
     ? [
         {
@@ -211,7 +257,7 @@ function generateUpgrade(random: Random, options: FuzzOptions): FuzzPlan {
 }
 
 function generateCanary(random: Random, options: FuzzOptions): FuzzPlan {
-  const cluster = drawCluster(random, options, 3)
+  const cluster = drawCluster(random, options, {}, { size: 3 })
   const { formedAt: at, members } = cluster
   const workload = drawWorkload(
     random,
@@ -246,9 +292,8 @@ function createExpectations(
     return expect({ kind: 'event', pattern, count }, text, from, until)
   }
   const noPanic = { pattern: { kind: 'process.exited', program: 'etcd', code: 2 }, count: 0 }
-  const recovery = { pattern: { kind: 'workload.finished' }, count: null }
   return [
     expect({ kind: 'linearizable', expected: true }, 'linearizable: true'),
-    ...[noPanic, ...more, recovery].map(expectEvent),
+    ...[noPanic, ...more].map(expectEvent),
   ]
 }

@@ -7,11 +7,12 @@ import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../scenario/fuzz-op
 
 type Shares = readonly (readonly [weight: number, kind: FuzzKind])[]
 
-/** The default number of runs of each kind. A `traffic` run costs about as much as five others. */
+/** The default number of runs of each kind. A `branches` run costs several times as much CPU. */
 const V3_SHARES: Shares = [
   [110, 'bootstrap'],
   [55, 'traffic'],
   [35, 'membership'],
+  [20, 'branches'],
   [8, 'upgrade'],
   [18, 'single-fault'],
   [10, 'no-faults'],

@@ -8,6 +8,7 @@ import { WORKLOAD_FEATURES } from '../../etcd/workload/config.ts'
 export const FUZZ_KINDS = [
   'bootstrap',
   'traffic',
+  'branches',
   'upgrade',
   'single-fault',
   'no-faults',

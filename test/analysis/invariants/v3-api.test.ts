@@ -316,8 +316,14 @@ test.each<readonly [string, string, Tamper, RegExp]>([
   [
     'raft-quorum',
     'a leader reads without asking anyone',
-    replacing('raft.messages-sent', /"heartbeat-resp"/g, '"other"'),
+    onEvents('raft.confirmation-received', () => []),
     /served a read that no majority had confirmed/,
+  ],
+  [
+    'raft-quorum',
+    'a leader returns an outdated read index',
+    replacing('raft.ready', /("read-index-resp".*?"index":)\d\d/, '$19'),
+    /served a read at an index below its commit index/,
   ],
   [
     'raft-quorum',

@@ -2,21 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { KNOWN_BUGS, type KnownBugName } from '../../../src/analysis/invariants/known-bugs.ts'
 import { ms } from '../../../src/base/time.ts'
+import { V3_VERSIONS } from '../../../src/base/version.ts'
 import { createUserData } from '../../../src/harness/fuzz/cluster.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
-import { decideVerdict } from '../../../src/harness/run/verdict.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
-import type {
-  InjectedBug,
-  Invariant,
-  RunOptions,
-  Simulation,
-  TraceRecord,
-} from '../../../src/index.ts'
+import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
 import type { WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
-import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))
@@ -199,45 +192,44 @@ test.each([
   expect(runEdited('wal-without-members', [edit]).verdict.kind).toBe(kind)
 })
 
-const classify = (run: Simulation): string | undefined =>
-  decideVerdict(run).failures.find(({ kind }) => kind === 'invariant')?.knownBug
+describe.each([
+  ['read-index-retry', ['3.4']],
+  ['read-from-removed-leader', ['3.4', '3.5', '3.6', '3.7']],
+  ['read-before-first-commit', ['3.6', '3.7']],
+])('the stale read %s', (name, affected) => {
+  const listCauses = ({ violations }: Run) =>
+    violations.flatMap(({ invariant, knownBug }) =>
+      invariant === 'revisions-increase' ? (knownBug ?? 'unexplained') : [],
+    )
 
-/** Cuts the leader off from the others, writes through them, and then reads from it. */
-function readFromOldLeader(run: Simulation, old: string, others: readonly string[]): void {
-  run.applyAction({ kind: 'partition', groups: [[old], others] })
-  run.applyAction({ kind: 'pause', machine: old, durationUs: ms(600) })
-  run.runUntil(run.now + ms(500))
-  callRpc(run, others[0] ?? '', 'etcdserverpb.KV/Put', { key: 'a', value: 'new' })
-  callRpc(run, old, 'etcdserverpb.KV/Range', { key: 'a' })
-}
+  test.each(V3_VERSIONS)('occurs on etcd %s only if that release has it', (version) => {
+    const run = runEdited(name, [NOT_EXPECTED, onVersion(version)])
+    const expected = affected.includes(version) ? [name] : []
 
-const FLAGS = ['--heartbeat-interval=20', '--election-timeout=100', '--strict-reconfig-check=false']
+    expect([listCauses(run), run.verdict.knownBugs ?? []]).toEqual([expected, expected])
+  })
 
-function findRoles(run: Simulation) {
-  const machinesWith = (role: string) =>
-    run.members().flatMap(({ machine, view }) => (view.role === role ? machine : []))
-  return { leader: machinesWith('leader')[0] ?? '', followers: machinesWith('follower') }
-}
+  test('does not excuse the same stale value from a member that skips ReadIndex', () => {
+    const run = runEdited(name, [], { bugs: ['read-without-index'] })
 
-test('a stale read from a leader that has removed itself is a known bug', () => {
-  const run = startMembers(2, FLAGS)
-  const { leader, followers } = findRoles(run)
-  const [status] = callRpc(run, leader, 'etcdserverpb.Maintenance/Status', {}).messages
-  startCall(run, leader, 'etcdserverpb.Cluster/MemberRemove', { id: status?.leader ?? '' })
-  run.runUntil(() => run.members().every(({ view }) => view.members.length === 1))
-  readFromOldLeader(run, leader, followers)
-
-  expect(run.violations()).toMatchObject([{ invariant: 'revisions-increase' }])
-  expect(classify(run)).toBe('read-from-removed-leader')
+    expect([run.verdict.kind, listCauses(run)]).toEqual(['failed', ['unexplained']])
+  })
 })
 
-test('a stale read from any other leader is not', () => {
-  const run = startMembers(3, FLAGS, ['read-without-index'])
-  const { leader, followers } = findRoles(run)
-  readFromOldLeader(run, leader, followers)
+test('a read before the first commit is not excused if the leader has followers', () => {
+  const steps = withSteps(
+    '{ at: 8s, crash: leader }',
+    '{ at: 8s, slow-disk: { machine: [m1, m2, m3], by: 50ms }, allow-failure: true }',
+    '{ at: 8s, when: { kind: raft.became-leader }, etcdctl: { run: get k, to: event-machine } }',
+  )
+  const edits = [NOT_EXPECTED, steps, ['cluster: 2', 'cluster: 3']] as const
+  const bugs = [defect('raft', { mayRead: () => true })]
+  const { verdict, violations } = runEdited('read-before-first-commit', edits, { bugs })
 
-  expect(run.violations()).toMatchObject([{ invariant: 'revisions-increase' }])
-  expect(classify(run)).toBeUndefined()
+  expect(violations).toMatchObject([
+    { message: expect.stringMatching(/before it had committed an entry of its own/) },
+  ])
+  expect(verdict.knownBugs).toBeUndefined()
 })
 
 /** Runs three members of etcd 0.4 that take a snapshot every few entries. m1 is the first leader. */

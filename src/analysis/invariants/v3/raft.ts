@@ -2,15 +2,13 @@
 //
 // Violating one of these rules loses data only if several faults follow in the right order, but
 // these checks report the first violation. The voters are taken from the model, not from the Raft
-// node.
+// node. read-index.ts checks the rules of linearizable reads.
 
 import type { Message } from '../../../etcd/raft/message.ts'
 import {
   type ApiEventOf,
-  type Call,
   type Context,
   isLearner,
-  nameOf,
   type RaftTrack,
   type Support,
   type V3State,
@@ -20,7 +18,7 @@ import {
 const MAX_TERMS = 256
 const MAX_CONFIRMATIONS = 64
 
-const NO_SUPPORT: Support = { votedFor: 0, acknowledged: 0, confirmed: [] }
+const NO_SUPPORT: Support = { votedFor: 0, acknowledged: 0, confirmations: [], confirmedAt: -1 }
 export const NO_PROMISES: RaftTrack['promised'] = { term: 0, vote: 0, index: 0 }
 
 /** Creates the `RaftTrack` of a member whose process has just started. */
@@ -41,9 +39,9 @@ export function startRaftTrack(
     unsynced: [],
     lastRead: { number: 0, tokens: [] },
     confirmedRead: 0,
+    unsafeRounds: [],
     leaderTerm: 0,
     termStart: 0,
-    readsInTerm: 0,
     commit: 0,
     lastIndex: 0,
     firstObservedIndex: 0,
@@ -76,6 +74,18 @@ function supportIn(state: V3State, clusterId: string, term: number): Map<string,
   support.set(key, known)
   if (support.size > MAX_TERMS) forgetOldestTerm(state)
   return known
+}
+
+/** Changes the `Support` of the member with the decimal ID `id`. */
+export function updateSupport(
+  { state, shadow }: Context,
+  term: number,
+  id: string,
+  change: (given: Support) => Partial<Support>,
+): void {
+  const support = supportIn(state, shadow.settings.clusterId, term)
+  const given = support.get(id) ?? NO_SUPPORT
+  support.set(id, { ...given, ...change(given) })
 }
 
 /**
@@ -125,9 +135,8 @@ export function checkMessages(context: Context, event: ApiEventOf<'raft.messages
     const support = supportIn(state, settings.clusterId, term)
     const given = support.get(raft.id) ?? NO_SUPPORT
     if (kind === 'heartbeat-resp') {
-      if (given.confirmed.includes(message.context)) continue
-      const confirmed = [...given.confirmed.slice(1 - MAX_CONFIRMATIONS), message.context]
-      support.set(raft.id, { ...given, confirmed })
+      const recent = given.confirmations.slice(1 - MAX_CONFIRMATIONS)
+      support.set(raft.id, { ...given, confirmations: [...recent, { message, at: context.now }] })
       continue
     }
     if (term > raft.promised.term) raft.promised = { ...raft.promised, term, vote: 0 }
@@ -192,9 +201,6 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   }
   checkTerm(context, event)
   trackUnsynced(context, event)
-  if (event.ready.readStates.some(({ token }) => raft.lastRead.tokens.includes(token))) {
-    raft.confirmedRead = raft.lastRead.number
-  }
   if (source.leaderTerm !== 0 && shadow.history !== undefined) checkLeader(context, event)
   raft.term = hardState?.term ?? raft.term
   raft.vote = hardState?.vote ?? raft.vote
@@ -236,26 +242,6 @@ function trackUnsynced(
   raft.unsynced = source.leaderTerm === 0 ? ready.messages.filter(mustWait) : []
 }
 
-export function trackRead(
-  { shadow: { raft } }: Context,
-  { token, isRetry }: ApiEventOf<'raft.read-requested'>,
-): void {
-  const { number, tokens } = raft.lastRead
-  raft.lastRead = isRetry
-    ? { number, tokens: [...tokens, token] }
-    : { number: number + 1, tokens: [token] }
-}
-
-/**
- * Checks that a linearizable read used a read index that was requested after the read arrived. An
- * earlier read index may be stale.
- */
-export function checkReadIndex(context: Context, call: Call): void {
-  if (context.shadow.raft.confirmedRead > call.readsBefore) return
-  const problem = `a ${nameOf(call)} was served without a read index that was requested after it arrived`
-  context.report('raft-quorum', problem)
-}
-
 /**
  * Checks that a follower has not truncated an entry that it acknowledged in the same term. Only the
  * leader of a later term may overwrite such an entry.
@@ -278,7 +264,6 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
   const report = (problem: string) =>
     context.report('raft-quorum', `the leader of term ${term} ${problem}`, { term })
   if (raft.leaderTerm !== term) {
-    raft.readsInTerm = 0
     raft.termStart = entries.find((entry) => entry.term === term)?.index ?? 0
     if (!hasQuorum(context, ({ votedFor }) => votedFor === settings.raft.id)) {
       report('was elected without the votes of a majority')
@@ -294,7 +279,6 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
       report(`committed index ${commit}, which no majority has acknowledged`)
     }
   }
-  checkReads(context, event, report)
   // A heartbeat has no log consistency check, so it may carry a commit index only to a follower
   // that has acknowledged entries in this term.
   for (const { kind, to, commit: index } of event.ready.messages) {
@@ -306,38 +290,6 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
   }
 }
 
-function checkReads(
-  context: Context,
-  { ready: { readStates, messages } }: ApiEventOf<'raft.ready'>,
-  report: (problem: string) => void,
-): void {
-  const { raft } = context.shadow
-  const forwarded = messages.flatMap(({ kind, index, entries }) =>
-    kind === 'read-index-resp' ? { index, token: entries[0]?.data ?? '' } : [],
-  )
-  const reads = [...readStates, ...forwarded]
-  if (reads.length === 0 || raft.voterSets.some((voters) => voters.length <= 1)) return
-  context.state.checked['raft-quorum'] += 1
-  if (reads.some(({ index }) => index < raft.termStart)) {
-    report('served a read before it had committed an entry of its own')
-  }
-  // Confirming a read also releases all earlier reads, so only the newest read needs a quorum.
-  const newest = [...readStates.slice(-1), ...forwarded.slice(-1)]
-  raft.readsInTerm += reads.length
-  const confirms = (answered: string, token: string): boolean =>
-    context.profile.raft.readContext === 'token'
-      ? answered === token
-      : sequenceNumberOf(answered) >= raft.readsInTerm
-  const isConfirmed = newest.some(({ token }) =>
-    hasQuorum(context, ({ confirmed }) => confirmed.some((answered) => confirms(answered, token))),
-  )
-  if (!isConfirmed) report('served a read that no majority had confirmed')
-}
-
-/** Decodes a heartbeat context that numbers the reads of a term, in little-endian bytes. */
-const sequenceNumberOf = (context: string): number =>
-  [...context].reduceRight((number, byte) => number * 256 + byte.charCodeAt(0), 0)
-
 const supportOf = ({ state, shadow, source }: Context) =>
   supportIn(state, shadow.settings.clusterId, source.leaderTerm)
 
@@ -345,7 +297,7 @@ const supportOf = ({ state, shadow, source }: Context) =>
  * Returns true if the leader and the members for which `supports` holds form a majority in any of
  * the leader's `voterSets`.
  */
-function hasQuorum(context: Context, supports: (given: Support) => boolean): boolean {
+export function hasQuorum(context: Context, supports: (given: Support) => boolean): boolean {
   const { id: self, voterSets } = context.shadow.raft
   const support = supportOf(context)
   const isSupporter = (id: string) => id === self || supports(support.get(id) ?? NO_SUPPORT)

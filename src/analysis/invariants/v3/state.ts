@@ -150,10 +150,27 @@ export interface Support {
   readonly votedFor: number
   /** The highest log index that the member has acknowledged. */
   readonly acknowledged: number
-  /** The contexts of the latest ReadIndex heartbeats that the member has answered. */
-  readonly confirmed: readonly string[]
+  /** The member's latest responses to ReadIndex heartbeats, and when it sent them. */
+  readonly confirmations: readonly { readonly message: RaftMessage; readonly at: SimTime }[]
+  /** When the member sent the latest such response that the leader has received, or -1. */
+  readonly confirmedAt: SimTime
   /** The last entry of the member's log when it campaigned, if it did. */
   readonly candidacy?: { readonly index: number; readonly term: number }
+}
+
+/** A ReadIndex request of any member. */
+export interface ReadRequest {
+  /** The time of the first attempt with this token. */
+  readonly at: SimTime
+  /** The term and commit index of the latest leader at that time. The term is 0 without one. */
+  readonly leaderTerm: number
+  readonly commit: number
+  /** Whether the member's release retries the request with the same token. */
+  readonly isReused: boolean
+  /** The term in which a leader last released the read, or 0. */
+  readonly releasedIn: number
+  /** The known upstream bug through which a leader released the read against the rules. */
+  readonly knownBug?: KnownBugName
 }
 
 /** The checker's record of a member's Raft state, as of the member's last `Ready`. */
@@ -175,11 +192,11 @@ export interface RaftTrack {
   lastRead: { readonly number: number; readonly tokens: readonly string[] }
   /** The number (see `lastRead`) of the last ReadIndex request that the leader has confirmed. */
   confirmedRead: number
+  /** The numbers of the latest requests that a leader confirmed through a known upstream bug. */
+  unsafeRounds: readonly { readonly number: number; readonly knownBug: KnownBugName }[]
   /** The term that the member leads (or 0), and the index of that term's first entry. */
   leaderTerm: number
   termStart: number
-  /** The number of reads that the member has released in that term after a round of heartbeats. */
-  readsInTerm: number
   commit: number
   lastIndex: number
   /**
@@ -235,6 +252,8 @@ export interface V3State {
   readonly snapshots: Map<string, readonly { readonly id: string; readonly history: History }[]>
   /** The votes and acknowledgements sent, by cluster ID and term, and then by decimal member ID. */
   readonly support: Map<string, Map<string, Support>>
+  /** The latest ReadIndex requests, by token. */
+  readonly readRequests: Map<string, ReadRequest>
   /** Decimal member IDs, by Raft ID. */
   readonly memberIds: Map<number, string>
   /** By cluster ID: the highest term in which a member has started or campaigned. */
@@ -314,6 +333,7 @@ export const cloneV3State = (state: V3State): V3State => ({
   })),
   snapshots: new Map(state.snapshots),
   support: mapValues(state.support, (given) => new Map(given)),
+  readRequests: new Map(state.readRequests),
   memberIds: new Map(state.memberIds),
   lastTerms: new Map(state.lastTerms),
   hashes: new Map(state.hashes),

@@ -63,14 +63,19 @@ import { checkHandOver, checkLockOutcome, keyOfCall, markDueCalls } from './lock
 import { applyMemberChange, checkLearnerCall, checkMembersOutcome } from './membership.ts'
 import {
   checkMessages,
-  checkReadIndex,
   checkReady,
   checkRestart,
   NO_PROMISES,
   startRaftTrack,
-  trackRead,
   trackVoters,
 } from './raft.ts'
+import {
+  checkReadIndex,
+  checkReads,
+  explainStaleRead,
+  trackConfirmation,
+  trackReadRequest,
+} from './read-index.ts'
 import {
   type ApiEventOf,
   type Call,
@@ -158,6 +163,7 @@ export const v3Api: InvariantGroup<V3State> = {
     'raft.ready',
     'raft.messages-sent',
     'raft.read-requested',
+    'raft.confirmation-received',
     'action.applied',
     'cluster.bootstrapped',
     'machine.resumed',
@@ -166,6 +172,7 @@ export const v3Api: InvariantGroup<V3State> = {
     shadows: new Map(),
     snapshots: new Map(),
     support: new Map(),
+    readRequests: new Map(),
     memberIds: new Map(),
     lastTerms: new Map(),
     hasUnknownMembers: false,
@@ -266,9 +273,12 @@ function onApiEvent(
   const { profile } = event.kind === 'api.applied' ? event : shadow.settings
   const context: Context = { state, shadow, history, profile, source, now, report }
   if (event.kind === 'api.received') receive(context, call, event, seq)
-  else if (event.kind === 'raft.ready') checkReady(context, event)
-  else if (event.kind === 'raft.messages-sent') checkMessages(context, event)
-  else if (event.kind === 'raft.read-requested') trackRead(context, event)
+  else if (event.kind === 'raft.ready') {
+    checkReads(context, event)
+    checkReady(context, event)
+  } else if (event.kind === 'raft.messages-sent') checkMessages(context, event)
+  else if (event.kind === 'raft.read-requested') trackReadRequest(context, event)
+  else if (event.kind === 'raft.confirmation-received') trackConfirmation(context, event)
   else if (event.kind === 'api.state-loaded') {
     restore(context, loadHistory(state, key, event))
     if (isStart && !state.recreatedClusters.has(event.clusterId)) checkRestart(context, event)
@@ -519,7 +529,8 @@ function checkOrder(
     !state.recreatedClusters.has(settings.clusterId)
   ) {
     const machines = [...new Set([machine, floor.machine])]
-    context.report('revisions-increase', describe(floor), { machines, revision })
+    const knownBug = explainStaleRead(context, call)
+    context.report('revisions-increase', describe(floor), { machines, revision }, knownBug)
   } else if (isShared && globalFloor !== undefined && globalFloor.revision > oldest) {
     state.anomaly ??= createViolation(record, {
       invariant: 'revisions-increase',

@@ -28,6 +28,7 @@ import { type PanicReason, RaftPanic } from '../../raft/panic.ts'
 import { advance, hasReady, ready } from '../../raft/raw-node.ts'
 import type { Ready } from '../../raft/ready.ts'
 import { emitEvent, emitTransientEvent, printFatalError } from '../../shared/emit.ts'
+import { emitApiEvent } from '../api-event.ts'
 import { applySnapshot, recordSnapshotMemberIds } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
 import { describePeer } from '../apply/membership.ts'
@@ -135,6 +136,8 @@ export function handleRaftMessage(server: RaftMember, message: Message, system: 
   if (message.snapshot !== undefined) recordSnapshotMemberIds(server, message.snapshot)
   prepareRaft(server, system)
   if (server.driver.isStopped) return
+  if (message.kind === 'heartbeat-resp' && message.context !== '')
+    emitApiEvent(server, { kind: 'raft.confirmation-received', message }, system)
   try {
     step(server.raft, message)
   } catch (error) {

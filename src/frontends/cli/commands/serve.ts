@@ -62,7 +62,7 @@ export async function serveCommand(
   const opened =
     file === undefined
       ? createDefaultScenario(options.etcdVersion)
-      : await openScenario(file, terminal, options.seed)
+      : await openScenario(file, terminal, options.seed, bugs)
   const seed = options.seed ?? opened.seed
   const scenario = { ...opened, seed, bugs: [...new Set([...opened.bugs, ...bugs])] }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })

@@ -54,7 +54,7 @@ async function runFile(
   bugs: readonly string[],
   terminal: Terminal,
 ): Promise<Run> {
-  const scenario = await openScenario(file, terminal, seed)
+  const scenario = await openScenario(file, terminal, seed, bugs)
   return runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
 }
 

@@ -87,10 +87,13 @@ const MAX_SHARDS = 999_999
 /** Returns a function that gives the scenario of a task, as generated for its seed if necessary. */
 export function createScenarioLookup({
   scenarios,
+  bugs,
+  extensions,
 }: RunSettings): (task: RunTask) => Promise<Scenario> {
+  const loaded = loadExtensions(extensions, bugs)
   const sources = scenarios.map(loadScenarioSource)
   return async ({ scenario, seed }) =>
-    (await assertDefined(sources[scenario], 'the task names a scenario of the job'))(seed)
+    (await assertDefined(sources[scenario], 'the task names a scenario of the job'))(seed, loaded)
 }
 
 /** Each task is one run of one scenario. */

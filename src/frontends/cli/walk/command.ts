@@ -43,7 +43,7 @@ export async function walkCommand(
   const saved = /\.ndjson(\.gz)?$/.test(file)
     ? (await import('../saved-trace.ts')).loadTraceFile(file, options)
     : undefined
-  const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed))
+  const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, bugs))
   const seed = options.seed ?? scenario.seed
   if (options.cast !== undefined) {
     const { writeAsciicast } = await import('./asciicast.ts')

@@ -6,11 +6,6 @@ import { between, type KnownBugRule, type RecordOf, recordsOf } from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
-    name: 'read-from-removed-leader',
-    affects: ({ hasV3Api }) => hasV3Api,
-    explains: isReadFromRemovedLeader,
-  },
-  {
     name: 'snapshot-from-deposed-leader',
     affects: ({ hasV3Api }) => !hasV3Api,
     explains: isDamageByOutdatedSnapshot,
@@ -20,25 +15,6 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
       ),
   },
 ]
-
-/**
- * A leader applies its own removal, which leaves one voter, and answers a read while it still leads.
- *
- * Source: etcd-io/raft v3.6.0, raft.go, stepLeader, which answers a ReadIndex at once if the
- * configuration has one voter, without asking whether that voter is the leader.
- */
-function isReadFromRemovedLeader(run: Simulation, { name, data, at }: FailureFacts): boolean {
-  const [machine] = data?.machines ?? []
-  if (name !== 'revisions-increase' || machine === undefined) return false
-  const isEarlier = ({ t }: { readonly t: number }) => t <= at
-  const elected = recordsOf(run, 'raft.became-leader', machine).findLast(isEarlier)
-  const deposed = recordsOf(run, 'raft.became-follower', machine).findLast(isEarlier)
-  const removals = recordsOf(run, 'member.removed', machine).filter(isEarlier)
-  return (
-    (elected?.seq ?? 0) > (deposed?.seq ?? 0) &&
-    removals.some(({ event }) => event.peerMachine === machine)
-  )
-}
 
 /**
  * Returns the snapshots that a deposed leader sent to a member that had already reached their index.

@@ -1,0 +1,156 @@
+// Checks the ReadIndex protocol, which makes reads linearizable without a log entry.
+//
+// A stale value needs a new leader, a write and a read in the right order. A broken rule needs much
+// less, so it is found much sooner. Real etcd breaks the rules in three ways, which `findCause`
+// recognizes.
+//
+// Source: Raft thesis, section 6.4.
+
+import type { KnownBugName } from '../known-bugs.ts'
+import { hasQuorum, updateSupport } from './raft.ts'
+import { type ApiEventOf, type Call, type Context, nameOf, type ReadRequest } from './state.ts'
+
+/** The number of recent ReadIndex requests, and of a member's unsafe rounds, that are retained. */
+const MAX_REQUESTS = 256
+const MAX_UNSAFE_ROUNDS = 8
+
+export function trackReadRequest(
+  { state, shadow, profile, now }: Context,
+  { token, isRetry }: ApiEventOf<'raft.read-requested'>,
+): void {
+  const { raft, settings } = shadow
+  const { number, tokens } = raft.lastRead
+  raft.lastRead = isRetry
+    ? { number, tokens: [...tokens, token] }
+    : { number: number + 1, tokens: [token] }
+  let latest = raft
+  for (const other of state.shadows.values()) {
+    const isPeer = other.settings.clusterId === settings.clusterId
+    if (isPeer && other.raft.leaderTerm > latest.leaderTerm) latest = other.raft
+  }
+  const { readRequests } = state
+  const { leaderTerm, commit } = latest
+  const isReused = !profile.renewsReadIndexId
+  readRequests.set(token, { at: now, leaderTerm, commit, isReused, releasedIn: 0 })
+  if (readRequests.size > MAX_REQUESTS) readRequests.delete(readRequests.keys().next().value ?? '')
+}
+
+/** Records when the heartbeat response that a leader has received was sent. */
+export function trackConfirmation(
+  context: Context,
+  { message }: ApiEventOf<'raft.confirmation-received'>,
+): void {
+  const { state, source, now } = context
+  if (message.term !== source.leaderTerm) return
+  updateSupport(context, message.term, state.memberIds.get(message.from) ?? '', (given) => {
+    // Members share the message object, which tells apart the responses that have the same context.
+    const sentAt = given.confirmations.findLast((sent) => sent.message === message)?.at ?? now
+    return { confirmedAt: Math.max(given.confirmedAt, sentAt) }
+  })
+}
+
+/** Checks the reads that a leader releases. Call it before `checkReady` updates the `RaftTrack`. */
+export function checkReads(context: Context, { ready }: ApiEventOf<'raft.ready'>): void {
+  const { state, shadow, source } = context
+  const { raft } = shadow
+  const isLeading = source.leaderTerm !== 0 && source.leaderTerm === raft.leaderTerm
+  if (isLeading && shadow.history !== undefined) {
+    const forwarded = ready.messages.flatMap(({ kind, index, entries }) =>
+      kind === 'read-index-resp' ? { index, token: entries[0]?.data ?? '' } : [],
+    )
+    checkRelease(context, [...ready.readStates, ...forwarded])
+  }
+  for (const { token } of ready.readStates) {
+    if (!raft.lastRead.tokens.includes(token)) continue
+    const { number } = raft.lastRead
+    raft.confirmedRead = number
+    const knownBug = state.readRequests.get(token)?.knownBug
+    if (knownBug === undefined) continue
+    raft.unsafeRounds = [...raft.unsafeRounds.slice(1 - MAX_UNSAFE_ROUNDS), { number, knownBug }]
+  }
+}
+
+const BROKEN_RULES = {
+  early: 'served a read before it had committed an entry of its own',
+  outdated: 'served a read at an index below its commit index when the read was requested',
+  unconfirmed: 'served a read that no majority had confirmed after it was requested',
+} as const
+
+type BrokenRule = keyof typeof BROKEN_RULES
+
+function checkRelease(
+  context: Context,
+  reads: readonly { readonly index: number; readonly token: string }[],
+): void {
+  const { readRequests, checked } = context.state
+  const term = context.source.leaderTerm
+  const repeated: string[] = []
+  for (const { token } of reads) {
+    const request = readRequests.get(token)
+    if (request?.releasedIn === term && request.isReused) repeated.push(token)
+    if (request !== undefined) readRequests.set(token, { ...request, releasedIn: term })
+  }
+  for (const { index, token } of reads) {
+    const request = readRequests.get(token)
+    if (request === undefined) continue
+    checked['raft-quorum'] += 1
+    for (const rule of listBrokenRules(context, request, index)) {
+      const knownBug = findCause(context, rule, repeated)
+      if (knownBug !== undefined) readRequests.set(token, { ...request, knownBug })
+      const problem = `the leader of term ${term} ${BROKEN_RULES[rule]}`
+      context.report('raft-quorum', problem, { term }, knownBug)
+    }
+  }
+}
+
+function listBrokenRules(context: Context, request: ReadRequest, index: number): BrokenRule[] {
+  const { leaderTerm, termStart } = context.shadow.raft
+  const broken: BrokenRule[] = []
+  if (request.leaderTerm === leaderTerm && index < request.commit) broken.push('outdated')
+  if (index < termStart) broken.push('early')
+  if (!hasQuorum(context, ({ confirmedAt }) => confirmedAt >= request.at))
+    broken.push('unconfirmed')
+  return broken
+}
+
+/**
+ * Returns the known upstream bug that made a leader break a rule, if it is one.
+ * @param repeated The tokens of retries that the leader now releases for the second time.
+ *
+ * Source: etcd-io/raft v3.6.0, raft.go, stepLeader, which answers a ReadIndex at once if the
+ * configuration has one voter; etcd issue 20418.
+ */
+function findCause(
+  context: Context,
+  rule: BrokenRule,
+  repeated: readonly string[],
+): KnownBugName | undefined {
+  const { shadow, history, profile } = context
+  const { id, voterSets } = shadow.raft
+  const soleVoter = voterSets.findLast(({ length }) => length === 1)?.[0]
+  if (rule === 'early' && soleVoter === id && !profile.raft.countsSelfImmediately)
+    return 'read-before-first-commit'
+  if (rule !== 'unconfirmed') return undefined
+  if (soleVoter !== undefined && history.model.members.get(id) === null)
+    return 'read-from-removed-leader'
+  // The retry was queued behind newer reads, and responses to its first attempt released them all.
+  const isConfirmed = (token: string) =>
+    hasQuorum(context, (given) => given.confirmations.some((one) => one.message.context === token))
+  return repeated.some(isConfirmed) ? 'read-index-retry' : undefined
+}
+
+/**
+ * Checks that a linearizable read used a read index that was requested after the read arrived. An
+ * earlier read index may be stale.
+ */
+export function checkReadIndex(context: Context, call: Call): void {
+  if (context.shadow.raft.confirmedRead > call.readsBefore) return
+  const problem = `a ${nameOf(call)} was served without a read index that was requested after it arrived`
+  context.report('raft-quorum', problem)
+}
+
+/** Returns the known upstream bug through which a read got its read index, if there is one. */
+export function explainStaleRead({ shadow }: Context, call: Call): KnownBugName | undefined {
+  if (call.entry !== undefined) return undefined
+  return shadow.raft.unsafeRounds.find(({ number }) => number === call.readsBefore + 1)?.knownBug
+}
