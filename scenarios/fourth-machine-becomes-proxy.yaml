@@ -14,7 +14,7 @@ steps:
   - { at: 40s, reboot: m4 }
 expect:
   - { by: 15s, members: [m1, m2, m3], on: m1 }
-  - { always: { healthy: false }, since: 15s, until: 19s }
+  - { by: 19s, since: 15s, event: { kind: link.dropping, to: m3, reason: host-down } }
   - { at: 60s, members: [m1, m2, m3], on: m1 }
   - { at: 25s, registry: [m1, m2, m3] }
   - { at: 25s, journal: "falling back to proxy", on: m4 }

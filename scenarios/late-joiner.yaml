@@ -15,7 +15,7 @@ expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
   - { at: 41s, response: listing, status: 200, body: { matches: '"http://10.10.10.3:7001","expiration":"[^"]+","ttl":6047' } }
   - { at: 29s, registry: [m1, m2, m3] }
-  - { always: { healthy: false }, since: 20s, until: 29s }
+  - { by: 29s, since: 20s, event: { kind: link.dropping, to: m3, reason: host-down } }
   - { by: 44s, leader: m1, followers: [m2, m4] }
   - { by: 44s, members: [m1, m2, m3, m4], on: m4 }
   - { by: 44s, store: { /before: "1" }, on: m4 }

@@ -14,7 +14,7 @@ steps:
   - { at: 30s, curl: { url: "http://10.10.10.1:2379/v2/members", from: m1 }, as: list }
 expect:
   - { by: 12s, members: [m1, m2, m3], on: m1 }
-  - { always: { healthy: false }, since: 12s, until: 14s }
+  - { by: 19s, since: 12s, event: { kind: link.dropping, to: m3, reason: host-down } }
   - { at: 19s, journal: falling back to proxy, on: m4 }
   - { at: 21s, response: deregister, status: 200 }
   # One token bootstraps two clusters, which is the failure that this scenario demonstrates.

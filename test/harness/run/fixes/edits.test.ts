@@ -157,7 +157,7 @@ test('run diagnoses a failure only if it is unexpected', async () => {
     'Diagnosis: The election timeout',
   )
   expect(
-    (await runOn({ 'a.yaml': `${failing}expected-failure: leader\n` }, ['run'])).out,
+    (await runOn({ 'a.yaml': `${failing}expected-failure: [exit, leader]\n` }, ['run'])).out,
   ).not.toContain('Diagnosis:')
 })
 
