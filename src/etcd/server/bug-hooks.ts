@@ -85,6 +85,8 @@ interface MembershipRules {
   readonly learnersVote: boolean
   /** Whether a member removal is applied to the Raft configuration, so that the quorum shrinks. */
   readonly appliesRemovalToRaft: boolean
+  /** Whether a removed member shuts down, and the others stop exchanging messages with it. */
+  readonly disconnectsRemoved: boolean
 }
 
 /**
@@ -111,4 +113,5 @@ export const REAL_MEMBER_RULES: MemberRules = {
   keepsLatest: true,
   learnersVote: false,
   appliesRemovalToRaft: true,
+  disconnectsRemoved: true,
 }

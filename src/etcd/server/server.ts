@@ -54,7 +54,7 @@ export function createServer(
     store: saved === null ? createStore('3.4') : recoverStore(saved),
     backend,
     membership,
-    transport: createTransport(createTransportView({ id, config, membership })),
+    transport: createTransport(createTransportView({ id, config, membership, rules })),
     watches: new Map(),
     applied: { index, term },
     versions,

@@ -56,7 +56,9 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   const extensions = extensionsOf(options)
   const { fuzz: _, ...original } = { ...scenario, seed, bugs }
   const { run, failures } = attempt(original, extensions)
-  const first = findMainFailure(failures)
+  // A violation of the user's own invariant is what the user was looking for.
+  const isOwn = ({ name }: FailureFacts) => options.invariants?.some((own) => own.name === name)
+  const first = failures.find(isOwn) ?? findMainFailure(failures)
   if (first === undefined) {
     return throwIssue({
       code: 'SHRINK_NO_FAILURE',

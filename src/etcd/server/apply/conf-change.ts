@@ -191,6 +191,7 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
         memberId: replica.id,
         ...describeMember(removed, system),
       })
+      if (!replica.rules.member.disconnectsRemoved) return
       if (id === replica.id) scheduleShutdown(replica, system)
       else removePeer(replica.transport, raftId, system)
     }

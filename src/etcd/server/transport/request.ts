@@ -11,6 +11,7 @@ import {
   type Timeouts,
 } from '../../../sim/network/http.ts'
 import { parseRequestTarget, type RequestTarget } from '../../../sim/network/request-url.ts'
+import type { MemberRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import type { Config } from '../options/config.ts'
 import { type PeerDialer, routeToPeer } from '../options/peer-dialer.ts'
@@ -39,10 +40,12 @@ export function createTransportView({
   id,
   config,
   membership,
+  rules,
 }: {
   readonly id: HexId
   readonly config: Config
   readonly membership: { readonly clusterId: HexId; readonly removed: ReadonlySet<HexId> }
+  readonly rules: { readonly member: MemberRules }
 }): TransportView {
   const { clusterId, removed } = membership
   const peerUrls = config.advertisePeerUrls
@@ -56,7 +59,7 @@ export function createTransportView({
     ),
     dialTimeoutUs: seconds(1) + config.electionTicks * config.tickUs,
     dialer: config.peerDialer,
-    removed,
+    removed: rules.member.disconnectsRemoved ? removed : new Set(),
   }
 }
 

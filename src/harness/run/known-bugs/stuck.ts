@@ -55,7 +55,10 @@ const listFaults = (run: Simulation) =>
   recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
 
 /** Returns the event with which the etcd process that caused an event ended, if it has ended. */
-function findEnd(run: Simulation, { machine, seq }: TraceRecord): TraceRecord | undefined {
+function findEnd(
+  run: Simulation,
+  { machine, seq }: Pick<TraceRecord, 'machine' | 'seq'>,
+): TraceRecord | undefined {
   return [
     ...recordsOf(run, 'machine.crashed', machine),
     ...recordsOf(run, 'process.exited', machine).filter(({ event }) => isEtcd(event.program)),
@@ -147,7 +150,7 @@ function findRemovedButNeeded(run: Simulation): readonly string[] {
   const removals = recordsOf(run, 'member.removed')
   return removals.flatMap(({ machine, seq, event: { peerId, peerMachine } }) => {
     const index = recordsOf(run, 'membership.applied', machine).find(between(seq))?.event.index ?? 0
-    const exit = recordsOf(run, 'process.exited', peerMachine).find(between(seq))
+    const exit = findEnd(run, { machine: peerMachine, seq })
     if (exit === undefined || members.some((member) => member.machine === peerMachine)) return []
     const isUnaware = ({ machine: survivor, view }: (typeof members)[number]): boolean => {
       const own = removals.find((one) => one.machine === survivor && one.event.peerId === peerId)

@@ -1,0 +1,169 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { loadExtensions } from '../../../src/frontends/cli/run/extensions.ts'
+import { type FuzzSearchOptions, fuzz } from '../../../src/frontends/testing/testing.ts'
+import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
+import { type Invariant, runScenario } from '../../../src/index.ts'
+import { etcdsim } from '../cli/run-cli.ts'
+
+const tutorial = readFileSync('docs/tutorials/properties.md', 'utf8')
+const readBlock = (name: string): string =>
+  tutorial.split(`\`\`\`ts\n// test/${name}\n`)[1]?.split('```')[0] ?? ''
+
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-fuzz-'))
+const home = process.cwd()
+beforeAll(() => {
+  for (const name of ['removed.ts', 'removed-stays.ts'])
+    writeFileSync(join(folder, name), readBlock(name))
+  process.chdir(folder)
+})
+afterEach(() => vi.unstubAllEnvs())
+afterAll(() => {
+  process.chdir(home)
+  rmSync(folder, { recursive: true })
+})
+
+const BOOTSTRAPS: FuzzSearchOptions = { kinds: ['bootstrap'], seeds: { from: 1, to: 4 } }
+
+const forbid = (kind: 'raft.became-leader' | 'member.removed'): Invariant<null> => ({
+  name: 'forbidden',
+  description: `There is no ${kind}.`,
+  kinds: [kind],
+  create: () => null,
+  clone: () => null,
+  onEvent: (_, { machine, t, seq }) => ({
+    invariant: 'forbidden',
+    message: `It happened on ${machine}.`,
+    at: t,
+    seq,
+    causes: [seq],
+  }),
+})
+
+describe('the tutorial: a removed member is never elected', () => {
+  const load = () => loadExtensions({ module: 'removed-stays.ts' })
+
+  test('takes at most 15 lines', () => {
+    expect(readBlock('removed.ts').trimEnd().split('\n').length).toBeLessThanOrEqual(15)
+  })
+
+  test('passes under the fuzzer, which counts the situations that it reached', async () => {
+    const { invariants } = load()
+    const result = await fuzz({ kinds: ['membership'], seeds: { from: 1, to: 5 }, invariants })
+
+    expect(result).toMatchObject({ runs: 5, situations: { 'discovery.failed': 0 } })
+    expect(result.situations['member.removed']).toBeGreaterThan(0)
+  })
+
+  test('fails with an injected bug, and so does the saved scenario', async () => {
+    const { invariants, bugs } = load()
+    const options = { etcdVersion: '3.6', allowQuorumLoss: false, kinds: ['membership'] } as const
+    const isViolated = (seed: number) =>
+      runScenario(generateFuzzScenario(options, `${seed}`), load()).violations.some(
+        ({ invariant }) => invariant === 'removed-is-never-elected',
+      )
+    const seed = Array.from({ length: 40 }, (_, index) => index + 1).find(isViolated) ?? 0
+    const seeds = { from: seed, to: seed }
+    const file = `.etcdsim/fuzz-3.6-membership-${seed}/shrunk.yaml`
+
+    const search = fuzz({ ...options, seeds, invariants, bugs, shrinkTime: '0s' })
+
+    await expect(search).rejects.toThrow(/removed-is-never-elected.*Scenario: .*shrunk.yaml/s)
+    const { code, out } = await etcdsim('run', file, '--module', 'removed-stays.ts', '--verbose')
+    expect([code, out]).toEqual([
+      1,
+      expect.stringContaining('removed-is-never-elected was violated'),
+    ])
+  }, 120_000)
+})
+
+test('shrinks a failure, and prints a command that reruns the test on it', async () => {
+  const search = () => fuzz({ ...BOOTSTRAPS, invariants: [forbid('raft.became-leader')] })
+
+  const message = await search().then(String, (error) => error.message)
+
+  // The leader of the discovery service comes first, but is hidden from the invariant.
+  expect(message).toMatch(/^Invariant forbidden was violated: It happened on m\d/)
+  const shrunk = readFileSync(/Scenario: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
+  expect(shrunk).not.toContain('workload')
+  vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
+  await expect(search()).rejects.toThrow(message.split('\n')[0])
+  expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
+}, 120_000)
+
+test('fails if an invariant received no event', async () => {
+  const search = fuzz({ ...BOOTSTRAPS, invariants: [forbid('member.removed')] })
+
+  await expect(search).rejects.toThrow('The invariant "forbidden" received no event in any run.')
+})
+
+test('rejects a violation under another name, which would be lost', async () => {
+  const search = fuzz({
+    ...BOOTSTRAPS,
+    invariants: [{ ...forbid('raft.became-leader'), name: 'x' }],
+  })
+
+  await expect(search).rejects.toThrow('violation that "x" returned')
+})
+
+test.each([
+  [{ seed: 1 }, 'Unknown option "seed"'],
+  [{ seeds: { from: 2, to: 1 } }, 'seeds'],
+  [{ kinds: ['members'] }, 'kinds'],
+  [{ etcdVersion: '3.3' }, 'Unsupported etcd version'],
+  [{ bugs: ['no-such-bug'] }, 'Unknown bug'],
+  [{ invariants: [{}] }, 'invariants'],
+  [{ shrinkTime: 'soon' }, 'shrinkTime'],
+])('rejects the options %j', async (options, message) => {
+  await expect(fuzz(options as FuzzSearchOptions)).rejects.toThrow(message)
+})
+
+describe('the command', () => {
+  const writeModule = (name: string, kind: string): string => {
+    const onEvent = `(_, { t, seq }) => ({ invariant: 'own', message: 'Seen.', at: t, seq, causes: [] })`
+    const invariant = `{ name: 'own', kinds: ['${kind}'], create() {}, clone() {}, onEvent: ${onEvent} }`
+    writeFileSync(name, `export const invariants = [${invariant}]`)
+    return name
+  }
+  const search = (module: string) =>
+    etcdsim('fuzz', '--kind', 'bootstrap', '--seeds', '1..3', '--module', module)
+
+  test('shrinks the failure of a module, and prints a command that reproduces it', async () => {
+    const { code, err } = await search(writeModule('leader.mjs', 'raft.became-leader'))
+    const command = /Reproduce: etcdsim (.*)/.exec(err)?.[1]?.split(' ') ?? []
+
+    expect([code, command.slice(2)]).toEqual([1, ['--module', 'leader.mjs']])
+    expect((await etcdsim(...command)).out).toContain('Invariant own was violated')
+  }, 120_000)
+
+  test('fails if an invariant of the module received no event', async () => {
+    const { code, err } = await search(writeModule('idle.ts', 'member.removed'))
+
+    expect([code, err]).toEqual([1, expect.stringContaining('"own" received no event')])
+  })
+
+  test.each([
+    ['missing.ts', undefined, 'cannot be loaded'],
+    ['empty.ts', 'export const invariant = 1', 'exports no invariant and no bug'],
+    ['shape.ts', 'export const bugs = [{}]', 'must export as "bugs"'],
+  ])('rejects the module %s', async (name, text, message) => {
+    if (text !== undefined) writeFileSync(name, text)
+    const { code, err } = await search(name)
+
+    expect([code, err]).toEqual([2, expect.stringContaining(message)])
+  })
+
+  test('names a known upstream bug, and fails on it if asked to', async () => {
+    const text = readFileSync(join(home, 'scenarios/upstream/lock-without-lease.yaml'), 'utf8')
+    writeFileSync('lock.yaml', text.replace(/^expected-failure:.*/m, ''))
+    const named = expect.stringContaining('known upstream bug lock-without-lease')
+
+    expect(await etcdsim('run', 'lock.yaml')).toMatchObject({ code: 0, out: named })
+    expect(await etcdsim('run', 'lock.yaml', '--fail-on-known-bugs')).toMatchObject({
+      code: 1,
+      out: named,
+    })
+  })
+})
