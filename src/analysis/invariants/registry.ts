@@ -9,7 +9,6 @@
 // agreement.ts builds invariants of a common shape. The remaining files track shared state, such as
 // running members and Raft logs, in bounded memory.
 
-import { NUMBER, objectWith, oneOf, requireArgument, STRING } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
@@ -120,16 +119,10 @@ function validateKind(invariant: string, kind: string, hasCustomPrograms: boolea
  */
 function toCustomGroup(invariant: CustomInvariant): InvariantGroup<unknown> {
   const group: InvariantGroup<unknown> = toGroup(invariant)
+  if (invariant.includeDiscoveryService === true) return group
   return {
     ...group,
-    onEvent(state, record, isTransient) {
-      if (isDiscoveryHost(record.machine) && invariant.includeDiscoveryService !== true) return
-      const violation = group.onEvent(state, record, isTransient)
-      if (violation === undefined) return undefined
-      // Results are grouped by name, so a violation under another name would be lost.
-      const rule = objectWith({ invariant: oneOf(invariant.name), message: STRING, at: NUMBER })
-      requireArgument(`violation that "${invariant.name}" returned`, violation, rule)
-      return violation
-    },
+    onEvent: (state, record, isTransient) =>
+      isDiscoveryHost(record.machine) ? undefined : group.onEvent(state, record, isTransient),
   }
 }

@@ -99,15 +99,6 @@ test('fails if an invariant received no event', async () => {
   await expect(search).rejects.toThrow('The invariant "forbidden" received no event in any run.')
 })
 
-test('rejects a violation under another name, which would be lost', async () => {
-  const search = fuzz({
-    ...BOOTSTRAPS,
-    invariants: [{ ...forbid('raft.became-leader'), name: 'x' }],
-  })
-
-  await expect(search).rejects.toThrow('violation that "x" returned')
-})
-
 test.each([
   [{ seed: 1 }, 'Unknown option "seed"'],
   [{ seeds: { from: 2, to: 1 } }, 'seeds'],

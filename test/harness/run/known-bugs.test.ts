@@ -69,6 +69,18 @@ describe('another cause with the same symptom is not excused', () => {
       [defect('raft', { mayCampaign: () => false })],
     ],
     [
+      'removed-before-commit-spread',
+      'the survivor knows of the removal, but Raft still counts the member',
+      [[/.*partition-oneway.*\n/, '']],
+      ['removed-member-counts'],
+    ],
+    [
+      'stuck-snapshotting',
+      'another member is cut off as well',
+      [addStep('{ at: 19s, partition-oneway: { from: m1, to: m2 } }')],
+      [defect('goraft', { mayCampaign: () => false })],
+    ],
+    [
       'token-state-without-cluster',
       'the machine that created _state does not bootstrap',
       [withSteps('{ at: 2s, crash: m1, duration: 1s }')],
@@ -90,7 +102,7 @@ describe('another cause with the same symptom is not excused', () => {
   test.each(cases)('%s: %s', (name, _, edits, bugs = []) => {
     const { verdict, failures } = runEdited(name, [NOT_EXPECTED, ...edits], { bugs })
 
-    expect(failures.map(({ name }) => name)).toContainEqual(expect.stringContaining('healthy'))
+    expect(failures.map(({ kind }) => kind)).toContain('expectation')
     expect(verdict.knownBugs).toBeUndefined()
   })
 
@@ -151,6 +163,7 @@ describe.each([
   'progress-before-start-revision',
   'lock-without-lease',
   'nested-txn-unchecked',
+  'alarm-disables-auth',
 ])('an invariant exempts %s', (name) => {
   test('and names it in a verdict that passes', () => {
     expect(runEdited(name, [NOT_EXPECTED]).verdict).toEqual({ kind: 'passed', knownBugs: [name] })
