@@ -77,8 +77,7 @@ describe('another cause with the same symptom is not excused', () => {
     [
       'stuck-snapshotting',
       'another member is cut off as well',
-      [addStep('{ at: 19s, partition-oneway: { from: m1, to: m2 } }')],
-      [defect('goraft', { mayCampaign: () => false })],
+      [addStep('{ at: 19s, isolate: m2 }')],
     ],
     [
       'token-state-without-cluster',
