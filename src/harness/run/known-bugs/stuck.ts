@@ -106,9 +106,8 @@ function findRejectedMembers(run: Simulation): readonly string[] {
     }
     const endSeq = findEnd(run, registration)?.seq ?? rejection.seq
     const gaveUp = failures.some(({ seq, event }) => seq < endSeq && /^service-/.test(event.reason))
-    const isInterrupted =
-      wasKilled(run, registration) || (gaveUp && lost.some(between(registration.seq, endSeq)))
-    return isInterrupted && endSeq < rejection.seq
+    const hasLostRequest = lost.some(({ t, seq }) => t >= registration.t && seq < endSeq)
+    return endSeq < rejection.seq && (wasKilled(run, registration) || (gaveUp && hasLostRequest))
   })
 }
 
