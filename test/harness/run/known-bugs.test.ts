@@ -50,7 +50,7 @@ test.each(SHOWN)('%s: its scenario shows that bug and no other failure', (name) 
 })
 
 test('registered-but-never-started: a member may also give up because the service is unreachable', () => {
-  const when = 'when: { kind: discovery.registered, machine: m1 }'
+  const when = 'when: { kind: discovery.peers-listed, machine: m1 }'
   const edit = withSteps(`{ at: 0s, ${when}, discovery: unknown-host, duration: 100ms }`)
 
   expect(runEdited('registered-but-never-started', [edit]).verdict.kind).toBe('expected-failure')

@@ -106,7 +106,10 @@ function findRejectedMembers(run: Simulation): readonly string[] {
     }
     const endSeq = findEnd(run, registration)?.seq ?? rejection.seq
     const gaveUp = failures.some(({ seq, event }) => seq < endSeq && /^service-/.test(event.reason))
-    const hasLostRequest = lost.some(({ t, seq }) => t >= registration.t && seq < endSeq)
+    // A failed DNS lookup has no `http.requested`.
+    const hasLostRequest = [...lost, ...recordsOf(run, 'http.failed', machine)].some(
+      between(registration.seq, endSeq),
+    )
     return endSeq < rejection.seq && (wasKilled(run, registration) || (gaveUp && hasLostRequest))
   })
 }
