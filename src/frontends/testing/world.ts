@@ -40,7 +40,7 @@ import {
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { isHarmful } from '../../world/runtime/action-properties.ts'
+import { isHarmful, isRequestAction } from '../../world/runtime/action-properties.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
 import { type RequestStep, StepRunner } from '../steps/step-runner.ts'
@@ -154,6 +154,8 @@ export class World {
   private lastAlways: { readonly at: SimTime; readonly error: Error } | undefined
   /** When the test last read the state of the cluster or of a service. */
   private inspectedAt: SimTime = 0
+  /** When the test last called `runApp` or `eventually`, or applied a request. */
+  private attendedAt: SimTime = 0
   private decided: TestResult | undefined
 
   /** @internal */
@@ -268,6 +270,8 @@ export class World {
       rejectExtraArguments(extra)
       const steps = parseSteps(step, this.scheduler.simulation.stepScope)
       for (const parsed of steps) this.applied.set(parsed, error)
+      if (steps.some(({ actions }) => actions.some(isRequestAction)))
+        this.attendedAt = this.scheduler.now
       const extended = steps.map((parsed) => this.extendHealToGeneratedFaults(parsed))
       this.parts.faults.startFirst()
       return this.steps.apply(extended, error)
@@ -314,6 +318,7 @@ export class World {
   runApp(app: App, options: RunAppOptions = {}): Promise<void> {
     // Create the error now, so that its stack shows the call in the test.
     const error = new Error()
+    this.attendedAt = this.scheduler.now
     return this.calls.track('runApp', () => this.runToCompletion(app, options, error))
   }
 
@@ -386,6 +391,7 @@ export class World {
    */
   eventually(condition: Condition, options: { readonly within?: Duration } = {}): Promise<void> {
     const error = new Error()
+    this.attendedAt = this.scheduler.now
     return this.calls.track('eventually', () => this.retry(condition, options, error))
   }
 
@@ -461,6 +467,7 @@ export class World {
       ...options,
       appFailures: apps.failures,
       hasTestBody: true,
+      unattendedSince: apps.counts.length === 0 ? undefined : this.attendedAt,
     })
     const { verdict, evidence } = decision
     if (verdict.kind === 'failed') throw new VerdictError(decision, this.simulation)

@@ -7,6 +7,7 @@ import {
   type NarrationBindings,
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
+import type { SimTime } from '../../base/time.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type AssertionEvidence, examineAssertions } from './evidence/assertions.ts'
@@ -60,6 +61,8 @@ export interface VerdictOptions {
   readonly appFailures?: readonly FailureFacts[]
   /** True for a test of the library, whose body can check what the scenario does not. Default: false. */
   readonly hasTestBody?: boolean
+  /** See `EvidenceInput.unattendedSince`. */
+  readonly unattendedSince?: SimTime | undefined
   /** The invariants that a test allows to be violated. Default: none. */
   readonly allowViolations?: readonly string[] | undefined
 }
@@ -73,12 +76,12 @@ export interface Decision {
 
 /** Decides whether a run that ends now has passed. Does not change the simulation. */
 export function decideVerdict(simulation: Simulation, options: VerdictOptions = {}): Decision {
-  const { end, hasGeneratedFaults = false, allowViolations = [] } = options
+  const { end, hasGeneratedFaults = false, allowViolations = [], unattendedSince } = options
   const { scenario, now } = simulation
   const expectations = hasGeneratedFaults
     ? simulation.expectationsUnderFaults()
     : simulation.expectations()
-  const input = { simulation, expectations, hasGeneratedFaults }
+  const input = { simulation, expectations, hasGeneratedFaults, unattendedSince }
   const system = examineSystem(input)
   const faults = examineFaults(input)
   const assertions = examineAssertions(input)

@@ -101,6 +101,7 @@ const FORMAT_NAMES: Readonly<Record<Format, string>> = {
   unit: 'a unit of this scenario',
   program: 'a program of this scenario',
   url: 'a URL of this scenario',
+  address: 'an address of this scenario',
   key: 'a key that this scenario writes',
   role: 'a role that this version of etcd reports',
   'minor-version': 'a minor version of this scenario',
@@ -300,6 +301,13 @@ export class Vocabulary {
         )
         return [...listWords([machines, settings]), 'default']
       }
+      case 'address': {
+        const { clientPort, peerPort } = capabilitiesOf(this.configuration.etcdVersion)
+        const defaults = listStrings(machines.map(addressesOf)).flatMap((host) =>
+          [clientPort, peerPort].flatMap((port) => [`${host}:${port}`, `http://${host}:${port}`]),
+        )
+        return [...defaults, ...this.words.flatMap((word) => word.match(/[\w.-]+:\d+/g) ?? [])]
+      }
       case 'key':
         return this.writtenWords.flatMap(withParentDirectories)
       case 'id':
@@ -324,6 +332,7 @@ export class Vocabulary {
   private canGenerate(format: Format, value: PatternValue): boolean {
     if (typeof value !== 'string') return false
     if (format === 'key') return this.hasAction('workload') && WORKLOAD_KEY.test(value)
+    if (format === 'setting') return this.words.some((word) => word.endsWith(`=${value}`))
     // User-data builds URLs from variables.
     const isUrl = format === 'url' && value.includes('://')
     return isUrl && this.has('user-data') && this.words.includes(hostOf(value))

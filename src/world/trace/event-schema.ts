@@ -1,5 +1,10 @@
 import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
+import type { ClusterRequest } from '../../etcd/server/apply/cluster-request.ts'
+import type { MemberChange } from '../../etcd/server/apply/membership.ts'
+import type { V2LogMethod } from '../../etcd/server/apply/v2.ts'
+import type { V3OperationKind } from '../../etcd/server/apply/v3/internal-raft-request.ts'
+import type { EtcdCommand } from '../../etcd/v04/apply/command.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
 import type { TraceEvent } from '../runtime/trace-record.ts'
@@ -57,6 +62,8 @@ export type Format =
   | 'unit'
   | 'program'
   | 'url'
+  /** A host and a port, with or without a scheme. */
+  | 'address'
   | 'key'
   /** A role of etcd 0.4. Empty on later versions. */
   | 'role'
@@ -130,6 +137,7 @@ const UNIT = ['text', 'unit'] as const
 const PROGRAM = ['text', 'program'] as const
 const URL = ['text', 'url'] as const
 const URLS = ['texts', 'url'] as const
+const ADDRESS = ['text', 'address'] as const
 const KEY = ['text', 'key'] as const
 const SETTING = ['text', 'setting'] as const
 const TOKEN = ['text?', 'setting'] as const
@@ -140,6 +148,60 @@ const METHOD = [
   ['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'TRACE'],
 ] as const
 const SIGNAL = ['text?', allOf<Signal>()('SIGTERM', 'SIGINT', 'SIGKILL')] as const
+
+/** The kinds of log entry. A new leader's entry is `raft:nop` on etcd 0.4, and has none on 3.x. */
+const COMMAND = [
+  'text',
+  [
+    '',
+    ...allOf<V3OperationKind>()(
+      'put',
+      'delete-range',
+      'txn',
+      'compaction',
+      'lease-grant',
+      'lease-revoke',
+      'lease-checkpoint',
+      'alarm',
+      'authenticate',
+      'auth-enable',
+      'auth-disable',
+      'auth-status',
+      'user-add',
+      'user-get',
+      'user-list',
+      'user-delete',
+      'user-change-password',
+      'user-grant-role',
+      'user-revoke-role',
+      'role-add',
+      'role-get',
+      'role-list',
+      'role-delete',
+      'role-grant-permission',
+      'role-revoke-permission',
+    ),
+    ...allOf<MemberChange['kind']>()('add', 'remove', 'update', 'promote').map(
+      (kind) => `${kind} member`,
+    ),
+    ...allOf<ClusterRequest['kind']>()('member-attributes', 'cluster-version', 'downgrade'),
+    ...allOf<V2LogMethod>()('PUT', 'POST', 'DELETE', 'QGET', 'SYNC'),
+    'raft:nop',
+    ...allOf<EtcdCommand['name']>()(
+      'etcd:join',
+      'etcd:remove',
+      'etcd:setClusterConfig',
+      'etcd:sync',
+      'etcd:set',
+      'etcd:create',
+      'etcd:update',
+      'etcd:delete',
+      'etcd:compareAndSwap',
+      'etcd:compareAndDelete',
+      'etcd:get',
+    ),
+  ],
+] as const
 
 /** Every reason for which a request can get no response. */
 export const CONNECTION_FAILURES = allOf<ConnectionFailure>()(
@@ -241,13 +303,13 @@ const TABLE: FieldTable = {
   'dial.blocked': {
     needs: [],
     to: HOST,
-    address: 'text',
+    address: ADDRESS,
     reason: ['text', allOf<Values<'dial.blocked', 'reason'>>()('no-route', 'firewall')],
   },
   'dial.tls-failed': {
     needs: ['tls'],
     to: HOST,
-    address: 'text',
+    address: ADDRESS,
     scheme: ['text', allOf<Values<'dial.tls-failed', 'scheme'>>()('http', 'https')],
     failure: [
       'text',
@@ -312,8 +374,8 @@ const TABLE: FieldTable = {
     clientUrls: URLS,
     peerListen: 'texts',
     clientListen: 'texts',
-    cluster: 'text',
-    discovery: 'text',
+    cluster: SETTING,
+    discovery: SETTING,
     heartbeatUs: 'number',
     electionUs: 'number',
     traits: [
@@ -329,7 +391,7 @@ const TABLE: FieldTable = {
   },
   'server.listening': { needs: ['etcd'], ...MEMBER, clientUrl: URL, peerUrl: URL },
   'etcd.failed': { needs: ['etcd'], error: 'text' },
-  'etcd.setting-ignored': { needs: ['etcd-3'], flag: 'text', etcdVersion: MINOR_VERSION },
+  'etcd.setting-ignored': { needs: ['etcd-3'], flag: SETTING, etcdVersion: MINOR_VERSION },
   'etcd.version-refused': {
     needs: ['etcd-3', 'upgrade'],
     reason: [
@@ -365,14 +427,14 @@ const TABLE: FieldTable = {
     index: 'number',
     membersDigest: 'number',
   },
-  'cluster.join-accepted': { needs: ['etcd-0.4'], ...MEMBER, via: 'text', token: TOKEN },
-  'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: 'text', reason: 'text' },
+  'cluster.join-accepted': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, token: TOKEN },
+  'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, reason: 'text' },
   'cluster.id-learned': { needs: ['etcd'], ...MEMBER, clusterId: ID, token: TOKEN },
   'member.added': { needs: ['etcd'], ...MEMBER, ...PEER, peerUrl: URL },
   'member.updated': { needs: ['etcd-3'], ...MEMBER, ...PEER, peerUrl: URL },
   'member.removed': { needs: ['etcd', 'removal'], ...MEMBER, ...PEER },
   'standby.started': { needs: ['etcd-0.4'], ...MEMBER, leaderUrl: URL },
-  'standby.promoted': { needs: ['etcd-0.4'], ...MEMBER, via: 'text' },
+  'standby.promoted': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS },
   'proxy.started': { needs: ['etcd-3', 'proxy'], name: NAME },
   'raft.became-follower': {
     needs: ['etcd'],
@@ -394,7 +456,7 @@ const TABLE: FieldTable = {
     clusterId: ID,
     index: 'number',
     term: 'number',
-    command: 'text',
+    command: COMMAND,
     digest: 'number',
   },
   'raft.truncated': { needs: ['etcd'], ...MEMBER, clusterId: ID, index: 'number' },

@@ -463,3 +463,20 @@ test('an invalid argument has no report, and writes no file', async () => {
   expect(message).toMatch(/^[^\n]*"m9"[^\n]*$/)
   expect(existsSync('.etcdsim/argument.json')).toBe(false)
 })
+
+test('the calls of a service do not excuse a cluster that is down at the end', async () => {
+  const put = (world: World) => world.v3('m1').put('a', '1')
+  const pauseUnderService = async (world: World) => {
+    world.start('a', () => setInterval(() => put(world).catch(() => undefined), 500))
+    await world.advance('1s')
+    await world.apply({ pause: 'm1' })
+    await world.advance('1s')
+  }
+  const assertOutage = async (world: World) => {
+    await pauseUnderService(world)
+    assert(!(await world.apply({ get: { key: 'a' }, 'allow-failure': true })).ok)
+  }
+
+  expect(await run(pauseUnderService)).toContain('No etcd was running')
+  expect(await run(assertOutage)).toMatch(PASSED)
+})

@@ -67,6 +67,15 @@ function countTargets(runtime: Runtime, apps: Apps, action: Action): number {
       return action.program === APP_PROGRAM ? apps.processesOn(action.machine).length : 0
     case 'clock-skew':
       return apps.processesOn(action.machine).length
+    case 'crash':
+    case 'stop':
+    case 'reboot':
+    case 'pause': {
+      // An application that is waiting for its restart is affected too.
+      const isUp =
+        runtime.network.isPowered(action.machine) && !runtime.hosts.isPaused(action.machine)
+      return isUp ? apps.on(action.machine).filter(({ isStopped }) => !isStopped).length : 0
+    }
     default:
       return 0
   }

@@ -154,7 +154,7 @@ export class Apps {
     }
   }
 
-  private on(host: string): readonly RunningApp[] {
+  on(host: string): readonly RunningApp[] {
     return [...this.apps].filter(({ spec }) => spec.host === host)
   }
 

@@ -41,9 +41,7 @@ const listAssertions = (results: readonly ExpectationResult[], isNever = false):
  */
 export function assertsExit(input: EvidenceInput, exit: EtcdExit): boolean {
   const aliases = listAliases(input)
-  const records = exit
-    .listRecords()
-    .filter(({ event }) => event.kind === 'journal.line' || FAILURE_KIND.test(event.kind))
+  const records = exit.listRecords().filter(reportsError)
   // A `by` is decided at its first match, but describes every exit up to its deadline.
   const open = input.expectations.filter(
     ({ expectation }) => deadlineOf(expectation.timing) >= exit.at,
@@ -67,6 +65,12 @@ export function assertsExit(input: EvidenceInput, exit: EtcdExit): boolean {
     }
   })
 }
+
+/** The level of a routine line in the log of etcd 3.5 and later, 3.4 and 0.4. */
+const INFO_LEVEL = /^\{"level":"info"|^[\d :.-]+ I \| |^\[etcd\][^|]+ INFO +\| /
+
+const reportsError = ({ event }: TraceRecord): boolean =>
+  event.kind === 'journal.line' ? !INFO_LEVEL.test(event.text) : FAILURE_KIND.test(event.kind)
 
 /**
  * Returns true if etcd exited during a fault, and an expectation requires a healthy cluster after

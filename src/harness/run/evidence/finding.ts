@@ -1,6 +1,7 @@
 // A run passes only with evidence. Each file in this folder examines one kind of it, as a function
 // from an `EvidenceInput` to a `Finding`. verdict.ts calls them all.
 
+import type { SimTime } from '../../../base/time.ts'
 import type { ExpectationResult } from '../expectation-monitor.ts'
 import type { FailureFacts } from '../failure.ts'
 import type { Simulation } from '../simulation.ts'
@@ -11,6 +12,11 @@ export interface EvidenceInput {
   readonly expectations: readonly ExpectationResult[]
   /** True if a search has added faults, which may keep the scenario's own steps from running. */
   readonly hasGeneratedFaults: boolean
+  /**
+   * In a test with applications, the time at which it last began a job, a poll or a request. Later calls to
+   * etcd come from applications that were already running, and do not show what the test expects.
+   */
+  readonly unattendedSince?: SimTime | undefined
 }
 
 /** One kind of evidence. */

@@ -28,7 +28,7 @@ import type { EvidenceInput, Finding } from './finding.ts'
 export interface SystemEvidence {
   /** The number of times that a member became leader. */
   readonly elections: number
-  /** The number of machines on which etcd was running, and not paused, at the end. */
+  /** The number of machines on which etcd was running, and not paused or shutting down, at the end. */
   readonly running: number
   /** The number of times that etcd exited with an error, including those that the scenario allows. */
   readonly exits: number
@@ -55,9 +55,11 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
   const ofCluster = records.filter(({ machine }) => !isDiscoveryHost(machine))
   const elections = ofCluster.filter(({ event }) => event.kind === 'raft.became-leader')
   const exits = ofCluster.flatMap((record) => toExit(simulation, record))
+  const isStopping = ({ name }: MachineView): boolean =>
+    simulation.activeFaults.some(({ action }) => action.kind === 'stop' && action.machine === name)
   const counts = {
     elections: elections.length,
-    running: listMachines(simulation).filter(isRunning).length,
+    running: listMachines(simulation).filter((one) => isRunning(one) && !isStopping(one)).length,
     exits: exits.length,
     workloads: workloads.filter(({ isFinished }) => isFinished).length,
     operations: workloads.reduce((sum, { completed }) => sum + completed, 0),
@@ -178,7 +180,7 @@ function checkCluster(
   )
   const isDown = running === 0 && (hasFormed || isStopped || machines.some(hasRunEtcd))
   // A scenario about provisioning or discovery may end before the first election.
-  if (isDown ? isTestingOutage(simulation) : hasFormed || assertsProgress(input)) return []
+  if (isDown ? isTestingOutage(input) : hasFormed || assertsProgress(input)) return []
   return [
     {
       kind: 'system',
@@ -202,9 +204,10 @@ const hasRunEtcd = ({ programs, exits }: MachineView): boolean =>
  * Returns true if a test applied a fault and called the cluster afterwards. The test then asserts
  * the outcome in its own code.
  */
-function isTestingOutage({ actions }: Simulation): boolean {
+function isTestingOutage({ simulation: { actions }, unattendedSince }: EvidenceInput): boolean {
   const faultAt = actions.findLast(({ action }) => isDisruptive(action))?.at
-  if (faultAt === undefined) return false
+  if (faultAt === undefined || (unattendedSince !== undefined && faultAt > unattendedSince))
+    return false
   return actions.some(({ at, action }) => at >= faultAt && hasProperty(action, 'traffic'))
 }
 

@@ -9,6 +9,7 @@ import type { Core } from '../core.ts'
 import type { Effect } from '../effects.ts'
 import { isEtcd } from '../is-etcd.ts'
 import type { Process } from '../processes.ts'
+import { findEntry, listRunningMembers } from '../view.ts'
 import { isPauseOn, isPermanentFault, keepsPaused, keepsPoweredOff } from './active-faults.ts'
 import { findCommand, findRelay } from './clients.ts'
 
@@ -71,6 +72,7 @@ const RULES: {
   crash: onPower,
   pause(core, { machine }) {
     if (isOff(core, machine)) return impossible(`${machine} was powered off`)
+    if (isUnused(core, machine)) return impossible(`no process had run on ${machine}`)
     const earlier = core.faults.filter((fault) => keepsPaused(fault, machine))
     return earlier.length === 0 ? always() : prolong(earlier, `${machine} was already paused`)
   },
@@ -84,7 +86,8 @@ const RULES: {
     return later(reason, processesOn(core, machine).length)
   },
   boot: (core, { machine }) => now(isOff(core, machine), `${machine} was already powered on`),
-  reboot: always,
+  reboot: (core, { machine }) =>
+    now(isOff(core, machine) || !isUnused(core, machine), `no process had run on ${machine}`),
   resume: ({ faults }, { machine }) =>
     now(
       faults.some((fault) => isPauseOn(fault, machine)),
@@ -142,7 +145,12 @@ const RULES: {
   workload: always,
 
   join: always,
-  'replace-member': always,
+  'replace-member'(core, { machine }) {
+    const members = listRunningMembers(core)
+    const isListed = members.some((one) => findEntry(core.machineByName(machine), one))
+    // Without a running member, the operator waits for the member list.
+    return now(isListed || members.length === 0, `${machine} was not a member`)
+  },
 
   select: (_, { role, machines = [] }) =>
     now(machines.length, `there was no ${role.replace(/s$/, '')}`),
@@ -166,6 +174,13 @@ const HOST_TRAFFIC = {
 }
 
 const isOff = (core: Core, host: string): boolean => core.machineByName(host).power === 'off'
+
+/** Returns true for a bare machine that has run nothing. The test library counts its applications. */
+function isUnused(core: Core, name: string): boolean {
+  const { config, lastStart } = core.machineByName(name)
+  if (config?.bare !== true || lastStart !== null) return false
+  return processesOn(core, name).length === 0 && listFiles(core, name).length === 0
+}
 
 /** Returns the end of a reason, which names the hosts that cannot take part in any traffic. */
 function whileActive(core: Core, hosts: readonly string[]): string {
@@ -201,6 +216,8 @@ function onConnections(core: Core, { host }: { host: string }): InitialEffect {
 
 function onPower(core: Core, action: Of<'stop' | 'crash'>): InitialEffect {
   const { machine } = action
+  if (!isOff(core, machine) && isUnused(core, machine))
+    return impossible(`no process had run on ${machine}`)
   const isWipe = action.kind === 'crash' && action.disk === 'wiped'
   if (!isOff(core, machine) || (isWipe && listFiles(core, machine).length > 0)) return always()
   const earlier = core.faults.filter((fault) => keepsPoweredOff(fault, machine))

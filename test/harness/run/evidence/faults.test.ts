@@ -204,3 +204,12 @@ it.each<Step>([
 ])('accepts %j', (step) => {
   expect(() => build([step])).not.toThrow()
 })
+
+it.each(['crash', 'stop', 'pause', 'reboot', 'replace-member'])(
+  '%s has no effect on a machine that has run nothing',
+  (type) => {
+    const machines = [{ name: 'idle', 'private-ipv4': '10.0.0.9', bare: true }]
+
+    expect(reasonsOf([{ [type]: 'idle' }], { machines })).toEqual([expect.stringContaining('idle')])
+  },
+)

@@ -43,6 +43,12 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
     'system exit 2',
   ],
   ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`, 'system down'],
+  ['all members are shutting down', 'steps: [{ at: 19.999s, stop: [m1, m2, m3] }]', 'system down'],
+  [
+    'only a routine line of the start is asserted',
+    'cluster: { size: 1, flags: ["--listen-client-urls=http://192.0.2.1:2379"] }, expect: [{ at: 20s, journal: Running }]',
+    'system exit 1',
+  ],
   ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]', 'system down'],
   [
     'an outage is asserted only before the election',
