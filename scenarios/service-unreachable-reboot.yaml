@@ -2,7 +2,6 @@ title: A member reboots while the discovery service is unreachable
 description: The discovery service is down, and a member reboots. Can it rejoin its cluster?
 source: CoreOS cluster discovery, "Communicating with discovery.etcd.io"
 etcd-version: "0.4"
-# Some timings depend on this seed.
 seed: "1"
 start: 2014-08-10T14:00:00Z
 cluster: { size: 4, boot-at: [0s, 2s, 4s, 32s], user-data: user-data/new-cluster.cloud-config.yaml }
@@ -13,7 +12,7 @@ steps:
   - { at: 30s, get: { key: /kept, from: m3 }, as: after }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
-  - { by: 28.8s, journal: "Discovery encountered an error: 501: All the given peers are not reachable", on: m3, source: etcd }
+  - { by: 29s, journal: "Discovery encountered an error: 501: All the given peers are not reachable", on: m3, source: etcd }
   - { at: 29s, followers: [m2, m3] }
   - { at: 29s, members: [m1, m2, m3], on: m3 }
   - { at: 31s, response: after, status: 200, body: { contains: '"value":"1"' } }

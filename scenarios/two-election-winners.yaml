@@ -40,7 +40,8 @@ expect:
   - { never: { response: b-leads, output: { contains: boss/ } }, until: 20s }
   - { by: 26s, response: b-leads, output: { contains: boss/ } }
   - { by: 27s, response: a-leads, exit-code: 1 }
-  - { by: 35s, since: 30s, followers: [m2] }
+  # m2 returns with a higher term, which deposes m1. The election may outlast the run.
+  - { by: 35s, since: 30s, event: { kind: raft.became-follower, machine: m1 } }
   - { never: { response: a-waits, output: { contains: boss/ } } }
 narration:
   - step: 1

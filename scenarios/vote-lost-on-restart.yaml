@@ -2,7 +2,9 @@ title: A vote lost on restart gives one term two leaders
 description: Raft allows each member one vote per term, so a vote must survive a restart. etcd 0.4 does not persist it.
 source: etcd 0.4.9, goraft (term and vote are kept in memory only); reported as coreos/bugs 93
 etcd-version: "0.4"
+# With this seed, m3 is killed after it votes and before m2 receives the vote.
 seed: "5"
+fixed-seed: true
 start: 2014-08-10T14:00:00Z
 machines:
   - { name: m1, private-ipv4: 10.10.10.1, bare: true }

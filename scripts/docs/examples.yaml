@@ -226,6 +226,7 @@ steps:
       - { at: 20s, linearizable: true }
     duration: 20s
   drop-message: |
+    fixed-seed: true
     cluster: 2
     steps:
       - { at: 10s, etcdctl: { run: put /a 1, from: leader }, as: w }
@@ -521,9 +522,11 @@ assertions:
     cluster: 3
     steps:
       - { at: 10s, etcdctl: put /a 1 }
+      - { at: 12s, etcdctl: del /a }
     expect:
-      - { at: 11s, store: { /a: "1", /b: null }, on: followers }
-    duration: 11s
+      - { at: 11s, store: { /a: "1" }, on: followers }
+      - { at: 13s, store: { /a: null }, on: followers }
+    duration: 13s
   violated: |
     cluster: 2
     bugs: [half-is-a-majority]
