@@ -261,6 +261,15 @@ steps:
     expect:
       - { never: { event: { kind: etcdctl.output, id: w } } }
     duration: 14s
+  expire: |
+    cluster: 1
+    steps:
+      - { at: 10s, etcdctl: lease grant 60, as: session }
+      - { at: 11s, etcdctl: put /lock/a 1 --lease=$session }
+      - { at: 12s, expire: { lease-of: /lock/ } }
+    expect:
+      - { at: 13s, store: { /lock/a: null }, on: m1 }
+    duration: 13s
   app-call: |
     cluster: 1
     steps:

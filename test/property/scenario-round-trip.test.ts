@@ -78,6 +78,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   'reset-connections': host,
   'half-open': host,
   'idle-drop': host,
+  expire: fc.oneof(fc.constantFrom('history', 'auth-tokens'), fc.record({ 'lease-of': text })),
   'app-call': fc.record({
     from: host,
     to: host,

@@ -1,4 +1,5 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
+import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { Micros } from '../../base/time.ts'
 import type { Action, Fault } from '../../world/runtime/action.ts'
 import { isFault } from '../../world/runtime/action-properties.ts'
@@ -99,6 +100,13 @@ const OTHER_ACTIONS: {
   'half-open': {
     shows: 'note',
     format: ({ host }) => `the connections of ${host} become half-open`,
+  },
+  expire: {
+    shows: 'note',
+    format({ target }) {
+      if (target.kind === 'lease') return `the lease of "${decodeUtf8(target.prefix)}" is revoked`
+      return target.kind === 'history' ? 'the history is compacted' : 'the auth tokens expire'
+    },
   },
   'app-call': {
     shows: 'lane',

@@ -4,6 +4,7 @@ import { countKeys, keyAt } from '../mvcc/range.ts'
 import { isHidden } from '../v2store/path.ts'
 import { countFiles, listChildren, peekNode } from '../v2store/read.ts'
 import { storeIndex } from '../v2store/store.ts'
+import { canExpire } from './api/v3/expire.ts'
 import { toMemberId } from './apply/membership.ts'
 import { KEYS_NAMESPACE } from './apply/v2.ts'
 import { sortedMembers } from './member.ts'
@@ -65,6 +66,7 @@ function inspectServer(server: Server): MemberView {
       digest: digestState(server),
     }),
     maxMessageBytes: maxMessageBytes(config.v3),
+    canExpire: (target) => canExpire(backend, target),
     getV3: (key) => keyAt(backend.keys, key, backend.keys.revision)?.value,
     storedState: () => ({
       revision: backend.keys.revision,

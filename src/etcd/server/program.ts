@@ -29,6 +29,7 @@ import {
   onCorruptionTimer,
 } from './api/v3/corruption.ts'
 import { CALL_DEADLINE_TIMER, onCallDeadline } from './api/v3/deadline.ts'
+import { expire } from './api/v3/expire.ts'
 import {
   FORWARD_RETRY_TIMER,
   handleForwardedInput,
@@ -206,6 +207,9 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
       break
     case 'synced':
       handleFsyncComplete(server, input.upTo, system)
+      break
+    case 'expire':
+      expire(server, input.target, system)
       break
     case 'signal':
       onSignal(server, input.signal, system)

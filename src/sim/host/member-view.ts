@@ -48,6 +48,13 @@ export interface KeyRevision {
   readonly value: string | null
 }
 
+/** Something that an `expire` step ends before its time. */
+export type Expirable =
+  | { readonly kind: 'history' }
+  | { readonly kind: 'auth-tokens' }
+  /** The lease of the oldest leased key with a prefix, which has one character per byte. */
+  | { readonly kind: 'lease'; readonly prefix: string }
+
 /** A read-only view of a running etcd member, for expectations and tests. */
 export interface MemberView {
   /** The member name (`ETCD_NAME`). */
@@ -110,6 +117,12 @@ export interface MemberView {
    * @internal
    */
   readonly maxMessageBytes?: number
+  /**
+   * Returns true if the member has the target of an `expire` step. Absent if it has no v3 API.
+   *
+   * @internal
+   */
+  readonly canExpire?: (target: Expirable) => boolean
 }
 
 /** The v3 keys of a member. */

@@ -9,7 +9,7 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import type { NetworkInput, RejectedHandshake } from '../network/environment.ts'
 import type { Disk, WriteId } from './disk.ts'
-import type { MemberView } from './member-view.ts'
+import type { Expirable, MemberView } from './member-view.ts'
 import type { ProcessId, Signal, StartOptions, TimerName } from './process.ts'
 import type { RaftView } from './raft-view.ts'
 import type { System } from './system.ts'
@@ -113,6 +113,8 @@ export type ProgramInput =
   /** An fsync completed: all writes up to and including `upTo` are durable. */
   | { readonly kind: 'synced'; readonly upTo: WriteId }
   | { readonly kind: 'signal'; readonly signal: 'SIGTERM' | 'SIGINT' }
+  /** An `expire` step. Only the built-in etcd 3.x receives this input. */
+  | { readonly kind: 'expire'; readonly target: Expirable }
   /** A child process called `notifyReady`. */
   | { readonly kind: 'ready'; readonly process: ProcessId }
   /** The operator restarts the unit of a child process, as with `systemctl restart`. */

@@ -65,6 +65,7 @@ const PROPERTIES = {
   respawn: ['instant', 'recovery'],
   upgrade: ['instant', 'awaits-etcd', 'disruptive'],
   kill: ['instant', 'disruptive'],
+  expire: ['instant', 'disruptive'],
 
   'slow-disk': ['fault', 'disruptive'],
   'full-disk': ['fault', 'disruptive'],

@@ -4,6 +4,7 @@ import type { KeyRequest } from '../../etcd/client/key-request.ts'
 import type { WorkloadConfig } from '../../etcd/workload/config.ts'
 import type { EtcdService } from '../../machine/init/etcd-service.ts'
 import type { DiskCrashMode } from '../../machine/init/event.ts'
+import type { Expirable } from '../../sim/host/member-view.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { FirewallRule } from '../../sim/network/firewall.ts'
 import type { Endpoint, FlowControl, GrpcBody, Headers, Method } from '../../sim/network/http.ts'
@@ -271,6 +272,8 @@ export type InstantAction =
       readonly program: string
       readonly signal: Signal
     }
+  /** Revokes a lease, compacts the history or deletes the auth tokens of etcd 3.x. */
+  | { readonly kind: 'expire'; readonly target: Expirable }
   /** Resets the established connections from and to a host. */
   | { readonly kind: 'reset-connections'; readonly host: string }
   /** Closes the server's end of the connections from and to a host, without telling the clients. */

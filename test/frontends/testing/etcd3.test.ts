@@ -264,3 +264,24 @@ longTest(
     expect(await run()).toBe(fingerprint)
   },
 )
+
+test('every member rejects a token after `expire: auth-tokens`, and accepts a new one', () =>
+  simulate(3, { seed: 1 }, async (world) => {
+    const setup = ['user add root:a', 'role add root', 'user grant-role root root', 'auth enable']
+    for (const etcdctl of setup) await world.apply({ etcdctl })
+    const logIn = () =>
+      world.v3('m1').call('etcdserverpb.Auth/Authenticate', { name: 'root', password: 'a' })
+    const put = (machine: string, token: string) =>
+      errorOf(() => world.v3(machine, { token }).put('a', '1'))
+    await world.runApp(
+      async () => {
+        const { token } = await logIn()
+        expect(await put('m1', token)).toBe('ok')
+        await world.apply({ expire: 'auth-tokens' })
+        for (const machine of world.machines)
+          expect(await put(machine, token)).toContain('invalid auth token')
+        expect(await put('m1', (await logIn()).token)).toBe('ok')
+      },
+      { on: ['operator'] },
+    )
+  }))

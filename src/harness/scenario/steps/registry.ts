@@ -13,6 +13,7 @@ import { CONNECTION_STEPS } from './connections.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'
 import { DISCOVERY_STEPS } from './discovery.ts'
 import { ETCDCTL_STEPS } from './etcdctl.ts'
+import { EXPIRE_STEPS } from './expire.ts'
 import { JOIN_STEPS } from './join.ts'
 import { KEY_STEPS, serializeKeyStep } from './keys.ts'
 import { MACHINE_STEPS } from './machines.ts'
@@ -48,6 +49,7 @@ export const STEP_TYPES = {
   ...MACHINE_STEPS,
   ...NETWORK_STEPS,
   ...CONNECTION_STEPS,
+  ...EXPIRE_STEPS,
   ...DISCOVERY_STEPS,
   ...KEY_STEPS,
   ...CLIENT_STEPS,

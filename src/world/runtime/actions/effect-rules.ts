@@ -12,6 +12,7 @@ import type { Process } from '../processes.ts'
 import { findEntry, listRunningMembers } from '../view.ts'
 import { isPauseOn, isPermanentFault, keepsPaused, keepsPoweredOff } from './active-faults.ts'
 import { findCommand, findRelay } from './clients.ts'
+import { listExpiringProcesses } from './expire.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 type InitialEffect = Pick<Effect, 'touched' | 'reason' | 'isFinal'>
@@ -107,6 +108,8 @@ const RULES: {
   },
   kill: (core, { machine, program }) =>
     now(countProcesses(core, machine, program), `${program} was not running on ${machine}`),
+  expire: (core, { target }) =>
+    now(listExpiringProcesses(core, target).length, NOTHING_TO_EXPIRE[target.kind]),
 
   'slow-disk': (core, { machine }) =>
     later(`${machine} wrote nothing to its disk${whileActive(core, [machine])}`),
@@ -171,6 +174,12 @@ const HOST_TRAFFIC = {
   absent: 'packet',
   refusing: 'new connection',
   hanging: 'new request',
+}
+
+const NOTHING_TO_EXPIRE = {
+  lease: 'no running leader had a leased key with that prefix',
+  history: 'no running leader had a revision to compact',
+  'auth-tokens': 'no running member had an auth token',
 }
 
 const isOff = (core: Core, host: string): boolean => core.machineByName(host).power === 'off'

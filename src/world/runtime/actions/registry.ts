@@ -34,6 +34,7 @@ import {
   sendRequestChunk,
 } from './clients.ts'
 import { initialEffectOf } from './effect-rules.ts'
+import { listExpiringProcesses } from './expire.ts'
 import {
   addResponseFault,
   removeResponseFault,
@@ -190,6 +191,13 @@ const HANDLERS: { readonly [K in Action['kind']]: HandlerOf<K> } = {
   respawn: { hosts: onMachine, apply: machines.respawnProgram },
   upgrade: { hosts: onMachine, apply: machines.upgradeEtcd },
   kill: { hosts: onMachine, apply: machines.killProgram },
+  expire: {
+    hosts: noHosts,
+    apply(core, { target }) {
+      for (const id of listExpiringProcesses(core, target))
+        core.deliverInput(id, { kind: 'expire', target })
+    },
+  },
   request: { hosts: onVia, apply: sendHttpRequest },
   etcdctl: { hosts: onVia, apply: runEtcdctl },
   'raw-request': { hosts: onVia, apply: sendRawRequest },

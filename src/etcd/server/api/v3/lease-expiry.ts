@@ -109,7 +109,7 @@ function scheduleScan({ backend, serving, calls }: ApiMember, system: System): v
 /** Proposes a revoke for each expired lease, without waiting for earlier revokes to be applied. */
 export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
   const { backend, calls, config } = server
-  const { leases, users } = backend
+  const { leases } = backend
   if (!leases.isPrimary) return
   const now: Micros = system.monotonic()
   const due = leasesByExpiry(leases).filter(({ id, expiryUs }) => {
@@ -123,21 +123,26 @@ export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
   for (const id of expired) {
     if (!calls.revoking.has(id)) emitLeaseExpired(server, id, system)
     calls.revoking.set(id, now)
-    const operation = { kind: 'lease-revoke', request: { id } } as const
-    const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id } } as const
-    const pending = { exchange: 0, context, startedUs: now }
-    // Revoke as root, because keys of any user may be attached to the lease.
-    const authInfo = users.isEnabled ? { user: ROOT, revision: users.revision } : ANONYMOUS
-    proposeV3Request(server, { authInfo, operation }, pending, system)
+    proposeRevoke(server, id, system)
   }
   if (config.v3.checkpoints !== 'none') checkpointDueLeases(server, now, system)
   scheduleScan(server, system)
 }
 
+/** Proposes to revoke a lease as root, because keys of any user may be attached to it. */
+export function proposeRevoke(server: ApiMember, id: string, system: System): void {
+  const { users } = server.backend
+  const operation = { kind: 'lease-revoke', request: { id } } as const
+  const context = { kind: 'v3', task: { kind: 'revoke-expired-lease', id } } as const
+  const pending = { exchange: 0, context, startedUs: system.monotonic() }
+  const authInfo = users.isEnabled ? { user: ROOT, revision: users.revision } : ANONYMOUS
+  proposeV3Request(server, { authInfo, operation }, pending, system)
+}
+
 const formatLeaseId = (id: string): string =>
   BigInt.asUintN(64, BigInt(id)).toString(16).padStart(16, '0')
 
-function emitLeaseExpired(server: ApiMember, id: string, system: System): void {
+export function emitLeaseExpired(server: ApiMember, id: string, system: System): void {
   emitEvent(system, {
     kind: 'lease.expired',
     name: server.config.name,

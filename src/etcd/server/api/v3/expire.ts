@@ -1,0 +1,42 @@
+// The `expire` step, which ends a lease, the history or the auth tokens without waiting. Leases and
+// the history end through the Raft entries that the lessor and the compactor would propose.
+
+import type { Expirable } from '../../../../sim/host/member-view.ts'
+import type { System } from '../../../../sim/host/system.ts'
+import type { Backend } from '../../apply/v3/backend.ts'
+import type { ApiMember } from '../state.ts'
+import { emitLeaseExpired, proposeRevoke } from './lease-expiry.ts'
+import { proposeInternal } from './propose.ts'
+
+/** Returns true if `expire` would find something to end. */
+export function canExpire(backend: Backend, target: Expirable): boolean {
+  switch (target.kind) {
+    case 'lease':
+      return findLeaseOfOldestKey(backend, target.prefix) !== undefined
+    case 'history':
+      return backend.keys.revision > Math.max(1, backend.keys.compacted)
+    case 'auth-tokens':
+      return backend.tokens.size > 0
+  }
+}
+
+export function expire(server: ApiMember, target: Expirable, system: System): void {
+  const { backend } = server
+  if (target.kind === 'auth-tokens') backend.tokens.clear()
+  else if (target.kind === 'history') {
+    const request = { revision: backend.keys.revision, physical: false }
+    proposeInternal(server, { kind: 'compaction', request }, system)
+  } else {
+    const id = findLeaseOfOldestKey(backend, target.prefix)
+    if (id === undefined) return
+    emitLeaseExpired(server, id, system)
+    proposeRevoke(server, id, system)
+  }
+}
+
+/** In etcd's locks and elections, the oldest key with the prefix belongs to the holder. */
+function findLeaseOfOldestKey({ keys, leases }: Backend, prefix: string): string | undefined {
+  const createdAt = (key: string) => keys.latest.get(key)?.change.createRevision ?? 0
+  const leased = [...leases.byKey].filter(([key]) => key.startsWith(prefix))
+  return leased.sort(([a], [b]) => createdAt(a) - createdAt(b))[0]?.[1]
+}

@@ -1,0 +1,61 @@
+import { describe, expect, it } from 'vitest'
+import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { decideVerdict } from '../../../src/harness/run/verdict.ts'
+import { scenario } from '../../../src/harness/scenario/build.ts'
+import type { Step } from '../../../src/harness/scenario/schema.ts'
+
+/** Runs the steps one second apart, and then a request whose output is returned. */
+function run(version: '3.4' | '3.6', steps: readonly Step[], request: Step) {
+  const timed = steps.map((step, index) => ({ at: `${8 + index}s`, ...step }))
+  const simulation = Simulation.start(
+    scenario({ cluster: 3, 'etcd-version': version, duration: '30s', steps: timed }),
+  )
+  simulation.runUntil('20s')
+  simulation.apply({ ...request, as: 'last', 'allow-failure': true })
+  simulation.runToEnd()
+  const problems = decideVerdict(simulation).failures.map(({ received }) => received)
+  return { output: simulation.result('last').output, problems, violations: simulation.violations() }
+}
+
+const ENABLE_AUTH: readonly Step[] = [
+  { etcdctl: 'user add root:secret' },
+  { etcdctl: 'role add root' },
+  { etcdctl: 'user grant-role root root' },
+  { etcdctl: 'auth enable' },
+]
+
+describe.each(['3.4', '3.6'] as const)('expire on etcd %s', (version) => {
+  it('revokes only the lease of the oldest key with the prefix, without credentials', () => {
+    const steps: readonly Step[] = [
+      { etcdctl: 'lease grant 60', as: 'waiter' },
+      { etcdctl: 'lease grant 60', as: 'holder' },
+      { etcdctl: 'put /other 1 --lease=$waiter' },
+      { etcdctl: 'put /lock/z 1 --lease=$holder' },
+      { etcdctl: 'put /lock/a 1 --lease=$waiter' },
+      ...ENABLE_AUTH,
+      { expire: { 'lease-of': '/lock/' } },
+    ]
+    const result = run(version, steps, { etcdctl: 'get / --prefix --keys-only --user root:secret' })
+
+    expect(result.output.split(/\s+/).filter(Boolean)).toEqual(['/lock/a', '/other'])
+    expect(result.violations).toEqual([])
+  })
+
+  it('compacts the history, without credentials', () => {
+    const steps = [{ etcdctl: 'put a 1' }, { etcdctl: 'put a 2' }, ...ENABLE_AUTH]
+    const result = run(version, [...steps, { expire: 'history' }], {
+      etcdctl: 'get a --rev 2 --user root:secret',
+    })
+
+    expect(result.output).toContain('required revision has been compacted')
+    expect(result.violations).toEqual([])
+  })
+})
+
+it.each<[Step['expire'] & {}, string]>([
+  [{ 'lease-of': '/lock/' }, 'no running leader had a leased key with that prefix'],
+  ['history', 'no running leader had a revision to compact'],
+  ['auth-tokens', 'no running member had an auth token'],
+])('expire: %j fails the run if it finds nothing', (expire, reason) => {
+  expect(run('3.6', [{ expire }], { etcdctl: 'get a' }).problems).toContain(reason)
+})
