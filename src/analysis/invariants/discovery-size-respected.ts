@@ -1,5 +1,5 @@
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
+import { type CheckerEvent, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 
 interface Bootstrap {
   readonly members: string
@@ -10,8 +10,17 @@ interface Bootstrap {
   readonly machines: Map<string, string>
 }
 
+/** A token as the discovery service has stored it. */
+interface Registry {
+  readonly size: number
+  /** The registered member IDs, oldest first. */
+  readonly ids: readonly string[]
+}
+
 interface State {
   checked: number
+  /** By token. A token is dropped once anything but a registration may have changed it. */
+  readonly registries: Map<string, Registry>
   /** The first bootstrap under each token. */
   readonly bootstraps: Map<string, Bootstrap>
   /** Violations already reported, as `token machine`. */
@@ -19,21 +28,31 @@ interface State {
 }
 
 /**
- * All machines that bootstrap through v2 discovery with one token use the same member list, of the
- * token's size, and each of them is a distinct member of it.
+ * All machines that bootstrap through v2 or v3 discovery with one token use the same member list, of
+ * the token's size. Each of them is a distinct member of it, and holds one of the first `size`
+ * registrations in the store of the discovery service.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster.
  */
 export const discoverySizeRespected: Invariant<State> = {
   name: 'discovery-size-respected',
   description:
-    'A cluster bootstrapped by v2 discovery has exactly the members selected by its token.',
-  kinds: ['cluster.bootstrapped'],
+    'A cluster bootstrapped by v2 or v3 discovery has exactly the members selected by its token.',
+  kinds: [
+    'cluster.bootstrapped',
+    'discovery.token-stored',
+    'store.changed',
+    'store.expired',
+    'kv.changed',
+    'process.exited',
+    'machine.crashed',
+  ],
   unit: 'bootstraps',
   countChecked: ({ checked }) => checked,
-  create: () => ({ checked: 0, bootstraps: new Map(), reported: new Set() }),
-  clone: ({ checked, bootstraps, reported }) => ({
+  create: () => ({ checked: 0, registries: new Map(), bootstraps: new Map(), reported: new Set() }),
+  clone: ({ checked, registries, bootstraps, reported }) => ({
     checked,
+    registries: new Map(registries),
     bootstraps: new Map(
       [...bootstraps].map(([token, bootstrap]) => [
         token,
@@ -45,8 +64,9 @@ export const discoverySizeRespected: Invariant<State> = {
   onEvent,
 }
 
-function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
+function onEvent(state: State, recorded: CheckerEvent): Violation | undefined {
   const { event, machine, seq, t } = recorded
+  if (machine !== null && isDiscoveryHost(machine)) trackRegistries(state.registries, event)
   if (event.kind !== 'cluster.bootstrapped' || machine === null) return undefined
   const { token, memberId: id, memberIds: members } = event
   if (token === null) return undefined
@@ -61,7 +81,9 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   state.bootstraps.set(token, first)
   const other = first.machines.get(id)
   first.machines.set(id, machine)
-  const problem = findProblem(first, { machine, id, members, other })
+  const problem =
+    findProblem(first, { machine, id, members, other }) ??
+    compareWithRegistry(state.registries.get(token), machine, id, members.length)
   if (problem === undefined || state.reported.has(`${token} ${machine}`)) return undefined
   state.reported.add(`${token} ${machine}`)
   return {
@@ -72,6 +94,42 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
     seq,
     causes: normalizeCauses(first.seq, seq),
   }
+}
+
+function trackRegistries(registries: State['registries'], event: CheckerEvent['event']): void {
+  if (event.kind === 'discovery.token-stored')
+    registries.set(event.token, { size: event.size, ids: [] })
+  // A member that restarts applies its log without events.
+  else if (event.kind === 'process.exited' || event.kind === 'machine.crashed') registries.clear()
+  if (
+    event.kind !== 'store.changed' &&
+    event.kind !== 'store.expired' &&
+    event.kind !== 'kv.changed'
+  )
+    return
+  const isWrite = event.kind !== 'store.expired' && ['create', 'put'].includes(event.operation)
+  const id = /\/([\da-f]{10,16})$/.exec(event.key)?.[1]
+  for (const [token, { size, ids }] of registries) {
+    if (!`${event.key}/`.includes(`/${token}/`)) continue
+    if (!isWrite || id === undefined) registries.delete(token)
+    else if (!ids.includes(id)) registries.set(token, { size, ids: [...ids, id] })
+  }
+}
+
+function compareWithRegistry(
+  registry: Registry | undefined,
+  machine: string,
+  id: string,
+  members: number,
+): string | undefined {
+  // Without registrations, the machine has used another service with a token of the same name.
+  if (registry === undefined || registry.ids.length === 0) return undefined
+  const { size, ids } = registry
+  if (members !== size) return `${machine} bootstrapped with ${members} members instead of ${size}`
+  if (ids.length < size)
+    return `${machine} bootstrapped after ${ids.length} of ${size} registrations`
+  if (ids.slice(0, size).includes(id)) return undefined
+  return `${machine} bootstrapped, although it is not among the first ${size} registrations`
 }
 
 function findProblem(

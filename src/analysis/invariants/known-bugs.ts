@@ -21,6 +21,8 @@ export const KNOWN_BUGS = {
     'a retried ReadIndex has the same request ID, so a late heartbeat response to its first attempt confirms newer reads, which can be stale (etcd issue 20418)',
   'read-before-first-commit':
     'a new leader that is the only voter serves linearizable reads before it has committed an entry of its own term, although its commit index may be outdated',
+  'transfer-before-change-applied':
+    'the target of a leadership transfer campaigns although it has not applied a committed membership change, and so counts the votes of outdated voters',
   'watch-misses-compacted-deletion':
     'a watcher does not receive a deletion at exactly the compacted revision (etcd issues 18089 and 19179)',
   'progress-overtakes-events':

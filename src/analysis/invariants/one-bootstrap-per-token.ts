@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { type Invariant, normalizeCauses, type Violation } from './invariant.ts'
+import { createViolation, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
   cloneDiscoveryHistories,
   DISCOVERY_HISTORY_KINDS,
@@ -29,8 +29,8 @@ interface State {
 }
 
 /**
- * A discovery token bootstraps at most one cluster. In etcd 0.4, one machine creates `_state` and
- * bootstraps alone. In later versions the initial members bootstrap together, so all of them must
+ * A discovery token bootstraps at most one cluster. In etcd 0.4, one machine creates `_state`, and
+ * no other may bootstrap. In later versions the initial members bootstrap together, so all of them must
  * arrive at the same cluster ID.
  *
  * Source: etcd 0.4.9, discovery/discovery.go: `_state` is created with `prevExist=false`; etcd
@@ -71,7 +71,13 @@ function onEvent(state: State, recorded: TraceRecord): Violation | undefined {
   const first = state.initialMembers.get(token)
   if (first === undefined) {
     state.initialMembers.set(token, { machine, name, clusterId, seq: recorded.seq })
-    return undefined
+    if (event.kind !== 'cluster.created') return undefined
+    return createViolation(recorded, {
+      invariant: 'one-bootstrap-per-token',
+      message: `${machine} bootstrapped a cluster with token ${token}, although it had not created _state.`,
+      data: { machines: [machine] },
+      causes: [...getDiscoveryHistory(state.histories, machine), recorded.seq],
+    })
   }
   const isFirst =
     clusterId === null

@@ -204,6 +204,8 @@ export interface EtcdConfigured {
 
 /** Events that only the invariant checkers see. They are never recorded in the trace. */
 export type EtcdTransientEvent =
+  /** The discovery service has a token for a cluster of `size` members when the run starts. */
+  | { readonly kind: 'discovery.token-stored'; readonly token: string; readonly size: number }
   /** A snapshot from the leader replaced this member's log up to `index`. */
   | { readonly kind: 'raft.restored'; readonly name: string; readonly index: number }
   /**

@@ -59,6 +59,9 @@ function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
   for (const token of discovery.tokens) {
     if (isV3Registry(discovery)) createV3Token(backend, discovery, token)
     else createV2Token(store, discovery, token)
+    const { size } = discovery
+    if (size !== undefined)
+      core.publishTransient(number, { kind: 'discovery.token-stored', token, size })
   }
   if (!hasV3Api(etcdVersion)) {
     writeInitialStore(dataFilePaths(get('DATA_DIR')), store, disk)

@@ -1,5 +1,7 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { discoverySizeRespected } from '../../../src/analysis/invariants/discovery-size-respected.ts'
+import type { DiscoveryRules } from '../../../src/etcd/discovery/bug-hooks.ts'
+import { type InjectedBug, runScenario, scenario } from '../../../src/index.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 
@@ -54,4 +56,41 @@ test('ignores clusters without a token', () => {
       [2, 'm2', bootstrapped('b', ['b'], null)],
     ),
   ).toEqual([])
+})
+
+describe.each(['discovery-v2', 'discovery-v3'] as const)('%s', (bootstrap) => {
+  /** Boots three machines, a second apart, with a token of size 2. */
+  function listViolations(selectMembers: DiscoveryRules['selectMembers']) {
+    const bug: InjectedBug = {
+      name: 'selection',
+      replaces: 'discovery.selectMembers',
+      description: 'Selects the wrong registrations.',
+      inject: (hooks) => ({ ...hooks, discovery: { ...hooks.discovery, selectMembers } }),
+    }
+    const cluster = { size: 3, bootstrap, 'boot-at': ['0s', '3s', '6s'] }
+    const input = { 'etcd-version': '3.6', cluster, discovery: { size: 2 }, duration: '12s' }
+    return runScenario(scenario(input), { bugs: [bug] }).violations.map(({ message }) => message)
+  }
+
+  // In both tests only the last machine bootstraps, so no member list contradicts another.
+  const onlyLast =
+    (from: number): DiscoveryRules['selectMembers'] =>
+    (all, _, ownId) => {
+      if (all.length === 3) return all.slice(from)
+      return all.some(({ id }) => id === ownId) ? null : all
+    }
+
+  // The client of v2 discovery notices this mistake by itself.
+  test.runIf(bootstrap === 'discovery-v3')(
+    'reports a member list that is longer than the size',
+    () => {
+      expect(listViolations(onlyLast(0)).join()).toMatch(
+        /m3 bootstrapped with 3 members instead of 2/,
+      )
+    },
+  )
+
+  test('reports a machine that registered too late', () => {
+    expect(listViolations(onlyLast(1)).join()).toMatch(/m3 .* not among the first 2 registrations/)
+  })
 })

@@ -47,6 +47,14 @@ test('reports a second bootstrap with the same token once, with its causes', () 
   ])
 })
 
+test('reports a machine that bootstraps without having created _state', () => {
+  const run = runOf([1, 'm1', clusterCreated('a', 'm1@1', 't')])
+
+  expect(violationsOf(oneBootstrapPerToken, run)).toMatchObject([
+    { message: 'm1 bootstrapped a cluster with token t, although it had not created _state.' },
+  ])
+})
+
 test('allows one bootstrap per token, and any number without a token', () => {
   const run = runOf(
     [1, 'm1', { kind: 'discovery.state-created', name: 'a', memberId: 'a', token: 't' }],

@@ -9,6 +9,8 @@ import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
 import type { MessageName } from '../../../src/etcd/api/schema.ts'
 import { typedMessage } from '../../../src/etcd/api/typed-message.ts'
+import type { Message } from '../../../src/etcd/raft/message.ts'
+import type { Ready } from '../../../src/etcd/raft/ready.ts'
 import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
 
 /** Uses every service of a cluster, and returns the events that the invariants received. */
@@ -62,6 +64,10 @@ function record(): readonly CheckerEvent[] {
   }
   const txn = { success: ['x', 'y'].map((key) => ({ requestPut: { key } })) }
   callRpc(run, leader, 'etcdserverpb.KV/Txn', txn)
+  const [status] = callRpc(run, follower, 'etcdserverpb.Maintenance/Status', {}).messages
+  callRpc(run, leader, 'etcdserverpb.Maintenance/MoveLeader', {
+    targetId: status?.header?.memberId ?? '',
+  })
   callRpc(run, leader, 'etcdserverpb.Auth/UserAdd', { name: 'root', password: 'secret' })
   callRpc(run, leader, 'etcdserverpb.Auth/UserGrantRole', { user: 'root', role: 'root' })
   callRpc(run, leader, 'etcdserverpb.Auth/AuthEnable', {})
@@ -99,6 +105,24 @@ const onEvents =
 /** Replaces text in the JSON form of events. */
 const replacing = (kind: Event['kind'], from: string | RegExp, to: string): Tamper =>
   onEvents(kind, (event) => [JSON.parse(JSON.stringify(event).replace(from, to))])
+
+/** Changes every `Ready` that has the entry at index 12, which is of the first leader's term. */
+const changingReady = (change: (ready: Ready) => Partial<Ready>): Tamper =>
+  onEvents('raft.ready', (event) => {
+    const isChosen = event.ready.entries.some(({ index }) => index === 12)
+    return [isChosen ? { ...event, ready: { ...event.ready, ...change(event.ready) } } : event]
+  })
+
+const changingMessages = (
+  kind: Message['kind'],
+  change: (message: Message) => Partial<Message>,
+): Tamper =>
+  onEvents('raft.messages-sent', (event) => {
+    const messages = event.messages.map((one) =>
+      one.kind === kind ? { ...one, ...change(one) } : one,
+    )
+    return [{ ...event, messages }]
+  })
 
 /** Sends the responses of a type that contain `text` that many times. */
 const repeating = (name: MessageName, text: string, times: number): Tamper =>
@@ -393,6 +417,60 @@ test.each<readonly [string, string, Tamper, RegExp]>([
     'a heartbeat commits entries that may not match',
     replacing('raft.ready', /"kind":"app"(.*?)"to":\d+/, '"kind":"heartbeat"$1"to":7'),
     /told a member to commit index \d+, although it has acknowledged nothing/,
+  ],
+  [
+    'raft-promises-kept',
+    'a term goes back',
+    changingReady(() => ({ hardState: { term: 1, vote: 0, commit: 11 } })),
+    /went back from term 2 to term 1/,
+  ],
+  [
+    'raft-promises-kept',
+    'a commit index goes back',
+    changingReady(() => ({ hardState: { term: 2, vote: 0, commit: 3 } })),
+    /lowered its commit index from \d+ to 3/,
+  ],
+  [
+    'raft-promises-kept',
+    'a leader rewrites its log',
+    changingReady(({ entries }) => ({
+      entries: entries.map((entry) => ({ ...entry, index: 11 })),
+    })),
+    /the leader of term 2 overwrote its own entry at index 11/,
+  ],
+  [
+    'raft-promises-kept',
+    'a follower obeys a member that does not lead',
+    changingMessages('app-resp', ({ from }) => ({ to: from })),
+    /acknowledged a message from a member that is not the leader of term 2/,
+  ],
+  [
+    'raft-quorum',
+    'a member outside the configuration campaigns',
+    (event) => (event.kind === 'api.applied' && event.command.api === 'members' ? [] : [event]),
+    /a member that is not a voter stood for election/,
+  ],
+  [
+    'raft-quorum',
+    'a candidate overrides the leader unasked',
+    changingMessages('vote', () => ({ context: 'CampaignTransfer' })),
+    /forced an election in term 2, although no leader had transferred/,
+  ],
+  [
+    'raft-quorum',
+    'leadership goes to a member that is behind',
+    changingMessages('timeout-now', ({ from }) => ({ to: from })),
+    /transferred leadership to a member that had not acknowledged index/,
+  ],
+  [
+    'raft-quorum',
+    'a leader accepts proposals during a transfer',
+    (event) => [
+      'source' in event && 'leaderTerm' in Object(event.source)
+        ? { ...event, source: { ...Object(event.source), isTransferring: true } }
+        : event,
+    ],
+    /accepted a proposal while it was transferring leadership/,
   ],
 ])('%s fails if %s', (name, _, tamper, message) => {
   const violations = check(tamper).violations.filter(({ invariant }) => invariant === name)

@@ -170,6 +170,7 @@ describe.each([
   'lock-without-lease',
   'nested-txn-unchecked',
   'alarm-disables-auth',
+  'transfer-before-change-applied',
 ])('an invariant exempts %s', (name) => {
   test('and names it in a verdict that passes', () => {
     expect(runEdited(name, [NOT_EXPECTED]).verdict).toEqual({ kind: 'passed', knownBugs: [name] })
@@ -233,6 +234,18 @@ describe.each([
 
     expect([run.verdict.kind, listCauses(run)]).toEqual(['failed', ['unexplained']])
   })
+})
+
+test('a campaign before a change is applied is not excused in a release that prevents it', () => {
+  const bugs = [defect('raft', { mayCampaign: () => true })]
+  const run = runEdited('transfer-before-change-applied', [NOT_EXPECTED, onVersion('3.5')], {
+    bugs,
+  })
+
+  expect(run.violations.map(({ message }) => message).join()).toMatch(
+    /before it had applied the membership change/,
+  )
+  expect(run.verdict.knownBugs).toBeUndefined()
 })
 
 test('a read before the first commit is not excused if the leader has followers', () => {

@@ -46,6 +46,7 @@ export function startRaftTrack(
     lastIndex: 0,
     firstObservedIndex: 0,
     hasNewEntries: false,
+    isTransferring: false,
   }
 }
 
@@ -130,10 +131,13 @@ export function checkMessages(context: Context, event: ApiEventOf<'raft.messages
   }
   for (const message of event.messages) {
     const { kind, term, index, to, isRejected } = message
+    if (kind === 'timeout-now') checkTimeoutNow(context, message, event.last)
     if (isRejected || !(kind === 'vote' || kind === 'vote-resp' || isAcknowledgement(message)))
       continue
     const support = supportIn(state, settings.clusterId, term)
     const given = support.get(raft.id) ?? NO_SUPPORT
+    if (kind === 'heartbeat-resp' || (kind === 'app-resp' && index > 0))
+      checkAddressee(context, support, message)
     if (kind === 'heartbeat-resp') {
       const recent = given.confirmations.slice(1 - MAX_CONFIRMATIONS)
       support.set(raft.id, { ...given, confirmations: [...recent, { message, at: context.now }] })
@@ -148,8 +152,7 @@ export function checkMessages(context: Context, event: ApiEventOf<'raft.messages
     } else if (kind === 'vote') {
       support.set(raft.id, { ...given, candidacy: { index, term: message.logTerm } })
       startTerm(state, settings.clusterId, term)
-      if (isLearner(context))
-        context.report('raft-quorum', 'a learner stood for election', { term })
+      checkCandidate(context, message)
       checkVote(context, term, settings.raft.id)
     } else {
       support.set(raft.id, { ...given, votedFor: to })
@@ -162,6 +165,58 @@ export function checkMessages(context: Context, event: ApiEventOf<'raft.messages
 
 const isAcknowledgement = ({ kind, context }: Message): boolean =>
   kind === 'app-resp' || (kind === 'heartbeat-resp' && context !== '')
+
+/**
+ * Checks that a member acknowledges only the leader of its own term. It must reject the messages of
+ * an earlier leader.
+ */
+function checkAddressee(
+  context: Context,
+  support: ReadonlyMap<string, Support>,
+  { to, term }: Message,
+): void {
+  const { state } = context
+  const id = state.memberIds.get(to)
+  // The leader of a term is unknown if the term has been forgotten.
+  if (id === undefined || support.get(id)?.isLeader || state.support.size >= MAX_TERMS) return
+  if (state.recreatedClusters.has(context.shadow.settings.clusterId)) return
+  const problem = `etcd acknowledged a message from a member that is not the leader of term ${term}`
+  context.report('raft-promises-kept', problem, { term })
+}
+
+/** The context of a vote request that voters must answer even if their leader is alive. */
+const TRANSFER_CONTEXT = 'CampaignTransfer'
+
+function checkCandidate(context: Context, { term, context: reason }: Message): void {
+  const { state, shadow } = context
+  const { raft, settings } = shadow
+  const report = (problem: string) => context.report('raft-quorum', problem, { term })
+  if (isLearner(context)) report('a learner stood for election')
+  if (shadow.history !== undefined && !raft.voterSets.some((voters) => voters.includes(raft.id)))
+    report('a member that is not a voter stood for election')
+  if (reason !== TRANSFER_CONTEXT) return
+  if (supportIn(state, settings.clusterId, term - 1).get(raft.id)?.isTransferTarget) return
+  report(
+    `etcd forced an election in term ${term}, although no leader had transferred leadership to it`,
+  )
+}
+
+/**
+ * Checks that a leader hands over only to a member that has acknowledged its whole log.
+ *
+ * Source: Raft thesis, section 3.10.
+ */
+function checkTimeoutNow(context: Context, { to, term }: Message, last: EntryId): void {
+  const { state, shadow } = context
+  updateSupport(context, term, state.memberIds.get(to) ?? '', ({ acknowledged }) => {
+    // Fast-forwarding may have skipped the last entries, together with their acknowledgements.
+    if (acknowledged < last.index && last.index <= shadow.raft.lastIndex) {
+      const problem = `the leader of term ${term} transferred leadership to a member that had not acknowledged index ${last.index}`
+      context.report('raft-quorum', problem, { term })
+    }
+    return { isTransferTarget: true }
+  })
+}
 
 function checkVote(context: Context, term: number, vote: number): void {
   const { raft } = context.shadow
@@ -191,6 +246,7 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
   const { entries, snapshot, hardState } = event.ready
   const first = snapshot === undefined ? entries[0]?.index : snapshot.index + 1
   raft.hasNewEntries = first !== undefined
+  checkProgress(context, event, first)
   if (first !== undefined) {
     if (first <= raft.promised.index) raft.promised = { ...raft.promised, index: first - 1 }
     // Fast-forwarding skips entries together with their acknowledgements, so commits before this
@@ -200,13 +256,61 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
     checkLogLength(context, hardState?.term ?? raft.term)
   }
   checkTerm(context, event)
+  checkCampaign(context, event)
   trackUnsynced(context, event)
   if (source.leaderTerm !== 0 && shadow.history !== undefined) checkLeader(context, event)
   raft.term = hardState?.term ?? raft.term
   raft.vote = hardState?.vote ?? raft.vote
+  if (source.leaderTerm !== raft.leaderTerm && source.leaderTerm !== 0)
+    updateSupport(context, source.leaderTerm, raft.id, () => ({ isLeader: true }))
   raft.leaderTerm = source.leaderTerm
+  raft.isTransferring = source.isTransferring
   raft.commit = hardState?.commit ?? raft.commit
   if (raft.voterSets.length > 1) raft.voterSets = raft.voterSets.slice(-1)
+}
+
+/**
+ * Checks that a running member's term and commit index never decrease, and that a leader only
+ * appends to its log.
+ *
+ * @param first The index from which the `Ready` replaces or extends the log, if it does.
+ */
+function checkProgress(
+  context: Context,
+  { ready: { hardState } }: ApiEventOf<'raft.ready'>,
+  first = Number.POSITIVE_INFINITY,
+): void {
+  const { raft } = context.shadow
+  const { term, commit } = hardState ?? raft
+  const report = (problem: string) => context.report('raft-promises-kept', problem, { term })
+  if (term < raft.term) report(`etcd went back from term ${raft.term} to term ${term}`)
+  if (commit < raft.commit) report(`etcd lowered its commit index from ${raft.commit} to ${commit}`)
+  if (raft.leaderTerm === term && context.source.leaderTerm === term && first <= raft.lastIndex)
+    report(`the leader of term ${term} overwrote its own entry at index ${first}`)
+}
+
+/**
+ * Checks that a candidate has applied every membership change that it knows to be committed. etcd
+ * changes its configuration only then, so the candidate would count the votes of outdated voters.
+ *
+ * Source: etcd-io/raft, doc.go, "Implementation notes".
+ */
+function checkCampaign(context: Context, { ready }: ApiEventOf<'raft.ready'>): void {
+  // A candidate commits nothing, so these entries were committed before the campaign.
+  if (ready.softState?.role !== 'candidate') return
+  const change = ready.committedEntries.find((entry) => entry.change !== undefined)
+  const request = ready.messages.findLast(({ kind }) => kind === 'vote')
+  if (change === undefined || request === undefined) return
+  const { index } = change
+  const isKnown =
+    request.context === TRANSFER_CONTEXT && context.profile.raft.campaignChecks === 'lax'
+  const problem = `etcd stood for election before it had applied the membership change at index ${index}`
+  context.report(
+    'raft-quorum',
+    problem,
+    { index },
+    isKnown ? 'transfer-before-change-applied' : undefined,
+  )
 }
 
 /**
@@ -271,6 +375,8 @@ function checkLeader(context: Context, event: ApiEventOf<'raft.ready'>): void {
     state.checked['raft-quorum'] += 1
     return
   }
+  if (raft.isTransferring && source.isTransferring && entries.length > 0)
+    report('accepted a proposal while it was transferring leadership')
   const commit = hardState?.commit ?? raft.commit
   if (commit > raft.commit && commit >= raft.firstObservedIndex && commit <= raft.lastIndex) {
     state.checked['raft-quorum'] += 1

@@ -154,6 +154,9 @@ export interface Support {
   readonly confirmations: readonly { readonly message: RaftMessage; readonly at: SimTime }[]
   /** When the member sent the latest such response that the leader has received, or -1. */
   readonly confirmedAt: SimTime
+  readonly isLeader?: boolean
+  /** Whether the leader has told the member to campaign, to transfer leadership to it. */
+  readonly isTransferTarget?: boolean
   /** The last entry of the member's log when it campaigned, if it did. */
   readonly candidacy?: { readonly index: number; readonly term: number }
 }
@@ -205,6 +208,8 @@ export interface RaftTrack {
    */
   firstObservedIndex: number
   hasNewEntries: boolean
+  /** Whether the member has been transferring leadership at every event since its last `Ready`. */
+  isTransferring: boolean
 }
 
 /**

@@ -106,10 +106,12 @@ export function emitReady(server: RaftMember, ready: Ready, system: System): voi
 
 /**
  * Returns true if a message makes a guarantee that the invariants check: a vote or vote request, an
- * append response, or a heartbeat response that confirms a ReadIndex.
+ * append response, a heartbeat response that confirms a ReadIndex, or a MsgTimeoutNow.
  */
 const makesGuarantee = ({ kind, context }: Message): boolean =>
-  kind === 'heartbeat-resp' ? context !== '' : kind === 'app-resp' || kind.startsWith('vote')
+  kind === 'heartbeat-resp'
+    ? context !== ''
+    : kind === 'app-resp' || kind === 'timeout-now' || kind.startsWith('vote')
 
 export function emitMessagesSent(
   server: RaftMember,
