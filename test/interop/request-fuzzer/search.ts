@@ -1,0 +1,193 @@
+// Sends the same random requests (generate.ts) to one real and one served member (session.ts), and
+// shrinks each sequence after which they differ.
+
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import { isKnownDeparture } from '../../../scripts/docs/departures.ts'
+import { type ServedCluster, serve } from '../../../src/node.ts'
+import { RealMember } from '../real-member.ts'
+import type { Release } from '../releases.ts'
+import { generateSequence, type Request, type Step } from './generate.ts'
+import { NO_RESPONSE, Session } from './session.ts'
+
+const SEQUENCE_LENGTH = 200
+/** How long one member's watchers may lag behind the other's. */
+const WATCH_LAG_MS = 1500
+/** A difference counts only if this many further runs have it too. */
+const REPEATS = 2
+
+const PEER_URL = 'http://10.10.10.1:2380'
+
+/** The same peer URL gives both members the same IDs. The rest shortens a run. */
+const FLAGS = [
+  `--initial-advertise-peer-urls=${PEER_URL}`,
+  `--initial-cluster=m1=${PEER_URL}`,
+  '--initial-cluster-token=requests',
+  '--enable-v2=true',
+  '--heartbeat-interval=20',
+  '--election-timeout=100',
+  '--bcrypt-cost=4',
+  '--unsafe-no-fsync',
+]
+
+/** The members' responses to the last of some requests. */
+export interface Difference {
+  readonly requests: readonly Request[]
+  readonly real: unknown
+  readonly simulated: unknown
+}
+
+/** Recognizes the rows of scripts/docs/departures.yaml that the requests can reach, by their ID. */
+const DEPARTURES: Readonly<Record<string, (request: string, realLog: string) => boolean>> = {
+  'unknown-sort-target': (request, log) =>
+    /"sortTarget":(5|-1)/.test(request) && log.includes('nil pointer dereference'),
+  'unknown-alarm-type': (request, log) =>
+    request.includes('"alarm":3') && log.includes('panic: unimplemented alarm activation'),
+}
+
+interface Outcome {
+  /** The number of requests that both members received. */
+  readonly count: number
+  readonly difference?: Difference
+  /** The ID of the known departure that ended the sequence. */
+  readonly departure?: string
+}
+
+export interface SearchOptions {
+  readonly seed: string
+  /** The number of requests to compare, without repetitions and shrinking. */
+  readonly requests: number
+  /** A loopback address for the real member. */
+  readonly ip: string
+  /** The deliberate defects of the simulated member. */
+  readonly bugs?: readonly string[]
+  /** The search ends after this many differences. Default: 5. */
+  readonly maxDifferences?: number
+}
+
+export interface SearchResult {
+  count: number
+  /** The differences that repeat, each with the seed of its sequence. */
+  readonly differences: (Difference & { readonly seed: string })[]
+  readonly unrepeated: Difference[]
+  /** How many sequences each known departure ended. */
+  readonly departures: Record<string, number>
+}
+
+export async function searchRequests(
+  release: Release,
+  options: SearchOptions,
+): Promise<SearchResult> {
+  const { ip, bugs = [], maxDifferences = 5 } = options
+  const served = await serve({
+    'etcd-version': release.version,
+    cluster: { size: 1, flags: FLAGS },
+    bugs: [...bugs],
+  })
+  const run = (steps: readonly Step[]) => runSequence(steps, { release, ip, served })
+  const result: SearchResult = { count: 0, differences: [], unrepeated: [], departures: {} }
+  try {
+    for (let number = 1; result.count < options.requests; number += 1) {
+      const seed = `${options.seed}-${number}`
+      const steps = generateSequence(seed, SEQUENCE_LENGTH)
+      const { count, difference, departure } = await run(steps)
+      result.count += count
+      if (departure !== undefined)
+        result.departures[departure] = (result.departures[departure] ?? 0) + 1
+      if (difference === undefined) continue
+      const shrunk = await shrink(steps.slice(0, count), run)
+      if (shrunk === undefined)
+        result.unrepeated.push({ ...difference, requests: difference.requests.slice(-1) })
+      else if (result.differences.push({ seed, ...shrunk }) >= maxDifferences) break
+    }
+  } finally {
+    // Closing checks the invariants, which the known bugs of a release violate.
+    await served.reset()
+    await served.close()
+  }
+  return result
+}
+
+/** Deletes ever smaller runs of requests. Returns undefined if the difference does not repeat. */
+async function shrink(
+  original: readonly Step[],
+  run: (steps: readonly Step[]) => Promise<Outcome>,
+): Promise<Difference | undefined> {
+  let smallest: Difference | undefined
+  for (let repeat = 0; repeat < REPEATS; repeat += 1) {
+    smallest = (await run(original)).difference
+    if (smallest === undefined) return undefined
+  }
+  let steps = original
+  for (let size = steps.length - 1; size >= 1; size = Math.floor(size / 2)) {
+    for (let end = steps.length - 1; end > 0; end = Math.min(end - size, steps.length - 1)) {
+      const candidate = [...steps.slice(0, Math.max(0, end - size)), ...steps.slice(end)]
+      const { count, difference } = await run(candidate)
+      if (difference !== undefined) [steps, smallest] = [candidate.slice(0, count), difference]
+    }
+  }
+  return smallest
+}
+
+/** Runs the steps on two new members, until they differ or one of them exits. */
+async function runSequence(
+  steps: readonly Step[],
+  { release, ip, served }: { release: Release; ip: string; served: ServedCluster },
+): Promise<Outcome> {
+  const binary = join(release.directory, 'etcd')
+  const member = new RealMember({ name: 'm1', ip, flags: FLAGS, binary })
+  await Promise.all([member.ready(), served.reset()])
+  const masked = isKnownDeparture('v2-read-statistics', release.version)
+    ? ['getsSuccess', 'getsFail']
+    : []
+  const sessions = [
+    new Session(member.client, masked),
+    new Session(served.endpoints[0] ?? '', masked),
+  ] as const
+  const requests: Request[] = []
+  try {
+    await awaitClusterVersion(member)
+    for (const step of steps) {
+      const request = step(sessions[0].known)
+      const count = requests.push(request)
+      let [real, simulated] = await Promise.all(sessions.map((session) => session.send(request)))
+      if (real === NO_RESPONSE && simulated === NO_RESPONSE) break
+      if (isDeepStrictEqual(real, simulated)) [real, simulated] = await settleWatchers(sessions)
+      if (isDeepStrictEqual(real, simulated)) continue
+      await member.stop()
+      const [departure] =
+        Object.entries(DEPARTURES).find(
+          ([id, matches]) =>
+            isKnownDeparture(id, release.version) &&
+            matches(JSON.stringify(request), member.process.err),
+        ) ?? []
+      return departure ? { count, departure } : { count, difference: { requests, real, simulated } }
+    }
+    return { count: requests.length }
+  } finally {
+    for (const session of sessions) session.close()
+    await member.stop()
+  }
+}
+
+/** A new member serves clients before it has set the cluster version, which takes a v2 index. */
+async function awaitClusterVersion({ client }: RealMember): Promise<void> {
+  const session = new Session(client)
+  const request = { kind: 'http', method: 'GET', path: '/version', body: '' } as const
+  while (JSON.stringify(await session.send(request)).includes('not_decided')) await sleep(5)
+  session.close()
+}
+
+/** Waits for the watchers of both members to agree, and returns the responses of those that do not. */
+async function settleWatchers([real, simulated]: readonly [Session, Session]): Promise<unknown[]> {
+  const deadline = performance.now() + WATCH_LAG_MS
+  for (;;) {
+    const both = [real.watched(), simulated.watched()]
+    const names = both.flatMap(Object.keys)
+    const name = names.find((each) => !isDeepStrictEqual(both[0]?.[each], both[1]?.[each]))
+    if (name === undefined) return []
+    if (performance.now() > deadline) return both.map((watched) => ({ [name]: watched[name] }))
+    await sleep(1)
+  }
+}
