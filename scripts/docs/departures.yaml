@@ -134,6 +134,17 @@ Keys, watches and leases:
     etcd: Ends it with code 2 or `no leader`, and on 3.7 with code 1
     simulator: Sends nothing
     evidence: source
+  lease-at-stalled-leader:
+    releases: ["3.5", "3.6", "3.7"]
+    when: A lease is renewed on a deposed leader whose disk is stalled
+    etcd: Waits for the disk, and then fails with `not a primary lessor`
+    simulator: Forwards the renewal to the new leader
+    evidence: source
+  lease-at-paused-leader:
+    when: A paused leader resumes after a lease has expired by its own clock
+    etcd: In a race, it can revoke the lease although the new leader has renewed it
+    simulator: The revocation is always lost with the old term
+    evidence: source
 
 Authentication:
   jwt:

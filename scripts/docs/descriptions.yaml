@@ -70,6 +70,7 @@ events:
   store.expired: A member deleted a v2 key whose TTL had elapsed.
   store.changed: A member changed a v2 key.
   kv.changed: A member applied a put or a deletion of a v3 key, also one caused by the end of a lease. Not reported for changes that it receives in a snapshot. After a power loss, the last changes may be applied and reported again.
+  kv.reads-skipped: Before etcd 3.7, a member applied a transaction without the reads for which the member that answers rejects it.
   lease.expired: The leader found that a lease has expired, and proposed to revoke it.
   client.requested: The step `id` sent a request.
   client.head: The step `id` received the status and headers of a streamed response.

@@ -33,6 +33,13 @@ export const KNOWN_BUGS = {
     'a waiter whose key was deleted, as when its lease expired, still gets the lock (etcd issue 11456)',
   'nested-txn-unchecked': 'permissions are not checked inside a nested transaction',
   'alarm-disables-auth': 'permissions are not checked once an alarm has been raised',
+  'open-watch-unchecked': 'a watch from a key onwards needs permission only for that key',
+  'watch-restarts-after-snapshot':
+    'when its member receives a snapshot, a watcher goes back to the revision at which it last caught up, or starts before its start revision (etcd PRs 15515 and 20290)',
+  'stalled-leader-keeps-leases':
+    'a deposed leader whose disk is stalled still renews and revokes leases (etcd issue 15247)',
+  'txn-read-splits-members':
+    'a transaction with a compacted, future or forbidden read fails on the member that answers it, while the others apply its writes (etcd issue 18667)',
   'told-it-was-removed':
     'an etcd 0.4 member that has not yet learned of a candidate replies that the candidate has been removed',
   'token-state-without-cluster':

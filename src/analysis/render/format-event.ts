@@ -162,6 +162,8 @@ function formatEvent(event: TraceEvent): string {
       return `key ${event.key}: ${event.operation} at index ${event.storeIndex}`
     case 'kv.changed':
       return `key ${event.key}: ${event.operation} at revision ${event.revision}`
+    case 'kv.reads-skipped':
+      return `applies the transaction at index ${event.index} without its failing reads`
     case 'lease.expired':
       return `lease ${event.lease} expires`
     default:

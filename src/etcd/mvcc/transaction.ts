@@ -84,6 +84,34 @@ export function applyTransaction(
   const { store } = txn
   const steps: Step[] = []
   const { succeeded, responses } = plan(store, request, steps)
+  const error = checkSteps(store, steps, hasLease, rules)
+  if (error !== undefined) return error
+  for (const step of steps) {
+    const response = execute(txn, step, rules)
+    if (response === 'key-not-found') return { kind: 'panic', reason: response }
+    if (response !== undefined) step.into.push(response)
+  }
+  return { header: { revision: txnRevision(txn) }, succeeded, responses }
+}
+
+/** Returns the error with which `applyTransaction` would reject a transaction now, if any. */
+export function checkTransaction(
+  store: Mvcc,
+  request: TxnRequest,
+  hasLease: LeaseCheck,
+  rules: KvRules,
+): Rejected | undefined {
+  const steps: Step[] = []
+  plan(store, request, steps)
+  return checkSteps(store, steps, hasLease, rules)
+}
+
+function checkSteps(
+  store: Mvcc,
+  steps: readonly Step[],
+  hasLease: LeaseCheck,
+  rules: KvRules,
+): Rejected | undefined {
   const errors = steps.map(({ op }) =>
     op.requestPut === undefined
       ? revisionError(store, op.requestRange?.revision ?? 0)
@@ -92,14 +120,7 @@ export function applyTransaction(
   const earlyErrors = rules.checksTxnInOrder
     ? []
     : errors.filter((_, at) => steps[at]?.op.requestPut)
-  const error = [...earlyErrors, ...errors].find((found) => found !== undefined)
-  if (error !== undefined) return error
-  for (const step of steps) {
-    const response = execute(txn, step, rules)
-    if (response === 'key-not-found') return { kind: 'panic', reason: response }
-    if (response !== undefined) step.into.push(response)
-  }
-  return { header: { revision: txnRevision(txn) }, succeeded, responses }
+  return [...earlyErrors, ...errors].find((found) => found !== undefined)
 }
 
 /** The response of a transaction. Its `responses` fill up as its steps execute. */

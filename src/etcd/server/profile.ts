@@ -151,6 +151,23 @@ interface ClientApi {
    * Whether a lock waiter whose key was deleted while it waited gets an error instead of the lock.
    */
   readonly checksLockKey: boolean
+  /** Whether a watch from a key onwards needs permission for that whole range, or only the key. */
+  readonly checksOpenWatchRange: boolean
+  /**
+   * Whether a watcher continues after its last event when the member receives a snapshot. Otherwise
+   * it restarts where it last caught up, and forgets a future start revision.
+   */
+  readonly resumesWatchersAfterSnapshot: boolean
+  /**
+   * Whether a leader whose Raft loop is stalled checks that it still leads before it renews or
+   * revokes a lease (etcd issue 15247).
+   */
+  readonly confirmsLeadershipForLeases: boolean
+  /**
+   * Whether all members check the reads of a transaction, or only the one that answers it (etcd
+   * issue 18667).
+   */
+  readonly appliesTxnReadsEverywhere: boolean
 }
 
 const V3_4: ServerProfile = {
@@ -207,6 +224,10 @@ const V3_4: ServerProfile = {
   ignoresProgressUnlessSynced: false,
   rejectsNegativeWatchRevision: false,
   checksLockKey: false,
+  checksOpenWatchRange: false,
+  resumesWatchersAfterSnapshot: false,
+  confirmsLeadershipForLeases: false,
+  appliesTxnReadsEverywhere: false,
 }
 
 const V3_5: ServerProfile = {
@@ -243,6 +264,8 @@ const V3_5: ServerProfile = {
   checksClusterOfHashRequest: true,
   updatesV2Directories: false,
   txnPanic: 'unexpected error during txn with writes',
+  resumesWatchersAfterSnapshot: true,
+  confirmsLeadershipForLeases: true,
 }
 
 const V3_6: ServerProfile = {
@@ -270,6 +293,7 @@ const V3_6: ServerProfile = {
   acceptsBearerPrefix: true,
   showsRootPermission: true,
   namesCorruptMember: true,
+  checksOpenWatchRange: true,
 }
 
 const V3_7: ServerProfile = {
@@ -282,6 +306,7 @@ const V3_7: ServerProfile = {
   omitsLeaseFromKeysOnly: true,
   authStatusNeedsRoot: false,
   txnPanic: 'runtime error: index out of range [0] with length 0',
+  appliesTxnReadsEverywhere: true,
 }
 
 const PROFILES: Readonly<Record<Exclude<EtcdVersion, '0.4'>, ServerProfile>> = {

@@ -134,6 +134,8 @@ type MemberEventDetails =
       readonly key: string
       readonly revision: number
     }
+  /** The member applies the transaction at `index` without the reads that would have failed it. */
+  | { readonly kind: 'kv.reads-skipped'; readonly index: number }
   /**
    * The leader found that a lease has expired, and proposes to revoke it. `lease` is the ID as
    * etcdctl prints it, and `keys` are the attached keys.

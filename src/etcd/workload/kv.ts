@@ -166,7 +166,14 @@ export const KV_CALLS = oneOf([5, put], [5, range], [1, deleteRange])
 
 const randomTxn: CallGenerator = (context) => {
   const keys = new Set(Array.from({ length: 6 }, () => drawKey(context)))
-  return rpc('etcdserverpb.KV/Txn', drawTxn(context, [...keys], 2), readBackOptions(context))
+  const { compare, success = [], failure = [] } = drawTxn(context, [...keys], 2)
+  // Before etcd 3.7, a read that fails splits the members unless it is in a nested txn.
+  const nestRead = (op: MessageInit<'RequestOp'>) =>
+    op.requestRange && (op.requestRange.revision || context.config.mix.auth)
+      ? { requestTxn: { success: [op] } }
+      : op
+  const txn = { compare, success: success.map(nestRead), failure: failure.map(nestRead) }
+  return rpc('etcdserverpb.KV/Txn', txn, readBackOptions(context))
 }
 
 /** Generates the compare-and-swap txn that Kubernetes uses for optimistic updates. */

@@ -491,6 +491,7 @@ const TABLE: FieldTable = {
     key: KEY,
     revision: 'number',
   },
+  'kv.reads-skipped': { needs: ['etcd-3', 'request'], ...MEMBER, index: 'number' },
   'lease.expired': { needs: ['etcd-3', 'lease'], ...MEMBER, lease: ID, keys: ['texts', 'key'] },
   'client.requested': {
     needs: ['request'],

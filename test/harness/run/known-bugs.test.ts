@@ -151,6 +151,17 @@ describe('another cause with the same symptom is not excused', () => {
     ])
   })
 
+  test('txn-read-splits-members: a compaction loses a key', () => {
+    const bugs = ['compaction-drops-latest']
+    const edit: Edit = ['  - { at: 11s', '  - { at: 10.5s, etcdctl: get k }\n  - { at: 11s']
+    const run = runEdited('txn-read-splits-members', [edit, ['put k old', 'put j old']], { bugs })
+
+    expect(run.failures.map(({ name, knownBug }) => [name, knownBug])).toContainEqual([
+      'kv-matches-model',
+      undefined,
+    ])
+  })
+
   test.each(['watch-misses-compacted-deletion', 'progress-overtakes-events'])(
     '%s: a watcher that skips its history',
     (name) => {
@@ -171,6 +182,9 @@ describe.each([
   'nested-txn-unchecked',
   'alarm-disables-auth',
   'transfer-before-change-applied',
+  'open-watch-unchecked',
+  'watch-restarts-after-snapshot',
+  'stalled-leader-keeps-leases',
 ])('an invariant exempts %s', (name) => {
   test('and names it in a verdict that passes', () => {
     expect(runEdited(name, [NOT_EXPECTED]).verdict).toEqual({ kind: 'passed', knownBugs: [name] })

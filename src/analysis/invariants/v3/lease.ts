@@ -1,6 +1,7 @@
 import { type Micros, NEVER, seconds } from '../../../base/time.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
+import type { KnownBugName } from '../known-bugs.ts'
 import { findDifference } from './compare.ts'
 import {
   type ApiEventOf,
@@ -102,9 +103,18 @@ export function checkRenewal(context: Context, id: string): void {
   const { state, shadow, history, source, now } = context
   const timer = shadow.timers.get(id)
   const lease = history.model.leases.get(id)
-  if (timer === undefined || lease === undefined) return
+  const knownBug = findStalledLeader(context)
+  if (knownBug !== undefined) {
+    context.report(
+      'lease-never-early',
+      `lease ${id} was renewed, but not by its leader`,
+      {},
+      knownBug,
+    )
+  }
+  if ((timer === undefined && knownBug === undefined) || lease === undefined) return
   const { ttlSeconds, checkpointSeconds } = lease
-  if (source.clockUs > timer.latestUs && shadow.timers.size <= MAX_TIMED_LEASES) {
+  if (source.clockUs > (timer?.latestUs ?? NEVER) && shadow.timers.size <= MAX_TIMED_LEASES) {
     context.report('lease-expires', `lease ${id} was renewed after it had expired`)
   }
   resetTimer(context, id)
@@ -122,12 +132,19 @@ export function checkExpirations(context: Context, ids: readonly string[]): void
   for (const id of ids) checkExpiration(context, id)
 }
 
+/** Recognizes a member that has stepped down, but led when it last handled a `Ready`. */
+const findStalledLeader = ({ profile, source, shadow }: Context): KnownBugName | undefined =>
+  !profile.confirmsLeadershipForLeases && source.leaderTerm === 0 && shadow.raft.leaderTerm !== 0
+    ? 'stalled-leader-keeps-leases'
+    : undefined
+
 function checkExpiration(context: Context, id: string): void {
   const { state, shadow, source } = context
   state.checked['lease-never-early'] += 1
   const timer = shadow.timers.get(id)
   if (timer === undefined) {
-    context.report('lease-never-early', `lease ${id} expired, but only its leader may expire it`)
+    const problem = `lease ${id} expired, but only its leader may expire it`
+    context.report('lease-never-early', problem, {}, findStalledLeader(context))
     return
   }
   shadow.timers.set(id, { ...timer, expiredUs: source.clockUs })

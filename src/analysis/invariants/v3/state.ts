@@ -96,6 +96,8 @@ export interface Watcher {
   skipped: { readonly event: KeyEvent; readonly at: SimTime } | undefined
   /** True if events that the watcher needs have been compacted, so the member must cancel it. */
   isCompacted: boolean
+  /** True from a snapshot until the next event, on a release that then restarts its watchers. */
+  mayRestart: boolean
   /** The events of a fragmented response that is not complete yet. */
   fragments: readonly MessageInit<'Event'>[]
   /**

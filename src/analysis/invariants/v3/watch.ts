@@ -97,7 +97,17 @@ function checkCreated(
     return isDoubtful || permission !== 'allow' || call.user !== '' ? undefined : 'was refused'
   }
   if (permission === 'deny') {
-    context.report('auth-enforced', `"${call.user}" was allowed to watch ${key}`, { keys: [key] })
+    const isUnchecked =
+      rangeEnd === '\0' &&
+      !context.profile.checksOpenWatchRange &&
+      decideRead(context, call, { key, rangeEnd: '' }) === 'allow'
+    const knownBug = isUnchecked ? 'open-watch-unchecked' : undefined
+    context.report(
+      'auth-enforced',
+      `"${call.user}" was allowed to watch ${key}`,
+      { keys: [key] },
+      knownBug,
+    )
   }
   if (isEmpty) return 'was created with an empty range'
   if (watchers.has(watchId) || (request.watchId !== '0' && request.watchId !== watchId)) {
@@ -108,7 +118,7 @@ function checkCreated(
   const next = isFromNow ? kv.revision + 1 : startRevision
   const isCompacted = next < kv.compacted
   const progress = { next, cursor: next, fragments: [], behindSince: undefined, skipped: undefined }
-  watchers.set(watchId, { request, isCompacted, ...progress })
+  watchers.set(watchId, { request, isCompacted, mayRestart: false, ...progress })
   return header?.revision === kv.revision
     ? undefined
     : `was created at revision ${header?.revision} instead of ${kv.revision}`
@@ -176,12 +186,16 @@ function checkProgress(context: Context, watcher: Watcher, response: Response): 
 }
 
 function checkCompacted(
-  { history }: Context,
-  { next }: Watcher,
+  context: Context,
+  { request, next, mayRestart }: Watcher,
   { compactRevision }: Response,
 ): string | undefined {
-  const { compacted } = history.model.kv
-  if (next >= compacted) return `was cancelled, although revision ${next} is not compacted`
+  const { compacted } = context.history.model.kv
+  if (next >= compacted) {
+    const problem = `was cancelled, although revision ${next} is not compacted`
+    if (!mayRestart) return problem
+    report(context, request, problem, 'watch-restarts-after-snapshot')
+  }
   return compactRevision === compacted
     ? undefined
     : `was told the compact revision ${compactRevision} instead of ${compacted}`
@@ -192,6 +206,12 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   const events = [...watcher.fragments, ...(response.events ?? [])]
   watcher.fragments = response.fragment ? events : []
   if (response.fragment) return undefined
+  const first = events[0]?.kv?.modRevision ?? 0
+  if (watcher.mayRestart && first < watcher.next) {
+    const problem = `went back from revision ${watcher.next} to ${first}`
+    report(context, watcher.request, problem, 'watch-restarts-after-snapshot')
+    Object.assign(watcher, { next: first, cursor: first })
+  }
   const last = events.at(-1)?.kv?.modRevision ?? 0
   let position = 0
   // Start at `next` instead of `cursor`. The cursor has skipped events that may be lost, but the
@@ -215,6 +235,7 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   Object.assign(watcher, {
     next: last + 1,
     cursor: last + 1,
+    mayRestart: false,
     behindSince: undefined,
     skipped: undefined,
   })
@@ -259,6 +280,7 @@ export function prepareWatchersForSnapshot(context: Context, compacted: number):
   for (const watcher of watchersOf(context.shadow)) {
     advanceCursor(context, watcher)
     watcher.isCompacted ||= watcher.cursor < compacted
+    watcher.mayRestart = !context.profile.resumesWatchersAfterSnapshot
   }
 }
 
@@ -286,7 +308,7 @@ export function checkWatchDeadlines(context: Context): void {
     watcher.behindSince = Math.max(watcher.behindSince ?? now, shadow.resumedAt)
     // A watcher with filters may need one sync round for each revision that its filters reject.
     const hasFilter = watcher.request.filters.length > 0 && missed !== undefined
-    const rounds = 1 + (hasFilter ? missed.revision - watcher.next : 0)
+    const rounds = 1 + (hasFilter ? missed.revision - (watcher.mayRestart ? 0 : watcher.next) : 0)
     if (now - watcher.behindSince <= DELIVERY_SLACK_US + rounds * SYNC_INTERVAL_US) continue
     report(context, watcher.request, missed === undefined ? COMPACTED : formatMissed(missed))
   }

@@ -73,6 +73,16 @@ export function applyingProfile({ versions, applied }: Replica): ServerProfile {
   return profileOf(versions.earlier.find(({ lastIndex }) => applied.index <= lastIndex) ?? versions)
 }
 
+/** Records that this member rejected the current entry, so that a replay rejects it too. */
+export function recordRejectedTxn(replica: Replica, system: System): void {
+  const { versions, applied, config } = replica
+  replica.versions = {
+    ...versions,
+    rejectedTxns: [...(versions.rejectedTxns ?? []), applied.index],
+  }
+  system.disk.commit(versionFile(config), replica.versions)
+}
+
 /** Returns the storage version, or undefined if this version of etcd has none. */
 export function storageVersionOf({ versions }: Pick<Replica, 'versions'>): string | undefined {
   const { minStorageVersion } = profileOf(versions)

@@ -90,4 +90,6 @@ export interface VersionRecord {
    * the index of the last v3 request that it applied.
    */
   readonly earlier: readonly { readonly etcdVersion: EtcdVersion; readonly lastIndex: number }[]
+  /** The indexes of the transactions that only this member rejected: see v3/skipped-reads.ts. */
+  readonly rejectedTxns?: readonly number[]
 }

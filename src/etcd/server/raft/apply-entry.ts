@@ -10,8 +10,9 @@ import { decodeEntry } from '../apply/entry.ts'
 import type { ApplyResult } from '../apply/state-machine.ts'
 import { digestBackend } from '../apply/v3/backend.ts'
 import { promoteLeases } from '../apply/v3/leases.ts'
+import { skipNeedlessReads } from '../apply/v3/skipped-reads.ts'
 import { profileOf } from '../profile.ts'
-import { completeRequest } from './pending-requests.ts'
+import { completeRequest, isAwaited } from './pending-requests.ts'
 import { logSlowApply } from './slow-disk.ts'
 import type { RaftMember } from './state.ts'
 import { commitDatabase } from './storage.ts'
@@ -23,13 +24,20 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   if (index <= server.applied.index) return
   const { name } = server.config
   const clusterId = server.membership.clusterId
-  const { command, id, isSync, digest } = decodeEntry(entry)
+  const { command: decoded, id, isSync, digest } = decodeEntry(entry)
   server.applied = { index, term }
   const { rules, backend, raft } = server
   if (raft.role === 'leader' && term === raft.term && !backend.leases.isPrimary) {
     promoteLeases(server, system)
   }
   const { replayEndIndex } = backend
+  const command =
+    decoded.api === 'v3'
+      ? {
+          ...decoded,
+          logged: skipNeedlessReads(server, decoded.logged, isAwaited(server.requests, id), system),
+        }
+      : decoded
   const applied = applyCommand(server, command, system)
   const exchange = completeRequest(server.requests, id, applied, system)?.exchange ?? 0
   if (command.api !== 'v2') {

@@ -85,6 +85,9 @@ export function parseRequestNumber({ prefix }: PendingRequests, id: string): num
   return number
 }
 
+export const isAwaited = (requests: PendingRequests, id: string): boolean =>
+  requests.waiting.get(parseRequestNumber(requests, id)) !== undefined
+
 export function createPendingRequests(prefix: string): PendingRequests {
   return { waiting: new InFlightMap(), deadlines: [], completed: [], next: 1, prefix }
 }

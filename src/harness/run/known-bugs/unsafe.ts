@@ -6,6 +6,11 @@ import { between, type KnownBugRule, type RecordOf, recordsOf } from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
+    name: 'txn-read-splits-members',
+    affects: ({ hasV3Api }) => hasV3Api,
+    explains: isSplitByTxnRead,
+  },
+  {
     name: 'snapshot-from-deposed-leader',
     affects: ({ hasV3Api }) => !hasV3Api,
     explains: isDamageByOutdatedSnapshot,
@@ -15,6 +20,27 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
       ),
   },
 ]
+
+/** The invariants that compare the keys and revisions of different members. */
+const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-matches-model']
+
+/**
+ * The stores first differ at an entry whose reads a member skipped, which only releases with the
+ * bug do. Later comparisons between the members then fail too.
+ */
+function isSplitByTxnRead(run: Simulation, { name, data, at }: FailureFacts): boolean {
+  const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
+  // `kv-matches-model` also checks each member alone; it names a revision when it compares hashes.
+  const isComparison =
+    COMPARING_INVARIANTS.includes(name) &&
+    (name !== 'kv-matches-model' || data?.revision !== undefined)
+  return (
+    isComparison &&
+    recordsOf(run, 'kv.reads-skipped').some(
+      ({ t, event }) => t <= at && event.index === split?.data?.index,
+    )
+  )
+}
 
 /**
  * Returns the snapshots that a deposed leader sent to a member that had already reached their index.

@@ -84,6 +84,7 @@ function start(etcdVersion: EtcdVersion, flags: readonly string[] = [], size = 1
 type Cluster = ReturnType<typeof start>
 
 const PUT = 'etcdserverpb.KV/Put'
+const GRANT = 'http://10.10.10.2:2379/v3/lease/grant'
 const TXN = 'etcdserverpb.KV/Txn'
 const CHANGE_PASSWORD = 'etcdserverpb.Auth/UserChangePassword'
 
@@ -96,6 +97,11 @@ interface Change {
 }
 
 const CHANGES: Readonly<Record<string, Change>> = {
+  'a watch from `a` onwards by a user who may read only `a`': {
+    observe: ({ watch, enableAuth }) =>
+      watch({ key: 'a', rangeEnd: '\0' }, enableAuth().user)()[0]?.canceled,
+    since: { '3.4': false, '3.6': true },
+  },
   'AuthStatus by a user': {
     observe: ({ call, enableAuth }) =>
       call('etcdserverpb.Auth/AuthStatus', {}, enableAuth().user).code,
@@ -273,14 +279,24 @@ describe.each(Object.entries(CHANGES))('%s', (_, { observe, since, flags, size }
 })
 
 /** Runs the steps on three members, of which m1 leads from 9 s on. */
-function runSteps(version: EtcdVersion, steps: string) {
+function runSteps(version: EtcdVersion, steps: string, flags = '') {
   const text = `
 etcd-version: "${version}"
-cluster: 3
-duration: 40s
+cluster: { size: 3, flags: [${flags}] }
+limits: { catch-up-entries: 1, inflight-messages: 1, lease-checkpoint-seconds: 5 }
+duration: 60s
 steps:
   - { at: 8s, etcdctl: move-leader $m1 }${steps}`
-  return runScenario(parseScenario(text, { file: 'steps.yaml', read: () => undefined }))
+  const run = runScenario(parseScenario(text, { file: 'steps.yaml', read: () => undefined }))
+  const outputOf = (id: string): string =>
+    [...run.trace.from(1)]
+      .map(({ event }) => {
+        if (event.kind === 'etcdctl.output' && event.id === id) return event.text
+        return event.kind === 'etcdctl.exited' && event.id === id ? event.output : ''
+      })
+      .join('')
+      .trim()
+  return { outputOf, violated: run.violations.map(({ invariant }) => invariant) }
 }
 
 describe.each(V3_VERSIONS)('etcd %s', (version) => {
@@ -298,8 +314,100 @@ describe.each(V3_VERSIONS)('etcd %s', (version) => {
   - { at: 13.55s, etcdctl: { run: get k, to: m1 } }`,
     )
 
-    expect(run.violations.map(({ invariant }) => invariant)).toEqual(
-      version === '3.4' ? ['revisions-increase'] : [],
+    expect(run.violated).toEqual(version === '3.4' ? ['revisions-increase'] : [])
+  })
+
+  test('a transaction with a future read splits the members before 3.7, also after a restart', () => {
+    const reads = (at: string, id: string) =>
+      ['m1', 'm2']
+        .map(
+          (to) => `
+  - { at: ${at}, etcdctl: { run: get k --print-value-only, to: ${to} }, as: ${id}-${to} }`,
+        )
+        .join('')
+    const run = runSteps(
+      version,
+      `
+  - { at: 9s, etcdctl: put k old }
+  - { at: 10s, etcdctl: { run: txn, to: m1, input: "\\nput k new\\nget k --rev=9\\n\\n\\n" }, allow-failure: true }${reads('11s', 'first')}
+  - { at: 12s, crash: [m1, m2], duration: 1s }${reads('50s', 'later')}`,
     )
+
+    const values = version === '3.7' ? ['old', 'old'] : ['old', 'new']
+    expect(['first-m1', 'first-m2'].map(run.outputOf)).toEqual(values)
+    expect(['later-m1', 'later-m2'].map(run.outputOf)).toEqual(values)
+    expect(run.violated.includes('state-machine-safety')).toBe(version !== '3.7')
+  })
+
+  test('after a snapshot, watchers repeat events and start early only on 3.4 (source)', () => {
+    const run = runSteps(
+      version,
+      `
+  - { at: 9s, etcdctl: { run: watch k, to: m3 }, as: now }
+  - { at: 9s, etcdctl: { run: watch k --rev=99, to: m3 }, as: future }
+  - { at: 10s, etcdctl: { run: put k 1, to: m1 } }
+  - { at: 11s, pause: m3, duration: 4s }
+  - { at: 11.5s, etcdctl: { run: put other 0, to: m1 } }
+  - { at: 12s, etcdctl: { run: put other 1, to: m1 } }
+  - { at: 13s, etcdctl: { run: put other 2, to: m1 } }
+  - { at: 14s, etcdctl: { run: put other 3, to: m1 } }
+  - { at: 50s, etcdctl: { run: put k 2, to: m1 } }`,
+      '--snapshot-count=1',
+    )
+
+    const values = ['now', 'future'].map((id) => run.outputOf(id).replace(/\D/g, ''))
+    expect(values).toEqual(version === '3.4' ? ['112', '2'] : ['12', ''])
+    expect(run.violated).toEqual([])
+  })
+
+  test('a deposed leader with a stalled disk revokes a renewed lease only on 3.4 (source)', () => {
+    const run = runSteps(
+      version,
+      `
+  - { at: 9s, curl: { url: "${GRANT}", method: POST, body: '{"ID":1,"TTL":6}' } }
+  - { at: 9.5s, etcdctl: put k v --lease=1 }
+  - { at: 10s, slow-disk: { machine: m1, by: 12s }, duration: 1s }
+  - { at: 10.1s, etcdctl: { run: put x 1, to: m1 }, allow-failure: true }
+  - { at: 14s, etcdctl: { run: lease keep-alive 1, to: m2 }, allow-failure: true }
+  - { at: 30s, etcdctl: { run: get k --print-value-only, to: m2 }, as: read }`,
+    )
+
+    expect(run.outputOf('read')).toBe(version === '3.4' ? '' : 'v')
+  })
+
+  // 3.4 panics with these flags.
+  test.skipIf(version === '3.4')(
+    'a lease checkpoint survives a restart without the persist flag from 3.6 on (source)',
+    () => {
+      const isGate = version >= '3.6'
+      const run = runSteps(
+        version,
+        `
+  - { at: 9s, curl: { url: "${GRANT}", method: POST, body: '{"ID":1,"TTL":100}' } }
+  - { at: 38s, etcdctl: put k 1 }
+  - { at: 38.2s, crash: [m1, m2, m3], duration: 1s }
+  - { at: 58s, etcdctl: lease timetolive 1, as: ttl }`,
+        isGate ? '--feature-gates=LeaseCheckpoint=true' : '--experimental-enable-lease-checkpoint',
+      )
+
+      const remaining = Number(/remaining\((\d+)/.exec(run.outputOf('ttl'))?.[1])
+      expect(remaining).toBeGreaterThan(50)
+      expect(remaining < 75).toBe(isGate)
+    },
+  )
+
+  test('the CORRUPT alarm names the differing member from 3.6 on (source)', () => {
+    const run = runSteps(
+      version,
+      `
+  - { at: 9s, etcdctl: put k 1 }
+  - { at: 10s, etcdctl: { run: txn, to: m1, input: "\\nput k 2\\nget k --rev=9\\n\\n\\n" }, allow-failure: true }
+  - { at: 20s, etcdctl: alarm list, as: alarms }`,
+      version >= '3.6' ? '--corrupt-check-time=3s' : '--experimental-corrupt-check-time=3s',
+    )
+
+    // The members of 3.7 do not differ.
+    const expected = { '3.6': /^memberID:[1-9]\d* alarm:CORRUPT$/, '3.7': /^$/ }[version as string]
+    expect(run.outputOf('alarms')).toMatch(expected ?? /^(memberID:0 )?alarm:CORRUPT$/)
   })
 })

@@ -14,6 +14,7 @@ import {
 import { emitEvent } from '../../../shared/emit.ts'
 import { emitApiEvent } from '../../api-event.ts'
 import { logLine } from '../../logger.ts'
+import { profileOf } from '../../profile.ts'
 import { proposeV3Request } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
 import { proposeInternal } from './propose.ts'
@@ -69,9 +70,14 @@ export function leaseTimeToLive(
  * Source: etcd v3.4.23, etcdserver/server.go, run.
  */
 export function syncLessorWithLeadership(server: ApiMember, system: System): void {
-  const { backend, leadership, raft, applied, calls } = server
+  const { backend, leadership, raft, applied, calls, driver } = server
   const { leases } = backend
-  const isCounting = leadership.isLeader && applied.term === raft.term
+  // During an fsync, the server does not learn that Raft has entered a later term.
+  const isUnaware =
+    leases.isPrimary &&
+    driver.pendingSync !== null &&
+    !profileOf(system).confirmsLeadershipForLeases
+  const isCounting = leadership.isLeader && (applied.term === raft.term || isUnaware)
   if (!isCounting) {
     calls.revoking.clear()
     if (leases.isPrimary) demoteLessor(leases)

@@ -122,10 +122,12 @@ function validateCreate(
   if (startRevision < 0 && profileOf(system).rejectsNegativeWatchRevision)
     return toRpcStatus('compacted').text
   const authInfo = resolveAuthInfo(server, call, system)
+  const isKeyOnly = rangeEnd === OPEN_RANGE_END && !profileOf(system).checksOpenWatchRange
+  const access = { kind: 'read', key, rangeEnd: isKeyOnly ? '' : rangeEnd } as const
   const error =
     'error' in authInfo
       ? authInfo.error
-      : checkKeyPermission(server.backend.users, authInfo, { kind: 'read', key, rangeEnd })
+      : checkKeyPermission(server.backend.users, authInfo, access)
   if (error !== undefined) return formatRpcStatus(toRpcStatus(error))
   if (rangeEnd !== '' && rangeEnd !== OPEN_RANGE_END && rangeEnd <= key) {
     return 'mvcc: watcher range is empty'

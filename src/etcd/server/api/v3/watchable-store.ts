@@ -224,10 +224,15 @@ function cancelCompacted(
   sendRpcResponse(server, call, typedMessage('WatchResponse', message), system)
 }
 
-/** After a snapshot has replaced the store, resumes each watcher from its first unsent revision. */
+/**
+ * After a snapshot has replaced the store, resumes each watcher from its first unsent revision, or
+ * on 3.4 from the revision at which it last caught up.
+ * Source: etcd v3.4.23 and v3.5.30, mvcc/watchable_store.go, Restore, notify and syncWatchers.
+ */
 export function restartWatchers(server: ApiMember, system: System): void {
   const { calls, backend } = server
   for (const [number, watcher] of calls.watchers) {
+    if (!profileOf(system).resumesWatchersAfterSnapshot) calls.unsynced.add(number)
     const next = calls.unsynced.has(number)
       ? watcher.next
       : Math.max(watcher.next, calls.notifiedRevision + 1)

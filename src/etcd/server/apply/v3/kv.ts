@@ -20,7 +20,7 @@ import type { Replica } from '../state-machine.ts'
 import type { Applier } from './applier.ts'
 import { type Backend, dbFileSize, storedSize } from './backend.ts'
 
-const leaseCheck =
+export const leaseCheck =
   ({ leases }: Backend): LeaseCheck =>
   (id) =>
     leases.byId.has(id)
