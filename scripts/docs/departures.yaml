@@ -17,20 +17,74 @@ Membership and bootstrap:
       `etcdctl endpoint hashkv --cluster` afterwards
     simulator: Keeps those entries, as 3.5.30 does
     evidence: measured
+  force-new-cluster-replay-race:
+    when: Two members of one cluster are restarted with `--force-new-cluster`
+    etcd: While it replays its log, the second dials the first, and exits as a removed member if the answer arrives in time
+    simulator: The seed decides; the member exits in two of three runs
+    evidence: measured
+  members-at-restart:
+    releases: ["3.6", "3.7"]
+    when: A member restarts
+    etcd: >-
+      Reads the latest members from its database before it replays the log. 3.7 also takes Raft's voters from there, so a
+      learner that `update-unlists-learner` has affected gets a vote
+    simulator: Rebuilds the members from the snapshot and the log, and takes only the number of learners from the database
+    evidence: source
+  consecutive-member-changes:
+    releases: ["3.4", "3.5"]
+    when: A membership change is sent the moment that the previous one is answered
+    etcd: Raft may drop it, and the call hangs until its deadline
+    simulator: Accepts it, as 3.6 does
+    evidence: source
+  ipv6-peer-url-spelling:
+    releases: ["3.5", "3.6", "3.7"]
+    when: The flags or the member list spell one IPv6 peer URL in two ways
+    etcd: Treats them as equal
+    simulator: Treats them as different, as 3.4 does
+    evidence: source
 
 Upgrades and storage:
   storage-schema:
     releases: ["3.6", "3.7"]
     when: Start on the data of another version
-    etcd: Migrates the schema. 3.6 panics on a v2 write in the log
-    simulator: Tracks only the version of the schema, looks for v2 keys only in the snapshot, and applies the v2 write
+    etcd: Migrates the schema
+    simulator: Tracks only the version of the schema
     evidence: source
-  downgrade-from-3.5:
-    releases: ["3.5"]
-    when: "`Downgrade` with `ENABLE`"
-    etcd: Takes effect, but the call times out and the member cannot restart
-    simulator: The call succeeds. The cluster version stays, so 3.4 refuses to start
-    evidence: measured
+  v2-keys-in-later-snapshots:
+    releases: ["3.6", "3.7"]
+    when: A member has started on a snapshot with v2 keys, and takes another
+    etcd: Leaves the keys out
+    simulator: Keeps them, so 3.6 still refuses the data without `write-only-skip-check`
+    evidence: source
+  snap-files-unread:
+    releases: ["3.7"]
+    when: The `.snap` files are missing or damaged
+    etcd: Starts from the database and the last snapshot record of the WAL
+    simulator: Reads its snapshot file, as 3.6 does
+    evidence: source
+  password-in-mixed-cluster:
+    releases: ["3.4", "3.5"]
+    when: A 3.5 member receives `UserAdd` or `UserChangePassword` while a 3.4 member remains
+    etcd: The 3.4 member stores an empty password
+    simulator: Every member stores the password
+    evidence: source
+  large-wal-entry:
+    releases: ["3.4"]
+    when: A member restarts with an entry of 10 MiB or more in its WAL
+    etcd: "Fails with `wal: max entry size limit exceeded`"
+    simulator: Starts
+    evidence: source
+  no-cluster-version-codes:
+    when: A v3 call arrives before the cluster version is decided
+    etcd: "May fail with `not capable` or `cluster version not found during downgrade`: code 14, or 9 from 3.6 on"
+    simulator: Returns neither error
+    evidence: source
+  go-version:
+    releases: ["3.5", "3.6", "3.7"]
+    when: "`--version` and the log"
+    etcd: Upstream's builds report Go 1.25.9, 1.25.12 and 1.26.5
+    simulator: Go 1.26.3
+    evidence: source
 
 Peer transport:
   stream-to-paused-peer:

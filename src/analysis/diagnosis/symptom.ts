@@ -314,7 +314,12 @@ function detectClusterSymptoms(facts: RunFacts, clusterId: string): readonly Sym
       : [{ ...start, ...waitingSymptom(start) }]
   }
   const machine = start?.machine ?? lostBy.machine ?? ''
-  return isMissed ? [{ kind: 'no-quorum', machine, clusterId, at: lostBy.at, seq: lostBy.seq }] : []
+  // A later removal was still committed, and is what cost the quorum.
+  const { at, seq } = findRemovedMembers(facts, clusterId).reduce(
+    (latest, removed) => (removed.at > latest.at ? removed : latest),
+    lostBy,
+  )
+  return isMissed ? [{ kind: 'no-quorum', machine, clusterId, at, seq }] : []
 }
 
 /** Detects a failed request to a member after it became unavailable. */

@@ -31,6 +31,8 @@ export const KNOWN_BUGS = {
     'a watcher whose start revision is in the future is notified of progress to an earlier revision (etcd issue 17507)',
   'lock-without-lease':
     'a waiter whose key was deleted, as when its lease expired, still gets the lock (etcd issue 11456)',
+  'update-unlists-learner':
+    'after `member update` a learner is listed as a voter and cannot be promoted, although Raft still gives it no vote (etcd PR 21736)',
   'nested-txn-unchecked': 'permissions are not checked inside a nested transaction',
   'alarm-disables-auth': 'permissions are not checked once an alarm has been raised',
   'open-watch-unchecked': 'a watch from a key onwards needs permission only for that key',

@@ -40,7 +40,13 @@ interface Lease {
 export interface ClusterMember {
   readonly peerUrls: readonly string[]
   readonly isLearner: boolean
+  /** Set on a learner that the API treats as a voter, through a known upstream bug. */
+  readonly isListedAsVoter?: true
 }
+
+/** Whether the API treats a member as a learner. */
+export const isListedAsLearner = (member: ClusterMember | null | undefined): boolean =>
+  member?.isLearner === true && member.isListedAsVoter !== true
 
 /** Everything that the members of a cluster replicate for the v3 API. */
 export interface V3Model {
@@ -251,7 +257,8 @@ export function changeMembers({ members }: V3Model, request: MemberRequest): boo
   if (member === undefined || member === null) return false
   if (kind === 'remove') members.set(id, null)
   else if (kind === 'update' && !isUrlTaken) members.set(id, { ...member, peerUrls })
-  else if (kind === 'promote' && member.isLearner) members.set(id, { ...member, isLearner: false })
+  else if (kind === 'promote' && isListedAsLearner(member))
+    members.set(id, { ...member, isLearner: false })
   else return false
   return true
 }

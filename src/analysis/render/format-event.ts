@@ -244,7 +244,8 @@ function formatProtocolEvent(event: ProtocolEvent): string {
 
 const VERSION_REFUSALS = {
   'cluster-newer': 'is older than the cluster version',
-  'data-too-old': 'cannot open data that is two versions behind',
+  'downgrade-enabled': 'may not start during the downgrade',
+  'v2-request': 'cannot apply a v2 request in its log',
   'unknown-request': 'cannot apply a request from a newer member',
   'v2-data': 'cannot open data with v2 keys',
 } as const

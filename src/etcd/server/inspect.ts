@@ -34,6 +34,9 @@ function inspectServer(server: Server): MemberView {
   const { raft, store, backend, driver, membership, config, applied } = server
   const leaderId = toMemberId(membership, raft.leader)
   const members = sortedMembers(membership.members.values())
+  const { stored } = server
+  const held = () =>
+    (stored !== null && server.applied.index < stored.index ? stored : backend).keys
   return {
     name: config.name,
     role: raft.role,
@@ -67,18 +70,18 @@ function inspectServer(server: Server): MemberView {
     }),
     maxMessageBytes: maxMessageBytes(config.v3),
     canExpire: (target) => canExpire(backend, target),
-    getV3: (key) => keyAt(backend.keys, key, backend.keys.revision)?.value,
+    getV3: (key) => keyAt(held(), key, held().revision)?.value,
     storedState: () => ({
-      revision: backend.keys.revision,
-      compactedRevision: backend.keys.compacted,
-      keys: [...backend.keys.latest.values()].flatMap(({ change }) => {
+      revision: held().revision,
+      compactedRevision: held().compacted,
+      keys: [...held().latest.values()].flatMap(({ change }) => {
         const { key, value, modRevision: revision, lease, isDelete } = change
         return isDelete ? [] : [{ key, value, revision, isLeased: lease !== '0' }]
       }),
     }),
     changes: () =>
-      backend.keys.changes
-        .slice(indexAfterRevision(backend.keys.changes, backend.keys.compacted))
+      held()
+        .changes.slice(indexAfterRevision(held().changes, held().compacted))
         .map(({ modRevision: revision, key, value, isDelete }) => {
           return { revision, key, value: isDelete ? null : value }
         }),

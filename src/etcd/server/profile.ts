@@ -11,7 +11,14 @@ import { KV_RULES_3_4, type KvRules } from '../mvcc/request.ts'
 import { RAFT_3_4, RAFT_3_5, RAFT_3_6, RAFT_LATEST, type RaftVersion } from '../raft/version.ts'
 
 /** How one release of the server behaves. */
-export interface ServerProfile extends EtcdCapabilities, Startup, Replication, ClientApi, KvRules {
+export interface ServerProfile
+  extends EtcdCapabilities,
+    Startup,
+    Replication,
+    MembershipRules,
+    VersionRules,
+    ClientApi,
+    KvRules {
   readonly version: EtcdVersion
 }
 
@@ -36,8 +43,8 @@ interface Startup {
   /** Whether an error in the configuration file names the Go struct that embeds the key. */
   readonly namesEmbeddedStructs: boolean
   /**
-   * The oldest storage version that the release can open, or null if the release has no storage
-   * version.
+   * The storage version that the release reports until it has migrated the data, or null if the
+   * release has no storage version.
    */
   readonly minStorageVersion: string | null
 }
@@ -69,10 +76,43 @@ interface Replication {
    * a v2 request.
    */
   readonly proposesClusterRequests: boolean
-  /** Whether the leader lowers the cluster version once a downgrade is enabled. */
-  readonly canDowngrade: boolean
+}
+
+interface MembershipRules {
   /** Whether MemberPromote rejects an unknown member before proposing the change. */
   readonly checksPromotedMember: boolean
+  /** Whether a promotion that is forwarded to the leader carries the caller's auth token. */
+  readonly forwardsPromotionToken: boolean
+  /** Whether a learner is still listed as a learner after MemberUpdate (etcd PR 21736). */
+  readonly keepsLearnerOnUpdate: boolean
+  readonly servesSnapshotAsLearner: boolean
+  /** Whether a member refuses to start in a cluster with more learners than `--max-learners`. */
+  readonly checksLearnersAtStart: boolean
+  /** Whether `--force-new-cluster` also removes the learners that are in the snapshot. */
+  readonly forcesOutLearners: boolean
+  /** Whether a Raft message that is addressed to another member ID is rejected. */
+  readonly checksMessageRecipient: boolean
+  readonly servesGrpcOnPeerPort: boolean
+}
+
+interface VersionRules {
+  /** Whether the leader lowers the cluster version once a downgrade is enabled. */
+  readonly canDowngrade: boolean
+  /** Whether an enabled downgrade makes every binary exit whose version is not the target. */
+  readonly runsOnlyDowngradeTarget: boolean
+  /** Whether a member can join during a downgrade only if it is one version below the cluster. */
+  readonly checksDowngradeOnJoin: boolean
+  /** How a binary that is older than the cluster version exits. */
+  readonly downgradeCrash: 'fatal' | 'panic'
+  /** Whether the leader's `/version` requests fail after the request timeout. */
+  readonly limitsVersionRequests: boolean
+  /**
+   * The v2 requests in the log that the release can apply; it panics on any other. `cluster` stands
+   * for member attributes and the cluster version.
+   */
+  readonly v2Requests: 'all' | 'cluster' | 'none'
+  /** Whether `--v2-deprecation` makes the member refuse a snapshot that has v2 keys. */
+  readonly checksV2Keys: boolean
 }
 
 interface ClientApi {
@@ -189,6 +229,19 @@ const V3_4: ServerProfile = {
   proposesClusterRequests: false,
   canDowngrade: false,
   checksPromotedMember: false,
+  forwardsPromotionToken: false,
+  keepsLearnerOnUpdate: false,
+  servesSnapshotAsLearner: false,
+  checksLearnersAtStart: false,
+  forcesOutLearners: false,
+  checksMessageRecipient: false,
+  servesGrpcOnPeerPort: true,
+  runsOnlyDowngradeTarget: false,
+  checksDowngradeOnJoin: false,
+  downgradeCrash: 'fatal',
+  limitsVersionRequests: false,
+  v2Requests: 'all',
+  checksV2Keys: false,
   offlineCommands: 'supported',
   gateway: '1.9',
   missingCalls: [
@@ -243,6 +296,13 @@ const V3_5: ServerProfile = {
   renewsReadIndexId: true,
   appliesClusterRequests: true,
   checksPromotedMember: true,
+  forwardsPromotionToken: true,
+  servesSnapshotAsLearner: true,
+  forcesOutLearners: true,
+  checksMessageRecipient: true,
+  runsOnlyDowngradeTarget: true,
+  checksDowngradeOnJoin: true,
+  checksV2Keys: true,
   offlineCommands: 'deprecated',
   gateway: '1.16',
   missingCalls: [],
@@ -279,6 +339,13 @@ const V3_6: ServerProfile = {
   logCompactionEntries: 100,
   proposesClusterRequests: true,
   canDowngrade: true,
+  keepsLearnerOnUpdate: true,
+  checksLearnersAtStart: true,
+  servesGrpcOnPeerPort: false,
+  runsOnlyDowngradeTarget: false,
+  downgradeCrash: 'panic',
+  limitsVersionRequests: true,
+  v2Requests: 'cluster',
   offlineCommands: 'removed',
   gateway: '2',
   keepsChecksUnderAlarm: true,
@@ -301,6 +368,8 @@ const V3_7: ServerProfile = {
   ...capabilitiesOf('3.7'),
   version: '3.7',
   minStorageVersion: '3.6.0',
+  v2Requests: 'none',
+  checksV2Keys: false,
   raft: RAFT_LATEST,
   checksLeaseBeforeKey: true,
   omitsLeaseFromKeysOnly: true,

@@ -12,6 +12,7 @@ import { cloneMembership, createMembership, recoverMembership } from './apply/me
 import { cloneBackend, createBackend, recoverBackend } from './apply/v3/backend.ts'
 import type { Boot, BootStep } from './boot/state.ts'
 import { toRaftId } from './ids.ts'
+import type { Config } from './options/config.ts'
 import { profileOf } from './profile.ts'
 import { cloneProxy } from './proxy/proxy.ts'
 import { createLeadership } from './raft/events.ts'
@@ -21,7 +22,12 @@ import { INITIAL_TICKER } from './raft/raft-node.ts'
 import { createPendingReads } from './raft/read-index.ts'
 import { createRaftConfig, ServerRaftContext } from './raft/settings.ts'
 import type { RaftDriver } from './raft/state.ts'
-import { type LoadedMember, readConsistentIndex } from './raft/storage.ts'
+import {
+  databaseFile,
+  type LoadedMember,
+  readConsistentIndex,
+  readDatabaseContent,
+} from './raft/storage.ts'
 import type { EtcdServer, ProcessPhase, Server } from './state.ts'
 import { createTransportView } from './transport/request.ts'
 import { cloneTransport, createTransport } from './transport/state.ts'
@@ -35,7 +41,8 @@ export function createServer(
   const saved = snapshot === null ? null : decodeSnapshotState(snapshot.data)
   const membership = createMembership(clusterId, id)
   if (saved !== null) recoverMembership(membership, saved.nodes)
-  const versions = openVersionRecord(config, readConsistentIndex(config, system), system)
+  const lastApplied = Math.max(readConsistentIndex(config, system), storage.hardState.commit)
+  const versions = openVersionRecord(config, lastApplied, system)
   if (profileOf(system).hasBootstrapPhase)
     membership.version = versions.cluster ?? membership.version
   const backend = createBackend(storage.hardState.commit)
@@ -77,7 +84,17 @@ export function createServer(
       processStartUs: startedUs,
     },
     pollsLeft: 0,
+    stored: readUnreplayedKeys(config, commit, system),
   }
+}
+
+function readUnreplayedKeys(config: Config, commit: number, system: System): Server['stored'] {
+  const index = readConsistentIndex(config, system)
+  const content = readDatabaseContent(databaseFile(config), system.disk)
+  if (index <= commit || typeof content !== 'object') return null
+  const backend = createBackend(0)
+  recoverBackend(backend, content.v3)
+  return { index, keys: backend.keys }
 }
 
 function createDriver(

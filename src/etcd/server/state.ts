@@ -1,3 +1,4 @@
+import type { Mvcc } from '../mvcc/mvcc.ts'
 import type { ApiMember } from './api/state.ts'
 import type { NonMemberPhase } from './boot/state.ts'
 import type { V2SyncMember } from './raft/v2-sync.ts'
@@ -18,4 +19,9 @@ export type ProcessPhase = NonMemberPhase | { readonly kind: 'member'; readonly 
 export interface Server extends ApiMember, V2SyncMember, VersionMonitorMember {
   /** Remaining polls for active peers before `adjustTicks` gives up. */
   pollsLeft: number
+  /**
+   * The keys that the backend database had at start-up, if it was ahead of the commit index in the
+   * WAL. The simulated backend is rebuilt from the log, and lacks them until it has applied `index`.
+   */
+  readonly stored: { readonly index: number; readonly keys: Mvcc } | null
 }

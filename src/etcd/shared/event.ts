@@ -299,11 +299,17 @@ export interface EtcdVersionRefused {
   readonly kind: 'etcd.version-refused'
   /**
    * - `cluster-newer`: the cluster version is above the process's.
-   * - `data-too-old`: the data is more than one minor version behind.
+   * - `downgrade-enabled`: a downgrade is in progress that does not allow this version to start.
    * - `unknown-request`: a newer member proposed a request that this version does not know.
    * - `v2-data`: the data has v2 keys, which this version no longer supports.
+   * - `v2-request`: the log has a v2 request, which this version can no longer apply.
    */
-  readonly reason: 'cluster-newer' | 'data-too-old' | 'unknown-request' | 'v2-data'
+  readonly reason:
+    | 'cluster-newer'
+    | 'downgrade-enabled'
+    | 'unknown-request'
+    | 'v2-data'
+    | 'v2-request'
   /** Minor versions, such as `3.5`. `clusterVersion` is empty if it is not known. */
   readonly etcdVersion: string
   readonly clusterVersion: string

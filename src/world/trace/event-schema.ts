@@ -398,7 +398,8 @@ const TABLE: FieldTable = {
       'text',
       allOf<Values<'etcd.version-refused', 'reason'>>()(
         'cluster-newer',
-        'data-too-old',
+        'downgrade-enabled',
+        'v2-request',
         'unknown-request',
         'v2-data',
       ),

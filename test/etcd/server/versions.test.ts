@@ -109,7 +109,7 @@ describe('upgrades', () => {
   })
 
   test.each([
-    ['3.5', '3.7', 'data-too-old'],
+    ['3.5', '3.7', 'v2-request'],
     ['3.7', '3.6', 'cluster-newer'],
     ['3.5', '3.4', 'cluster-newer'],
   ] as const)('the data of %s are refused by %s', (from, to, reason) => {
@@ -170,8 +170,8 @@ test.each([
   'on %s, adding a learner with one of four members down says "%s"',
   (version, output) => {
     const { run, etcdctl, wait } = startCluster(version, 4)
-    run.applyAction({ kind: 'crash', machine: 'm4', disk: 'kept' })
-    wait(10)
+    run.applyAction({ kind: 'kill', machine: 'm4', program: 'etcd', signal: 'SIGKILL' })
+    wait(2)
 
     expect(etcdctl('member add m5 --learner --peer-urls=http://10.10.10.5:2380')).toContain(output)
   },

@@ -295,6 +295,8 @@ describe('join', () => {
     ],
     [
       {
+        // Later releases need more than a minute to notice the power loss.
+        'etcd-version': '3.4',
         steps: [
           { at: '10s', crash: 'follower' },
           { at: '15s', join: 'm4' },
@@ -337,6 +339,7 @@ describe('join', () => {
 
   test('leaves a machine off if it was refused', () => {
     const simulation = run({
+      'etcd-version': '3.4',
       steps: [
         { at: '10s', crash: 'follower', duration: '20s' },
         { at: '15s', join: { machine: 'm4', timeout: '5s' }, 'allow-failure': true },

@@ -185,6 +185,7 @@ describe.each([
   'open-watch-unchecked',
   'watch-restarts-after-snapshot',
   'stalled-leader-keeps-leases',
+  'update-unlists-learner',
 ])('an invariant exempts %s', (name) => {
   test('and names it in a verdict that passes', () => {
     expect(runEdited(name, [NOT_EXPECTED]).verdict).toEqual({ kind: 'passed', knownBugs: [name] })

@@ -1,11 +1,10 @@
 import { typedMessage } from '../../../etcd/api/typed-message.ts'
 import type { MemberChange } from '../../../etcd/server/apply/membership.ts'
-import { changeMembers } from '../../models/v3.ts'
+import { changeMembers, isListedAsLearner } from '../../models/v3.ts'
 import {
   type Call,
   type CallEntry,
   type Context,
-  isLearner,
   nameOf,
   type Outcome,
   requestOf,
@@ -28,7 +27,7 @@ export function applyMemberChange(
   const { peerUrls } = member
   // The maximum number of learners is configurable but at least 1, so this rejection is valid
   // whenever a learner exists.
-  const hasLearner = [...model.members.values()].some((listed) => listed?.isLearner)
+  const hasLearner = [...model.members.values()].some(isListedAsLearner)
   if (refusal === 'too-many-learners' && member.isLearner && hasLearner) return undefined
   const id = BigInt(`0x${member.id || 0}`).toString()
   const isValid = changeMembers(model, { kind, id, peerUrls, isLearner: member.isLearner })
@@ -36,15 +35,24 @@ export function applyMemberChange(
     const verb = isValid ? 'a valid request was refused' : 'an invalid request was accepted'
     context.report(NAME, `${verb}: ${kind} member ${member.id}`)
   }
+  const updated = kind === 'update' && isValid ? model.members.get(id) : undefined
+  if (updated && isListedAsLearner(updated) && !context.profile.keepsLearnerOnUpdate) {
+    model.members.set(id, { ...updated, isListedAsVoter: true })
+    const problem = `an update listed the learner ${member.id} as a voter`
+    context.report(NAME, problem, {}, 'update-unlists-learner')
+  }
   return isValid ? typedMessage('MembersResponse', {}) : undefined
 }
 
-/** Checks that a learner accepts only serializable reads and Status requests. */
+/** Checks that a learner accepts only serializable reads, Status and, if its release does, Snapshot. */
 export function checkLearnerCall(context: Context, call: Call): void {
+  const { history, shadow, profile } = context
   const isAllowed =
+    (call.method === 'etcdserverpb.Maintenance/Snapshot' && profile.servesSnapshotAsLearner) ||
     call.method === 'etcdserverpb.Maintenance/Status' ||
     requestOf(call, 'etcdserverpb.KV/Range')?.serializable
-  if (!isAllowed && isLearner(context)) context.report(NAME, `a learner accepted a ${nameOf(call)}`)
+  if (!isAllowed && isListedAsLearner(history.model.members.get(shadow.raft.id)))
+    context.report(NAME, `a learner accepted a ${nameOf(call)}`)
 }
 
 /** The gRPC codes NotFound and FailedPrecondition. */
@@ -77,7 +85,9 @@ function findProblem({ history }: Context, call: Call, outcome: Outcome): string
   if (added !== undefined && added.isLearner !== member?.isLearner) return 'ignored isLearner'
   const actual = members.map(({ id = '0', ...rest }) => formatMember(id, rest)).sort()
   const expected = [...history.model.members]
-    .flatMap(([id, listed]) => (listed === null ? [] : formatMember(id, listed)))
+    .flatMap(([id, listed]) =>
+      listed === null ? [] : formatMember(id, { ...listed, isLearner: isListedAsLearner(listed) }),
+    )
     .sort()
   return actual.join() === expected.join()
     ? undefined

@@ -1,8 +1,8 @@
 import { V3_VERSIONS } from '../../../base/version.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
+import { type ExchangeId, getHeader, type HttpRequest } from '../../../sim/network/http.ts'
 import { isOlder } from '../apply/cluster-version.ts'
-import { CLUSTER_VERSION_HEADER } from '../transport/members-fetch.ts'
+import { CLUSTER_VERSION_HEADER, DOWNGRADE_TARGET_HEADER } from '../transport/members-fetch.ts'
 import { clusterIdHeader, renderPeerMembersJson, versionResponse } from './cluster.ts'
 import { handlePromotion, PROMOTION_PREFIX } from './promotion.ts'
 import { parseRequestTarget } from './request-target.ts'
@@ -47,7 +47,8 @@ export function handlePeerRequest(
       } else if (target.path === HASH_KV_PATH)
         handleHashKvRequest(server, recipient, request, system)
       else if (target.path.startsWith(PROMOTION_PREFIX)) {
-        handlePromotion(server, { recipient, method, path: target.path }, system)
+        const token = getHeader(request.headers, 'Authorization') ?? ''
+        handlePromotion(server, { recipient, method, path: target.path, token }, system)
       } else sendResponse(system, recipient, localResponse(server, method, target.path))
   }
 }
@@ -56,11 +57,12 @@ function localResponse(server: ApiMember, method: string, path: string): ApiResp
   if (path === '/version') return versionResponse(server, method)
   if (path !== '/members') return NOT_FOUND
   if (method !== 'GET') return methodNotAllowed('GET')
-  const { version } = server.membership
+  const { version, downgradeTarget } = server.membership
   const excludesOldest = version !== null && isOlder(V3_VERSIONS[0] ?? '', version)
   const headers = [
     clusterIdHeader(server),
     ...(excludesOldest ? [[CLUSTER_VERSION_HEADER, version] as const] : []),
+    ...(downgradeTarget === null ? [] : [[DOWNGRADE_TARGET_HEADER, downgradeTarget] as const]),
   ]
   return withHeaders(jsonResponse(`${renderPeerMembersJson(server)}\n`), headers)
 }

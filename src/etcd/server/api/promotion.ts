@@ -1,6 +1,8 @@
 import { NEVER } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
+import type { Headers } from '../../../sim/network/http.ts'
+import { internalErrorMessage } from '../../api/errors.ts'
 import { findMember } from '../../raft/tracker.ts'
 import { toMemberId } from '../apply/membership.ts'
 import { formatDecimalId, type HexId, parseDecimalId, toRaftId } from '../ids.ts'
@@ -24,6 +26,7 @@ import {
 } from './responses.ts'
 import type { ApiMember, CompletionHandlers, PromotionRelay, ServingState } from './state.ts'
 import { validatePromotionQuorum } from './strict-reconfig-check.ts'
+import { checkAdminToken } from './v3/propose.ts'
 
 const PACKAGE = 'etcdserver/api/etcdhttp'
 
@@ -62,7 +65,7 @@ export function parsePromotionError(status: number, body: string): MembershipErr
  */
 export function handlePromotion(
   server: ApiMember,
-  { recipient, method, path }: PromotionRequest,
+  { recipient, method, path, token: given }: PromotionRequest,
   system: System,
 ): void {
   if (method !== 'POST') {
@@ -80,13 +83,18 @@ export function handlePromotion(
     )
     return
   }
-  const error = validatePromotion(server, id, system)
+  const token = profileOf(system).forwardsPromotionToken ? given : ''
+  const denial = checkAdminToken(server, token, system)
+  const error =
+    denial === undefined
+      ? validatePromotion(server, id, system)
+      : { cause: internalErrorMessage(denial) }
   const leader = server.membership.members.get(toMemberId(server.membership, server.raft.leader))
   if (error === 'not-leader' && leader !== undefined) {
     const { exchange } = recipient
     const deadlineUs = system.monotonic() + requestTimeoutUs(server)
     const attempt = { urls: leader.peerUrls, urlIndex: 0, status: 0, body: '' }
-    sendToLeader(server, { exchange, id, deadlineUs, ...attempt }, system)
+    sendToLeader(server, { exchange, id, token, deadlineUs, ...attempt }, system)
   } else if (error === undefined) proposeForPeer(server, recipient, id, system)
   else sendWithClusterId(server, recipient, logAndBuildError(server, id, error, system), system)
 }
@@ -95,6 +103,8 @@ interface PromotionRequest {
   readonly recipient: ResponseRecipient
   readonly method: string
   readonly path: string
+  /** The `Authorization` header, or an empty string. */
+  readonly token: string
 }
 
 /**
@@ -180,11 +190,17 @@ function logAndBuildError(
 /** Peer endpoint for promotions. The member ID follows in decimal. */
 export const PROMOTION_PREFIX = '/members/promote/'
 
+/** Returns the headers with which a promotion is forwarded. */
+export function promotionHeaders(token: string, system: System): Headers {
+  return token !== '' && profileOf(system).forwardsPromotionToken ? [['Authorization', token]] : []
+}
+
 /** Source: etcd v3.4.23, etcdserver/cluster_util.go, promoteMemberHTTP. */
 function sendToLeader({ serving, config }: ApiMember, relay: PromotionRelay, system: System): void {
   const total = Math.max(1, relay.deadlineUs - system.monotonic())
   const path = `${PROMOTION_PREFIX}${formatDecimalId(relay.id)}`
-  const request = { method: 'POST', path, body: '' } as const
+  const headers = promotionHeaders(relay.token, system)
+  const request = { method: 'POST', path, headers, body: '' } as const
   const limits = { dial: NEVER, header: NEVER, total }
   const leader = { url: relay.urls[relay.urlIndex] ?? '', dialer: config.peerDialer }
   serving.relays.set(sendPeerRequest(leader, request, limits, system), relay)

@@ -64,6 +64,8 @@ export function routeRequest(server: ApiMember, incoming: IncomingRequest, syste
     else serving.held = [...serving.held, incoming]
   } else if (/^\/raft(\/|\?|$)/.test(request.path)) {
     handleTransportReports(server, serveRaftRequest(transport, exchange, request, system), system)
+  } else if (isGrpcRequest(request) && profileOf(system).servesGrpcOnPeerPort) {
+    handleClientRequest(server, exchange, request, system)
   } else handlePeerRequest(server, exchange, request, system)
 }
 

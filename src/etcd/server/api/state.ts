@@ -46,6 +46,8 @@ export interface PromotionRelay {
   readonly exchange: ExchangeId
   /** The learner's member ID. */
   readonly id: HexId
+  /** The caller's auth token, or an empty string. */
+  readonly token: string
   /** The leader's peer URLs, tried in order. */
   readonly urls: readonly string[]
   /** Index in `urls` of the current attempt. */

@@ -13,15 +13,22 @@ import { recoverStore, type SavedStore, saveStore } from '../../v2store/snapshot
 import type { Store } from '../../v2store/store.ts'
 import { toRaftId } from '../ids.ts'
 import { logEvent } from '../logger.ts'
+import type { Config } from '../options/config.ts'
 import { profileOf } from '../profile.ts'
 import { addPeer, removePeer, updatePeer } from '../transport/transport.ts'
-import { applyClusterRequest, panicOnUnknownRequest } from './cluster-request.ts'
-import { exitIfDowngraded, recordClusterVersion } from './cluster-version.ts'
+import { applyClusterRequest, panicOnRequest } from './cluster-request.ts'
+import {
+  emitVersionRefused,
+  exitIfDowngraded,
+  recordClusterVersion,
+  recordDowngradeTarget,
+} from './cluster-version.ts'
 import { applyMemberChange } from './conf-change.ts'
 import type { EntryCommand } from './entry.ts'
+import { crashDuringApply } from './fatal.ts'
 import { forceVersionCheck, recordMemberIds, recoverMembership } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
-import { applyV2Request } from './v2.ts'
+import { applyV2Request, KEYS_NAMESPACE, type V2LogRequest } from './v2.ts'
 import { applyOperation } from './v3/apply.ts'
 import { type Backend, recoverBackend, type SavedBackend, saveBackend } from './v3/backend.ts'
 
@@ -32,17 +39,19 @@ import { type Backend, recoverBackend, type SavedBackend, saveBackend } from './
 export function applyCommand(replica: Replica, command: EntryCommand, system: System): ApplyResult {
   switch (command.api) {
     case 'v2':
-      return applyV2Request(replica, command.request, system)
+      return canApplyV2Request(command.request, system)
+        ? applyV2Request(replica, command.request, system)
+        : panicOnRequest(replica, 'v2-request', system)
     case 'cluster':
       return profileOf(system).appliesClusterRequests
         ? applyClusterRequest(replica, command.request, system)
-        : panicOnUnknownRequest(replica, system)
+        : panicOnRequest(replica, 'unknown-request', system)
     case 'v3':
       if (
         command.logged.operation.kind === 'auth-status' &&
         !profileOf(system).appliesClusterRequests
       ) {
-        return panicOnUnknownRequest(replica, system)
+        return panicOnRequest(replica, 'unknown-request', system)
       }
       return applyOperation(replica, command.logged, system)
     case 'members':
@@ -52,6 +61,28 @@ export function applyCommand(replica: Replica, command: EntryCommand, system: Sy
       forceVersionCheck(system)
       return { kind: 'done' }
   }
+}
+
+function canApplyV2Request({ method, path }: V2LogRequest, system: System): boolean {
+  const { v2Requests } = profileOf(system)
+  return v2Requests === 'cluster'
+    ? method === 'PUT' && path.startsWith('/0/')
+    : v2Requests === 'all'
+}
+
+/**
+ * Returns the error for a snapshot with v2 keys, if the member's `--v2-deprecation` stage forbids
+ * them. A release without the v2 API reads every stage that checks as `write-only`.
+ *
+ * Source: etcd v3.5.30, etcdserver/server.go, assertNoV2StoreContent; v3.6.14, etcdmain/config.go.
+ */
+export function validateV2Keys(config: Config, { nodes }: SnapshotState): string | undefined {
+  const { checksV2Keys, hasV2Api } = profileOf(config)
+  const isTolerated = ['not-yet', 'write-only-skip-check'].includes(config.v2Deprecation)
+  if (!checksV2Keys || isTolerated) return undefined
+  if (!nodes.some(({ path }) => path.startsWith(`${KEYS_NAMESPACE}/`))) return undefined
+  const stage = hasV2Api ? config.v2Deprecation : 'write-only'
+  return `detected disallowed custom content in v2store for stage --v2-deprecation=${stage}`
 }
 
 /**
@@ -64,12 +95,19 @@ export function applySnapshot(
   system: System,
 ): void {
   const saved = decodeSnapshotState(data)
+  if (validateV2Keys(replica.config, saved) !== undefined) {
+    emitVersionRefused('v2-data', replica.membership.version, system)
+    const text = 'illegal v2store content'
+    crashDuringApply(replica, { kind: 'panic', source: 'etcdserver', text }, system)
+    return
+  }
   // v2 watchers survive, but miss the events that the snapshot skips.
   const { watchers } = replica.store
   replica.store = { ...recoverStore(saved), watchers }
   recoverMembership(replica.membership, saved.nodes)
   recoverBackend(replica.backend, saved.v3)
   replica.applied = { index, term }
+  recordDowngradeTarget(replica, system)
   if (exitIfDowngraded(replica, system)) return
   recordClusterVersion(replica, system)
   syncPeers(replica, system)

@@ -1,7 +1,8 @@
 import type { System } from '../../../sim/host/system.ts'
 import { printFatalError } from '../../shared/emit.ts'
 import type { HexId } from '../ids.ts'
-import { emitVersionRefused, setClusterVersion } from './cluster-version.ts'
+import { profileOf, type ServerProfile } from '../profile.ts'
+import { emitVersionRefused, recordDowngradeTarget, setClusterVersion } from './cluster-version.ts'
 import { storeDowngradeTarget, updateAttributes } from './membership.ts'
 import type { ApplyResult, Replica } from './state-machine.ts'
 
@@ -45,18 +46,32 @@ export function applyClusterRequest(
       break
     case 'downgrade':
       storeDowngradeTarget(membership, store, request.target)
+      recordDowngradeTarget(replica, system)
   }
   return { kind: 'done' }
 }
 
-/**
- * Panics on a request that a member of a newer version proposed and that this version cannot apply.
- *
- * Source: etcd v3.4.23, etcdserver/apply.go, Apply.
- */
-export function panicOnUnknownRequest(replica: Replica, system: System): ApplyResult {
-  printFatalError(system, 'panic: not implemented')
-  emitVersionRefused('unknown-request', replica.membership.version, system)
+const PANICS = {
+  /** Source: etcd v3.4.23, etcdserver/apply.go, Apply. */
+  'unknown-request': () => 'not implemented',
+  /**
+   * Source: etcd v3.6.14, etcdserver/apply_v2.go, v2ToV3Request; v3.7.1, etcdserver/apply/apply.go,
+   * Apply, with the error from k0sproject/k0smotron issue 1578.
+   */
+  'v2-request': ({ v2Requests }: ServerProfile) =>
+    v2Requests === 'none'
+      ? 'unmarshal should never fail (proto: cannot parse invalid wire-format data)'
+      : 'detected disallowed v2 WAL for stage --v2-deprecation=write-only',
+} as const
+
+/** Panics on a request that a member of another version proposed and that this one cannot apply. */
+export function panicOnRequest(
+  replica: Replica,
+  reason: keyof typeof PANICS,
+  system: System,
+): ApplyResult {
+  printFatalError(system, `panic: ${PANICS[reason](profileOf(system))}`)
+  emitVersionRefused(reason, replica.versions.cluster, system)
   replica.leaving = { kind: 'broken' }
   system.exit(2)
   return { kind: 'done' }

@@ -6,7 +6,7 @@
 // Upstream: etcdserver/api/membership/cluster.go, SetVersion; etcdserver/version.
 
 import type { System } from '../../../sim/host/system.ts'
-import { emitEvent } from '../../shared/emit.ts'
+import { emitEvent, printFatalError } from '../../shared/emit.ts'
 import type { EtcdVersionRefused } from '../../shared/event.ts'
 import { logEvent } from '../logger.ts'
 import type { Config } from '../options/config.ts'
@@ -42,7 +42,7 @@ export function readVersionRecord(config: Config, system: System): VersionRecord
 /**
  * Returns the data directory's version record, updated with the etcd version of this process.
  *
- * @param lastIndex - Index of the last v3 request that the backend has applied.
+ * @param lastIndex - Index of the last entry that the previous process applied.
  */
 export function openVersionRecord(
   config: Config,
@@ -53,6 +53,7 @@ export function openVersionRecord(
   const stored = readVersionRecord(config, system) ?? {
     cluster: null,
     index: 0,
+    downgradeTarget: null,
     storage: null,
     etcdVersion,
     earlier: [],
@@ -65,7 +66,7 @@ export function openVersionRecord(
 }
 
 /**
- * Returns the profile under which the current v3 request is applied. Real etcd never applies a
+ * Returns the profile under which the current entry is applied. Real etcd never applies a
  * request twice, but the simulated backend is rebuilt from the log at each start. After an upgrade,
  * a replayed request must have the result that the earlier version gave it.
  */
@@ -146,6 +147,13 @@ export function recordClusterVersion(replica: Replica, system: System): void {
   migrateStorage(replica, system)
 }
 
+/** Saves the membership's downgrade target. */
+export function recordDowngradeTarget(replica: Replica, system: System): void {
+  const { downgradeTarget } = replica.membership
+  replica.versions = { ...replica.versions, downgradeTarget }
+  system.disk.commit(versionFile(replica.config), replica.versions)
+}
+
 /**
  * Moves the storage version to the cluster version, if it is not there yet.
  *
@@ -173,25 +181,38 @@ export function migrateStorage(replica: Replica, system: System): void {
 }
 
 /**
- * Exits and returns true if this binary is older than the cluster version.
+ * Exits and returns true if this binary is older than the cluster version, or is not the one that
+ * an enabled downgrade requires.
  *
- * Source: etcd v3.4.23, membership/cluster.go, mustDetectDowngrade.
+ * Source: etcd v3.5.30, membership/downgrade.go, mustDetectDowngrade; v3.6.14, version/downgrade.go.
  */
 export function exitIfDowngraded(replica: Replica, system: System): boolean {
   const { version } = replica.membership
-  const { release } = profileOf(system)
-  if (version === null || !isOlder(release, version)) return false
-  const cluster = shortVersion(version)
-  const detail = `current version: ${release} is lower than determined cluster version: ${cluster}`
-  logEvent(system, {
-    level: 'fatal',
-    msg: 'invalid downgrade; server version is lower than determined cluster version',
-    fields: { 'current-server-version': release, 'determined-cluster-version': cluster },
-    capnslog: [['C', 'etcdserver/membership', `cluster cannot be downgraded (${detail}).`]],
-  })
-  emitVersionRefused('cluster-newer', version, system)
+  const { downgradeTarget: target } = replica.versions
+  const { release, runsOnlyDowngradeTarget, downgradeCrash } = profileOf(system)
+  if (target !== null && runsOnlyDowngradeTarget) {
+    if (target === toClusterVersion(release)) return false
+    logEvent(system, {
+      level: 'fatal',
+      msg: 'invalid downgrade; server version is not allowed to join when downgrade is enabled',
+      fields: { 'current-server-version': release, 'target-cluster-version': target },
+    })
+    emitVersionRefused('downgrade-enabled', version, system)
+  } else if (version !== null && isOlder(release, version)) {
+    const cluster = shortVersion(version)
+    const detail = `current version: ${release} is lower than determined cluster version: ${cluster}`
+    const msg = 'invalid downgrade; server version is lower than determined cluster version'
+    logEvent(system, {
+      level: downgradeCrash,
+      msg,
+      fields: { 'current-server-version': release, 'determined-cluster-version': cluster },
+      capnslog: [['C', 'etcdserver/membership', `cluster cannot be downgraded (${detail}).`]],
+    })
+    if (downgradeCrash === 'panic') printFatalError(system, `panic: ${msg}`)
+    emitVersionRefused('cluster-newer', version, system)
+  } else return false
   replica.leaving = { kind: 'broken' }
-  system.exit(1)
+  system.exit(downgradeCrash === 'panic' ? 2 : 1)
   return true
 }
 

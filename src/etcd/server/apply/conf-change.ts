@@ -8,7 +8,9 @@ import { emitEvent } from '../../shared/emit.ts'
 import { compareIds, toRaftId } from '../ids.ts'
 import { logEvent } from '../logger.ts'
 import { parseEtcdUrls } from '../options/urls.ts'
+import { releaseStreamDials } from '../transport/stream-reader.ts'
 import { addPeer, removePeer, updatePeer } from '../transport/transport.ts'
+import { applyingProfile } from './cluster-version.ts'
 import { crashDuringApply } from './fatal.ts'
 import {
   addMember,
@@ -150,7 +152,9 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
     }
     case 'update': {
       const existing = membership.members.get(id) ?? member
-      updateRaftAttributes(membership, store, { ...existing, peerUrls })
+      // Only the member list loses the flag. Raft still gives the member no vote.
+      const isLearner = existing.isLearner && applyingProfile(replica).keepsLearnerOnUpdate
+      updateRaftAttributes(membership, store, { ...existing, peerUrls, isLearner })
       const urls = peerUrls.join(' ')
       emitEvent(system, {
         kind: 'member.updated',
@@ -193,10 +197,22 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
       })
       if (!replica.rules.member.disconnectsRemoved) return
       if (id === replica.id) scheduleShutdown(replica, system)
-      else removePeer(replica.transport, raftId, system)
+      else {
+        if (config.isNewClusterForced && winsRaceWithReplay(system))
+          releaseStreamDials(replica.transport, raftId)
+        removePeer(replica.transport, raftId, system)
+      }
     }
   }
 }
+
+/**
+ * Decides whether the dials to a peer, which the replay of the log has just added, are answered
+ * before the replay removes the peer again. Replay takes no simulated time, so the outcome is drawn.
+ *
+ * Source: measured with etcd 3.4.23 and 3.5.16 on a busy machine: 4 of 6 runs.
+ */
+const winsRaceWithReplay = (system: System): boolean => system.randomInt('replay-race', 1, 3) < 3
 
 /**
  * Panics and returns true if a peer URL is invalid. The v3 MemberUpdate accepts any string, and

@@ -120,7 +120,7 @@ function hasPeerUrlConflict(members: Iterable<Member>, { id, peerUrls }: Member)
   return false
 }
 
-function countLearners(members: Iterable<Member>): number {
+export function countLearners(members: Iterable<Member>): number {
   let count = 0
   for (const { isLearner } of members) if (isLearner) count += 1
   return count

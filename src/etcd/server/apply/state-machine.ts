@@ -81,13 +81,15 @@ export interface VersionRecord {
   readonly cluster: string | null
   /** The applied index at which `cluster` was set. */
   readonly index: number
+  /** The target of the downgrade in progress, which a member knows before it replays the WAL. */
+  readonly downgradeTarget: string | null
   /** The storage version, or null if it has never been migrated. */
   readonly storage: string | null
   /** The etcd version of the last process that used the data directory. */
   readonly etcdVersion: EtcdVersion
   /**
    * The etcd versions that used the data directory before `etcdVersion`, oldest first, each with
-   * the index of the last v3 request that it applied.
+   * the index of the last entry that it applied.
    */
   readonly earlier: readonly { readonly etcdVersion: EtcdVersion; readonly lastIndex: number }[]
   /** The indexes of the transactions that only this member rejected: see v3/skipped-reads.ts. */

@@ -23,6 +23,7 @@ import {
 } from '../../discovery/v2/client.ts'
 import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3/client.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
+import { countLearners } from '../apply/membership.ts'
 import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
 import { computeMemberId } from '../ids.ts'
@@ -34,7 +35,7 @@ import { printOutputLines } from '../options/output-line.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
 import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
-import { inspectDataDir, isWalCorrupt } from '../raft/storage.ts'
+import { inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
 import {
   advanceMembersFetch,
   type MembersFetchResult,
@@ -51,6 +52,7 @@ import {
   type UrlsMap,
   validateBootstrap,
   validateJoinExisting,
+  validateLearnerCount,
 } from './bootstrap-mode.ts'
 import {
   resolveInitialCluster,
@@ -158,10 +160,11 @@ function readAndBoot(
     })
   }
   if (mode.kind === 'proxy' && !profileOf(system).hasProxy) {
-    return rejectDataDir(
-      { msg: 'v2 http proxy has already been deprecated in 3.6', fields: { 'dir-type': 'proxy' } },
-      system,
-    )
+    const msg = 'v2 http proxy has already been deprecated in 3.6'
+    logEvent(system, { level: 'panic', msg, fields: { 'dir-type': 'proxy' } })
+    printFatalError(system, `panic: ${msg}`)
+    system.exit(2)
+    return undefined
   }
   if (mode.kind !== 'proxy') {
     const { hasMember } = dataDir
@@ -316,6 +319,8 @@ function firstStep(
     if (isWalCorrupt(config, system))
       return failStart(config, 'server', 'walpb: crc mismatch', system)
     if (exitIfDataIsUnsupported(config, system)) return undefined
+    const error = validateLearnerCount(config, readLearnerCount(config, system))
+    if (error !== undefined) return failStart(config, 'server', error, system)
     if (!profileOf(system).hasBootstrapPhase) warnIfDiscoveryIgnored(config, system)
     return createStartingStep({ kind: 'restart' }, system)
   }
@@ -498,8 +503,9 @@ function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: S
     system,
   )
   if (match.kind === 'mismatch') return failStart(config, 'server', match.reason, system)
-  const { clusterId, members, clusterVersion } = fetched
-  const error = validateClusterVersion(clusterVersion, system)
+  const { clusterId, members } = fetched
+  const error =
+    validateClusterVersion(fetched, system) ?? validateLearnerCount(config, countLearners(members))
   if (error !== undefined) return failStart(config, 'server', error, system)
   return prepareRaftStart(boot, { kind: 'join', id: match.id, clusterId, members }, system)
 }

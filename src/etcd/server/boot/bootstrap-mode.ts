@@ -1,10 +1,12 @@
 import { joinHostPort } from '../../../base/address.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { compareBytes } from '../../v2store/path.ts'
+import { MEMBER_CHANGE_ERRORS } from '../apply/membership.ts'
 import { computeClusterId, computeMemberId, type HexId } from '../ids.ts'
 import { formatMember, type Member, sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { parseUrlAddress } from '../options/urls.ts'
+import { profileOf } from '../profile.ts'
 import type { DataDirectory } from '../raft/storage.ts'
 import type { BootstrapPlan } from './state.ts'
 
@@ -108,10 +110,21 @@ export function validateJoinExisting(config: Config, urls: UrlsMap): string | un
   const error = validateLocalName(config, urls)
   if (error !== undefined) return error
   if (hasDuplicateUrl(urls)) return `initial cluster ${formatUrlsMap(urls)} has duplicate url`
-  if (config.discovery !== '') {
+  // A release that has both kinds of discovery checks only the URL.
+  if (profileOf(config).hasV2Discovery ? config.discovery !== '' : config.v3Discovery !== null) {
     return 'discovery URL should not be set when joining existing initial cluster'
   }
   return undefined
+}
+
+/**
+ * Returns an error message if the cluster has more learners than this member's `--max-learners`.
+ *
+ * Source: etcd v3.6.14, etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL and Finalize.
+ */
+export function validateLearnerCount(config: Config, learners: number): string | undefined {
+  const isExceeded = profileOf(config).checksLearnersAtStart && learners > config.maxLearners
+  return isExceeded ? MEMBER_CHANGE_ERRORS['too-many-learners'] : undefined
 }
 
 function validateLocalName({ name }: LocalMember, urls: UrlsMap): string | undefined {

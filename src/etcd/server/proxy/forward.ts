@@ -85,6 +85,12 @@ export function handleForwardInput(proxy: V2Proxy, input: ProgramInput, system: 
     case 'chunk':
       if (typeof input.body === 'string') attempt.body += input.body
       return
+    case 'response':
+      attempt.head = { status: input.status, headers: [] }
+      if (typeof input.body === 'string') attempt.body = input.body
+      proxy.forwards.delete(input.exchange)
+      relayResponse(attempt, system)
+      return
     case 'ended':
       proxy.forwards.delete(input.exchange)
       relayResponse(attempt, system)

@@ -15,7 +15,7 @@ import { profileOf } from '../profile.ts'
 import { completeRequest, isAwaited } from './pending-requests.ts'
 import { logSlowApply } from './slow-disk.ts'
 import type { RaftMember } from './state.ts'
-import { commitDatabase } from './storage.ts'
+import { commitDatabase, commitMembers } from './storage.ts'
 
 /** Applies a committed entry and completes the local request that is waiting for it, if any. */
 export function applyEntry(server: RaftMember, entry: Entry, system: System): void {
@@ -60,6 +60,7 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
     applyCommand(server, command, system)
   }
   if (command.api === 'v3' && index > replayEndIndex) commitDatabase(server, system)
+  if (command.api === 'members') commitMembers(server, system)
   if (command.api === 'v3') logSlowApply(server, command.logged, applied, system)
   // A member that crashed partway through the entry has not applied it.
   if (server.leaving?.kind === 'broken') return

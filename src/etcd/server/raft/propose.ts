@@ -122,7 +122,11 @@ export function proposeMemberChange(
 /**
  * Registers a pending request and its deadline. Returns the request ID that the entry must carry.
  */
-function registerRequest(server: RaftMember, pending: PendingRequest, system: System): string {
+export function registerRequest(
+  server: RaftMember,
+  pending: PendingRequest,
+  system: System,
+): string {
   const { requests } = server
   requests.waiting.set(requests.next, pending)
   const id = nextRequestId(requests)

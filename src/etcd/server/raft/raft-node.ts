@@ -51,7 +51,7 @@ import { formatRaftPanic } from './log-line.ts'
 import { completeAppliedReads, handleReadStates } from './read-index.ts'
 import { recordWalSync } from './slow-disk.ts'
 import type { Proposal, RaftMember } from './state.ts'
-import { captureSnapshot, persistReady, snapshotIfDue } from './storage.ts'
+import { captureSnapshot, commitMembers, persistReady, snapshotIfDue } from './storage.ts'
 
 /** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
@@ -294,6 +294,7 @@ function handleReady(server: RaftMember, rd: Ready, system: System): void {
     }
     const { index } = rd.snapshot
     server.driver.snapshotIndex = index
+    commitMembers(server, system)
     emitTransientEvent(system, { kind: 'raft.restored', name: server.config.name, index })
     emitStateLoaded(server, 'snapshot', system)
   }

@@ -7,13 +7,12 @@ import { MemoryStorage } from '../../raft/log/memory-storage.ts'
 import type { Snapshot } from '../../raft/message.ts'
 import type { Ready } from '../../raft/ready.ts'
 import { emitEvent } from '../../shared/emit.ts'
-import { decodeSnapshotState, encodeSnapshotState } from '../apply/apply.ts'
+import { decodeSnapshotState, encodeSnapshotState, type SnapshotState } from '../apply/apply.ts'
 import { toConfChange } from '../apply/conf-change.ts'
 import { decodeEntry } from '../apply/entry.ts'
-import { createMembership, recoverMembership } from '../apply/membership.ts'
-import { KEYS_NAMESPACE } from '../apply/v2.ts'
+import { countLearners, createMembership, recoverMembership } from '../apply/membership.ts'
 import { type DatabaseSnapshot, saveDatabase } from '../apply/v3/snapshot-db.ts'
-import type { HexId } from '../ids.ts'
+import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
@@ -122,6 +121,8 @@ interface DatabaseFile {
   readonly compacted: number
   /** Index of the last v3 request that was applied. */
   readonly consistentIndex: number
+  /** The number of learners in the member list. Default: 0. */
+  readonly learners?: number
   /** True from `snapshot restore` until the member's first start. */
   readonly isRestored: boolean
   /**
@@ -143,7 +144,13 @@ const readDatabase = (config: Config, disk: Disk): DatabaseFile =>
  */
 export function commitDatabase({ config, backend, applied }: RaftMember, system: System): void {
   const { compacted } = backend.keys
-  const file: DatabaseFile = { compacted, consistentIndex: applied.index, isRestored: false }
+  const learners = readLearnerCount(config, system)
+  const file: DatabaseFile = {
+    compacted,
+    consistentIndex: applied.index,
+    learners,
+    isRestored: false,
+  }
   system.disk.commit(databaseFile(config), file)
 }
 
@@ -177,11 +184,20 @@ export function readDatabaseContent(
 export const readConsistentIndex = (config: Config, system: System): number =>
   readDatabase(config, system.disk).consistentIndex
 
-/** Returns true if the snapshot file has keys that were written through the v2 API. */
-export function hasV2Keys(config: Config, system: System): boolean {
+/** Returns the number of learners in the member list of the backend database. */
+export const readLearnerCount = (config: Config, system: System): number =>
+  readDatabase(config, system.disk).learners ?? 0
+
+/** Records in the backend database that the member list has changed. */
+export function commitMembers({ config, membership }: RaftMember, system: System): void {
+  const learners = countLearners(membership.members.values())
+  system.disk.commit(databaseFile(config), { ...readDatabase(config, system.disk), learners })
+}
+
+/** Returns the contents of the snapshot file, if there is one. */
+export function readSnapshotState(config: Config, system: System): SnapshotState | undefined {
   const stored = system.disk.value(snapshotFile(config)) as SnapshotFile | undefined
-  const nodes = stored === undefined ? [] : decodeSnapshotState(stored.snapshot.data).nodes
-  return nodes.some(({ path }) => path.startsWith(`${KEYS_NAMESPACE}/`))
+  return stored && decodeSnapshotState(stored.snapshot.data)
 }
 
 /**
@@ -424,7 +440,7 @@ export function forceNewCluster(
   if (lost > 0) {
     logLine(system, 'I', 'etcdserver', `discarding ${lost} uncommitted WAL entries `)
   }
-  const others = replayMembership(loaded, kept).filter(({ id }) => id !== loaded.id)
+  const others = replayMembership(loaded, kept, system).filter(({ id }) => id !== loaded.id)
   const removals = others.map((member, position): Entry => {
     const change = toConfChange({ id: '', change: { kind: 'remove', member } })
     return { kind: 'conf-change', term, index: commit + 1 + position, data: '', change }
@@ -447,19 +463,27 @@ function entriesUpTo(storage: MemoryStorage, commit: number): readonly Entry[] {
   return storage.entries(firstIndex, commit + 1, Number.POSITIVE_INFINITY)
 }
 
-/** Returns the members of the snapshot, updated by the ConfChange entries that follow it. */
+/**
+ * Returns the members of the snapshot, updated by the ConfChange entries that follow it. Without
+ * `forcesOutLearners`, the learners of the snapshot are overlooked.
+ */
 function replayMembership(
   { id, clusterId, snapshot }: LoadedMember,
   entries: readonly Entry[],
+  system: System,
 ): readonly Member[] {
   const membership = createMembership(clusterId, id)
   if (snapshot !== null) recoverMembership(membership, decodeSnapshotState(snapshot.data).nodes)
   const { members } = membership
+  const overlooked = profileOf(system).forcesOutLearners ? [] : snapshot?.confState.learners
+  for (const other of members.keys())
+    if (overlooked?.includes(toRaftId(other))) members.delete(other)
   for (const entry of entries) {
     const { command } = decodeEntry(entry)
     if (command.api !== 'members') continue
     const { kind, member } = command.memberChange
-    if (kind === 'add') members.set(member.id, member)
+    if (kind === 'add' || (kind === 'promote' && !members.has(member.id)))
+      members.set(member.id, member)
     if (kind === 'remove') members.delete(member.id)
   }
   return [...members.values()]

@@ -17,7 +17,7 @@ import { type Member, sortedMembers } from '../member.ts'
 import { profileOf } from '../profile.ts'
 import { formatRequestFailure } from '../transport/failure.ts'
 import { EMPTY_PEER_BODY, sendPeerRequest } from '../transport/request.ts'
-import { proposeClusterRequest } from './propose.ts'
+import { proposeClusterRequest, requestTimeoutUs } from './propose.ts'
 import type { RaftMember } from './state.ts'
 
 /** The member state needed to monitor the cluster version. */
@@ -51,7 +51,7 @@ const INTERVAL_US = seconds(4)
  *
  * Source: etcd v3.4.23, etcdserver/server.go, peerRt.
  */
-const TIMEOUTS = { dial: seconds(2), header: NEVER, total: NEVER, client: 1 } as const
+const TIMEOUTS = { dial: seconds(2), header: NEVER, client: 1, hasKeepAlive: true } as const
 
 /**
  * Delays the storage migration by one monitor interval. A member that joins a running cluster keeps
@@ -92,13 +92,15 @@ function queryNextMember(server: VersionMonitorMember, system: System): void {
 }
 
 function requestVersion(
-  { monitor, config }: VersionMonitorMember,
+  server: VersionMonitorMember,
   { member, position }: { readonly member: Member; readonly position: number },
   system: System,
 ): void {
+  const { monitor, config } = server
   const request = { method: 'GET', path: '/version', body: EMPTY_PEER_BODY } as const
   const peer = { url: member.peerUrls[position] ?? '', dialer: config.peerDialer }
-  const exchange = sendPeerRequest(peer, request, TIMEOUTS, system)
+  const total = profileOf(system).limitsVersionRequests ? requestTimeoutUs(server) : NEVER
+  const exchange = sendPeerRequest(peer, request, { ...TIMEOUTS, total }, system)
   monitor.inFlight = { member, position, exchange, body: '' }
 }
 

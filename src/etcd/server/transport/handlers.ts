@@ -7,7 +7,7 @@ import {
   type HttpRequest,
   peerMessageOf,
 } from '../../../sim/network/http.ts'
-import { type HexId, parseHexId } from '../ids.ts'
+import { type HexId, parseHexId, toRaftId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
 import { profileOf } from '../profile.ts'
 import { RAFTHTTP } from './peer-status.ts'
@@ -154,11 +154,20 @@ function serveMessage(
     const summary = `received and saved database snapshot [index: ${index}, from: ${from}]`
     logLine(system, 'I', RAFTHTTP, `${summary} successfully`)
   }
-  if (from !== undefined && view.removed.has(from)) {
-    logLine(system, 'W', 'etcdserver', `reject message from removed member ${from}`)
-    const text = '{"message":"cannot process message from removed member"}'
-    const headers: Headers = [...clusterIdHeader(view), ['Content-Type', 'application/json']]
-    sendError(exchange, { status: 403, text, headers }, system)
+  const isFromRemoved = from !== undefined && view.removed.has(from)
+  const isMisaddressed =
+    message.to !== toRaftId(view.localId) && profileOf(system).checksMessageRecipient
+  if (isFromRemoved || isMisaddressed) {
+    if (isFromRemoved)
+      logLine(system, 'W', 'etcdserver', `reject message from removed member ${from}`)
+    else {
+      const fields = { 'local-member-id': view.localId }
+      logEvent(system, { level: 'warn', msg: 'rejected Raft message to mismatch member', fields })
+    }
+    // Upstream means to respond with 403, but the handler does not recognize the error's type
+    // (measured with 3.5.30). Only a stream request therefore tells a member that it was removed.
+    const headers: Headers = [...clusterIdHeader(view), ...TEXT_HEADERS]
+    sendError(exchange, { status: 500, text: 'error processing raft message', headers }, system)
     return NO_REPORTS
   }
   system.sendResponse(exchange, { status: 204, headers: clusterIdHeader(view) }, '')

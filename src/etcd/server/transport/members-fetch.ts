@@ -32,15 +32,17 @@ export type MembersFetchResult =
       readonly clusterId: HexId
       readonly members: readonly Member[]
       readonly clusterVersion: string | null
+      readonly downgradeTarget: string | null
     }
   /** `reason` is etcd's error message. */
   | { readonly kind: 'failed'; readonly reason: string }
 
 /**
- * Departure: upstream asks every member for `/version` before it joins. Here the `/members`
- * response carries the cluster version in this header, so that an older binary can refuse to join.
+ * Departure: before it joins, upstream asks the members for `/version` and `/downgrade/enabled`.
+ * Here the `/members` response carries the answers in these headers.
  */
 export const CLUSTER_VERSION_HEADER = 'X-Etcd-Cluster-Version'
+export const DOWNGRADE_TARGET_HEADER = 'X-Etcd-Downgrade-Target'
 
 const ALL_URLS_FAILED = 'could not retrieve cluster information from the given URLs'
 
@@ -123,7 +125,9 @@ function handleResponse(fetch: MembersFetch, system: System): MembersFetchResult
     return tryNextUrl(fetch, `could not parse the cluster ID from cluster res`, system)
   }
   const clusterVersion = getHeader(fetch.head?.headers ?? [], CLUSTER_VERSION_HEADER) ?? null
-  if (members.length > 0) return { kind: 'found', clusterId, members, clusterVersion }
+  const downgradeTarget = getHeader(fetch.head?.headers ?? [], DOWNGRADE_TARGET_HEADER) ?? null
+  if (members.length > 0)
+    return { kind: 'found', clusterId, members, clusterVersion, downgradeTarget }
   return { kind: 'failed', reason: 'failed to get raft cluster member(s) from the given URLs' }
 }
 

@@ -96,7 +96,7 @@ function sendViaPipeline(
   system: System,
 ): boolean {
   if (link.posts < MAX_POSTS) {
-    if (!post(transport, link, { path: '/raft', message }, system)) return false
+    if (!post(transport, link, message, system)) return false
     link.posts += 1
     return true
   }
@@ -119,18 +119,14 @@ function sendSnapshot(
     RAFTHTTP,
     `start to send database snapshot [index: ${index}, to ${link.id}]...`,
   )
-  return post(transport, link, { path: '/raft/snapshot', message }, system)
+  return post(transport, link, message, system)
 }
 
 /** POSTs a message. Returns false if the peer has no usable URL. */
-function post(
-  transport: Transport,
-  link: RemoteLink,
-  { path, message }: { readonly path: string; readonly message: Message },
-  system: System,
-): boolean {
+function post(transport: Transport, link: RemoteLink, message: Message, system: System): boolean {
   const target = currentPeerTarget(link)
   if (target === undefined) return false
+  const path = message.kind === 'snap' ? '/raft/snapshot' : '/raft'
   const type = message.kind === 'snap' ? 'application/octet-stream' : 'application/protobuf'
   const headers: Headers = [
     ...peerRequestHeaders(target.authority, transport.view),
@@ -176,6 +172,11 @@ export function handlePostInput(
   const { message } = call
   const response = completedResponse(call, input)
   const isFailed = input.kind === 'failed'
+  // Go gives a connection that becomes idle to a request that is still dialling, so that request
+  // would not have failed. Departure: its message is sent only now.
+  const isOvertaken = isFailed && input.failure === 'dial-timeout' && link.postedUs > call.sentUs
+  if (isOvertaken && post(transport, link, message, system)) return NO_REPORTS
+  if (!isFailed) link.postedUs = system.monotonic()
   const error = isFailed
     ? formatPeerFailure(link, input.exchange, input.failure, transport.view)
     : checkPostResponse(link, response, transport.view, system)
@@ -186,10 +187,6 @@ export function handlePostInput(
   if (!call.isToRemote && message.kind === 'app')
     recordAppendOutcome(transport, call, error, system)
   const reports = sendNext(transport, link, system)
-  if (error === ERR_MEMBER_REMOVED) {
-    activatePeer(transport, link, system)
-    return [{ kind: 'removed' }]
-  }
   if (error === null) {
     activatePeer(transport, link, system)
     return reports
@@ -199,7 +196,7 @@ export function handlePostInput(
 }
 
 /**
- * Updates the follower statistics. As upstream, a "member removed" response counts as a success.
+ * Updates the follower statistics.
  *
  * Source: api/rafthttp/pipeline.go, handle.
  */
@@ -211,8 +208,7 @@ function recordAppendOutcome(
 ): void {
   const latency = transport.peers.get(peer)?.latency
   if (latency === undefined) return
-  if (error === null || error === ERR_MEMBER_REMOVED)
-    recordAppendSuccess(latency, system.monotonic() - sentUs)
+  if (error === null) recordAppendSuccess(latency, system.monotonic() - sentUs)
   else latency.failCount += 1
 }
 
@@ -253,12 +249,8 @@ function finishSnapshotSend(
   }
   logLine(system, 'W', RAFTHTTP, `${summary} failed to be sent out (${error})`)
   deactivatePeer(link, { action: 'post', source: 'sendMsgSnap', reason: error }, system)
-  return error === ERR_MEMBER_REMOVED
-    ? [{ kind: 'removed' }, ...failureReports(message)]
-    : failureReports(message)
+  return failureReports(message)
 }
-
-const ERR_MEMBER_REMOVED = 'the member has been permanently removed from the cluster'
 
 /**
  * Returns the error for the response to a POST, or null on success.
@@ -273,7 +265,6 @@ function checkPostResponse(
 ): string | null {
   const { status = 0, clusterId = '', text = '' } = response ?? {}
   if (status === 204) return null
-  if (status === 403) return ERR_MEMBER_REMOVED
   const body = text.trimEnd()
   if (status !== 412) return `unexpected http status ${status} while posting to ${link.id}`
   if (body !== 'cluster ID mismatch') return `unhandled error "${body}" when precondition failed`

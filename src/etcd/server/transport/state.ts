@@ -83,6 +83,8 @@ export interface RemoteLink {
   activeSince: Micros | null
   /** Number of POSTs in flight. */
   posts: number
+  /** Monotonic time at which a POST last got a response; 0 if none has. */
+  postedUs: Micros
   /** Messages waiting for a free pipeline worker, oldest first. */
   queued: readonly Message[]
 }
@@ -201,7 +203,17 @@ export function createTransport(view: TransportView): Transport {
 
 export function createRemoteLink({ id, raftId, urls }: TransportPeer): RemoteLink {
   const targets = urls.map(parseRequestTarget)
-  return { id, raftId, urls, targets, picked: 0, activeSince: null, posts: 0, queued: [] }
+  return {
+    id,
+    raftId,
+    urls,
+    targets,
+    picked: 0,
+    activeSince: null,
+    posts: 0,
+    postedUs: 0,
+    queued: [],
+  }
 }
 
 /** Replaces a link's URLs and selects the first one. */
@@ -229,6 +241,7 @@ export function createPeerLink({ id, raftId, urls }: TransportPeer, number: numb
     picked: 0,
     activeSince: null,
     posts: 0,
+    postedUs: 0,
     queued: [],
     number,
     readers: { msgapp: createReader(), message: createReader() },

@@ -136,7 +136,12 @@ export function handleStreamInput(
   system: System,
 ): readonly TransportReport[] {
   const link = findPeerByNumber(transport, call.link)
-  if (link === undefined) return NO_REPORTS
+  if (link === undefined) {
+    // The dial has outlived its peer; see `releaseStreamDials`.
+    system.abort(input.exchange)
+    transport.calls.delete(input.exchange)
+    return input.kind === 'head' && input.head.status === 410 ? [{ kind: 'removed' }] : NO_REPORTS
+  }
   const peerStream = { link, stream: call.stream }
   const isOpen = selectStream(link.readers, call.stream).state === 'open'
   if (input.kind === 'chunk' && isOpen) {
@@ -272,6 +277,12 @@ function logClusterIdMismatch(
   if (response.text.trimEnd() !== MISMATCH) return
   const ids = `peer[${link.id}]=${response.clusterId}, local=${view.clusterId}`
   logLine(system, 'E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`)
+}
+
+/** Lets the dials in flight to a peer continue after the peer has been removed. */
+export function releaseStreamDials({ peers }: Transport, raftId: number): void {
+  for (const reader of Object.values(peers.get(raftId)?.readers ?? {}))
+    if (reader.state === 'dialling') reader.state = 'idle'
 }
 
 /** Stops a stream permanently, when its peer is removed or the process exits. */

@@ -136,3 +136,17 @@ test('a machine whose name starts with "discovery" is diagnosed like any other',
 
   expect(diagnoses?.map(({ name }) => name)).toEqual(['unknown-flag'])
 })
+
+test('a v2 request that 3.7 finds after an upgrade through 3.6 is not a skipped version', () => {
+  const causes = causesOf({
+    'etcd-version': '3.5',
+    cluster: 1,
+    steps: [
+      { at: '10s', upgrade: { machine: 'm1', to: '3.6' } },
+      { at: '30s', upgrade: { machine: 'm1', to: '3.7' } },
+    ],
+    duration: '45s',
+  })
+
+  expect(causes).toEqual([expect.stringContaining('a v2 request after the last snapshot')])
+})

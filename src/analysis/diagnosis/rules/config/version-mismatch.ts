@@ -35,7 +35,18 @@ function findRefusals({ events }: RunFacts, symptoms: readonly Symptom[]): reado
       isProven: true,
       fixParams: [etcdVersion],
     }
-    if (reason === 'data-too-old') {
+    const minorOf = (version: string) => Number(version.split('.')[1] ?? 0)
+    if (reason === 'v2-request' && minorOf(etcdVersion) - minorOf(clusterVersion) < 2) {
+      const causeText = `The log of ${machine} has a v2 request after the last snapshot, and etcd ${etcdVersion} panics on it.`
+      const fixText = `Keep the data directory, run the previous version with a low --snapshot-count until it has taken a snapshot, and upgrade again.`
+      return [{ ...common, name: 'v2-data', causeText, fix: advice(fixText) }]
+    }
+    if (reason === 'downgrade-enabled') {
+      const causeText = `${machine} runs etcd ${etcdVersion}, which the downgrade in progress does not allow to start.`
+      const fixText = `Finish or cancel the downgrade. If ${machine} was a member already, it cannot learn of that, so keep its data directory and replace it.`
+      return [{ ...common, name: 'downgraded-member', causeText, fix: advice(fixText) }]
+    }
+    if (reason === 'v2-request') {
       const causeText = `${machine} was started with etcd ${etcdVersion} on the data of ${old}, but an upgrade cannot skip a minor version.`
       const fixText = `Keep the data directory and go back to ${old}, then upgrade all members one minor version at a time.`
       return [{ ...common, name: 'skipped-version', causeText, fix: advice(fixText) }]

@@ -2,7 +2,6 @@ import { decodeUtf8, encodeUtf8 } from '../../../../base/text/utf8.ts'
 import { NEVER } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
-import { checkAdminPermission } from '../../../auth/permission.ts'
 import { computeAddedMemberId, parseDecimalId } from '../../ids.ts'
 import type { Member } from '../../member.ts'
 import { parseEtcdUrls } from '../../options/urls.ts'
@@ -14,7 +13,7 @@ import { validateMemberAdd, validateMemberRemove } from '../strict-reconfig-chec
 import { forwardToLeader } from './forward-to-leader.ts'
 import type { RpcHandlers } from './handler.ts'
 import { toMemberMessages, toMembershipRpcStatus } from './promotion.ts'
-import { resolveAuthInfo, startLinearizableRead } from './propose.ts'
+import { checkAdminToken, startLinearizableRead } from './propose.ts'
 import { failCall, sendRpcResponse } from './reply.ts'
 
 /**
@@ -22,9 +21,7 @@ import { failCall, sendRpcResponse } from './reply.ts'
  * etcdserver/server.go, checkMembershipOperationPermission.
  */
 function rejectNonAdmin(server: ApiMember, call: V3Call, system: System): boolean {
-  const authInfo = resolveAuthInfo(server, call, system)
-  const error =
-    'error' in authInfo ? authInfo.error : checkAdminPermission(server.backend.users, authInfo)
+  const error = checkAdminToken(server, call.token, system)
   if (error !== undefined) failCall(server, call, error, system)
   return error !== undefined
 }

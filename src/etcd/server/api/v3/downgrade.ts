@@ -11,7 +11,7 @@ import { shortVersion, toClusterVersion } from '../../apply/cluster-version.ts'
 import type { Membership } from '../../apply/membership.ts'
 import { profileOf } from '../../profile.ts'
 import type { Continuation, V3Call } from '../../raft/continuation.ts'
-import { proposeClusterRequest } from '../../raft/propose.ts'
+import { proposeClusterRequest, registerRequest } from '../../raft/propose.ts'
 import type { ApiMember } from '../state.ts'
 import { startLinearizableRead } from './propose.ts'
 import { failCall, sendRpcResponse } from './reply.ts'
@@ -40,7 +40,8 @@ export function checkDowngrade(
 ): void {
   const { membership } = server
   const target = request.action === ACTION.CANCEL ? null : toClusterVersion(request.version)
-  const canCancel = membership.downgradeTarget !== null || profileOf(system).canDowngrade
+  const { canDowngrade } = profileOf(system)
+  const canCancel = membership.downgradeTarget !== null || canDowngrade
   const error =
     target === null ? (canCancel ? undefined : 'no-downgrade') : validateTarget(membership, target)
   if (error !== undefined) failCall(server, call, error, system)
@@ -48,7 +49,13 @@ export function checkDowngrade(
   else {
     const context = { kind: 'v3', task: { kind: 'finish-downgrade', call } } as const
     const pending = { exchange: call.exchange, context, startedUs: system.monotonic() }
-    proposeClusterRequest(server, { kind: 'downgrade', target }, pending, system)
+    if (canDowngrade) proposeClusterRequest(server, { kind: 'downgrade', target }, pending, system)
+    else {
+      // The request takes effect, but applying it yields no result, so the caller times out.
+      const unawaited = { ...pending, exchange: 0, context: { kind: 'cluster-version' } } as const
+      proposeClusterRequest(server, { kind: 'downgrade', target }, unawaited, system)
+      registerRequest(server, pending, system)
+    }
   }
 }
 

@@ -7,6 +7,7 @@ import { toMemberId } from '../../apply/membership.ts'
 import { formatDecimalId } from '../../ids.ts'
 import { requestTimeoutUs } from '../../raft/propose.ts'
 import { sendPeerRequest } from '../../transport/request.ts'
+import { promotionHeaders } from '../promotion.ts'
 import { jsonResponse, sendResponse, textError } from '../responses.ts'
 import type { ApiMember } from '../state.ts'
 import { leaseTimeToLive, renewLeaseLocally } from './lease-expiry.ts'
@@ -104,7 +105,8 @@ function sendToLeader(server: ApiMember, forwarded: ForwardedRequest, system: Sy
   const path = kind === 'promote' ? `/members/promote/${formatDecimalId(id)}` : PATHS[kind]
   const body = { kind: 'peer-call', message: { id, withKeys } } as const
   const total = Math.max(1, deadlineUs - system.monotonic())
-  const request = { method: 'POST', path, body } as const
+  const headers = kind === 'promote' ? promotionHeaders(forwarded.call.token, system) : []
+  const request = { method: 'POST', path, headers, body } as const
   const limits = { dial: NEVER, header: NEVER, total }
   server.calls.forwarded.set(
     sendPeerRequest(

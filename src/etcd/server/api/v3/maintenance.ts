@@ -4,7 +4,6 @@ import type { System } from '../../../../sim/host/system.ts'
 import { internalErrorMessage } from '../../../api/errors.ts'
 import type { MessageInit } from '../../../api/schema.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
-import { checkAdminPermission } from '../../../auth/permission.ts'
 import { hashKeys } from '../../../mvcc/key-hash.ts'
 import { isRejected } from '../../../mvcc/response.ts'
 import { transferLeader } from '../../../raft/node.ts'
@@ -22,7 +21,7 @@ import { runRaftAction } from '../../raft/raft-node.ts'
 import type { ApiMember } from '../state.ts'
 import { startDowngradeCall } from './downgrade.ts'
 import type { RpcHandlers } from './handler.ts'
-import { proposeForCall, resolveAuthInfo } from './propose.ts'
+import { checkAdminToken, proposeForCall } from './propose.ts'
 import { closeRpcStream, failCall, sendRpcResponse } from './reply.ts'
 
 /** Timer that polls for the completion of a MoveLeader request. */
@@ -36,9 +35,7 @@ const RPC = 'etcdserver/api/v3rpc'
  * Source: etcd v3.4.23, etcdserver/api/v3rpc/maintenance.go, isAuthenticated.
  */
 function rejectNonAdmin(server: ApiMember, call: V3Call, system: System): boolean {
-  const authInfo = resolveAuthInfo(server, call, system)
-  const error =
-    'error' in authInfo ? authInfo.error : checkAdminPermission(server.backend.users, authInfo)
+  const error = checkAdminToken(server, call.token, system)
   if (error === undefined) return false
   const isTranslated = profileOf(system).translatesMaintenanceErrors
   failCall(

@@ -1,7 +1,7 @@
 import type { System } from '../../../../sim/host/system.ts'
 import type { RpcErrorName } from '../../../api/errors.ts'
 import { sizeOfMessage, withLengthPrefix } from '../../../api/size.ts'
-import { ANONYMOUS, type AuthInfo } from '../../../auth/permission.ts'
+import { ANONYMOUS, type AuthInfo, checkAdminPermission } from '../../../auth/permission.ts'
 import { TOKEN_TTL_US } from '../../apply/v3/auth.ts'
 import { ALARM_TYPE } from '../../apply/v3/backend.ts'
 import { RAFT_REQUEST_FIELDS, type V3Operation } from '../../apply/v3/internal-raft-request.ts'
@@ -20,7 +20,7 @@ import { failCall } from './reply.ts'
  */
 export function resolveAuthInfo(
   { backend }: ApiMember,
-  { token }: V3Call,
+  { token }: Pick<V3Call, 'token'>,
   system: System,
 ): AuthInfo | { readonly error: RpcErrorName } {
   if (token === '') return ANONYMOUS
@@ -34,6 +34,16 @@ export function resolveAuthInfo(
   }
   tokens.set(token, { ...entry, expiresUs: now + TOKEN_TTL_US })
   return { user: entry.user, revision: users.revision }
+}
+
+/** Returns an error unless auth is disabled or the token belongs to a user with the root role. */
+export function checkAdminToken(
+  server: ApiMember,
+  token: string,
+  system: System,
+): RpcErrorName | undefined {
+  const authInfo = resolveAuthInfo(server, { token }, system)
+  return 'error' in authInfo ? authInfo.error : checkAdminPermission(server.backend.users, authInfo)
 }
 
 /** Maximum number of committed but unapplied entries. Source: maxGapBetweenApplyAndCommitIndex. */

@@ -226,14 +226,17 @@ function dispatch(server: ApiMember, call: V3Call, message: object, system: Syst
  * newStreamInterceptor.
  */
 function intercept(
-  { membership, id, raft }: ApiMember,
+  { membership, id, raft, config }: ApiMember,
   { method }: V3Call,
   message: object | undefined,
   needsLeader: boolean,
 ): RpcErrorName | undefined {
   if (membership.members.get(id)?.isLearner === true) {
     const isSerializableRead = method === 'etcdserverpb.KV/Range' && isSerializable(message)
-    if (!isSerializableRead && method !== 'etcdserverpb.Maintenance/Status') return 'learner'
+    const isAllowed =
+      method === 'etcdserverpb.Maintenance/Status' ||
+      (method === 'etcdserverpb.Maintenance/Snapshot' && profileOf(config).servesSnapshotAsLearner)
+    if (!isSerializableRead && !isAllowed) return 'learner'
   }
   return needsLeader && raft.leader === 0 ? 'no-leader' : undefined
 }
