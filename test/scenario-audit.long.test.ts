@@ -2,17 +2,17 @@
 // regression test only if its expectations notice when its fault is missing or never ends. Failed
 // steps and narration do not count here, because they fail for incidental reasons.
 
-import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { formatDuration } from '../src/base/text/duration.ts'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
 import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
-import { runScenario, type Scenario, Simulation } from '../src/index.ts'
+import { type Scenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { builtinScenarios } from '../src/package.ts'
 import type { Action } from '../src/world/runtime/action.ts'
 import { isDisruptive } from '../src/world/runtime/action-properties.ts'
 import { withoutTrigger } from '../src/world/runtime/triggers.ts'
+import { listPages, listScenariosOnPage } from './support/documented-scenarios.ts'
 
 const START_BOOTS = 'The start step that follows powers the machine on by itself.'
 const ORDERS_TIMEOUTS = 'Not the fault: the drift only makes the order of the timeouts reliable.'
@@ -65,22 +65,6 @@ const MISCONFIGURED: Readonly<Record<string, readonly string[]>> = {
 type Mutant = readonly [name: string, scenario: Scenario]
 
 const loadBuiltin = (name: string): Scenario => loadScenario(`scenarios/${name}.yaml`, name)
-
-/** Returns the YAML blocks of the guide that have expectations. A fragment gets a cluster. */
-function loadExamples(): readonly Scenario[] {
-  return readdirSync('docs/guide').flatMap((page) => {
-    const text = readFileSync(`docs/guide/${page}`, 'utf8')
-    const blocks = [...text.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(([, block = '']) => block)
-    return blocks
-      .filter((block) => /^expect:/m.test(block))
-      .map((block, index) => {
-        const cluster = /^(cluster|machines):/m.test(block) ? '' : 'cluster: 3\n'
-        const duration = /^duration:/m.test(block) ? '' : 'duration: 60s\n'
-        const file = `${page} example ${index + 1}`
-        return parseScenario(cluster + block + duration, { file, read: () => undefined })
-      })
-  })
-}
 
 /** Returns true if the action ends a fault, or restarts what an earlier step took down. */
 function isRecovery(action: Action, earlier: readonly Action[]): boolean {
@@ -178,11 +162,9 @@ function survives(mutant: Scenario): boolean {
   return true
 }
 
-const examples = loadExamples()
-
-test.each(examples)('$name passes', (example) => {
-  expect(runScenario(example).verdict).toEqual({ kind: 'passed' })
-})
+const examples = listPages('docs/guide')
+  .flatMap(listScenariosOnPage)
+  .map(({ name, text }) => parseScenario(text, { file: name, read: () => undefined }))
 
 test.each([...builtinScenarios().map(loadBuiltin), ...examples])(
   '$name fails an expectation in every mutant that is not exempt',
