@@ -52,6 +52,12 @@ describe('a member that loses power', () => {
     expect(secondsUntil(run, 'm2', 'read: connection timed out')).toBeCloseTo(165, -0.6)
   })
 
+  test('is noticed by a member whose clock drifts', () => {
+    const drift = { at: '0s', 'clock-skew': { machine: 'm2', drift: 100 } }
+    const run = runScenario(withLeaderM1('3.5', [drift, crash], '200s'))
+    expect(secondsUntil(run, 'm2', 'read: connection timed out')).toBeCloseTo(165, -0.6)
+  })
+
   test.each([
     ['3.4', '1 Error: etcdserver: unhealthy cluster', '0 OK'],
     ['3.5', '0 Member', '1 Error: context deadline exceeded'],
