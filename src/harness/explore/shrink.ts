@@ -15,6 +15,7 @@ import { type FailureFacts, signatureOf } from '../run/failure.ts'
 import { withoutChecks } from '../run/recording.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { serializeScenario } from '../scenario/serialize.ts'
+import { Vocabulary } from '../scenario/vocabulary.ts'
 import { attempt, type Extensions, findMainFailure } from './failure.ts'
 import { formatScenarioSize, scenarioSize } from './scenario-size.ts'
 import { withFixedSteps } from './shrink-steps.ts'
@@ -54,7 +55,7 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
     ...new Set([...scenario.bugs, ...extraBugs.filter((bug) => typeof bug === 'string')]),
   ]
   const extensions = extensionsOf(options)
-  const { fuzz: _, ...original } = { ...scenario, seed, bugs }
+  const { fuzz: _, ...original } = { ...withoutImpossibleSteps(scenario), seed, bugs }
   const { run, failures } = attempt(original, extensions)
   // A violation of the user's own invariant is what the user was looking for.
   const isOwn = ({ name }: FailureFacts) => options.invariants?.some((own) => own.name === name)
@@ -88,6 +89,18 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
     tries,
     isMinimal,
   }
+}
+
+/**
+ * Removes the steps that wait for an event which the scenario cannot produce. The fuzzer generates
+ * such steps, but a scenario file must not have them.
+ */
+function withoutImpossibleSteps(scenario: Scenario): Scenario {
+  const vocabulary = new Vocabulary(scenario, 'closed')
+  const isPossible = (action: Action): boolean =>
+    action.kind !== 'trigger' ||
+    action.when.every(({ kind }) => vocabulary.checkKind(String(kind)) === undefined)
+  return { ...scenario, steps: scenario.steps.filter(({ actions }) => actions.every(isPossible)) }
 }
 
 /**

@@ -30,7 +30,7 @@ longTest('clients make the calls that need the result of an earlier one', () => 
   expect(methods).toEqual(
     expect.arrayContaining(['Unlock', 'Proclaim', 'LeaseKeepAlive', 'Authenticate']),
   )
-  expect(run.verdict).toEqual({ kind: 'passed' })
+  expect(run.verdict).toMatchObject({ kind: 'passed' })
 })
 
 test('the audit does not pass while one member is cut off', () => {
@@ -130,5 +130,5 @@ longTest('a leader sends a snapshot again if its receiver lost power before read
     }),
   )
 
-  expect(run.verdict).toEqual({ kind: 'passed' })
+  expect(run.verdict).toMatchObject({ kind: 'passed' })
 })

@@ -93,6 +93,20 @@ test('shrinks a failure, and prints a command that reruns the test on it', async
   expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
 }, 120_000)
 
+test('saves a valid scenario although a generated step waits for an impossible event', async () => {
+  const options = { etcdVersion: '3.6', allowQuorumLoss: false, kinds: ['kv'] } as const
+  const waitsInVain = (seed: number) => {
+    const steps = JSON.stringify(generateFuzzScenario(options, `${seed}`).steps)
+    return steps.includes('machine.resumed') && !steps.includes('"kind":"pause"')
+  }
+  const seed = Array.from({ length: 100 }, (_, index) => index + 1).find(waitsInVain) ?? -1
+  const invariants = [forbid('raft.became-leader')]
+
+  const search = fuzz({ ...options, seeds: { from: seed, to: seed }, invariants, shrinkTime: '0s' })
+
+  await expect(search).rejects.toThrow('Invariant forbidden was violated')
+})
+
 test('fails if an invariant received no event', async () => {
   const search = fuzz({ ...BOOTSTRAPS, invariants: [forbid('member.removed')] })
 

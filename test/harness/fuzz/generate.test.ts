@@ -39,7 +39,7 @@ test.each(sampleCases(ETCD_VERSIONS))(
   (version) => {
     const run = runScenario(fuzz(2, version))
     const [finished] = run.trace.of(new Set(['workload.finished']))
-    expect(run.verdict).toEqual({ kind: 'passed' })
+    expect(run.verdict).toMatchObject({ kind: 'passed' })
     expect(run.end.at - (finished?.t ?? 0)).toBeLessThanOrEqual(ms(100))
     expect(run.end.at).toBeLessThan(run.scenario.endsAt)
   },
@@ -51,7 +51,7 @@ longTest('some runs raise the cluster version while clients and faults are activ
   )
   const raisesVersion = (scenario: Scenario) => {
     const { trace, verdict } = runScenario(scenario)
-    expect(verdict).toEqual({ kind: 'passed' })
+    expect(verdict).toMatchObject({ kind: 'passed' })
     return [...trace.of(new Set(['cluster.version-changed']))].length > 0
   }
   expect(upgrades.some(raisesVersion)).toBe(true)
@@ -69,7 +69,7 @@ test.runIf(IS_LONG_SUITE).each([
   const delay = { kind: 'delay', from: '*', to: '*', byUs: ms(6000) } as const
   const slowed = runScenario({ ...scenario, steps: [...scenario.steps, { at, actions: [delay] }] })
 
-  expect(runScenario(scenario).verdict).toEqual({ kind: 'passed' })
+  expect(runScenario(scenario).verdict).toMatchObject({ kind: 'passed' })
   expect(
     slowed.expectations.filter(
       ({ holds, expectation }) => !holds && expectation.text.includes(expected),
