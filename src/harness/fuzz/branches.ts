@@ -123,16 +123,21 @@ function drawFault(
 ): readonly ScheduledStep[] {
   const durationUs = ms(random.between(cluster.electionUs / 2000, cluster.electionUs / 250))
   const peers = [...cluster.members, ...cluster.spares].filter((name) => name !== machine)
-  const inbound = peers.map((from) => ({ from, to: machine, durationUs }))
-  const outbound = peers.map((to) => ({ from: machine, to, durationUs }))
+  const inbound = peers.map((from) => ({ from, to: machine }))
+  const outbound = peers.map((to) => ({ from: machine, to }))
   const both = [...inbound, ...outbound]
   const links = random.pick([inbound, outbound, both, both.filter(() => random.chance(50))])
-  const hold = (link: (typeof links)[number]): Action => ({ kind: 'hold', ...link, replayUs })
+  const hold = (link: (typeof links)[number]): Action => ({
+    kind: 'hold',
+    ...link,
+    replayUs,
+    durationUs,
+  })
   const actions = random.weighted<readonly Action[]>([
     // The machine resumes with requests from clients, and then receives its peers' old messages.
     [3, [{ kind: 'pause', machine, durationUs }, ...inbound.map(hold)]],
     [3, links.map(hold)],
-    [3, links.map((link) => ({ kind: 'partition-oneway', ...link }))],
+    [3, links.map((link) => ({ kind: 'partition-oneway', ...link, durationUs }))],
     [1, []],
   ])
   if (actions.length === 0) return losePower({ random, cluster, machine, durationUs })

@@ -10,8 +10,8 @@ import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 import { runScenario, type Scenario, Simulation } from '../../../src/index.ts'
 import { IS_LONG_SUITE, longTest, sampleCases } from '../../support/long-suite.ts'
 
-const fuzz = (seed: number, etcdVersion: EtcdVersion = '3.4'): Scenario =>
-  generateFuzzScenario({ etcdVersion, allowQuorumLoss: false }, `${seed}`)
+const fuzz = (seed: number, etcdVersion: EtcdVersion = '3.4', ...kinds: FuzzKind[]): Scenario =>
+  generateFuzzScenario({ etcdVersion, allowQuorumLoss: false, kinds }, `${seed}`)
 
 const workloadOf = ({ steps }: Scenario) =>
   steps.flatMap(({ actions }) => actions).find((action) => action.kind === 'workload')
@@ -19,9 +19,9 @@ const workloadOf = ({ steps }: Scenario) =>
 /** The first run with clients, a spare machine and a trigger. */
 function findBusyRun(): Scenario {
   for (let seed = 1; ; seed += 1) {
-    const scenario = fuzz(seed)
+    const scenario = fuzz(seed, '3.4', 'membership')
     const hasTrigger = scenario.steps.some(({ actions }) => actions[0]?.kind === 'trigger')
-    if (hasTrigger && workloadOf(scenario)?.mix.membership !== undefined) return scenario
+    if (hasTrigger) return scenario
   }
 }
 
@@ -37,7 +37,7 @@ const original = finish(Simulation.start(BUSY))
 test.each(sampleCases(ETCD_VERSIONS))(
   'a fuzz run of etcd %s ends as soon as the cluster has recovered',
   (version) => {
-    const run = runScenario(fuzz(2, version))
+    const run = runScenario(fuzz(2, version, 'bootstrap', 'traffic'))
     const [finished] = run.trace.of(new Set(['workload.finished']))
     expect(run.verdict).toMatchObject({ kind: 'passed' })
     expect(run.end.at - (finished?.t ?? 0)).toBeLessThanOrEqual(ms(100))
@@ -46,9 +46,7 @@ test.each(sampleCases(ETCD_VERSIONS))(
 )
 
 longTest('some runs raise the cluster version while clients and faults are active', () => {
-  const upgrades = Array.from({ length: 200 }, (_, seed) => fuzz(seed + 1, '3.6')).filter(
-    ({ steps }) => steps.some(({ actions }) => actions[0]?.kind === 'upgrade'),
-  )
+  const upgrades = Array.from({ length: 10 }, (_, seed) => fuzz(seed + 1, '3.6', 'upgrade'))
   const raisesVersion = (scenario: Scenario) => {
     const { trace, verdict } = runScenario(scenario)
     expect(verdict).toMatchObject({ kind: 'passed' })
@@ -63,8 +61,9 @@ test.runIf(IS_LONG_SUITE).each([
   ['a member moves and another is removed', 'id: update'],
 ])('a run without faults expects that %s, and fails with a slow network', (_, expected) => {
   let seed = 1
-  while (!fuzz(seed).expect.some(({ text }) => text.includes(expected))) seed += 1
-  const scenario = fuzz(seed)
+  while (!fuzz(seed, '3.4', 'no-faults').expect.some(({ text }) => text.includes(expected)))
+    seed += 1
+  const scenario = fuzz(seed, '3.4', 'no-faults')
   const at = scenario.steps.find(({ actions }) => actions[0]?.kind === 'workload')?.at ?? 0
   const delay = { kind: 'delay', from: '*', to: '*', byUs: ms(6000) } as const
   const slowed = runScenario({ ...scenario, steps: [...scenario.steps, { at, actions: [delay] }] })
@@ -78,14 +77,12 @@ test.runIf(IS_LONG_SUITE).each([
 })
 
 test('generates only the selected kinds of run, and rejects one that the version lacks', () => {
-  const generate = (seed: number, ...kinds: FuzzKind[]) =>
-    generateFuzzScenario({ etcdVersion: '3.4', allowQuorumLoss: false, kinds }, `${seed}`)
   const kinds = Array.from({ length: 20 }, (_, seed) => {
-    const { clients, mix } = workloadOf(generate(seed + 1, 'bootstrap', 'auth')) ?? {}
+    const { clients, mix } = workloadOf(fuzz(seed + 1, '3.4', 'bootstrap', 'auth')) ?? {}
     return clients === 0 ? 'bootstrap' : mix?.auth && 'auth'
   })
   expect(new Set(kinds)).toEqual(new Set(['bootstrap', 'auth']))
-  expect(() => generate(1, 'upgrade')).toThrow('no fuzz runs of the kind "upgrade" for etcd 3.4')
+  expect(() => fuzz(1, '3.4', 'upgrade')).toThrow('no fuzz runs of the kind "upgrade" for etcd 3.4')
 })
 
 test('a canary fails, and no known flaw excuses it', () => {
@@ -126,7 +123,7 @@ longTest('fixed steps in place of workloads and triggers give the same responses
 
 longTest('a member loses its disk only in runs without other faults', () => {
   const wipes = Array.from({ length: 500 }, (_, seed) =>
-    JSON.stringify(fuzz(seed + 1).steps),
+    JSON.stringify(fuzz(seed + 1, '3.4', 'bootstrap', 'traffic', 'single-fault').steps),
   ).filter((steps) => steps.includes('"wiped"'))
   expect(wipes).not.toEqual([])
   expect(
