@@ -32,7 +32,7 @@ const GROUPS = {
     'render',
   ],
   harness: ['scenario', 'run', 'fuzz', 'explore', 'deployment'],
-  frontends: ['steps', 'wire', 'testing', 'gateway', 'confirm', 'web', 'cli'],
+  frontends: ['steps', 'wire', 'faults', 'testing', 'gateway', 'confirm', 'web', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'

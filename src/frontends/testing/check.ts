@@ -13,7 +13,7 @@ import {
 import { throwIssue } from '../../base/errors.ts'
 import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import { ms, seconds } from '../../base/time.ts'
+import { ms } from '../../base/time.ts'
 import {
   createStepFaults,
   enumerateFaults,
@@ -22,7 +22,8 @@ import {
   type Trial,
 } from '../../harness/explore/enumerate.ts'
 import { listRunSteps } from '../../harness/explore/enumerate-scenario.ts'
-import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../../harness/run/evidence/faults.ts'
+import { SearchTally } from '../../harness/explore/search.ts'
+import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import {
@@ -31,7 +32,10 @@ import {
   type FaultOptions,
   listFaultsAtCall,
   selectSpecs,
-} from './faults/generate.ts'
+} from '../faults/generate.ts'
+import { outlastingDurationMs } from '../faults/placement.ts'
+import { createProfile, type Profile } from '../faults/profile.ts'
+import { collectSituations, formatSituations, listSituations } from '../faults/situations.ts'
 import { findReplay, identifyTest } from './replay.ts'
 import {
   type Outcome,
@@ -53,15 +57,17 @@ export interface CheckOptions extends Omit<WorldOptions, 'seed' | 'faults'> {
    */
   readonly seed?: number
   /**
-   * Options for the `faults` arbitrary, or a custom arbitrary. By default, faults start while the
-   * test runs and its applications are making calls, and within the first 30 s.
+   * Options for the `faults` arbitrary, or a custom arbitrary. By default, faults are placed and
+   * sized by the run without faults: its length, and its applications' calls, leases, watches and
+   * auth tokens.
    */
   readonly faults?: FaultOptions | fc.Arbitrary<readonly Step[]>
   /**
    * If true, faults are enumerated instead of generated, and `runs` is ignored: there is one run
    * for each combination of a call of the fault-free run and a kind of fault that can be injected
    * at a call. If no application makes a call, the steps of the cluster take their place, as in
-   * `etcdsim fuzz --every-step`. Each fault lasts for `faults.maxDuration`. With `pairs`, each run is
+   * `etcdsim fuzz --every-step`. Each fault lasts for `faults.maxDuration`, by default 20 s or longer than the longest TTL.
+   * With `pairs`, each run is
    * repeated with a second fault at each later call or step.
    * Default: false.
    */
@@ -90,6 +96,11 @@ export interface CheckResult {
   readonly seed: number
   /** The generated faults of all runs: how many were injected, and how many touched something. */
   readonly faults: FaultCounts
+  /**
+   * The number of runs that reached each situation that matters to the applications, such as
+   * `a lease expired`. Empty for a replay.
+   */
+  readonly situations: Readonly<Record<string, number>>
   /** The evidence of the run without faults, or of the replay. */
   readonly evidence: TestResult['evidence']
 }
@@ -110,8 +121,6 @@ interface FailedWorld {
 }
 
 const SEEDS_PER_REMOVAL = 5
-const MAX_FAULT_WINDOW_US = seconds(30)
-const MIN_CALL_WINDOW_US = ms(100)
 /** A shorter search is extended to this many runs before it fails because no fault had an effect. */
 const MIN_RUNS_WITHOUT_EFFECT = 30
 
@@ -158,7 +167,7 @@ export async function check(
   const replay = findReplay(test)
   if (replay !== undefined) {
     const { evidence } = requirePass(await replayWorld(cluster, shared, body, { test, replay }))
-    return { runs: 1, seed, faults: evidence.faults.generated, evidence }
+    return { runs: 1, seed, faults: evidence.faults.generated, situations: {}, evidence }
   }
   const idle = new Set(shared.invariants)
   const invariants = [...idle].map((invariant): typeof invariant => ({
@@ -168,25 +177,37 @@ export async function check(
       return invariant.onEvent(...args)
     },
   }))
-  let faults = NO_FAULTS
-  const run: Run = async (list, worldSeed) => {
+  const runOnce: Run = (list, worldSeed) => {
     const worldOptions = { echo: false, ...shared, invariants, faults: list, seed: worldSeed }
     const settings = { test, isSearch: true, hasGeneratedFaults: list.length > 0 }
-    const outcome = await runWorld(cluster, worldOptions, body, settings)
-    faults = addFaultCounts(faults, outcome.result?.evidence.faults.generated)
-    return outcome
+    return runWorld(cluster, worldOptions, body, settings)
   }
-  const baseline = await run([], seed)
-  const difference = findDifference(baseline, await run([], seed))
+  const baseline = await runOnce([], seed)
+  const difference = findDifference(baseline, await runOnce([], seed))
   const { evidence } = requirePass(baseline, difference ?? 'Failed without any fault.')
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
+  const { timeline, faultsEndAt } = baseline
+  const profile = createProfile({ ...baseline, origin: timeline.origin, end: faultsEndAt })
+  const createTally = () => new SearchTally([], listSituations(profile))
+  let tally = createTally()
+  const run: Run = async (list, worldSeed) => {
+    const outcome = await runOnce(list, worldSeed)
+    const coverage = collectSituations(outcome.simulation, profile)
+    const generatedFaults = outcome.result?.evidence.faults.generated
+    tally.add({ totals: null, evidence: null, generatedFaults, coverage })
+    return outcome
+  }
   const search = (count: number) =>
-    tryGeneratedFaults(run, createArbitrary(baseline, options), { runs: count, seed })
-  let result = await (everyStep ? tryEveryStep(run, baseline, { ...options, seed }) : search(runs))
-  if (!everyStep && result === runs && faults.effective === 0 && runs < MIN_RUNS_WITHOUT_EFFECT) {
-    faults = NO_FAULTS
+    tryGeneratedFaults(run, createArbitrary(baseline, profile, options), { runs: count, seed })
+  let result = await (everyStep
+    ? tryEveryStep(run, baseline, profile, { ...options, seed })
+    : search(runs))
+  const isIdle = tally.faults.effective === 0
+  if (!everyStep && result === runs && isIdle && runs < MIN_RUNS_WITHOUT_EFFECT) {
+    tally = createTally()
     result = await search(MIN_RUNS_WITHOUT_EFFECT)
   }
+  const { faults, situations } = tally
   if (typeof result !== 'number') {
     const note = result.note ?? `Failed in run ${result.runs} of check with seed ${seed}.`
     throw result.outcome.failure?.annotate(note)
@@ -199,9 +220,9 @@ export async function check(
   }
   const counts = `${faults.effective} of ${formatCount(faults.applied, 'fault')} took effect`
   console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${counts} (seed ${seed}).`,
+    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${counts} (seed ${seed}).\n  Reached: ${formatSituations(tally)}.`,
   )
-  return { runs: result, seed, faults, evidence }
+  return { runs: result, seed, faults, situations, evidence }
 }
 
 function describeIdleSearch(
@@ -219,21 +240,13 @@ function describeIdleSearch(
 }
 
 function createArbitrary(
-  baseline: Outcome<unknown>,
+  { machines, simulation }: Outcome<unknown>,
+  profile: Profile,
   { faults: given = {}, hosts = [] }: CheckOptions,
 ) {
   if ('generate' in given) return given
-  const { calls, machines, timeline, simulation, faultsEndAt } = baseline
-  const lastCallAt = calls.at(-1)?.at ?? Number.POSITIVE_INFINITY
-  const callWindowUs = Math.max(lastCallAt - timeline.origin, MIN_CALL_WINDOW_US)
-  const windowUs = Math.min(faultsEndAt - timeline.origin, callWindowUs, MAX_FAULT_WINDOW_US)
-  const options = {
-    appHosts: hosts,
-    etcdVersion: simulation.scenario.etcdVersion,
-    within: formatDuration(windowUs) as Duration,
-    ...given,
-  }
-  return createFaultArbitrary(machines, options, [...new Set(calls.map(({ caller }) => caller))])
+  const options = { appHosts: hosts, etcdVersion: simulation.scenario.etcdVersion, ...given }
+  return createFaultArbitrary(machines, options, { profile, isRealTime: false })
 }
 
 /**
@@ -292,9 +305,11 @@ async function reproduce(
 async function tryEveryStep(
   run: Run,
   baseline: Outcome<unknown>,
+  profile: Profile,
   { faults: given = {}, everyStep, seed }: CheckOptions & { readonly seed: number },
 ): Promise<number | Counterexample> {
-  const options = 'generate' in given ? { kinds: [] } : given
+  const maxDuration = formatDuration(ms(outlastingDurationMs(profile))) as Duration
+  const options = 'generate' in given ? { kinds: [] } : { maxDuration, ...given }
   const listSteps = baseline.calls.length > 0 ? listCallSteps : listClusterSteps
   const faultsAt = new WeakMap<RunStep, TestStep['faults']>()
   const maxFaults = everyStep === 'pairs' ? 2 : 1

@@ -24,14 +24,16 @@ export class SearchTally {
   runs = 0
   faults = NO_FAULTS
   /** For each coverage point, the number of runs that reached it. */
-  readonly situations: Record<string, number> = Object.fromEntries(
-    COVERAGE_POINTS.map((name) => [name, 0]),
-  )
+  readonly situations: Record<string, number>
   private idleInvariants: readonly string[]
 
-  /** @param invariants The names of the user's invariants, each of which must check something. */
-  constructor(invariants: readonly string[] = []) {
+  /**
+   * @param invariants The names of the user's invariants, each of which must check something.
+   * @param points The situations to count. Default: those of the fuzzer.
+   */
+  constructor(invariants: readonly string[] = [], points = COVERAGE_POINTS) {
     this.idleInvariants = invariants
+    this.situations = Object.fromEntries(points.map((name) => [name, 0]))
   }
 
   add({ totals, evidence, generatedFaults, coverage = [] }: SearchedRun): void {

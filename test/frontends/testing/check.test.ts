@@ -4,7 +4,7 @@ import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { loadWithAppHosts } from '../../../src/frontends/testing/cluster.ts'
-import { FAULT_KINDS } from '../../../src/frontends/testing/faults/kinds.ts'
+import { FAULT_KINDS } from '../../../src/frontends/faults/kinds.ts'
 import {
   check,
   faults,
@@ -76,21 +76,21 @@ describe('check', () => {
       evidence: { applications: [{ host: 'app', etcdCalls: 1 }] },
     })
     expect(printed.join('\n')).toMatch(
-      /^etcdsim: "retry" passed 3 runs with faults: [1-9] of \d faults took effect \(seed 1\)\.$/,
+      /^etcdsim: "retry" passed 3 runs with faults: [1-9] of \d faults took effect \(seed 1\)\.\n {2}Reached: a response was lost in \d of 3 runs, a new leader was elected in \d\.$/,
     )
   })
 
   test('shrinks a failure to one fault, shows one timeline and can rerun the test', async () => {
-    const faults = { kinds: ['drop-response', 'etcdctl compaction'] } as const
+    const faults = { kinds: ['drop-response', 'expire history'] } as const
 
     const message = await messageOf(check(1, { ...OPTIONS, faults }, writesOnce(false)))
 
     expect(message).toMatch(/^written twice/)
     expect(message).toMatch(
-      /steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app' \}, duration: '\w+' \}\]/,
+      /steps: \[\{ at: '[\w.]+', 'drop-response': \{ from: 'app', path: '[\w./]+Txn' \} \}\]/,
     )
     expect(message).toMatch(
-      /FAULT +response 1 to any request from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
+      /FAULT +response 1 to .*Txn from app is lost[\s\S]*FAILED +m1 KV\/Txn .*lost\)[\s\S]*app +log +retrying/,
     )
     const assignment = IS_WINDOWS
       ? "$env:ETCDSIM_REPLAY='.etcdsim/retry.json';"

@@ -1,25 +1,15 @@
-import type { Micros, SimTime } from '../../../base/time.ts'
+import type { Micros } from '../../../base/time.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { type AppCallEvent, isAppCall } from '../../../world/runtime/app-call.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'
 import type { ArmedTrigger } from '../../../world/runtime/triggers.ts'
+import type { ClientCall } from '../../faults/profile.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
-/** An application's request that has reached its server. */
-export interface Call {
-  readonly caller: string
+/** An application's request that has reached its server, which is on the host `callee`. */
+export interface Call extends ClientCall {
   readonly callee: string
-  /** The HTTP method, or an empty string if the protocol is not HTTP. */
-  readonly method: string
-  /**
-   * The request path, such as `/etcdserverpb.KV/Put`, or an empty string if the protocol is not
-   * HTTP.
-   */
-  readonly path: string
-  /** True for a watch or another stream. */
-  readonly isStream: boolean
-  readonly at: SimTime
 }
 
 type Tampering = Extract<Action, { readonly kind: 'tamper-response' }>

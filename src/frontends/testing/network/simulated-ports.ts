@@ -127,12 +127,13 @@ export class SimulatedPorts {
   private submit(connection: Connection, upstream: UpstreamRequest): Exchange {
     const { local, remote, peer } = connection.socket
     if (peer?.contacts !== undefined) peer.contacts.etcdCalls += 1
-    const { method, path } = upstream.request
+    const { method, path, body } = upstream.request
     const ends = { caller: remote.host, callee: local.host }
     const call = this.runtime.network.calls.request({
       ...ends,
       method,
       path,
+      body,
       isStream: upstream.isWatch,
     })
     this.requestCount += 1

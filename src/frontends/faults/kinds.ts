@@ -1,18 +1,21 @@
-// The faults that `check` and `faults` generate. Each kind of fault is named after the type of step
-// that it generates. generate.ts draws lists of faults, arbitrary.ts shrinks them, and schedule.ts
-// applies a list to a world.
+// The faults that `check`, `faults` and `exec` generate. Each kind of fault is named after the type
+// of step that it generates.
 
-import { formatDuration } from '../../../base/text/duration.ts'
-import { ms, seconds } from '../../../base/time.ts'
-import type { Step } from '../../../harness/scenario/schema.ts'
-import { APP_PROGRAM, type AppCallEvent } from '../../../world/runtime/app-call.ts'
+import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
+import { ms, seconds } from '../../base/time.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { APP_PROGRAM, type AppCallEvent } from '../../world/runtime/app-call.ts'
+import type { Profile } from './profile.ts'
 
 /**
- * A type of step that can be generated, followed by the command in the case of `etcdctl`.
+ * A type of step that can be generated, followed by its value in the case of `etcdctl` and `expire`.
  *
  * - `partition` separates one member from the others, so its clients still reach it.
  * - `pause` freezes a machine, or only its applications. `kill` kills etcd, or the applications.
  * - `crash` keeps or loses the writes that were not synced; the step says which.
+ * - `expire history` may come with steps that keep a watcher away, and `expire auth-tokens` with a
+ *   reset of a client's connections.
+ * - `expire lease-of` ends a lease before its TTL, which a holder that relies on the TTL cannot survive.
  * - `wipe` comes with a `crash`, since etcd notices an empty disk only when it starts.
  */
 export type FaultKind =
@@ -25,7 +28,9 @@ export type FaultKind =
   | 'partition-oneway'
   | 'partition'
   | 'isolate'
-  | 'etcdctl compaction'
+  | 'expire history'
+  | 'expire auth-tokens'
+  | 'expire lease-of'
   | 'pause'
   | 'clock-skew'
   | 'kill'
@@ -36,13 +41,14 @@ export type FaultKind =
 
 /** The inputs from which the steps of one fault are created. */
 export interface FaultParameters {
-  /** The target: a host, a role, `event-machine` or `event-peer`. */
+  /** The target: a host, a role, `event-machine` or `event-peer`; or a prefix of leased keys. */
   readonly host: string
   /** The machines that run etcd, other than `host`. */
   readonly peers: readonly string[]
   /** Severity in (0, 1]. Most faults ignore it. */
   readonly strength: number
   readonly duration: string
+  readonly profile: Profile
 }
 
 /**
@@ -53,9 +59,18 @@ export interface FaultSpec {
   readonly kind: FaultKind
   /**
    * The hosts that the fault applies to: any host (`network`), any machine, the machines that run
-   * etcd or an application, or the hosts from which applications make calls.
+   * etcd or an application, or the hosts of the clients that make calls, watch (`watcher`) or
+   * authenticate (`user`). `leased-prefix` selects prefixes of leased keys instead of hosts.
    */
-  readonly on: 'network' | 'machine' | 'etcd' | 'app' | 'caller'
+  readonly on:
+    | 'network'
+    | 'machine'
+    | 'etcd'
+    | 'app'
+    | 'caller'
+    | 'watcher'
+    | 'user'
+    | 'leased-prefix'
   /**
    * Relative frequency. Partitions and pauses find the most bugs, because the affected process does
    * not notice them.
@@ -67,14 +82,44 @@ export interface FaultSpec {
   readonly keepsQuorum?: true
   /** True if the fault soon forces a client to reconnect. */
   readonly breaksConnections?: true
+  /** True if the fault keeps a client on its host from renewing a lease, without ending the client. */
+  readonly silencesHost?: true
   readonly needsV3?: true
   /**
    * The event of a call at which `CheckOptions.everyStep` injects the fault. Absent if `everyStep`
    * skips this fault.
    */
   readonly atCall?: AppCallEvent['kind']
-  /** Returns the steps without their time, or none if the cluster is too small for the fault. */
+  /**
+   * Returns the steps without their time, or none if the cluster is too small for the fault. A step
+   * with `after` starts that much later than the others.
+   */
   readonly create: (parameters: FaultParameters) => readonly Step[]
+}
+
+/** A kind of fault with its target. */
+export interface Choice {
+  readonly host: string
+  readonly spec: FaultSpec
+}
+
+/** The time that a compaction takes to reach all members. */
+const COMPACTION_US = ms(100)
+
+/**
+ * Resets a watcher's connections, and holds back the events of its next watch until the history has
+ * been compacted. Unlike a partition, this lets writers on the same host continue.
+ */
+function compactBehindWatcher({ host, duration, profile }: FaultParameters): readonly Step[] {
+  const path = profile.watches.find(({ client }) => client === host)?.path ?? '*/Watch'
+  const endUs = requireDuration(duration as Duration, 'duration') + COMPACTION_US
+  const by = formatDuration(endUs + COMPACTION_US)
+  return [
+    { 'delay-response': { from: host, path, by }, duration },
+    { 'reset-connections': host },
+    { expire: 'history', after: duration },
+    { 'reset-connections': host, after: formatDuration(endUs) },
+  ]
 }
 
 /** Ordered from mild to severe. Shrinking moves a fault towards the first entry. */
@@ -139,6 +184,7 @@ export const FAULT_SPECS: readonly FaultSpec[] = [
     kind: 'partition-oneway',
     on: 'network',
     weight: 2,
+    silencesHost: true,
     create: ({ host, duration }) => [{ 'partition-oneway': { from: host, to: '*' }, duration }],
   },
   {
@@ -152,22 +198,54 @@ export const FAULT_SPECS: readonly FaultSpec[] = [
     kind: 'isolate',
     on: 'network',
     weight: 3,
+    silencesHost: true,
     atCall: 'app.requested',
     create: ({ host, duration }) => [{ isolate: host, duration }],
   },
   {
-    kind: 'etcdctl compaction',
+    kind: 'expire history',
     on: 'etcd',
     weight: 1,
     isInstant: true,
     keepsQuorum: true,
     needsV3: true,
-    create: () => [{ etcdctl: { run: 'compaction $revision', from: 'leader' } }],
+    create: () => [{ expire: 'history' }],
+  },
+  {
+    kind: 'expire history',
+    on: 'watcher',
+    weight: 1,
+    keepsQuorum: true,
+    needsV3: true,
+    create: compactBehindWatcher,
+  },
+  {
+    kind: 'expire auth-tokens',
+    on: 'user',
+    weight: 1,
+    isInstant: true,
+    keepsQuorum: true,
+    needsV3: true,
+    // An open watch presents its token again only when it reconnects.
+    create: ({ host, strength }) => [
+      { expire: 'auth-tokens' },
+      ...(strength > 0.3 ? [{ 'reset-connections': host }] : []),
+    ],
+  },
+  {
+    kind: 'expire lease-of',
+    on: 'leased-prefix',
+    weight: 2,
+    isInstant: true,
+    keepsQuorum: true,
+    needsV3: true,
+    create: ({ host }) => [{ expire: { 'lease-of': host } }],
   },
   {
     kind: 'pause',
     on: 'app',
     weight: 2,
+    silencesHost: true,
     keepsQuorum: true,
     atCall: 'app.responded',
     create: ({ host, duration }) => [{ pause: { machine: host, program: APP_PROGRAM }, duration }],
@@ -243,5 +321,5 @@ export const FAULT_KINDS: readonly FaultKind[] = [...new Set(FAULT_SPECS.map(({ 
 
 /** All kinds except those that etcd or its clients are not designed to survive. */
 export const DEFAULT_FAULT_KINDS = FAULT_KINDS.filter(
-  (kind) => kind !== 'clock-skew' && kind !== 'wipe' && kind !== 'etcdctl member remove',
+  (kind) => !['clock-skew', 'wipe', 'etcdctl member remove', 'expire lease-of'].includes(kind),
 )

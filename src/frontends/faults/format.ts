@@ -1,4 +1,4 @@
-import type { Step } from '../../../harness/scenario/schema.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
 
 /**
  * The invariant that the last run with a given fault list violated, for printing in

@@ -1,3 +1,10 @@
+// Generates the faults of a search for bugs in clients, as lists of steps. Nothing in this folder
+// depends on where the clients run: in the sandbox of `check`, or as real processes.
+//
+// A search first runs without faults, and profile.ts reads from that run what the clients do.
+// placement.ts draws faults of the kinds in kinds.ts to fit the profile, this file turns them into
+// steps, and arbitrary.ts shrinks them. situations.ts tells what each run has reached.
+
 import fc from 'fast-check'
 import {
   BOOLEAN,
@@ -10,38 +17,46 @@ import {
   requireArgument,
   STRING,
   validateOptions,
-} from '../../../base/arguments.ts'
-import { throwIssue } from '../../../base/errors.ts'
-import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
-import { formatLiteral } from '../../../base/text/format-literal.ts'
-import { ms, seconds } from '../../../base/time.ts'
+} from '../../base/arguments.ts'
+import { throwIssue } from '../../base/errors.ts'
+import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
+import { formatLiteral } from '../../base/text/format-literal.ts'
+import { ms, seconds } from '../../base/time.ts'
 import {
   DEFAULT_ETCD_VERSION,
   ETCD_VERSIONS,
   type EtcdVersion,
   hasV3Api,
   requireEtcdVersion,
-} from '../../../base/version.ts'
-import type { Step } from '../../../harness/scenario/schema.ts'
-import { matchesRequest } from '../../../sim/network/deliver.ts'
-import { maxStallAfter } from '../../../sim/network/link.ts'
-import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
-import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
-import type { Call } from '../network/calls.ts'
-import { type EncodedFault, FaultListArbitrary, TRIGGERS } from './arbitrary.ts'
+} from '../../base/version.ts'
+import type { Step } from '../../harness/scenario/schema.ts'
+import { matchesRequest } from '../../sim/network/deliver.ts'
+import { maxStallAfter } from '../../sim/network/link.ts'
+import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../world/runtime/triggers.ts'
+import {
+  AT_TIME,
+  type EncodedFault,
+  FaultListArbitrary,
+  ON_REQUEST,
+  ON_STREAM,
+} from './arbitrary.ts'
 import { generatedSteps, violatedInvariants } from './format.ts'
 import {
+  type Choice,
   DEFAULT_FAULT_KINDS,
   FAULT_KINDS,
   FAULT_SPECS,
   type FaultKind,
   type FaultSpec,
 } from './kinds.ts'
+import { drawFaults, listOutlastedLeases } from './placement.ts'
+import { type ClientCall, type Profile, UNKNOWN_PROFILE, withoutQuery } from './profile.ts'
 
 /** Options of `faults`. */
 export interface FaultOptions {
   /**
-   * The types of step to generate. Default: all except `clock-skew`, `wipe` and
+   * The types of step to generate. Default: all except `clock-skew`, `wipe`, `expire lease-of` and
    * `etcdctl member remove`.
    */
   readonly kinds?: readonly FaultKind[]
@@ -51,9 +66,9 @@ export interface FaultOptions {
   readonly etcdVersion?: EtcdVersion
   /** Maximum number of faults. Default: 3. */
   readonly max?: number
-  /** Latest start time of a fault. Default: 30 s. */
+  /** Latest start time of a fault. Default: 30 s, but the length of the test in `check`. */
   readonly within?: Duration
-  /** Maximum duration of a fault. Default: 20 s. */
+  /** Maximum duration of a fault. Default: 20 s, but `check` adapts it to the test and its TTLs. */
   readonly maxDuration?: Duration
   /** If true, a majority of the machines is free of faults at all times. Default: false. */
   readonly keepQuorum?: boolean
@@ -87,9 +102,14 @@ const CHOICES_PER_WEIGHT = 24
 const RECOVERY_US = seconds(5)
 const RESTART_US = seconds(10)
 
-interface Choice {
-  readonly host: string
-  readonly spec: FaultSpec
+/** What a search knows about the clients for which it generates faults. */
+export interface Clients {
+  readonly profile: Profile
+  /**
+   * True if the clients are real processes of `serve`. Faults then last a few seconds, and wait for
+   * the event `client.requested`. A lease that is too long to wait for is revoked instead.
+   */
+  readonly isRealTime: boolean
 }
 
 /**
@@ -125,27 +145,24 @@ export function faults(
   return createFaultArbitrary(hosts, options)
 }
 
-/**
- * Implements `faults`.
- * @param callers The hosts from which applications are known to make calls.
- */
+/** Implements `faults`, and fits the faults to the clients if those are known. */
 export function createFaultArbitrary(
   hosts: number | readonly string[],
   options: FaultOptions,
-  callers: readonly string[] = [],
+  known: Clients = { profile: UNKNOWN_PROFILE, isRealTime: false },
 ): fc.Arbitrary<readonly Step[]> {
-  const specs = selectSpecs(options)
-  const {
-    appHosts = [],
-    max = 3,
-    within = '30s',
-    maxDuration = '20s',
-    keepQuorum = false,
-  } = options
+  const { kinds = listDefaultKinds(known), appHosts = [], max = 3, keepQuorum = false } = options
+  const specs = selectSpecs({ ...options, kinds })
+  const { within, maxDuration } = options
+  const profile =
+    within === undefined
+      ? known.profile
+      : limitProfile(known.profile, requireDuration(within, 'within') / 1000)
+  const clients = { ...known, profile }
   const names =
     typeof hosts === 'number' ? Array.from({ length: hosts }, (_, index) => `m${index + 1}`) : hosts
-  const choices = specs.flatMap((spec) => listChoices(spec, names, appHosts, callers))
-  if (choices.length === 0) throwNoApplicableFault(names, options.kinds ?? DEFAULT_FAULT_KINDS)
+  const choices = specs.flatMap((spec) => listChoices(spec, names, appHosts, clients))
+  if (choices.length === 0) throwNoApplicableFault(names, kinds)
   // Half of a kind's weight goes to the application hosts and half to the other hosts, if the kind
   // applies to both groups.
   const weightedChoices = choices.flatMap(({ host, spec }, index) => {
@@ -154,20 +171,23 @@ export function createFaultArbitrary(
       (other) => appHosts.includes(other.host) === appHosts.includes(host),
     )
     const groupCount = sameGroup.length === sameKind.length ? 1 : 2
-    return Array<number>(
-      Math.ceil((spec.weight * CHOICES_PER_WEIGHT) / groupCount / sameGroup.length),
-    ).fill(index)
+    const length = Math.ceil((spec.weight * CHOICES_PER_WEIGHT) / groupCount / sameGroup.length)
+    return Array.from({ length }, () => ({ host, spec, index }))
   })
-  const indexesOf = (matches: (choice: Choice, index: number) => boolean) =>
-    choices.flatMap((choice, index) => (matches(choice, index) ? [index] : []))
-  const arbitrary = new FaultListArbitrary({
-    weightedChoices,
-    breakingChoices: weightedChoices.filter((index) => choices[index]?.spec.breaksConnections),
-    followUpChoices: indexesOf(({ spec }) => spec.kind === 'reset-connections'),
+  const lists = drawFaults({
+    ...clients,
+    choices: weightedChoices,
     max,
-    within: requireDuration(within, 'within') / 1000,
-    maxDuration: requireDuration(maxDuration, 'maxDuration') / 1000,
-    milder: (than) => indexesOf(({ host }, index) => index < than && host === choices[than]?.host),
+    maxDurationMs:
+      maxDuration === undefined
+        ? undefined
+        : Math.max(1, Math.floor(requireDuration(maxDuration, 'maxDuration') / 1000)),
+  })
+  const arbitrary = new FaultListArbitrary(lists, {
+    milder: (than) =>
+      choices.flatMap(({ host }, index) =>
+        index < than && host === choices[than]?.host ? index : [],
+      ),
     isInstant: (choice) => choices[choice]?.spec.isInstant === true,
   })
   const machines = names.filter(
@@ -186,7 +206,7 @@ export function createFaultArbitrary(
       (fault) => fault.spec !== replacement?.spec || fault === replacement,
     )
     const list = limitToMinority(allowed, minority, appHosts).flatMap((fault) =>
-      decode(fault, machines, keepQuorum),
+      decode(keepQuorum ? withoutUnsafeTrigger(fault) : fault, machines, clients),
     )
     for (const step of list) generatedSteps.add(step)
     return Object.defineProperty(list, fc.toStringMethod, {
@@ -195,12 +215,33 @@ export function createFaultArbitrary(
   })
 }
 
+function listDefaultKinds({ profile, isRealTime }: Clients): readonly FaultKind[] {
+  const canWait = listOutlastedLeases(profile, isRealTime).length === profile.leases.length
+  return isRealTime && !canWait ? [...DEFAULT_FAULT_KINDS, 'expire lease-of'] : DEFAULT_FAULT_KINDS
+}
+
+/** Returns a profile with another length, and without the calls that come later. */
+function limitProfile(profile: Profile, lengthMs: number): Profile {
+  const limit = <C extends { readonly atMs: number }>(calls: readonly C[]) =>
+    calls.filter(({ atMs }) => atMs <= lengthMs)
+  const { calls, writes, leases, watches, logins } = profile
+  return {
+    ...profile,
+    lengthMs,
+    calls: limit(calls),
+    writes: limit(writes),
+    leases: limit(leases),
+    watches: limit(watches),
+    logins: limit(logins),
+  }
+}
+
 /**
  * Returns the faults that can be injected at the last call in `calls`. Each fault is a list of
  * scenario steps.
  */
 export function listFaultsAtCall(
-  calls: readonly Call[],
+  calls: readonly ClientCall[],
   options: FaultOptions,
 ): readonly (readonly Step[])[] {
   const call = calls.at(-1)
@@ -211,14 +252,20 @@ export function listFaultsAtCall(
     if (spec.kind === 'drop-response')
       return [[{ at: '0s', 'drop-response': selectResponse(call, calls) }]]
     const timing = { at: '0s', when: { kind: spec.atCall }, nth: calls.length }
-    const steps = spec.create({ host: targetAtCall(spec), peers: [], strength: 1, duration })
+    const steps = spec.create({
+      host: targetAtCall(spec),
+      peers: [],
+      strength: 1,
+      duration,
+      profile: UNKNOWN_PROFILE,
+    })
     return [steps.map((step) => ({ ...timing, ...step }))]
   })
 }
 
 /** Returns the value of a `drop-response` step that selects the last of the calls. */
-function selectResponse({ caller: from, path: target }: Call, calls: readonly Call[]) {
-  const path = target.replace(/\?.*/, '').replace(/^\/+/, '/')
+function selectResponse({ caller: from, path: target }: ClientCall, calls: readonly ClientCall[]) {
+  const path = withoutQuery(target)
   const matching = calls.filter((call) => call.caller === from && matchesRequest(call, { path }))
   return { from, path, nth: matching.length }
 }
@@ -245,50 +292,84 @@ function listChoices(
   spec: FaultSpec,
   names: readonly string[],
   appHosts: readonly string[],
-  callers: readonly string[],
+  { profile, isRealTime }: Clients,
 ): readonly Choice[] {
+  const clientsOf = (calls: Profile['calls']) => [...new Set(calls.map(({ client }) => client))]
+  const callers = clientsOf(profile.calls)
   const machines = names.filter((name) => !NON_MACHINE_HOSTS.includes(name))
   const app = appHosts.length > 0 ? appHosts : machines
   const hosts = {
-    network: [...names, ...appHosts],
+    network: [...new Set([...names, ...appHosts, ...(isRealTime ? callers : [])])],
     machine: [...machines, ...appHosts],
     etcd: machines,
-    app,
+    app: isRealTime ? [] : app,
     caller: callers.length > 0 ? callers : [...app, 'operator'],
+    watcher: clientsOf(profile.watches),
+    user: clientsOf(profile.logins),
+    'leased-prefix': profile.leasedPrefixes,
   }[spec.on]
   // A single machine has no other machine to be isolated from.
   if (spec.kind === 'isolate' && hosts.length === 1 && machines.length === 1) return []
   const hasSteps = (host: string) => {
     const peers = machines.filter((machine) => machine !== host && !ROLES.includes(machine))
-    return spec.create({ host, peers, strength: 1, duration: '1s' }).length > 0
+    return spec.create({ host, peers, strength: 1, duration: '1s', profile }).length > 0
   }
   return hosts.filter(hasSteps).map((host) => ({ host, spec }))
 }
 
+/** The time of a triggered fault is unknown, so it could overlap any other fault and break quorum. */
+const withoutUnsafeTrigger = <F extends EncodedFault & Choice>(fault: F): F =>
+  fault.spec.keepsQuorum ? fault : { ...fault, trigger: AT_TIME }
+
+/** The kinds of target for which a triggered fault hits a side of the call, instead of a named host. */
+const FOLLOWS_CALL: readonly FaultSpec['on'][] = ['network', 'machine', 'etcd', 'app']
+
 function decode(
   fault: EncodedFault & Choice,
   machines: readonly string[],
-  keepQuorum: boolean,
+  { profile, isRealTime }: Clients,
 ): readonly Step[] {
-  const { strength, nth, spec } = fault
-  const at = formatDuration(ms(fault.at))
-  // The time of a triggered fault is unknown, so it could overlap any other fault and break quorum.
-  const when = keepQuorum && !spec.keepsQuorum ? undefined : TRIGGERS[fault.trigger]
+  const { strength, nth, spec, call } = fault
+  const when = toPattern(fault, isRealTime)
+  const atUs = when !== undefined && call !== undefined ? 0 : ms(fault.at)
+  const at = formatDuration(atUs)
   const count = nth === 1 ? {} : { nth }
   // `drop-response` selects the nth call by itself. With `when`, the fault would start only after
   // that call, too late to drop its response.
-  if (when !== undefined && spec.kind === 'drop-response')
-    return [{ at, 'drop-response': { from: fault.host, ...count } }]
+  if (when !== undefined && spec.kind === 'drop-response') {
+    const path = call === undefined || call.path === '' ? {} : { path: call.path }
+    return [{ at, 'drop-response': { from: call?.client ?? fault.host, ...path, ...count } }]
+  }
   // `replace-member` always names its machine instead of targeting the server of the triggering
   // call. That server may be an application, whose host must not become a member.
-  const isNamed = when === undefined || spec.kind === 'replace-member'
-  const host = isNamed ? fault.host : targetAtCall(spec)
+  const followsCall = FOLLOWS_CALL.includes(spec.on) && spec.kind !== 'replace-member'
+  const host = when !== undefined && followsCall && !isRealTime ? targetAtCall(spec) : fault.host
   const peers = machines.filter((machine) => machine !== host)
   const duration = formatDuration(ms(fault.duration))
-  const timing = when === undefined ? { at } : { at, when: { ...when }, ...count }
-  return spec
-    .create({ host, peers, strength: strength / 1000, duration })
-    .map((step) => ({ ...timing, ...step }))
+  const steps = spec.create({ host, peers, strength: strength / 1000, duration, profile })
+  if (when !== undefined) return steps.map((step) => ({ at, when: { ...when }, ...count, ...step }))
+  return steps.map(({ after = '0s', ...step }) => ({
+    at: formatDuration(atUs + requireDuration(after as Duration, 'after')),
+    ...step,
+  }))
+}
+
+/** Returns the `when` of a fault, or undefined if the fault starts at a time. */
+function toPattern({ trigger, call }: EncodedFault, isRealTime: boolean) {
+  if (trigger === AT_TIME) return undefined
+  const from = call && { machine: call.client }
+  if (isRealTime) {
+    const url = call && { url: { contains: call.path } }
+    return { kind: 'client.requested', ...from, ...url } as const
+  }
+  if (trigger === ON_STREAM) return { kind: 'app.responded', type: 'stream' } as const
+  // The event has the query of the path too.
+  const path = call && call.path !== '' && { path: { contains: call.path } }
+  return {
+    kind: trigger === ON_REQUEST ? 'app.requested' : 'app.responded',
+    ...from,
+    ...path,
+  } as const
 }
 
 function formatCounterexample(list: readonly Step[]): string {

@@ -1,20 +1,12 @@
 import fc from 'fast-check'
-import type { AppCallEvent } from '../../../world/runtime/app-call.ts'
+import type { ProfiledCall } from './profile.ts'
 
-/**
- * The calls that a generated fault can wait for. `EncodedFault.trigger` is an index into this
- * list.
- */
-export const TRIGGERS: readonly ((Pick<AppCallEvent, 'kind'> & { type?: 'stream' }) | undefined)[] =
-  [
-    undefined,
-    { kind: 'app.requested' },
-    { kind: 'app.responded' },
-    { kind: 'app.responded', type: 'stream' },
-  ]
-const ON_STREAM = 3
-/** The maximum `nth` of a generated trigger. */
-const MAX_NTH = 8
+/** The values of `EncodedFault.trigger`: a time, or an event of a call. */
+export const AT_TIME = 0
+export const ON_REQUEST = 1
+export const ON_RESPONSE = 2
+/** The first response of a stream. */
+export const ON_STREAM = 3
 
 /** A generated fault, encoded as numbers so that it can shrink. */
 export interface EncodedFault {
@@ -29,9 +21,14 @@ export interface EncodedFault {
   readonly choice: number
   /** From 1 to 1000. */
   readonly strength: number
-  /** Index into `TRIGGERS`. */
   readonly trigger: number
+  /** The number of calls that a trigger waits for. */
   readonly nth: number
+  /**
+   * If set, a trigger counts only the calls with this client and path, and counts them from the
+   * start of the test. Otherwise it counts all calls from `at` on.
+   */
+  readonly call?: ProfiledCall
 }
 
 /** The state of shrinking, kept so that no candidate is tried twice. */
@@ -48,36 +45,15 @@ const FIELDS = ['trigger', 'at', 'duration', 'choice', 'strength'] as const
 const MIN_VALUES = { trigger: 0, at: 0, duration: 1, strength: 1 } as const
 /** Shrunk values are rounded down to a multiple of this: 100 ms for times. */
 const SHRINK_GRANULARITY = 100
-/**
- * Half of the faults start within this first fraction of the time range, when most tests send most
- * of their requests.
- */
-const EARLY_FRACTION = 1 / 6
 
 export interface FaultArbitraryOptions {
-  /** Indexes into the list of choices, each repeated according to its weight. */
-  readonly weightedChoices: readonly number[]
-  /**
-   * Indexes of the choices that make an application reconnect, each repeated according to its
-   * weight.
-   */
-  readonly breakingChoices: readonly number[]
-  /**
-   * Indexes of the choices that may be injected while an application recovers from another fault.
-   */
-  readonly followUpChoices: readonly number[]
-  readonly max: number
-  /** Latest start time in milliseconds. */
-  readonly within: number
-  /** Maximum duration in milliseconds. */
-  readonly maxDuration: number
   /** Returns the choices with the same host and a milder kind, mildest first. */
   readonly milder: (choice: number) => readonly number[]
   readonly isInstant: (choice: number) => boolean
 }
 
 /**
- * Generates fault lists that shrink in few attempts, since each attempt is a whole simulation.
+ * Makes fault lists shrink in few attempts, since each attempt is a whole simulation.
  * Irrelevant faults are removed first; only the remaining ones are then made earlier, shorter and
  * milder.
  */
@@ -85,34 +61,10 @@ export class FaultListArbitrary extends fc.Arbitrary<readonly EncodedFault[]> {
   private readonly lists: fc.Arbitrary<readonly EncodedFault[]>
   private readonly options: FaultArbitraryOptions
 
-  constructor(options: FaultArbitraryOptions) {
+  constructor(lists: fc.Arbitrary<readonly EncodedFault[]>, options: FaultArbitraryOptions) {
     super()
+    this.lists = lists
     this.options = options
-    const { weightedChoices, breakingChoices, followUpChoices, max, within, maxDuration } = options
-    const upTo = (limit: number) => fc.integer({ min: 1, max: Math.max(1, Math.floor(limit)) })
-    const fault = fc.record({
-      at: fc.oneof(fc.nat(Math.floor(within * EARLY_FRACTION)), fc.nat(Math.floor(within))),
-      duration: upTo(maxDuration),
-      choice: fc.constantFrom(...weightedChoices),
-      strength: upTo(1000),
-      trigger: fc.constantFrom<number>(0, 0, 0, 0, 1, 2),
-      nth: upTo(MAX_NTH),
-    })
-    // Long lists find more bugs, and shrinking removes the irrelevant faults cheaply.
-    const some = fc.array(fault, { minLength: Math.ceil(max / 2), maxLength: max, size: 'max' })
-    // Recovery code is the least tested code. In a third of the lists, one fault therefore breaks a
-    // connection, and the next fault is triggered by the first stream that is opened afterwards.
-    const withFollowUp = fc.tuple(some, fc.nat()).map(([list, random]) => {
-      const first = list.at(-2)
-      const breakingChoice = breakingChoices[random % breakingChoices.length]
-      const followUpChoice = followUpChoices[random % followUpChoices.length]
-      if (first === undefined || breakingChoice === undefined || followUpChoice === undefined)
-        return list
-      return list
-        .with(-2, { ...first, choice: breakingChoice, trigger: 0 })
-        .with(-1, { ...first, choice: followUpChoice, trigger: ON_STREAM, nth: 1 })
-    })
-    this.lists = fc.oneof(some, some, withFollowUp)
   }
 
   /**

@@ -1,0 +1,236 @@
+// Draws the faults of one run: when they start, and how long they last.
+//
+// Faults that are drawn independently rarely outlast the lease of the right client, or compact the
+// history at the moment when a watcher is away. Most runs therefore have one aimed fault, which
+// produces such a situation for a client of the profile, beside the random ones.
+
+import fc from 'fast-check'
+import { AT_TIME, type EncodedFault, ON_REQUEST, ON_RESPONSE, ON_STREAM } from './arbitrary.ts'
+import type { Choice } from './kinds.ts'
+import type { Profile, ProfiledCall } from './profile.ts'
+
+export interface Placement {
+  readonly profile: Profile
+  /** The choices from which a fault is drawn, each repeated according to its weight. */
+  readonly choices: readonly (Choice & { readonly index: number })[]
+  /** The maximum number of faults. */
+  readonly max: number
+  /** The user's limit on the duration of a fault. */
+  readonly maxDurationMs: number | undefined
+  readonly isRealTime: boolean
+}
+
+type Start = Pick<EncodedFault, 'at' | 'trigger' | 'nth' | 'call'>
+type Faults = fc.Arbitrary<readonly EncodedFault[]>
+
+/** Long enough for an election, etcd's request timeout of 7 s and the usual deadlines of clients. */
+const TIMEOUT_SCALE_MS = 20_000
+/** In real time, a fault lasts just long enough for an election. */
+const REAL_TIME_SCALE_MS = 3000
+/** Each second of a fault costs CPU time, so a longer TTL is outlasted only in a longer test. */
+const MAX_OUTLASTED_TTL_MS = 300_000
+/** The time that etcd takes beyond the TTL to revoke a lease, including an election. */
+const EXPIRY_MARGIN_MS = 3000
+/** Without a profile, a fault waits for at most this many calls. */
+const MAX_NTH = 8
+
+const between = (min: number, max: number) =>
+  fc.integer({ min: Math.floor(min), max: Math.floor(Math.max(min, max)) })
+
+/** Returns the leases that a fault can outlast in acceptable time. */
+export function listOutlastedLeases(profile: Profile, isRealTime: boolean): Profile['leases'] {
+  const limitMs = isRealTime ? REAL_TIME_SCALE_MS : Math.max(MAX_OUTLASTED_TTL_MS, profile.lengthMs)
+  return profile.leases.filter(({ ttlMs }) => ttlMs <= limitMs)
+}
+
+/** Returns a duration that outlasts the usual timeouts and the leases of a profile. */
+export const outlastingDurationMs = (profile: Profile): number =>
+  listOutlastedLeases(profile, false).reduce(
+    (longest, { ttlMs }) => Math.max(longest, ttlMs + EXPIRY_MARGIN_MS),
+    TIMEOUT_SCALE_MS,
+  )
+
+export function drawFaults(placement: Placement): Faults {
+  const { max, choices, maxDurationMs = Infinity } = placement
+  const fault = drawFault(choices, drawStart(placement.profile), drawDuration(placement))
+  // Long lists find more bugs, and shrinking removes the irrelevant faults cheaply.
+  const random = fc.array(fault, { minLength: Math.ceil(max / 2), maxLength: max, size: 'max' })
+  const aims = AIMS.flatMap((aim) => aim(placement) ?? [])
+  if (aims.length === 0) return random
+  // Other faults can hide the aimed one, for example by restarting its client, so they are fewer.
+  const aimed = fc
+    .tuple(fc.oneof(...aims), fc.array(fault, { maxLength: max - 1, size: 'max' }))
+    .map(([first, others]) => [...first, ...others].slice(0, max))
+    .map((list) => list.map((one) => ({ ...one, duration: Math.min(one.duration, maxDurationMs) })))
+  return fc.oneof({ arbitrary: random, weight: 2 }, { arbitrary: aimed, weight: aims.length })
+}
+
+function drawFault(
+  choices: Placement['choices'],
+  start: fc.Arbitrary<Start>,
+  duration: fc.Arbitrary<number>,
+): fc.Arbitrary<EncodedFault> {
+  const choice = fc.constantFrom(...choices.map(({ index }) => index))
+  return fc
+    .tuple(start, fc.record({ duration, choice, strength: between(1, 1000) }))
+    .map(([when, what]) => ({ ...when, ...what }))
+}
+
+/** Half of the durations are on the scale of timeouts, and the others on that of the test. */
+function drawDuration({ profile, maxDurationMs, isRealTime }: Placement): fc.Arbitrary<number> {
+  if (maxDurationMs !== undefined) return between(1, maxDurationMs)
+  if (isRealTime) return between(1, REAL_TIME_SCALE_MS)
+  const ttls = listOutlastedLeases(profile, false).map(({ ttlMs }) => ttlMs)
+  const scales = [...new Set([profile.lengthMs / 2, ...ttls.map((ttlMs) => 2 * ttlMs)])]
+  const longer = scales.filter((scale) => scale > TIMEOUT_SCALE_MS)
+  const short = between(1, TIMEOUT_SCALE_MS)
+  if (longer.length === 0) return short
+  return fc.oneof(short, fc.oneof(...longer.map((scale) => between(1, scale))))
+}
+
+/** Many faults start early, when a cluster bootstraps and most clients set themselves up. */
+function drawStart({ lengthMs, calls }: Profile): fc.Arbitrary<Start> {
+  const [anyTime, early] = [atTime(0, lengthMs), atTime(0, lengthMs / 6)]
+  if (calls.length > 0) return fc.oneof(anyTime, early, atCall(calls))
+  const trigger = fc.constantFrom(AT_TIME, AT_TIME, AT_TIME, AT_TIME, ON_REQUEST, ON_RESPONSE)
+  return fc
+    .tuple(fc.oneof(anyTime, early), fc.record({ trigger, nth: between(1, MAX_NTH) }))
+    .map(([start, onCall]) => ({ ...start, ...onCall }))
+}
+
+const atTime = (fromMs: number, toMs: number): fc.Arbitrary<Start> =>
+  between(fromMs, toMs).map((at) => ({ at, trigger: AT_TIME, nth: 1 }))
+
+/** Draws a client and a path first, so that a frequent call does not crowd out the rare ones. */
+function atCall(calls: readonly ProfiledCall[]): fc.Arbitrary<Start> {
+  const groups = new Map<string, ProfiledCall[]>()
+  for (const call of calls) {
+    const key = `${call.client} ${call.path}`
+    const group = groups.get(key) ?? []
+    group.push(call)
+    groups.set(key, group)
+  }
+  return fc
+    .tuple(drawFrom([...groups.values()]).chain(drawFrom), drawFrom([ON_REQUEST, ON_RESPONSE]))
+    .map(([call, trigger]) => ({ at: call.atMs, trigger, nth: call.nth, call }))
+}
+
+/** Like `fc.constantFrom`, for a list that may be too long for the arguments of a call. */
+const drawFrom = <T>(values: readonly T[]): fc.Arbitrary<T> =>
+  between(0, values.length - 1).map((index) => values[index] as T)
+
+/** Draws a time in a range, or one of the calls in it. */
+function drawStartBetween(calls: readonly ProfiledCall[], fromMs: number, toMs: number) {
+  const inRange = calls.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
+  return fc.oneof(atTime(fromMs, toMs), ...(inRange.length === 0 ? [] : [atCall(inRange)]))
+}
+
+/**
+ * Draws one of the targets for which a choice exists, and then a fault for it. Returns undefined if
+ * there is no such target.
+ */
+function aimAt<T>(
+  targets: readonly T[],
+  choicesFor: (target: T) => Placement['choices'],
+  draw: (target: T, choices: Placement['choices']) => fc.Arbitrary<EncodedFault>,
+): Faults | undefined {
+  const possible = targets.filter((target) => choicesFor(target).length > 0)
+  if (possible.length === 0) return undefined
+  return drawFrom(possible).chain((target) => fc.tuple(draw(target, choicesFor(target))))
+}
+
+/** Returns a function that selects the choices on a call's client that satisfy a predicate. */
+function onClient(choices: Placement['choices'], matches: (spec: Choice['spec']) => unknown) {
+  const matching = choices.filter(({ spec }) => matches(spec))
+  return ({ client }: ProfiledCall) => matching.filter(({ host }) => host === client)
+}
+
+/** Cuts off or pauses the holder of a lease for longer than the TTL. */
+function outlastLease({ profile, choices, isRealTime }: Placement): Faults | undefined {
+  const silencing = onClient(choices, ({ silencesHost }) => silencesHost)
+  return aimAt(listOutlastedLeases(profile, isRealTime), silencing, (lease, found) => {
+    const { client, atMs, ttlMs } = lease
+    const calls = profile.calls.filter((call) => call.client === client)
+    // A test that heals at a fixed time cuts short the faults that start late.
+    const earlyMs = Math.max(profile.lengthMs - ttlMs, atMs + ttlMs / 10)
+    const start = fc.oneof(
+      drawStartBetween(calls, atMs, Math.min(earlyMs, profile.lengthMs)),
+      drawStartBetween(calls, atMs, profile.lengthMs),
+    )
+    return drawFault(found, start, between(ttlMs, 1.5 * ttlMs + EXPIRY_MARGIN_MS))
+  })
+}
+
+/** Revokes a lease at a call, when its holder is likely to rely on it. */
+function revokeLease({ profile, choices }: Placement): Faults | undefined {
+  const revoking = choices.filter(({ spec }) => spec.on === 'leased-prefix')
+  return aimAt(
+    profile.leases,
+    () => revoking,
+    ({ atMs }, found) =>
+      drawFault(found, drawStartBetween(profile.calls, atMs, profile.lengthMs), fc.constant(1)),
+  )
+}
+
+/**
+ * Keeps a watcher away until it has missed several revisions, and compacts them. A watch can still
+ * resume at the compacted revision, so it has to miss two.
+ */
+function compactBehindWatcher({ profile, choices }: Placement): Faults | undefined {
+  const { watches, revisionsMs, calls, lengthMs } = profile
+  const compacting = onClient(choices, ({ on }) => on === 'watcher')
+  return aimAt(watches, compacting, ({ atMs }, found) => {
+    const lastMs = revisionsMs.filter((time) => time <= lengthMs).at(-2) ?? lengthMs
+    const start = drawStartBetween(calls, atMs, lastMs)
+    return fc
+      .tuple(drawFault(found, start, between(100, 1000)), between(2, 5))
+      .map(([fault, count]) => {
+        const missed = revisionsMs.filter((time) => time > fault.at).slice(0, count)
+        return { ...fault, duration: fault.duration + (missed.at(-1) ?? fault.at) - fault.at }
+      })
+  })
+}
+
+function expireTokens({ profile, choices }: Placement): Faults | undefined {
+  const { logins, calls, lengthMs } = profile
+  return aimAt(
+    logins,
+    onClient(choices, ({ on }) => on === 'user'),
+    ({ atMs }, found) => drawFault(found, drawStartBetween(calls, atMs, lengthMs), fc.constant(1)),
+  )
+}
+
+/** Drops the response to a write, so that its client cannot tell whether it has happened. */
+function loseWriteResponse({ profile, choices }: Placement): Faults | undefined {
+  const dropping = onClient(choices, ({ kind }) => kind === 'drop-response')
+  return aimAt(profile.writes.slice(0, 1), dropping, (_, found) =>
+    drawFault(found, atCall(profile.writes), between(1, TIMEOUT_SCALE_MS)),
+  )
+}
+
+/**
+ * Breaks a connection, and then resets the first stream that is opened afterwards, because recovery
+ * code is the least tested code.
+ */
+function interruptRecovery(placement: Placement): Faults | undefined {
+  const { profile, choices, isRealTime } = placement
+  const breaking = choices.filter(({ spec }) => spec.breaksConnections)
+  const reset = choices.find(({ spec }) => spec.kind === 'reset-connections')
+  if (reset === undefined || isRealTime) return undefined
+  return drawFault(breaking, atTime(0, profile.lengthMs), drawDuration(placement)).map((first) => [
+    first,
+    { ...first, choice: reset.index, trigger: ON_STREAM },
+  ])
+}
+
+/** Each returns undefined if the profile or the allowed kinds of fault rule its situation out. */
+const AIMS: readonly ((placement: Placement) => Faults | undefined)[] = [
+  // Listed twice, because the outcome depends on the moment at which the holder falls silent.
+  outlastLease,
+  outlastLease,
+  revokeLease,
+  compactBehindWatcher,
+  expireTokens,
+  loseWriteResponse,
+  interruptRecovery,
+]

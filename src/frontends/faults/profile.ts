@@ -1,0 +1,171 @@
+// What a run without faults shows about its clients. The generator places and sizes faults by it.
+
+import { decodeUtf8 } from '../../base/text/utf8.ts'
+import type { SimTime } from '../../base/time.ts'
+import { completeMessage } from '../../etcd/api/message-forms.ts'
+import {
+  METHOD_BY_GATEWAY_PATH,
+  METHODS,
+  type MethodName,
+  type RequestOf,
+} from '../../etcd/api/methods.ts'
+import { parseJsonMessage } from '../../etcd/api/read-json.ts'
+import type { Message } from '../../etcd/api/schema.ts'
+import type { Simulation } from '../../harness/run/simulation.ts'
+import type { GrpcBody } from '../../sim/network/http.ts'
+
+/** A client's request that has reached its server. */
+export interface ClientCall {
+  /** The client's host. */
+  readonly caller: string
+  /** The HTTP method, or an empty string if the protocol is not HTTP. */
+  readonly method: string
+  /** Such as `/etcdserverpb.KV/Put`, or an empty string if the protocol is not HTTP. */
+  readonly path: string
+  /** The body of a request to etcd, as in a `raw-request` action. */
+  readonly body?: string | GrpcBody
+  /** True for a watch or another stream. */
+  readonly isStream: boolean
+  readonly at: SimTime
+}
+
+export interface ProfiledCall {
+  readonly client: string
+  /** The path without its query. */
+  readonly path: string
+  /** The number of this client's calls with this path so far, including this one. */
+  readonly nth: number
+  readonly atMs: number
+}
+
+/** Times count from the start of the test. Every list is in order of time. */
+export interface Profile {
+  /** The time during which a fault can start and still meet a client. */
+  readonly lengthMs: number
+  readonly calls: readonly ProfiledCall[]
+  /** The calls that may change something, so that repeating one may be wrong. */
+  readonly writes: readonly ProfiledCall[]
+  /** The calls that grant a v3 lease or give a v2 key a TTL. */
+  readonly leases: readonly (ProfiledCall & { readonly ttlMs: number })[]
+  /** The keys with a lease, each up to its last slash. */
+  readonly leasedPrefixes: readonly string[]
+  /** The calls that open a v3 watch stream. */
+  readonly watches: readonly ProfiledCall[]
+  /** The calls that request an auth token. */
+  readonly logins: readonly ProfiledCall[]
+  /** The time of each revision of the v3 store. */
+  readonly revisionsMs: readonly number[]
+}
+
+/** The profile of a test about which nothing is known. */
+export const UNKNOWN_PROFILE: Profile = {
+  lengthMs: 30_000,
+  calls: [],
+  writes: [],
+  leases: [],
+  leasedPrefixes: [],
+  watches: [],
+  logins: [],
+  revisionsMs: [],
+}
+
+/** The last calls of a short test take about this long to complete. */
+const MIN_LENGTH_MS = 100
+const WRITING_RPC = /\/(Put|Txn|DeleteRange|LeaseGrant|LeaseRevoke|Lock|Unlock|Campaign|Resign)$/
+
+/**
+ * @param run A finished run without faults. Faults can start from `origin` until `end`.
+ */
+export function createProfile(run: {
+  readonly simulation: Simulation
+  readonly calls: readonly ClientCall[]
+  readonly origin: SimTime
+  readonly end: SimTime
+}): Profile {
+  const toMs = (time: SimTime) => Math.max(0, Math.floor((time - run.origin) / 1000))
+  const counts = new Map<string, number>()
+  const seen = run.calls
+    .filter(({ at }) => at <= run.end)
+    .map((raw) => {
+      const path = withoutQuery(raw.path)
+      const key = `${raw.caller} ${path}`
+      const nth = (counts.get(key) ?? 0) + 1
+      counts.set(key, nth)
+      return { raw, call: { client: raw.caller, path, nth, atMs: toMs(raw.at) } }
+    })
+  const select = (matches: (raw: ClientCall) => boolean) =>
+    seen.filter(({ raw }) => matches(raw)).map(({ call }) => call)
+  const leases = seen.flatMap(({ raw, call }) => {
+    const ttlMs = 1000 * ttlSecondsOf(raw)
+    return ttlMs > 0 ? { ...call, ttlMs } : []
+  })
+  // A client without a stream or a lease notices no fault after its last call.
+  const isActiveToEnd = leases.length > 0 || seen.some(({ raw }) => raw.isStream)
+  const lastCallMs = isActiveToEnd ? undefined : seen.at(-1)?.call.atMs
+  const prefixes = seen.flatMap(({ raw }) => listLeasedKeys(raw)).map(toPrefix)
+  return {
+    lengthMs: Math.min(toMs(run.end), Math.max(lastCallMs ?? Infinity, MIN_LENGTH_MS)),
+    calls: select(() => true),
+    writes: select(isWrite),
+    leases,
+    leasedPrefixes: [...new Set(prefixes)],
+    watches: select((raw) => rpcOf(raw) === 'etcdserverpb.Watch/Watch'),
+    logins: select((raw) => rpcOf(raw) === 'etcdserverpb.Auth/Authenticate'),
+    revisionsMs: listRevisionTimes(run.simulation).map(toMs),
+  }
+}
+
+export const withoutQuery = (path: string): string => path.replace(/\?.*/, '').replace(/^\/+/, '/')
+
+/** Returns the RPC of a gRPC request or of a request to the JSON gateway. */
+function rpcOf({ path }: ClientCall): MethodName | undefined {
+  const name = path.slice(1)
+  if (Object.hasOwn(METHODS, name)) return name as MethodName
+  return METHOD_BY_GATEWAY_PATH.get(/^\/v3(?:beta)?(\/[^?]*)/.exec(path)?.[1] ?? '')
+}
+
+/** Returns the message of a call, if it is a valid request of this RPC. */
+function requestOf<M extends MethodName>(
+  call: ClientCall,
+  rpc: M,
+): Message<RequestOf<M>> | undefined {
+  const { body = '' } = call
+  if (rpcOf(call) !== rpc) return undefined
+  const name: RequestOf<M> = METHODS[rpc][0]
+  if (typeof body !== 'string') return completeMessage(name, body.messages[0] ?? {})
+  const parsed = parseJsonMessage(name, body)
+  return parsed.kind === 'invalid' ? undefined : parsed.message
+}
+
+function isWrite(call: ClientCall): boolean {
+  const rpc = rpcOf(call)
+  return rpc === undefined ? call.method !== 'GET' && call.path !== '' : WRITING_RPC.test(rpc)
+}
+
+/** Returns 0 if the call requests no TTL. */
+function ttlSecondsOf(call: ClientCall): number {
+  const { path, body } = call
+  if (path.startsWith('/v2/keys')) return Number(/[?&]ttl=(\d+)/.exec(`${path}&${body}`)?.[1] ?? 0)
+  return requestOf(call, 'etcdserverpb.Lease/LeaseGrant')?.ttl ?? 0
+}
+
+function listLeasedKeys(call: ClientCall): readonly string[] {
+  const named =
+    requestOf(call, 'v3lockpb.Lock/Lock') ?? requestOf(call, 'v3electionpb.Election/Campaign')
+  if (named !== undefined) return [`${named.name}/`]
+  const { success = [], failure = [] } = requestOf(call, 'etcdserverpb.KV/Txn') ?? {}
+  const inTxn = [...success, ...failure].map(({ requestPut }) => requestPut)
+  const puts = [requestOf(call, 'etcdserverpb.KV/Put'), ...inTxn]
+  return puts.flatMap((put) => (put === undefined || put.lease === '0' ? [] : put.key))
+}
+
+/** The rest of a key is often a lease ID or a client's name, which differs between runs. */
+const toPrefix = (key: string): string => decodeUtf8(key.slice(0, key.lastIndexOf('/') + 1) || key)
+
+function listRevisionTimes(simulation: Simulation): readonly SimTime[] {
+  const times = new Map<number, SimTime>()
+  for (const { t, event } of simulation.eventsOfKind(new Set(['kv.changed']))) {
+    if (event.kind === 'kv.changed' && !times.has(event.revision)) times.set(event.revision, t)
+  }
+  return [...times.values()]
+}
