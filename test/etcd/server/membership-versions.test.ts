@@ -350,7 +350,7 @@ test('a member that boots late does not stay inactive on the leader', () => {
   const add = { at: '45s', etcdctl: { run: addLearner(4), to: 'leader' }, as: 'add' }
   const cluster = { size: 3, 'boot-at': '0s..20s' }
   for (const seed of ['3', '8', '9']) {
-    const input = { 'etcd-version': '3.4', seed, cluster, steps: [add], duration: '47s' } as const
+    const input = { 'etcd-version': '3.4', seed, cluster, steps: [add], duration: '47s' }
     expect(resultsOf(runScenario(scenario(input))).add).toContain('added')
   }
 })
