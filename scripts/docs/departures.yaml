@@ -8,6 +8,12 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
+  exit-code-before-ready:
+    releases: ["3.5"]
+    when: A server stops before it was ready, such as a removed member that is started again
+    etcd: Exits with code 0, or with code 1 and `listener failed`, depending on a race
+    simulator: Exits with code 0
+    evidence: measured
   force-new-cluster-after-crash:
     releases: ["3.4"]
     when: "`--force-new-cluster` after a crash, when the commit index in the WAL lags behind the database"

@@ -17,6 +17,8 @@ export default defineConfig({
     include: ['test/interop/**/*.test.ts'],
     globalSetup: ['test/support/temporary-folder.ts', 'test/interop/needed-programs.ts'],
     maxWorkers: 2,
+    // A run on real etcd takes as long as its scenario, but little CPU time.
+    maxConcurrency: 16,
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

@@ -36,7 +36,8 @@ const CURL_FAILURES: Readonly<Record<string, string>> = {
   56: 'reset',
 }
 
-const GENERATED_ID = /^(?:Member +|lease )([0-9a-f]+) (?:added|granted)/m
+/** Finds the ID of a new member or lease in a command's output. The key of a lock ends with one. */
+const GENERATED_ID = /(?<=^Member +|^lease )[0-9a-f]+(?= added| granted)|(?<=\/)[0-9a-f]{13,16}$/m
 
 type Of<K> = Extract<PlannedRequest['action'], { readonly kind: K }>
 
@@ -73,7 +74,12 @@ export class Clients {
   }
 
   private async run(request: PlannedRequest, command: Command): Promise<Response> {
-    const process = this.context.start(request, command)
+    const onOutput = () => {
+      const simulated = GENERATED_ID.exec(request.outcome.text)?.[0]
+      const real = simulated && GENERATED_ID.exec(process.output)?.[0]
+      if (simulated && real && !this.ids.has(simulated)) this.ids.set(simulated, real)
+    }
+    const process = this.context.start(request, { ...command, onOutput })
     await process.ended
     return { status: process.exit ?? '', text: process.output }
   }
@@ -152,10 +158,6 @@ export class Clients {
     const response = await this.etcdctl(request, action, args, expand(action.input))
     if (file !== undefined && args[1] === 'save' && response.status === 0)
       await sandbox.copy(request.host, file, this.storage, file)
-    const [simulated, real] = [request.outcome, response].map(
-      ({ text }) => GENERATED_ID.exec(text)?.[1],
-    )
-    if (simulated !== undefined && real !== undefined) this.ids.set(simulated, real)
     return response
   }
 
@@ -172,7 +174,7 @@ export class Clients {
     if (ttl !== undefined) {
       const grant = await this.etcdctl(request, action, ['lease', 'grant', `${ttl}`])
       if (grant.status !== 0) return grant
-      this.ids.set(deriveLeaseId(action.id), GENERATED_ID.exec(grant.text)?.[1] ?? '')
+      this.ids.set(deriveLeaseId(action.id), GENERATED_ID.exec(grant.text)?.[0] ?? '')
     }
     const args = action.args.map((arg) => this.withRealIds(arg))
     if (operation === 'watch') return this.watchOnce(request, action)

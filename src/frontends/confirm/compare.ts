@@ -35,6 +35,8 @@ function simulatedResponse(subject: Subject): Response {
 function describe(subject: Subject, { status, text }: Response): string {
   if (subject.kind === 'process') {
     if (status === 'running') return 'still running'
+    // A server that stops before it was ready exits with 0 or 1, whichever goroutine is first.
+    if (status === 1 && /"listener failed".*server is stopping/.test(text)) return 'exit code 0'
     return typeof status === 'number' ? `exit code ${status}` : `ended by ${status}`
   }
   const output = normalize(subject, text)

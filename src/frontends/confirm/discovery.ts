@@ -29,6 +29,15 @@ export function redirectDiscovery(
   }
 }
 
+/** Returns the settings of a backend. That of the public service of 2014 was an etcd 0.4. */
+export function toBackendOptions(options: StartOptions, discovery: DiscoveryConfig): StartOptions {
+  const service = discoveryServiceOf(discovery)
+  if (service.kind !== 'public-2014') return options
+  const url = `http://0.0.0.0:${getTokenLocation(service).port}`
+  const args = ['--enable-v2', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
+  return { args, env: new Map() }
+}
+
 /** Returns the commands, for the service's own host, that create the tokens that exist from the start. */
 export function listTokenCommands(
   discovery: DiscoveryConfig,

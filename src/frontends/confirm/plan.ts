@@ -35,7 +35,7 @@ import { toNetworkRules } from './network-rules.ts'
 const RESOLUTION_US = ms(100)
 /** Simulated and real elections can end this far apart. */
 const ELECTION_SPREAD_US = seconds(1)
-const PROBE_TIMEOUT_US = seconds(3)
+const PROBE_TIMEOUT_US = seconds(2)
 
 /** A request of the simulated run. */
 export interface PlannedRequest {
@@ -139,6 +139,11 @@ function findStepLimit({ steps }: Scenario): string | undefined {
 
 const formatTime = (at: SimTime): string => `${(at / seconds(1)).toFixed(1)}s`
 
+const listFiniteRequests = (subjects: Iterable<Subject>): readonly PlannedRequest[] =>
+  [...subjects]
+    .filter((subject) => subject.kind === 'request')
+    .filter(({ action }) => getLifetime(action) === 'finite')
+
 class Planner {
   private readonly simulation: Simulation
   private readonly operations: Plan['operations'][number][] = []
@@ -152,7 +157,9 @@ class Planner {
   private readonly clientUrls = new Map<string, string>()
   /** The name of each probe, by request ID. */
   private readonly probes = new Map<string, string>()
-  /** Set once a fault has followed an internal event at once. Everything later depends on it. */
+  /** The requests that were sent just before a fault. */
+  private readonly interrupted = new Set<Subject>()
+  /** Set once a fault has needed exact timing, on which every later outcome can depend. */
   private race: string | undefined
   private limit: string | undefined
   private hasEvents = false
@@ -174,7 +181,7 @@ class Planner {
     this.advance(scenario.endsAt, () => false)
     this.probe()
     if (this.limit !== undefined) return { reason: this.limit }
-    // A request that was given up has no counterpart in the real run.
+    // The attempts of a join that came too early have no counterpart in the real run.
     const subjects = [...this.ended, ...this.running.values()]
     const isPlanned = (operation: Operation) =>
       !('subject' in operation) || subjects.includes(operation.subject)
@@ -232,9 +239,7 @@ class Planner {
       const request = curlRequest({ url: keys, method: 'GET', timeoutUs: PROBE_TIMEOUT_US })
       send('v2 keys', { kind: 'request', ...base('v2 keys'), ...request })
     }
-    const isPending = (subject: Subject) =>
-      subject.kind === 'request' && getLifetime(subject.action) === 'finite'
-    const isDone = () => ![...this.running.values()].some(isPending)
+    const isDone = () => listFiniteRequests(this.running.values()).length === 0
     if (!isDone()) this.advance(simulation.now + 4 * PROBE_TIMEOUT_US, isDone)
   }
 
@@ -262,6 +267,8 @@ class Planner {
     this.running.delete(id)
     if (subject.kind === 'process') subject.exit = exit
     else if (subject.isPartOfJoin && subject.outcome.text.includes('unhealthy cluster')) return
+    else if (this.interrupted.has(subject) && hasFailed(subject.outcome))
+      this.race ??= `a fault follows "${subject.label}" within 100 ms`
     if (this.race !== undefined) subject.race ??= this.race
     this.ended.push(subject)
     this.pending.push({ kind: 'await-end', subject })
@@ -290,8 +297,7 @@ class Planner {
         this.onListening(machine ?? '', event.clientUrl)
         return
       case 'raft.became-leader':
-        if (isDiscoveryHost(machine)) return
-        this.markRaces('an election', ELECTION_SPREAD_US)
+        if (!isDiscoveryHost(machine)) this.onElection()
         return
       case 'machine.crashed':
       case 'machine.powered-off':
@@ -351,7 +357,11 @@ class Planner {
 
   private onFault(action: Action): void {
     const { scenario, now } = this.simulation
-    this.markRaces(`"${formatAction(action)}"`, 0)
+    for (const request of listFiniteRequests(this.running.values())) {
+      if (now - request.outcome.sentAt >= RESOLUTION_US) continue
+      request.race ??= `"${formatAction(action)}" follows the request within 100 ms`
+      this.interrupted.add(request)
+    }
     const isScheduled = scenario.steps.some(
       ({ at, actions }) => at === now && actions.some(({ kind }) => kind === action.kind),
     )
@@ -365,17 +375,13 @@ class Planner {
       this.race ??= `"${formatAction(action)}" follows an internal event within 100 ms`
   }
 
-  /** Marks the requests that are in flight, or that have just failed, as racing with an event. */
-  private markRaces(event: string, sinceUs: number): void {
-    const { now } = this.simulation
-    for (const subject of [...this.ended, ...this.running.values()]) {
-      if (subject.kind !== 'request' || getLifetime(subject.action) !== 'finite') continue
-      const { sentAt, endedAt } = subject.outcome
-      const isClose =
-        sinceUs === 0
-          ? endedAt === null && now - sentAt < RESOLUTION_US
-          : endedAt === null || (now - endedAt < sinceUs && hasFailed(subject.outcome))
-      if (isClose) subject.race ??= `the request races with ${event}`
+  /** Marks the requests that are in flight, or that have just failed. */
+  private onElection(): void {
+    for (const request of listFiniteRequests([...this.ended, ...this.running.values()])) {
+      const { endedAt } = request.outcome
+      const isRecent = endedAt !== null && this.simulation.now - endedAt < ELECTION_SPREAD_US
+      if (endedAt === null || (isRecent && hasFailed(request.outcome)))
+        request.race ??= 'the request races with an election'
     }
   }
 

@@ -12,9 +12,10 @@ import { assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { DiscoveryConfig } from '../../world/runtime/config.ts'
 import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import { Clients, ignoreFileError, type Response } from './clients.ts'
-import { listTokenCommands, redirectDiscovery } from './discovery.ts'
+import { listTokenCommands, redirectDiscovery, toBackendOptions } from './discovery.ts'
 import type { Installation } from './installations.ts'
 import type {
   Leadership,
@@ -172,7 +173,14 @@ class Replay {
   private async startEtcd(subject: PlannedProcess): Promise<void> {
     const { host, version } = subject
     const { discovery } = this.plan.scenario
-    const { args, env, files = [] } = redirectDiscovery(subject.options, discovery)
+    const isBackend = discovery !== null && this.isBackend(subject)
+    const {
+      args,
+      env,
+      files = [],
+    } = isBackend
+      ? toBackendOptions(subject.options, discovery)
+      : redirectDiscovery(subject.options, discovery)
     for (const [path, text] of files)
       await this.sandbox.writeFile(host, path, text).catch(ignoreFileError)
     await this.writeHostsFile(host)
@@ -181,15 +189,21 @@ class Replay {
         this.raft.set(subject, { id, role, term: Number(term) })
     }
     this.start(subject, { program: `${version}/etcd`, args, env, onOutput })
-    const backends = this.plan.subjects.filter(
-      (one) => one.kind === 'process' && isDiscoveryHost(this.plan.hosts[one.host]?.name ?? null),
-    )
-    const isLastBackend =
-      backends.includes(subject) && backends.every((one) => this.processes.has(one))
-    if (discovery === null || !isLastBackend) return
-    await this.awaitOutput(subject, READY)
-    for (const command of listTokenCommands(discovery, version))
-      await this.sandbox.start(host, command).ended
+    if (isBackend) await this.createTokens(discovery)
+  }
+
+  private isBackend({ kind, host }: Subject): boolean {
+    return kind === 'process' && isDiscoveryHost(this.plan.hosts[host]?.name ?? null)
+  }
+
+  /** Does nothing until all backends of the discovery service have been started. */
+  private async createTokens(discovery: DiscoveryConfig): Promise<void> {
+    const backends = this.plan.subjects.filter((subject) => this.isBackend(subject))
+    const [first] = backends.toSorted((a, b) => a.host - b.host)
+    if (first === undefined || !backends.every((backend) => this.processes.has(backend))) return
+    await this.awaitOutput(first, READY)
+    for (const command of listTokenCommands(discovery, first.version))
+      await this.sandbox.start(first.host, command).ended
   }
 
   private writeHostsFile(host: number): Promise<void> {

@@ -89,7 +89,9 @@ export class SandboxProcess {
       onOutput(text)
     })
     this.pid = new Promise((resolve) => {
-      wrapper.stdio[3]?.once('data', (line) => resolve(Number(line))).once('close', () => resolve(0))
+      wrapper.stdio[3]
+        ?.once('data', (line) => resolve(Number(line)))
+        .once('close', () => resolve(0))
     })
     this.ended = once(wrapper, 'close').then(([code, signal]) => {
       this.exit = code ?? signal

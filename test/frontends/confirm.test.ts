@@ -1,0 +1,107 @@
+// The parts of `etcdsim confirm` that need no real etcd. test/interop has the rest.
+
+import { describe, expect, test } from 'vitest'
+import type { Row } from '../../src/frontends/confirm/compare.ts'
+import { conclude, prepare } from '../../src/frontends/confirm/confirm.ts'
+import { type Step, scenario } from '../../src/index.ts'
+import { runCli } from './cli/run-cli.ts'
+
+const INSTALLED = [{ version: '3.5', release: '3.5.16', directory: '/opt/etcd' }] as const
+
+const prepareSteps = (...steps: Step[]) =>
+  prepare(scenario({ 'etcd-version': '3.5', cluster: 3, steps, duration: '20s' }), INSTALLED)
+
+function planSteps(...steps: Step[]) {
+  const prepared = prepareSteps(...steps)
+  if ('reason' in prepared) throw new Error(prepared.reason)
+  return prepared.plan
+}
+
+describe('a scenario cannot run', () => {
+  test.for<[Step, RegExp]>([
+    [
+      { at: '6s', crash: { machine: 'm1', disk: 'torn' } },
+      /^step 1 at 6s .*cannot be made to lose writes/,
+    ],
+    [{ at: '6s', etcdctl: 'lock name rm file' }, /^step 1 at 6s .*starts another program/],
+    [
+      { at: '6s', when: { kind: 'raft.became-leader' }, 'corrupt-disk': 'm1' },
+      /only in the simulator/,
+    ],
+    [
+      { at: '6s', upgrade: { machine: 'm1', 'etcd-version': '3.6' } },
+      /needs etcd 3.6 \(found: 3.5.16\)/,
+    ],
+  ])('with the step %j', ([step, reason]) => {
+    expect(prepareSteps(step)).toEqual({ reason: expect.stringMatching(reason) })
+  })
+
+  test('and the command says so with exit code 2', async () => {
+    const { code, out } = await runCli(['confirm', 'new-cluster'])
+
+    expect(out).toBe('new-cluster: cannot run: etcd 0.4 is not supported.\n')
+    expect(code).toBe(2)
+  })
+})
+
+describe('a plan', () => {
+  test('names the real and the simulated patch release', () => {
+    expect(prepareSteps()).toMatchObject({ releases: 'etcd 3.5.16 (simulated: 3.5.30)' })
+  })
+
+  test('places the leader, and drops its packets before it kills it', () => {
+    const { operations } = planSteps({ at: '6s', crash: 'leader' })
+
+    const kinds = operations.filter(({ at }) => at === 6_000_000).map(({ kind }) => kind)
+    expect(kinds).toEqual(['await-leader', 'network', 'signal-host', 'await-end'])
+  })
+
+  test('marks what follows a fault within a request as a race, and nothing before it', () => {
+    const { subjects } = planSteps(
+      { at: '5s', etcdctl: { run: 'put a 1', to: 'm1' } },
+      { at: '6s', etcdctl: { run: 'put a 2', to: 'm1', timeout: '1s' }, 'allow-failure': true },
+      { at: '6.001s', isolate: 'm1' },
+    )
+
+    expect(subjects[0]?.race).toBeUndefined()
+    expect(subjects.slice(1).filter(({ race }) => race === undefined)).toEqual([])
+  })
+})
+
+describe('the answer', () => {
+  const SAME: Row = { label: 'put', simulated: 'OK', real: 'OK', race: undefined }
+  const OTHER: Row = { ...SAME, real: 'timed out' }
+  const RACING: Row = { ...OTHER, race: 'the request races with an election' }
+
+  test.for<[string, string, Row[][]]>([
+    ['confirmed', 'every run agrees', [[SAME], [SAME]]],
+    [
+      'differs',
+      'a difference repeats',
+      [
+        [SAME, OTHER],
+        [SAME, OTHER],
+      ],
+    ],
+    ['inconclusive', 'one run of two agrees', [[OTHER], [SAME]]],
+    ['inconclusive', 'the only run differs', [[OTHER]]],
+    [
+      'inconclusive',
+      'the runs differ in different rows',
+      [
+        [SAME, OTHER],
+        [OTHER, SAME],
+      ],
+    ],
+    [
+      'inconclusive',
+      'the first difference is a race',
+      [
+        [RACING, OTHER],
+        [RACING, OTHER],
+      ],
+    ],
+  ])('is %s if %s', ([answer, , runs]) => {
+    expect(conclude(runs).answer).toBe(answer)
+  })
+})

@@ -1,0 +1,175 @@
+// Generates scenarios in which an operator does six random things to a cluster of three, whether or
+// not they are wise. A write, a read and a member list follow each of them.
+
+import { Random } from '../../../src/base/random.ts'
+import { type Scenario, type Step, scenario } from '../../../src/index.ts'
+
+const OPERATIONS = 6
+const MACHINES = ['m1', 'm2', 'm3', 'm4', 'm5']
+const DATA_DIR = '/var/lib/etcd'
+
+/**
+ * The seconds between two operations. The next one then does not race with an election, or with the
+ * five seconds for which `--strict-reconfig-check` wants members to have been connected.
+ */
+const INTERVAL = 11
+
+const addressOf = (machine: string): string => `10.0.0.${machine.slice(1)}`
+const peerUrl = (machine: string): string => `http://${addressOf(machine)}:2380`
+const listOf = (machines: readonly string[]): string =>
+  `--initial-cluster=${machines.map((machine) => `${machine}=${peerUrl(machine)}`).join()}`
+const identityOf = (machine: string): readonly string[] => [
+  `--name=${machine}`,
+  `--data-dir=${DATA_DIR}`,
+  `--initial-advertise-peer-urls=${peerUrl(machine)}`,
+]
+
+/** Tracks what the operator intends. If etcd refuses an operation, later ones are mistakes. */
+class Operator {
+  readonly steps: Step[] = []
+  private readonly random: Random
+  private readonly flags: readonly string[]
+  private members = MACHINES.slice(0, 3)
+  private readonly running = new Set<string>()
+  private readonly unused = MACHINES.slice(3)
+  private now = 0
+
+  constructor(seed: string) {
+    this.random = new Random(`operator ${seed}`)
+    this.flags = this.random.chance(30) ? ['--snapshot-count=3'] : []
+    for (const machine of this.members) this.start(0, machine)
+    this.etcdctl(5, 'put first 1', 'm1')
+  }
+
+  operate(number: number): void {
+    this.now = 1 + number * INTERVAL
+    const target = this.random.pick(this.members)
+    const isUp = this.running.has(target)
+    this.random.weighted<() => void>([
+      [isUp ? 2 : 0, () => this.restart(target)],
+      [isUp ? 2 : 0, () => this.stop(target)],
+      [isUp ? 1 : 0, () => this.crash(target)],
+      [isUp ? 1 : 0, () => this.add(0, { pause: target, duration: '4s' })],
+      [isUp ? 1 : 0, () => this.add(0, { isolate: target, duration: '4s' })],
+      [isUp ? 1 : 0, () => this.loseDisk(target)],
+      [isUp ? 1 : 0, () => this.etcdctl(0, 'defrag', target)],
+      [isUp ? 0 : 8, () => this.start(0, target)],
+      [this.unused.length > 0 ? 4 : 0, () => this.addMember()],
+      [this.members.length > 1 ? 3 : 0, () => this.remove(target)],
+      [2, () => this.etcdctl(0, `member promote $${this.members.at(-1)}`)],
+      [1, () => this.etcdctl(0, `member update $${target} --peer-urls=${peerUrl(target)}`)],
+      [1, () => this.etcdctl(0, 'compaction $revision')],
+      [1, () => this.forceNewCluster(target)],
+      [isUp ? 1 : 0, () => this.restore(target)],
+    ])()
+    this.etcdctl(8, `put key-${number} ${number}`)
+    this.etcdctl(8.5, 'get key --prefix')
+    this.etcdctl(8.5, 'member list')
+  }
+
+  private add(after: number, step: object): void {
+    this.steps.push({ at: `${this.now + after}s`, ...step } as Step)
+  }
+
+  private etcdctl(after: number, run: string, to = this.pickEndpoint()): void {
+    this.add(after, { etcdctl: { run, to, timeout: '2s' }, 'allow-failure': true })
+  }
+
+  private pickEndpoint(): string {
+    const up = this.members.filter((machine) => this.running.has(machine))
+    return this.random.pick(up.length > 0 ? up : this.members)
+  }
+
+  private start(after: number, machine: string, ...extra: readonly string[]): void {
+    const clientUrl = `http://${addressOf(machine)}:2379`
+    const flags = [
+      ...identityOf(machine),
+      `--listen-peer-urls=${peerUrl(machine)}`,
+      `--listen-client-urls=${clientUrl}`,
+      `--advertise-client-urls=${clientUrl}`,
+      listOf(this.members),
+      `--initial-cluster-state=${this.now === 0 ? 'new' : 'existing'}`,
+      ...this.flags,
+      ...extra,
+    ]
+    this.add(after, { start: { machine, flags } })
+    this.running.add(machine)
+  }
+
+  private stop(
+    machine: string,
+    after = 0,
+    signal = this.random.pick(['SIGTERM', 'SIGKILL']),
+  ): void {
+    if (this.running.delete(machine))
+      this.add(after, { kill: { machine, signal }, 'allow-failure': true })
+  }
+
+  private restart(machine: string): void {
+    this.stop(machine)
+    this.start(3, machine)
+  }
+
+  private crash(machine: string): void {
+    this.add(0, { crash: machine })
+    this.running.delete(machine)
+  }
+
+  private loseDisk(machine: string): void {
+    this.stop(machine, 0, 'SIGKILL')
+    this.add(1, { wipe: machine })
+    this.start(3, machine)
+  }
+
+  private addMember(): void {
+    const machine = this.unused.shift() ?? ''
+    const learner = this.random.chance(50) ? ' --learner' : ''
+    this.etcdctl(0, `member add ${machine} --peer-urls=${peerUrl(machine)}${learner}`)
+    this.members.push(machine)
+    if (this.random.chance(80)) this.start(3, machine)
+  }
+
+  private remove(machine: string): void {
+    this.members = this.members.filter((member) => member !== machine)
+    this.etcdctl(0, `member remove $${machine}`)
+  }
+
+  private forceNewCluster(survivor: string): void {
+    for (const machine of MACHINES) this.stop(machine, 0, 'SIGKILL')
+    this.members = [survivor]
+    this.start(3, survivor, '--force-new-cluster')
+  }
+
+  private restore(source: string): void {
+    const file = `backup-${this.now}.db`
+    this.etcdctl(0, `snapshot save ${file}`, source)
+    for (const machine of MACHINES) this.stop(machine, 2.5, 'SIGKILL')
+    for (const machine of this.members) {
+      const flags = [
+        ...identityOf(machine),
+        listOf(this.members),
+        `--initial-cluster-token=${file}`,
+      ]
+      const run = `snapshot restore ${file} ${flags.join(' ')}`
+      this.add(2.8, { boot: machine, 'allow-failure': true })
+      this.add(3, { wipe: machine })
+      this.add(3.2, { etcdutl: { run, from: machine }, 'allow-failure': true })
+      this.start(4, machine)
+    }
+  }
+}
+
+export function generateOperatorSequence(version: '3.4' | '3.5', seed: string): Scenario {
+  const operator = new Operator(seed)
+  for (let number = 1; number <= OPERATIONS; number += 1) operator.operate(number)
+  return scenario({
+    title: `operator sequence ${seed}`,
+    'etcd-version': version,
+    seed,
+    machines: MACHINES.map((name) => ({ name, 'private-ipv4': addressOf(name), bare: true })),
+    steps: operator.steps.sort(
+      (a, b) => Number.parseFloat(`${a.at}`) - Number.parseFloat(`${b.at}`),
+    ),
+    duration: `${(OPERATIONS + 1) * INTERVAL + 1}s`,
+  })
+}

@@ -1,0 +1,110 @@
+// Runs the same scenarios in the simulator and on real etcd. They are in one file so that they share
+// vitest's limit on concurrent tests; the longest come first.
+
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { capabilitiesOf, type EtcdVersion } from '../../../src/base/version.ts'
+import { builtinPath, loadResolvedFile } from '../../../src/frontends/cli/scenario-files.ts'
+import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
+import { prepare } from '../../../src/frontends/confirm/confirm.ts'
+import { type Scenario, scenario } from '../../../src/index.ts'
+import { builtinScenarios } from '../../../src/package.ts'
+import { RUNBOOK_NAMES } from '../../support/runbooks.ts'
+import { RELEASES } from '../releases.ts'
+import { check } from './check.ts'
+import { generateOperatorSequence } from './operator-sequences.ts'
+
+const TIMEOUT = { timeout: 900_000 }
+const SEQUENCE_SEEDS = ['1', '2', '3', '4', '5', '6']
+
+/** Another patch release has other bugs, so it is no judge of the simulated one. */
+const isSimulated = ({ version, release }: (typeof RELEASES)[number]): boolean =>
+  release === capabilitiesOf(version).release
+const JUDGES = RELEASES.filter(isSimulated)
+
+function mustPrepare(own: Scenario) {
+  const prepared = prepare(own, RELEASES)
+  if ('reason' in prepared) throw new Error(`${own.name} cannot run: ${prepared.reason}`)
+  return prepared
+}
+
+const outcomes: string[] = []
+
+async function expectNoDifference(own: Scenario): Promise<readonly Row[]> {
+  const { outcome, report, rows } = await check(mustPrepare(own))
+  outcomes.push(outcome)
+  expect(outcome, report).not.toBe('differs')
+  return rows
+}
+
+/** Returns a runbook's scenario with a client that writes a new key through m1 twice a second. */
+function withWrites(name: string, version: EtcdVersion): Scenario {
+  const { expect: _, ...runbook } = parse(readFileSync(`docs/runbooks/${name}.yaml`, 'utf8'))
+  const writes = Array.from({ length: 2 * (Number.parseFloat(runbook.duration) - 18) }, (_, n) => ({
+    at: `${15.25 + n / 2}s`,
+    etcdctl: { run: `put write-${n} done`, to: 'm1', timeout: '1s' },
+    'allow-failure': true,
+  }))
+  return scenario({ ...runbook, 'etcd-version': version, steps: [...runbook.steps, ...writes] })
+}
+
+/** A scenario for a version of which Debian has no build runs as 3.5. */
+async function loadBuiltin(name: string): Promise<Scenario> {
+  const file = { path: builtinPath(name), displayName: name }
+  const { scenario: own } = await loadResolvedFile(file)
+  const isNewer = own.etcdVersion === '3.6' || own.etcdVersion === '3.7'
+  return isNewer ? (await loadResolvedFile(file, '3.5')).scenario : own
+}
+
+const BUILTINS = (await Promise.all(builtinScenarios().map(loadBuiltin)))
+  // Which members apply the invalid URL before the leader panics is a race.
+  .filter(({ name }) => name !== 'one-bad-url')
+  .filter((own) => !('reason' in prepare(own, JUDGES)))
+  .sort((a, b) => b.endsAt - a.endsAt)
+
+describe.concurrent('the simulator and real etcd', () => {
+  for (const installation of RELEASES) {
+    const { version, release } = installation
+
+    test.runIf(isSimulated(installation)).for(SEQUENCE_SEEDS)(
+      `agree on operator sequence %s, with etcd ${release}`,
+      TIMEOUT,
+      (seed) => expectNoDifference(generateOperatorSequence(version, seed)),
+    )
+
+    test.for(RUNBOOK_NAMES)(
+      `agree on the runbook %s while a client writes, with etcd ${release}`,
+      TIMEOUT,
+      async (name) => {
+        const rows = await expectNoDifference(withWrites(name, version))
+
+        // Single writes race with the steps. The state in which the runbook ends does not.
+        const probes = rows.filter(({ label }) => /^(member list|quorum) on/.test(label))
+        expect(probes.filter(differs)).toEqual([])
+        expect(probes.filter(({ real }) => !real.includes('Error'))).toHaveLength(6)
+        const [keys, ...others] = rows.flatMap(({ label, real }) =>
+          label.startsWith('keys on') ? real : [],
+        )
+        expect(others).toEqual([keys, keys])
+        expect(keys).toContain('orders\n42')
+        const acknowledged = rows.flatMap(
+          ({ label, real }) => (real === 'OK' && /write-\d+/.exec(label)) || [],
+        )
+        // A restore rolls back the writes before it, but not the last one.
+        const kept = name === 'restore-snapshot' ? acknowledged.slice(-1) : acknowledged
+        expect(kept).not.toEqual([])
+        expect(keys?.split('\n')).toEqual(expect.arrayContaining([...kept]))
+      },
+    )
+  }
+
+  test.for(BUILTINS)('agree on the built-in scenario $name', TIMEOUT, expectNoDifference)
+})
+
+test('most runs are conclusive', () => {
+  expect(BUILTINS.length).toBeGreaterThan(JUDGES.length * 12)
+  expect(outcomes.filter((outcome) => outcome === 'inconclusive').length).toBeLessThan(
+    outcomes.length / 4,
+  )
+})
