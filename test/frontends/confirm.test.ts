@@ -29,7 +29,7 @@ describe('a scenario cannot run', () => {
       /only in the simulator/,
     ],
     [
-      { at: '6s', upgrade: { machine: 'm1', 'etcd-version': '3.6' } },
+      { at: '6s', upgrade: { machine: 'm1', to: '3.6' } },
       /needs etcd 3.6 \(found: 3.5.16\)/,
     ],
   ])('with the step %j', ([step, reason]) => {

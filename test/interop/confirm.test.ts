@@ -56,8 +56,8 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
       steps: [
         { at: '4s', put: { key: 'a', value: '1', ttl: 300 } },
         { at: '5s', join: 'm2' },
-        { at: '16s', upgrade: { machine: 'm2', 'etcd-version': '3.5' } },
-        { at: '26s', curl: 'http://10.10.10.2:2379/version' },
+        { at: '16s', upgrade: { machine: 'm2', to: '3.5' } },
+        { at: '26s', curl: { url: 'http://10.10.10.2:2379/version' } },
       ],
       duration: '27s',
     })
@@ -81,13 +81,13 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
     })
     const logs = createFolder()
     const file = writeScenario({
-      machines: ['m1', 'm2'].map((name) => ({ name, bare: true })),
+      machines: [1, 2].map((n) => ({ name: `m${n}`, 'private-ipv4': `10.0.0.${n}`, bare: true })),
       steps: [
         start(
           'm1',
           [
             `--data-dir=../../..${outside}/data`,
-            '--logger=zap',
+            '--listen-client-urls=http://0.0.0.0:2379', '--advertise-client-urls=http://10.0.0.1:2379', '--logger=zap',
             `--log-outputs=stderr,${outside}.log`,
           ],
           {
@@ -102,7 +102,6 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
           etcdctl: {
             run: `snapshot save ${outside}/../../..${outside}/db`,
             from: 'm1',
-            to: '127.0.0.1:2379',
           },
           'allow-failure': true,
         },

@@ -3,23 +3,16 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { type Installation, readInstallation } from '../../src/frontends/confirm/installations.ts'
 import { requireInput } from '../support/required-input.ts'
 
-export interface Release {
-  readonly version: '3.4' | '3.5'
-  /** The patch release that the binary reports, such as 3.5.30. Test titles include it. */
-  readonly release: string
-  /** The directory that holds etcd and its tools. */
-  readonly directory: string
-}
+/** Test titles include the patch release. */
+export type Release = Installation & { readonly version: '3.4' | '3.5' }
 
 function inspect(version: Release['version'], directory: string): Release {
-  const output = execFileSync(join(directory, 'etcd'), ['--version'], { encoding: 'utf8' })
-  const release = /\d+\.\d+\.\d+/.exec(output)?.[0] ?? ''
-  if (!release.startsWith(`${version}.`)) {
-    throw new Error(`The tests need etcd ${version} in ${directory}, which has ${release}.`)
-  }
-  return { version, release, directory }
+  const found = readInstallation(directory)
+  if (found.version === version) return { ...found, version }
+  throw new Error(`The tests need etcd ${version} in ${directory}, which has ${found.release}.`)
 }
 
 /** The installed etcd. */

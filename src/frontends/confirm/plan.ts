@@ -51,7 +51,7 @@ export interface PlannedRequest {
   /** The simulated outcome at the end of the run. */
   outcome: RequestOutcome
   /** Why the outcome depends on finer timing than a real run keeps, if it does. */
-  race?: string
+  race?: string | undefined
 }
 
 /** An etcd process of the simulated run. */
@@ -64,7 +64,7 @@ export interface PlannedProcess {
   /** The exit code or the name of the fatal signal. Undefined if it still runs at the end. */
   exit?: number | string
   /** See `PlannedRequest.race`. */
-  race?: string
+  race?: string | undefined
 }
 
 /** Something whose outcome is compared. */
@@ -181,6 +181,7 @@ class Planner {
     this.advance(scenario.endsAt, () => false)
     this.probe()
     if (this.limit !== undefined) return { reason: this.limit }
+    for (const subject of this.running.values()) subject.race ??= this.race
     // The attempts of a join that came too early have no counterpart in the real run.
     const subjects = [...this.ended, ...this.running.values()]
     const isPlanned = (operation: Operation) =>
@@ -269,7 +270,7 @@ class Planner {
     else if (subject.isPartOfJoin && subject.outcome.text.includes('unhealthy cluster')) return
     else if (this.interrupted.has(subject) && hasFailed(subject.outcome))
       this.race ??= `a fault follows "${subject.label}" within 100 ms`
-    if (this.race !== undefined) subject.race ??= this.race
+    subject.race ??= this.race
     this.ended.push(subject)
     this.pending.push({ kind: 'await-end', subject })
   }

@@ -1,0 +1,49 @@
+// `npm run search -- KIND [COUNT] [SEED]` compares the simulator with each real release on random
+// inputs, for longer than the test suite does. Without SEED, it takes seeds that it has not used before.
+// It needs both releases; see releases.ts.
+
+import { writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { serializeScenario } from '../../src/harness/scenario/serialize.ts'
+import { prepare } from '../../src/frontends/confirm/confirm.ts'
+import { check } from './differential/check.ts'
+import { generateOperatorSequence } from './differential/operator-sequences.ts'
+import { RELEASES } from './releases.ts'
+
+/** A real run takes little CPU time. */
+const CONCURRENT_RUNS = Number(process.env.ETCDSIM_SEARCH_JOBS ?? 16)
+
+/** Returns the number of sequences with a repeatable difference, and saves each as a scenario. */
+async function searchOperators(count: number, seed: string): Promise<number> {
+  const queue = Array.from({ length: count }, (_, index) =>
+    RELEASES.map(({ version }) => generateOperatorSequence(version, `${seed}-${index + 1}`)),
+  ).flat()
+  const totals = new Map<string, number>()
+  const work = async () => {
+    for (let own = queue.shift(); own !== undefined; own = queue.shift()) {
+      const prepared = prepare(own, RELEASES)
+      if ('reason' in prepared) throw new Error(prepared.reason)
+      const { outcome, isConfirmedAtOnce, report } = await check(prepared)
+      const result = outcome === 'confirmed' && !isConfirmedAtOnce ? 'confirmed when repeated' : outcome
+      totals.set(result, (totals.get(result) ?? 0) + 1)
+      console.log(`${own.seed} on ${prepared.releases}: ${result} ${report}`)
+      if (outcome !== 'differs') continue
+      const file = join(tmpdir(), `operators-${own.etcdVersion}-${own.seed}.yaml`)
+      writeFileSync(file, serializeScenario(own).yaml)
+      console.log(`  Saved as ${file}, for etcdsim confirm.`)
+    }
+  }
+  await Promise.all(Array.from({ length: CONCURRENT_RUNS }, work))
+  console.log([...totals].map(([result, total]) => `${total} ${result}`).join(', '))
+  return totals.get('differs') ?? 0
+}
+
+const SEARCHES = new Map([['operators', searchOperators]])
+
+const [kind = '', count = '100', seed = Date.now().toString(36)] = process.argv.slice(2)
+const search = SEARCHES.get(kind)
+if (search === undefined || !(Number(count) > 0)) {
+  console.error(`Usage: npm run search -- ${[...SEARCHES.keys()].join('|')} [COUNT] [SEED]`)
+  process.exitCode = 2
+} else process.exitCode = (await search(Number(count), seed)) > 0 ? 1 : 0
