@@ -53,6 +53,8 @@ export interface EtcdctlState {
   call: PendingRpc | null
   /** Monotonic time of the current RPC's first attempt. */
   rpcStartUs: Micros
+  /** How many attempts of the current RPC have had a response. */
+  attempts: number
   /** Number of connection failures, which selects the endpoint round-robin. */
   endpointIndex: number
   session: Session | null

@@ -59,6 +59,8 @@ const DEFAULT_COMMAND_TIMEOUT_US = seconds(5)
 /** Source: etcd v3.4.23, clientv3/options.go, defaultBackoffWaitBetween; grpc-go v1.33.3, backoff. */
 const RETRY_BACKOFF_US = ms(25)
 const RECONNECT_BACKOFF_US = seconds(1)
+/** Source: etcd v3.4.23, clientv3/options.go, defaultUnaryMaxRetries. */
+const MAX_ATTEMPTS = 100
 
 /** Runs one `etcdctl` 3.4.23 command, with the `simple` output format. */
 export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
@@ -73,6 +75,7 @@ export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
       outcomes: [],
       call: null,
       rpcStartUs: 0,
+      attempts: 0,
       endpointIndex: 0,
       session: null,
       keepAliveStream: null,
@@ -106,6 +109,7 @@ function advance(state: EtcdctlState, system: ToolSystem): void {
   }
   printOutput(state, `${task.out ?? ''}${task.errors ?? ''}`, system)
   state.rpcStartUs = system.monotonic()
+  state.attempts = 0
   if (task.kind === 'wait') system.setTimer('limit', 0, task.us)
   const hasTimeout =
     task.kind === 'rpc' ? !task.hasNoTimeout : state.options.keyRequest !== undefined
@@ -184,11 +188,16 @@ function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSy
   const task = currentTask(state)
   const { messages, failure } = parseRpcResponse(pending)
   const [message] = messages
+  state.attempts += 1
   if (task.kind === 'renew') scheduleRetry(state, STREAM_RETRY_US, system)
   else if (task.kind === 'stream') {
     if (failure === undefined) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
     else exitIfEnded(state, task.fail(formatEtcdctlError(failure)), system)
-  } else if (failure !== undefined && isRetryable(pending, failure))
+  } else if (
+    failure !== undefined &&
+    isRetryable(pending, failure) &&
+    state.attempts < MAX_ATTEMPTS
+  )
     scheduleRetry(state, RETRY_BACKOFF_US, system)
   else if (message === undefined) {
     const status = failure ?? { code: 14, text: 'transport is closing' }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { runScenario, scenario } from '../../../src/index.ts'
 import { startMembers } from '../server/api/v3-world.ts'
 import { Player, type Session } from './sessions.ts'
 
@@ -46,4 +47,22 @@ test.each([
   player.play()
 
   expect(player.differences).toEqual([])
+})
+
+test('gives up a read after 100 refusals, before its timeout', () => {
+  const run = runScenario(
+    scenario({
+      'etcd-version': '3.4',
+      cluster: 1,
+      machines: [{ name: 'm2', 'private-ipv4': '10.10.10.2', 'boot-at': 'never' }],
+      steps: [
+        { at: '4s', join: { machine: 'm2', learner: true } },
+        { at: '10s', etcdctl: { run: 'get a', to: 'm2' }, as: 'read' },
+      ],
+      expect: [{ at: '14s', response: 'read', output: { contains: 'not supported for learner' } }],
+      duration: '14s',
+    }),
+  )
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
 })
