@@ -6,19 +6,21 @@ import { conclude, prepare } from '../../src/frontends/confirm/confirm.ts'
 import { type Step, scenario } from '../../src/index.ts'
 import { runCli } from './cli/run-cli.ts'
 
+type TimedStep = Step & { readonly at: string }
+
 const INSTALLED = [{ version: '3.5', release: '3.5.16', directory: '/opt/etcd' }] as const
 
-const prepareSteps = (...steps: Step[]) =>
+const prepareSteps = (...steps: TimedStep[]) =>
   prepare(scenario({ 'etcd-version': '3.5', cluster: 3, steps, duration: '20s' }), INSTALLED)
 
-function planSteps(...steps: Step[]) {
+function planSteps(...steps: TimedStep[]) {
   const prepared = prepareSteps(...steps)
   if ('reason' in prepared) throw new Error(prepared.reason)
   return prepared.plan
 }
 
 describe('a scenario cannot run', () => {
-  test.for<[Step, RegExp]>([
+  test.for<[TimedStep, RegExp]>([
     [
       { at: '6s', crash: { machine: 'm1', disk: 'torn' } },
       /^step 1 at 6s .*cannot be made to lose writes/,
@@ -28,10 +30,7 @@ describe('a scenario cannot run', () => {
       { at: '6s', when: { kind: 'raft.became-leader' }, 'corrupt-disk': 'm1' },
       /only in the simulator/,
     ],
-    [
-      { at: '6s', upgrade: { machine: 'm1', to: '3.6' } },
-      /needs etcd 3.6 \(found: 3.5.16\)/,
-    ],
+    [{ at: '6s', upgrade: { machine: 'm1', to: '3.6' } }, /needs etcd 3.6 \(found: 3.5.16\)/],
   ])('with the step %j', ([step, reason]) => {
     expect(prepareSteps(step)).toEqual({ reason: expect.stringMatching(reason) })
   })

@@ -87,7 +87,9 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
           'm1',
           [
             `--data-dir=../../..${outside}/data`,
-            '--listen-client-urls=http://0.0.0.0:2379', '--advertise-client-urls=http://10.0.0.1:2379', '--logger=zap',
+            '--listen-client-urls=http://0.0.0.0:2379',
+            '--advertise-client-urls=http://10.0.0.1:2379',
+            '--logger=zap',
             `--log-outputs=stderr,${outside}.log`,
           ],
           {

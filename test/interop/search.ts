@@ -5,8 +5,8 @@
 import { writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { serializeScenario } from '../../src/harness/scenario/serialize.ts'
 import { prepare } from '../../src/frontends/confirm/confirm.ts'
+import { serializeScenario } from '../../src/harness/scenario/serialize.ts'
 import { check } from './differential/check.ts'
 import { generateOperatorSequence } from './differential/operator-sequences.ts'
 import { RELEASES } from './releases.ts'
@@ -25,7 +25,8 @@ async function searchOperators(count: number, seed: string): Promise<number> {
       const prepared = prepare(own, RELEASES)
       if ('reason' in prepared) throw new Error(prepared.reason)
       const { outcome, isConfirmedAtOnce, report } = await check(prepared)
-      const result = outcome === 'confirmed' && !isConfirmedAtOnce ? 'confirmed when repeated' : outcome
+      const result =
+        outcome === 'confirmed' && !isConfirmedAtOnce ? 'confirmed when repeated' : outcome
       totals.set(result, (totals.get(result) ?? 0) + 1)
       console.log(`${own.seed} on ${prepared.releases}: ${result} ${report}`)
       if (outcome !== 'differs') continue

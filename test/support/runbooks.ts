@@ -10,23 +10,16 @@ export const RUNBOOK_NAMES = Object.keys(RUNBOOKS)
 const RUNBOOK_STARTS_AT = seconds(20)
 
 /** A line of shell, and the machine on which it runs. */
-export type Command = readonly [machine: string, line: string]
+type Command = readonly [machine: string, line: string]
 
 /** Loads the page and the scenario of a runbook. */
 export function loadRunbook(name: string) {
   const page = readFileSync(`docs/runbooks/${name}.md`, 'utf8')
   const scenario = loadScenario(`docs/runbooks/${name}.yaml`)
-  const actionsOf = (isRunbook: boolean) =>
-    scenario.steps
-      .filter(({ at }) => at >= RUNBOOK_STARTS_AT === isRunbook)
-      .flatMap(({ actions }) => actions)
-  return {
-    page,
-    scenario,
-    commands: listCommands(page),
-    problem: actionsOf(false),
-    solution: actionsOf(true),
-  }
+  const solution = scenario.steps
+    .filter(({ at }) => at >= RUNBOOK_STARTS_AT)
+    .flatMap(({ actions }) => actions)
+  return { page, scenario, commands: listCommands(page), solution }
 }
 
 function listCommands(page: string): readonly Command[] {
@@ -57,10 +50,6 @@ export function toCommand(action: Action): Command {
       return [action.machine, `mv ${action.from} ${action.to}`]
     case 'copy-dir':
       return [action.machine, `cp -a ${action.from} ${action.to}`]
-    case 'crash':
-      return [action.machine, 'systemctl kill etcd; rm -r /var/lib/etcd']
-    case 'boot':
-      return [action.machine, 'true']
     default:
       throw new Error(`No command corresponds to the action ${action.kind}.`)
   }

@@ -26,7 +26,7 @@ const identityOf = (machine: string): readonly string[] => [
 
 /** Tracks what the operator intends. If etcd refuses an operation, later ones are mistakes. */
 class Operator {
-  readonly steps: Step[] = []
+  readonly steps: (Step & { readonly at: string })[] = []
   private readonly random: Random
   private readonly flags: readonly string[]
   private members = MACHINES.slice(0, 3)
@@ -67,8 +67,8 @@ class Operator {
     this.etcdctl(8.5, 'member list')
   }
 
-  private add(after: number, step: object): void {
-    this.steps.push({ at: `${this.now + after}s`, ...step } as Step)
+  private add(after: number, step: Step): void {
+    this.steps.push({ ...step, at: `${this.now + after}s` })
   }
 
   private etcdctl(after: number, run: string, to = this.pickEndpoint()): void {
@@ -99,7 +99,7 @@ class Operator {
   private stop(
     machine: string,
     after = 0,
-    signal = this.random.pick(['SIGTERM', 'SIGKILL']),
+    signal = this.random.pick(['SIGTERM', 'SIGKILL'] as const),
   ): void {
     if (this.running.delete(machine))
       this.add(after, { kill: { machine, signal }, 'allow-failure': true })
@@ -168,7 +168,7 @@ export function generateOperatorSequence(version: '3.4' | '3.5', seed: string): 
     seed,
     machines: MACHINES.map((name) => ({ name, 'private-ipv4': addressOf(name), bare: true })),
     steps: operator.steps.sort(
-      (a, b) => Number.parseFloat(`${a.at}`) - Number.parseFloat(`${b.at}`),
+      (a, b) => Number.parseFloat(a.at) - Number.parseFloat(b.at),
     ),
     duration: `${(OPERATIONS + 1) * INTERVAL + 1}s`,
   })

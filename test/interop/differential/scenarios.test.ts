@@ -70,7 +70,7 @@ describe.concurrent('the simulator and real etcd', () => {
     test.runIf(isSimulated(installation)).for(SEQUENCE_SEEDS)(
       `agree on operator sequence %s, with etcd ${release}`,
       TIMEOUT,
-      (seed) => expectNoDifference(generateOperatorSequence(version, seed)),
+      async (seed) => { await expectNoDifference(generateOperatorSequence(version, seed)) },
     )
 
     test.for(RUNBOOK_NAMES)(
@@ -99,7 +99,7 @@ describe.concurrent('the simulator and real etcd', () => {
     )
   }
 
-  test.for(BUILTINS)('agree on the built-in scenario $name', TIMEOUT, expectNoDifference)
+  test.for(BUILTINS)('agree on the built-in scenario $name', TIMEOUT, async (own) => { await expectNoDifference(own) })
 })
 
 test('most runs are conclusive', () => {
