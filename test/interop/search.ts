@@ -1,4 +1,4 @@
-// `npm run search -- KIND [COUNT] [SEED]` compares the simulator with each real release on random
+// `npm run search -- KIND COUNT [SEED]` compares the simulator with each real release on random
 // inputs, for longer than the test suite does. Without SEED, it takes seeds that it has not used before.
 // It needs both releases; see releases.ts.
 
@@ -10,6 +10,7 @@ import { serializeScenario } from '../../src/harness/scenario/serialize.ts'
 import { check } from './differential/check.ts'
 import { generateOperatorSequence } from './differential/operator-sequences.ts'
 import { RELEASES } from './releases.ts'
+import { searchRequests } from './request-fuzzer/search.ts'
 
 /** A real run takes little CPU time. */
 const CONCURRENT_RUNS = Number(process.env.ETCDSIM_SEARCH_JOBS ?? 16)
@@ -40,11 +41,25 @@ async function searchOperators(count: number, seed: string): Promise<number> {
   return totals.get('differs') ?? 0
 }
 
-const SEARCHES = new Map([['operators', searchOperators]])
+/** Returns the number of repeatable differences in `count` requests to each release. */
+async function searchAllRequests(count: number, seed: string): Promise<number> {
+  let total = 0
+  for (const release of RELEASES) {
+    const result = await searchRequests(release, { seed, requests: count, ip: '127.78.2.1' })
+    console.log(`Seed ${seed} on etcd ${release.release}: ${JSON.stringify(result, null, 2)}`)
+    total += result.differences.length
+  }
+  return total
+}
 
-const [kind = '', count = '100', seed = Date.now().toString(36)] = process.argv.slice(2)
+const SEARCHES = new Map([
+  ['operators', searchOperators],
+  ['requests', searchAllRequests],
+])
+
+const [kind = '', count = '', seed = Date.now().toString(36)] = process.argv.slice(2)
 const search = SEARCHES.get(kind)
 if (search === undefined || !(Number(count) > 0)) {
-  console.error(`Usage: npm run search -- ${[...SEARCHES.keys()].join('|')} [COUNT] [SEED]`)
+  console.error(`Usage: npm run search -- ${[...SEARCHES.keys()].join('|')} COUNT [SEED]`)
   process.exitCode = 2
 } else process.exitCode = (await search(Number(count), seed)) > 0 ? 1 : 0
