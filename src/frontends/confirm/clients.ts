@@ -227,7 +227,9 @@ export class Clients {
     const ownUs = parseGoDuration(flags.get('command-timeout') ?? '')
     const timeoutUs = this.timeoutOf(request, limitUs ?? ownUs ?? DEFAULT_TIMEOUT_US)
     const defaults = [
-      ...(flags.has('endpoints') ? [] : [`--endpoints=${endpoints.join()}`]),
+      ...(flags.has('endpoints')
+        ? []
+        : [`--endpoints=${endpoints.join().replaceAll('http://', '')}`]),
       `--dial-timeout=${timeoutUs}us`,
       ...(getLifetime(action) === 'finite' ? [`--command-timeout=${timeoutUs}us`] : []),
     ]
