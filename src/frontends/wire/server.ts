@@ -2,9 +2,9 @@
 //
 // Simulated members exchange whole HTTP messages, and gRPC messages as objects. Node's own
 // HTTP/1 and HTTP/2 servers do the parsing: protocol-mux.ts chooses between them, and
-// http-request.ts and grpc/ pass each request to an `Upstream`. Nothing here opens a port or knows
-// how time advances, so the gateway uses it behind real listeners and the test library behind
-// in-memory sockets.
+// http-request.ts, websocket.ts and grpc/ pass each request to an `Upstream`. Nothing here opens a
+// port or knows how time advances, so the gateway uses it behind real listeners and the test library
+// behind in-memory sockets.
 //
 // The wire behaviour follows Go's net/http, cmux and grpc-go as used in etcd's embed/serve.go.
 
@@ -28,6 +28,7 @@ import {
 } from './malformed.ts'
 import { createProtocolMux } from './protocol-mux.ts'
 import type { Upstream } from './upstream.ts'
+import { acceptWebSocket, GatewayRequest } from './websocket.ts'
 
 export interface WireServerOptions {
   readonly upstream: Upstream
@@ -58,11 +59,16 @@ export function createWireServer({ upstream, servesGrpc, onError }: WireServerOp
     })
   }, servesGrpc)
   if (!servesGrpc) return http
+  http.on('upgrade', (request, _, head) => acceptWebSocket(upstream, request, head, onError))
   return createProtocolMux(http, (stream, headers) => handleGrpcCall(upstream, stream, headers))
 }
 
 function createHttpServer(forward: RequestListener, isMultiplexed: boolean): HttpServer {
-  const options = { maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }
+  const options = {
+    IncomingMessage: GatewayRequest,
+    maxHeaderSize: MAX_HEADER_BYTES,
+    requireHostHeader: false,
+  }
   // Go accepts bare LF line endings, and chunked encoding together with Content-Length.
   const lenient = { ...options, insecureHTTPParser: true }
   const server = createServer({ ...lenient, keepAliveTimeout: 0, requestTimeout: 0 })
