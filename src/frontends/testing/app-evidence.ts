@@ -206,6 +206,6 @@ function findMissingContact(app: RunningApp, rules: ContactRules): Problem | und
     text: `never reached etcd: ${reason}${exit === undefined ? '' : `. It ${formatExit(exit)}`}`,
     expected: 'a successful request to etcd, or a connection to another application',
     received: 'none',
-    hint: "Give it world.endpoints and enough time, and await its requests or, if that is intended, pass allow: ['no-etcd'].",
+    hint: "Give it world.endpoints, or declare its own endpoints in the option `names`. Give it enough time and await its requests or, if that is intended, pass allow: ['no-etcd'].",
   }
 }

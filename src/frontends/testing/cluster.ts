@@ -34,7 +34,11 @@ const RESERVED_NAMES = [
 export function loadWithAppHosts(argument: ScenarioArgument, hosts: readonly string[]): Scenario {
   const machines = hosts.map((name, index): MachineConfig => {
     const taken = [...RESERVED_NAMES, ...hosts.slice(0, index)]
-    if (taken.includes(name) || !/^[a-z][a-z0-9-]*$/.test(name) || index >= MAX_APP_HOSTS)
+    if (
+      taken.includes(name) ||
+      !/^[a-z][a-z0-9-]*(\.[a-z0-9-]+)*$/.test(name) ||
+      index >= MAX_APP_HOSTS
+    )
       throwBadHost(name, taken)
     const addresses = { privateIpv4: `10.10.20.${index + 1}`, publicIpv4: null }
     const unprovisioned = { bare: true, bootAt: null, userData: null, userDataFile: null }
@@ -51,7 +55,7 @@ function throwBadHost(name: string, taken: readonly string[]): never {
   return throwIssue({
     code: 'TESTING_BAD_HOST',
     message: `Cannot add a host named "${name}".`,
-    hint: `Use at most ${MAX_APP_HOSTS} names of lower-case letters, digits and hyphens, other than ${taken.join(', ')}.`,
+    hint: `Use at most ${MAX_APP_HOSTS} names of lower-case letters, digits, hyphens and dots, other than ${taken.join(', ')}.`,
   })
 }
 

@@ -82,7 +82,8 @@ export class GrpcClient {
   private connect(): ClientHttp2Session {
     if (this.session === undefined || this.session.closed || this.session.destroyed) {
       // Ignore session errors, because each of the session's streams reports the same error.
-      this.session = http2.connect(this.url).on('error', () => undefined)
+      // Any certificate is valid in the simulation.
+      this.session = http2.connect(this.url, { cert: 'operator' }).on('error', () => undefined)
     }
     return this.session
   }

@@ -2,6 +2,7 @@ import type { Invariant } from '../../analysis/invariants/invariant.ts'
 import { INVARIANTS } from '../../analysis/invariants/registry.ts'
 import {
   BOOLEAN,
+  either,
   FUNCTION,
   listOf,
   OBJECT,
@@ -32,6 +33,7 @@ import { createFailure, type Failure, InvariantViolationError } from './failure.
 import { extendStepsToApps } from './faults/effects.ts'
 import { FaultSchedule } from './faults/schedule.ts'
 import type { Call } from './network/calls.ts'
+import { DeploymentNames } from './network/names.ts'
 import { AppNetwork } from './network/network.ts'
 import { SimulatedPorts } from './network/simulated-ports.ts'
 import { enableAsyncHook } from './node/async-hook.ts'
@@ -39,7 +41,7 @@ import { confineGlobals, installShims } from './node/shims.ts'
 import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import { Apps } from './runtime/apps.ts'
 import { Hosts } from './runtime/hosts.ts'
-import type { Runtime } from './runtime/process.ts'
+import { IGNORABLE, type Runtime } from './runtime/process.ts'
 import { Scheduler } from './runtime/scheduler.ts'
 import { TestProcess } from './runtime/test-process.ts'
 import { Timeline } from './timeline.ts'
@@ -57,6 +59,18 @@ export interface WorldOptions {
   readonly seed?: number | string
   /** Names of additional hosts, without etcd, to run applications on. Default: none. */
   readonly hosts?: readonly string[]
+  /**
+   * The DNS names and IPv4 addresses that applications have in their configuration, each with the
+   * host or hosts behind it: `{ etcd: ['m1', 'm2', 'm3'], 'etcd-0.etcd': 'm1' }`. The key `localhost`
+   * forwards etcd's client port from the hosts in `hosts` and from `operator`. Default: none.
+   */
+  readonly names?: Readonly<Record<string, string | readonly string[]>>
+  /**
+   * What has no effect instead of failing the test. `udp` drops packets, `log-transports` sends the
+   * lines of pino's transports to standard output, and `child-processes` fail with ENOENT. Default:
+   * none.
+   */
+  readonly ignore?: readonly ('udp' | 'log-transports' | 'child-processes')[]
   /**
    * Whether the output of applications is printed as well as recorded. Default: true, but false in
    * `check`.
@@ -93,6 +107,13 @@ export interface WorldOptions {
 export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
   seed: SIMULATION_OPTIONS.seed,
   hosts: listOf(STRING),
+  names: {
+    expected: 'an object whose values are host names or arrays of them',
+    accepts: (value) =>
+      OBJECT.accepts(value) &&
+      Object.values(value as object).every(either(STRING, listOf(STRING)).accepts),
+  },
+  ignore: listOf(oneOf(...IGNORABLE)),
   echo: BOOLEAN,
   faults: listOf(OBJECT),
   from: oneOf('up', 'power-on'),
@@ -284,12 +305,14 @@ export async function runWorld<T>(
   }
 }
 
-function createRuntime(run: Simulation, { echo = true }: WorldOptions): Runtime {
+function createRuntime(run: Simulation, options: WorldOptions): Runtime {
+  const { echo = true, ignore = [] } = options
+  const names = new DeploymentNames(run, options.names ?? {}, options.hosts ?? [])
   const scheduler = new Scheduler(run)
   const hosts = new Hosts(scheduler)
   const timeline = new Timeline(scheduler)
-  const network = new AppNetwork(scheduler, hosts, timeline)
-  const runtime = { scheduler, hosts, timeline, network, echoesOutput: echo }
+  const network = new AppNetwork(scheduler, hosts, timeline, names)
+  const runtime = { scheduler, hosts, timeline, network, echoesOutput: echo, ignored: ignore }
   confineGlobals(runtime)
   return runtime
 }

@@ -210,7 +210,8 @@ export class World {
   }
 
   /**
-   * Returns the client URL of a machine's etcd, such as `http://10.10.10.1:2379`.
+   * Returns the client URL of a machine's etcd, such as `http://10.10.10.1:2379`. The scheme is
+   * `https` if the member requires TLS.
    * @param machine A machine's name, `leader`, `follower`, or an alias from a step's `as`.
    * @throws {SimError} TESTING_UNKNOWN_MACHINE; TESTING_NO_SUCH_ROLE if no machine has the role now.
    * @example
@@ -221,7 +222,9 @@ export class World {
   url(machine: string): string {
     const contacts = currentProcess()?.options.contacts
     if (contacts !== undefined) contacts.hasReadUrl = true
-    return clientUrl(this.scheduler.lagging.scenario, this.resolveRole(machine)[0])
+    const [host] = this.resolveRole(machine)
+    const url = clientUrl(this.scheduler.lagging.scenario, host)
+    return this.parts.runtime.network.usesTls(host) ? url.replace('http', 'https') : url
   }
 
   /**

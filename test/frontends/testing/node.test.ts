@@ -498,7 +498,7 @@ describe('every process has its own', () => {
       'export default function(){}throw Error("got " + typeof require as string)',
       'got function',
     ],
-    ['d.ts', '\n@sealed class A {}', 'd.ts:2: Invalid or unexpected token. If it uses decorators'],
+    ['d.ts', '\n@sealed const a = 1', 'd.ts:2: Decorators are not valid here. Correct the file'],
   ])('module %s: %j', async (name, source, message) => {
     const folder = mkdtempSync(join(os.tmpdir(), 'etcdsim-module-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))

@@ -14,11 +14,13 @@ import { destinationAddress, resolveHost, sourceAddress } from '../../../sim/net
 import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
 import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
+import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { Hosts } from '../runtime/hosts.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 import type { Timeline } from '../timeline.ts'
 import { Calls } from './calls.ts'
 import type { Contacts } from './contacts.ts'
+import type { DeploymentNames } from './names.ts'
 import { type Path, type TcpAddress, TcpSocket } from './tcp.ts'
 
 export type Acceptor = (socket: TcpSocket) => void
@@ -34,12 +36,14 @@ export class AppNetwork {
   acceptForProgram: Acceptor = (socket) => socket.reset()
   private readonly scheduler: Scheduler
   private readonly timeline: Timeline
+  private readonly names: DeploymentNames
   private readonly sockets = new Set<TcpSocket>()
   private readonly listeners = new Map<TcpAddress, Acceptor>()
   private readonly paths = new Map<string, Path>()
   private portCount = 0
 
-  constructor(scheduler: Scheduler, hosts: Hosts, timeline: Timeline) {
+  constructor(scheduler: Scheduler, hosts: Hosts, timeline: Timeline, names: DeploymentNames) {
+    this.names = names
     this.scheduler = scheduler
     this.timeline = timeline
     this.calls = new Calls(scheduler)
@@ -61,16 +65,36 @@ export class AppNetwork {
   }
 
   /**
-   * Resolves `localhost`, a host's name or one of its DNS names to an IP address. Returns undefined
-   * for any other name.
+   * Resolves `localhost`, a host's name, one of its DNS names or a name of the deployment to IP
+   * addresses. Any other name has none.
    */
-  lookup(name: string, contacts?: Contacts): string | undefined {
+  lookup(name: string, contacts?: Contacts): readonly string[] {
     const bare = name.toLowerCase().replace(/\.$/, '')
-    if (bare === 'localhost') return '127.0.0.1'
+    if (bare === 'localhost') return ['127.0.0.1']
     const { hosts, names } = this.state
-    const address = hosts[names.get(bare) ?? this.numberOf(name.replace(/\.$/, ''))]?.addresses[0]
-    if (address === undefined && contacts !== undefined) contacts.firstTarget ??= name
-    return address
+    const owner = hosts[names.get(bare) ?? -1]?.name ?? name.replace(/\.$/, '')
+    const addresses = (this.names.resolve(bare) ?? [owner]).flatMap(
+      (host) => this.addressesOf(host)[0] ?? [],
+    )
+    if (addresses.length === 0 && contacts !== undefined) contacts.firstTarget ??= name
+    return addresses
+  }
+
+  /** Returns the TLS mode of a simulated program's port, if the port is open and requires TLS. */
+  requiredTls(host: string, port: number): 'on' | 'mutual' | undefined {
+    const open = this.scheduler.lagging.openPorts()
+    const tls = open.find((one) => one.host === host && one.port === port)?.tls
+    return tls === 'on' || tls === 'mutual' ? tls : undefined
+  }
+
+  /** Whether a machine's client port requires TLS or, while it is closed, that of another member. */
+  usesTls(host: string): boolean {
+    const { lagging } = this.scheduler
+    const { clientPort } = capabilitiesOf(lagging.scenario.etcdVersion)
+    const open = lagging.openPorts().filter(({ port }) => port === clientPort)
+    const nearest =
+      open.find((one) => one.host === host) ?? open.find((one) => !isDiscoveryHost(one.host))
+    return nearest !== undefined && this.requiredTls(nearest.host, clientPort) !== undefined
   }
 
   /** Returns the server-side sockets of the open connections from or to a host. */
@@ -117,8 +141,12 @@ export class AppNetwork {
   }
 
   /** Starts connecting to an IP address. The socket's listener is notified of the outcome. */
-  connect(host: string, address: string, port: number, contacts?: Contacts): TcpSocket {
+  connect(host: string, dialled: string, port: number, contacts?: Contacts): TcpSocket {
     const { state } = this
+    const isServed = this.findListener({ host, address: dialled, port }) !== undefined
+    const target =
+      isServed && isLoopbackAddress(dialled) ? undefined : this.names.forward(host, dialled, port)
+    const address = target === undefined ? dialled : (this.addressesOf(target)[0] ?? dialled)
     const from = this.numberOf(host)
     const resolved = resolveHost(state, from, address)
     const to = resolved.kind === 'host' ? resolved.number : -1
@@ -132,7 +160,7 @@ export class AppNetwork {
     const socket = this.createSocket({ local, remote, isServer: false })
     socket.contacts = contacts
     if (socket.contacts?.hasDialled === false)
-      Object.assign(socket.contacts, { hasDialled: true, firstTarget: `${address}:${port}` })
+      Object.assign(socket.contacts, { hasDialled: true, firstTarget: `${dialled}:${port}` })
     const isAbsent = state.hosts[to]?.mode === 'absent'
     this.scheduler.schedule({
       at: this.scheduler.now + (isAbsent ? NO_ROUTE_TIMEOUT_US : CONNECT_TIMEOUT_US),

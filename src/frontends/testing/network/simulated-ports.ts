@@ -2,6 +2,7 @@ import { Socket } from 'node:net'
 import type { SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { rawRequestProgram } from '../../../etcd/client/raw-request.ts'
+import { checkHandshake } from '../../../sim/network/tls.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import { createWireServer } from '../../wire/server.ts'
 import { type Exchange, maxMessageBytesOn, type UpstreamRequest } from '../../wire/upstream.ts'
@@ -99,8 +100,30 @@ export class SimulatedPorts {
       })
       stream.on('error', () => undefined)
       stream.on('close', () => process.schedule(0, () => this.close(connection)))
-      server.emit('connection', stream)
+      const required = runtime.network.requiredTls(host, socket.local.port)
+      if (required === undefined) server.emit('connection', stream)
+      else {
+        // A client such as grpc-js starts TLS only after it has connected.
+        stream.once('readable', () =>
+          process.schedule(0, () => {
+            if (this.shakeHands(connection, required)) server.emit('connection', stream)
+          }),
+        )
+      }
     })
+  }
+
+  /** Returns false, and closes the connection, if its client does not meet the port's TLS mode. */
+  private shakeHands(connection: Connection, required: 'on' | 'mutual'): boolean {
+    const { local, remote, peer } = connection.socket
+    const failure = checkHandshake(peer?.tls?.mode ?? 'off', required)
+    if (failure === undefined) return true
+    const missing = failure === 'scheme-mismatch' ? 'https' : 'a client certificate'
+    const text = `${local.host} requires ${missing}`
+    peer?.contacts?.answers.set('misdirected', text)
+    this.runtime.timeline.add('failed', remote.host, text)
+    this.close(connection)
+    return false
   }
 
   private close(connection: Connection): void {

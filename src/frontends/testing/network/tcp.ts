@@ -1,6 +1,7 @@
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { seconds } from '../../../base/time.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
+import type { ClientTls } from '../../../sim/network/tls.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 import type { Contacts } from './contacts.ts'
 
@@ -19,6 +20,14 @@ export interface TcpAddress {
   readonly host: string
   readonly address: string
   readonly port: number
+}
+
+/** A client's side of a TLS handshake. */
+export interface TlsHello {
+  readonly mode: Exclude<ClientTls, 'off'>
+  /** The protocol that ALPN selects. */
+  readonly protocol: string | undefined
+  readonly servername: string | undefined
 }
 
 export type TcpError = 'ECONNREFUSED' | 'ECONNRESET' | 'EHOSTUNREACH' | 'ETIMEDOUT'
@@ -59,6 +68,8 @@ export class TcpSocket {
   peer: TcpSocket | undefined
   /** The activity of the application that opened the connection. Undefined for a server's end. */
   contacts: Contacts | undefined
+  /** Set on a client's end if the client uses TLS. */
+  tls: TlsHello | undefined
   isClosed = false
   lastActiveAt: SimTime
   /**

@@ -2,10 +2,15 @@ import fs from 'node:fs'
 import { dirname } from 'node:path'
 import { compileFunction } from 'node:vm'
 import enhancedResolve from 'enhanced-resolve'
-import { transform } from 'sucrase'
-import { throwIssue } from '../../../base/errors.ts'
 import { type ModuleRequest, rewriteEsModule, rewriteScript } from './es-module.ts'
+import { appGlobal } from './global.ts'
 import type { Callback } from './shim.ts'
+import {
+  compileTypeScript,
+  isTypeScript,
+  matchTsconfigPaths,
+  throwBadModule,
+} from './typescript.ts'
 
 /**
  * A source file compiled to a function. Each process calls the function to get its own instance of
@@ -23,13 +28,11 @@ export interface CompiledModule {
 
 const PARAMETERS = ['__esm', 'exports', 'require', 'module', '__filename', '__dirname']
 
-export const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
-
 const compiled = new Map<string, CompiledModule>()
 
 /**
  * Compiles a JSON, CommonJS, ES or TypeScript module and caches the result. Line numbers are
- * preserved.
+ * preserved, except as typescript.ts describes.
  */
 export function compileModule(file: string): CompiledModule {
   const module =
@@ -39,8 +42,11 @@ export function compileModule(file: string): CompiledModule {
 }
 
 function compile(file: string, text: string): CompiledModule {
-  const toFunction = (code: string) =>
-    compileFunction(code, PARAMETERS, { filename: file }) as Callback
+  // The outer function has the global object, so that the module can declare `global` itself.
+  const toFunction = (code: string): Callback =>
+    compileFunction(`return function (${PARAMETERS}) {${code}\n}`, ['globalThis', 'global'], {
+      filename: file,
+    })(appGlobal, appGlobal)
   if (file.endsWith('.json')) {
     return {
       evaluate: toFunction(`module.exports = JSON.parse(${JSON.stringify(text)})`),
@@ -48,17 +54,17 @@ function compile(file: string, text: string): CompiledModule {
     }
   }
   const script = text.replace(/^#!/, '//')
-  const source = isTypeScript(file)
-    ? transform(script, { filePath: file, disableESTransforms: true, transforms: ['typescript'] })
-        .code
-    : script
+  const { code: source, importsTypes = false } = isTypeScript(file)
+    ? compileTypeScript(script, file)
+    : { code: script }
   const commonJs = file.endsWith('.mjs') ? undefined : rewriteScript(source, file)
   try {
     if (commonJs !== undefined) return { evaluate: toFunction(commonJs), imports: undefined }
   } catch {
     // Like Node, retry the file as an ES module: it may have a top-level `await`.
   }
-  const { body, imports } = rewriteEsModule(source, file)
+  const { body, imports: requests } = rewriteEsModule(source, file)
+  const imports = importsTypes ? requests.map((item) => ({ ...item, importedNames: [] })) : requests
   // Wrap the body in an inner function, so that the module can declare `require` or `__dirname`.
   const toGenerator = (keyword: string) => toFunction(`return (${keyword}* () {${body}\n})()`)
   try {
@@ -75,12 +81,8 @@ function compile(file: string, text: string): CompiledModule {
 function throwSyntaxError(file: string, error: unknown): never {
   const { message, stack = '' } = error as Error
   // The stack of a syntax error starts with the file and the line.
-  const [location] = stack.startsWith(file) ? stack.split('\n', 1) : [file]
-  return throwIssue({
-    code: 'TESTING_BAD_MODULE',
-    message: `${location}: ${message}.`,
-    hint: 'If it uses decorators or JSX, compile the application and start its JavaScript.',
-  })
+  const [location = file] = stack.startsWith(file) ? stack.split('\n', 1) : [file]
+  return throwBadModule(location, message)
 }
 
 /**
@@ -105,13 +107,15 @@ export function resolveModule(
   how: 'import' | 'require',
 ): string | undefined {
   const directory = dirname(parent)
-  const key = `${how} ${directory} ${specifier}`
+  const key = `${how} ${isTypeScript(parent)} ${directory} ${specifier}`
   if (resolved.has(key)) return resolved.get(key)
   let file: string | undefined
-  try {
-    file = RESOLVERS[how](directory, specifier) || undefined
-  } catch {
-    // The caller reports the missing module. Libraries routinely probe for optional dependencies.
+  for (const candidate of [...matchTsconfigPaths(specifier, parent), specifier]) {
+    try {
+      file ??= RESOLVERS[how](directory, candidate) || undefined
+    } catch {
+      // The caller reports the missing module. Libraries routinely probe for optional dependencies.
+    }
   }
   resolved.set(key, file)
   return file

@@ -13,22 +13,27 @@ const has = (options: unknown, key: string): boolean =>
 const TTL_SECONDS = 30
 
 const lookup: Query = ({ runtime, options: { contacts } }, name, options) => {
-  const address = isIP(name) === 0 ? runtime.network.lookup(name, contacts) : name
-  if (address === undefined)
+  const addresses = isIP(name) === 0 ? runtime.network.lookup(name, contacts) : [name]
+  const all = addresses.map((address) => ({ address, family: isIP(address) }))
+  const [first] = all
+  if (first === undefined)
     throw createSystemError('ENOTFOUND', 'getaddrinfo', name, { hostname: name })
-  const family = isIP(address)
-  return has(options, 'all') ? [[{ address, family }]] : [address, family]
+  return has(options, 'all') ? [all] : [first.address, first.family]
 }
 
 /** Creates the query for one record type. A simulated host has an A record and no other records. */
 function resolve(type: string): Query {
   return ({ runtime, options: { contacts } }, name, options) => {
-    const address = runtime.network.lookup(name, contacts)
+    const addresses = runtime.network.lookup(name, contacts)
     const wanted = type || (typeof options === 'string' ? options : '4')
-    if (address !== undefined && (wanted === '4' || wanted === 'A')) {
-      return [[has(options, 'ttl') ? { address, ttl: TTL_SECONDS } : address]]
+    if (addresses.length > 0 && (wanted === '4' || wanted === 'A')) {
+      return [
+        has(options, 'ttl')
+          ? addresses.map((address) => ({ address, ttl: TTL_SECONDS }))
+          : addresses,
+      ]
     }
-    const code = address === undefined ? 'ENOTFOUND' : 'ENODATA'
+    const code = addresses.length === 0 ? 'ENOTFOUND' : 'ENODATA'
     throw createSystemError(code, `query${wanted}`, name, { hostname: name })
   }
 }

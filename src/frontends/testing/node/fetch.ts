@@ -2,6 +2,7 @@
 // Its transport is therefore replaced by one on `node:http`, with the same defaults and errors.
 
 import http, { type ClientRequest, type IncomingMessage } from 'node:http'
+import https from 'node:https'
 import { Readable } from 'node:stream'
 import { type AppProcess, currentSandbox } from '../runtime/process.ts'
 import { GLOBALS, mainGlobal, replace } from './shim.ts'
@@ -75,25 +76,20 @@ export function watchGlobalDispatcher(): (process: AppProcess) => void {
 
 function dispatcherOf(process: AppProcess): { current: Dispatcher } {
   return process.local(GLOBAL_DISPATCHER, () => {
-    const agent = new http.Agent({
-      keepAlive: true,
-      keepAliveMsecs: TIMEOUTS.probe,
-      timeout: TIMEOUTS.idle,
-    })
-    return { current: { dispatch: (options, handler) => send(process, agent, options, handler) } }
+    const settings = { keepAlive: true, keepAliveMsecs: TIMEOUTS.probe, timeout: TIMEOUTS.idle }
+    const agents = { plain: new http.Agent(settings), secure: new https.Agent(settings) }
+    return { current: { dispatch: (options, handler) => send(agents, options, handler) } }
   })
 }
 
 function send(
-  process: AppProcess,
-  agent: http.Agent,
+  agents: Readonly<Record<'plain' | 'secure', http.Agent>>,
   options: DispatchOptions,
   handler: Handler,
 ): boolean {
   const { origin, method, query, body, upgrade } = options
   const url = new URL(origin)
-  if (url.protocol !== 'http:')
-    process.forbid(`fetch ${url.origin} over TLS`, 'Use an http:// URL in tests.')
+  const agent = url.protocol === 'https:' ? agents.secure : agents.plain
   const path = query ? `${options.path}?${new URLSearchParams(query)}` : options.path
   const request = http.request(url, { agent, method, path })
   for (const [name, value] of toHeaderList(options.headers)) {

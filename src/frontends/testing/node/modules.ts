@@ -4,10 +4,11 @@ import { dirname } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { outsideSandbox } from '../runtime/context.ts'
 import type { AppProcess } from '../runtime/process.ts'
-import { type CompiledModule, compileModule, isTypeScript, resolveModule } from './compile.ts'
+import { type CompiledModule, compileModule, resolveModule } from './compile.ts'
 import type { ModuleContext, ModuleRequest } from './es-module.ts'
 import { loadSharedLibrary } from './libraries.ts'
 import { mainGlobal, shimForApps } from './shim.ts'
+import { isTypeScript } from './typescript.ts'
 
 /** One process's instance of a module. It doubles as CommonJS's `module`. */
 interface Module {

@@ -8,6 +8,7 @@ import { captureContext } from './async-hook.ts'
 import { trackServerSessions } from './http2.ts'
 import { type Callback, createSystemError, type InterceptedCall, shim } from './shim.ts'
 import { backendOf, SocketBackend, toAddressInfo } from './socket.ts'
+import { acceptTls } from './tls.ts'
 
 /** The options of `connect` and `listen` that are either simulated or rejected. */
 interface Options {
@@ -39,16 +40,6 @@ export function shimNet(): void {
       ? real(...args)
       : forbidRealConnection(process),
   )
-  // Every TLS socket calls `_wrapHandle` when it is constructed, before it has a connection. The
-  // package http2-wrapper constructs a TLS socket around a dummy stream at load time.
-  shim(
-    tls.TLSSocket.prototype,
-    '_wrapHandle',
-    ({ process, real }, wrapped?: { stream?: object }, ...rest: unknown[]) =>
-      wrapped?.stream === undefined || wrapped.stream instanceof Socket
-        ? forbidTls(process)
-        : real(wrapped, ...rest),
-  )
   // Processes that share an agent, such as the global one, must not share its connections.
   shim(http.Agent.prototype, 'getName', ({ process, real }, options: unknown) => {
     return `${real(options)}:${process.local(http.Agent, nextAgentPartition)}`
@@ -69,9 +60,6 @@ function forbidRealConnection(process: AppProcess): never {
     'Create the client inside the application.',
   )
 }
-
-const forbidTls = (process: AppProcess): never =>
-  process.forbid('use TLS', 'Use http:// addresses and plaintext credentials in tests.')
 
 const forbidUnixSocket = (process: AppProcess): never =>
   process.forbid('use a Unix socket or an inherited one', 'Use a TCP port.')
@@ -142,7 +130,6 @@ function listen(
 ): Server {
   requireApp(process)
   const [options, callback] = parseArguments(args)
-  if (server instanceof tls.Server) forbidTls(process)
   if (options.path || 'fd' in options || 'handle' in options || '_handle' in options)
     forbidUnixSocket(process)
   if (server.listening) {
@@ -154,7 +141,7 @@ function listen(
   const { network } = process.runtime
   const { contacts } = process.options
   const name = options.host || '::'
-  const address = isIP(name) === 0 ? (network.lookup(name, contacts) ?? name) : name
+  const address = isIP(name) === 0 ? (network.lookup(name, contacts)[0] ?? name) : name
   const port = typeof options.port === 'function' ? 0 : Number(options.port ?? 0)
   const context = captureContext()
   const bound = network.listen(
@@ -198,7 +185,11 @@ function accept(process: AppProcess, server: NodeServer, tcp: TcpSocket): void {
   if (server.pauseOnConnect) socket.pause()
   server._connections += 1
   Object.assign(socket, { server, _server: server })
-  backend.notify(() => server.emit('connection', socket))
+  backend.notify(() =>
+    server instanceof tls.Server
+      ? acceptTls(server, socket, tcp)
+      : server.emit('connection', socket),
+  )
 }
 
 /**

@@ -1,11 +1,8 @@
-import childProcess from 'node:child_process'
-import dgram from 'node:dgram'
 import fs from 'node:fs'
 import os from 'node:os'
 import perfHooks from 'node:perf_hooks'
 import { format } from 'node:util'
 import v8 from 'node:v8'
-import workerThreads from 'node:worker_threads'
 import { outsideSandbox } from '../runtime/context.ts'
 import { type AppProcess, currentSandbox } from '../runtime/process.ts'
 import { hasPassed } from '../runtime/test-process.ts'
@@ -48,10 +45,7 @@ const CPU = {
 }
 const CPU_COUNT = 2
 
-/**
- * Gives each application its own `process` object, console and host information, and rejects the
- * calls that would escape the simulation.
- */
+/** Gives each application its own `process` object, console and host information. */
 export function shimProcess(): void {
   for (const global of GLOBALS) {
     shimProcessObject(global.process)
@@ -65,7 +59,6 @@ export function shimProcess(): void {
   shimOutput()
   shimOs()
   shimLoadMeters()
-  forbidEscapes()
 }
 
 function shimProcessObject(real: NodeJS.Process): void {
@@ -211,27 +204,4 @@ function shimOs(): void {
     const eth0 = runtime.network.addressesOf(host).map((address) => describe(address, false))
     return { lo: [describe('127.0.0.1', true)], eth0 }
   })
-}
-
-function forbidEscapes(): void {
-  const hint = 'Run the other program with world.start(), or replace it in the test.'
-  const spawn = ({ process }: InterceptedCall<unknown>) => process.forbid('spawn a process', hint)
-  shim(childProcess.ChildProcess.prototype, 'spawn', spawn)
-  for (const name of ['spawnSync', 'execSync', 'execFileSync']) shim(childProcess, name, spawn)
-  for (const name of ['bind', 'connect', 'send']) {
-    shim(dgram.Socket.prototype, name, ({ process }) =>
-      process.forbid('use UDP', 'Turn it off in tests.'),
-    )
-  }
-  replace(
-    workerThreads,
-    'Worker',
-    (real) =>
-      new Proxy(real as typeof workerThreads.Worker, {
-        construct(target, args, newTarget) {
-          currentSandbox()?.forbid('start a worker thread', hint)
-          return Reflect.construct(target, args, newTarget)
-        },
-      }),
-  )
 }

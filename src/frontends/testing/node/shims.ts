@@ -13,12 +13,14 @@ import { syncBuiltinESMExports } from 'node:module'
 import { AppProcess, currentSandbox, type Runtime, USE_A_TIMER } from '../runtime/process.ts'
 import { trackWork } from './async-hook.ts'
 import { shimDns } from './dns.ts'
+import { shimEscapes } from './escapes.ts'
 import { shimFetch, watchGlobalDispatcher } from './fetch.ts'
 import { shimHttp2 } from './http2.ts'
 import { shimCreateRequire } from './modules.ts'
 import { shimNet } from './net.ts'
 import { shimProcess } from './process.ts'
 import { type Callback, GLOBALS, mainGlobal, replace, shim, shimGetter } from './shim.ts'
+import { shimTls } from './tls.ts'
 
 /**
  * Installs the shims. A function that other code has replaced since the last call is wrapped again.
@@ -35,10 +37,12 @@ export function installShims(): void {
       shimRealWork(Reflect.get(global, 'WebAssembly'), name)
   }
   shimNet()
+  shimTls()
   shimHttp2()
   shimDns()
   shimFetch()
   shimProcess()
+  shimEscapes()
   shimCreateRequire()
   syncBuiltinESMExports()
 }

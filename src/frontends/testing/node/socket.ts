@@ -1,7 +1,7 @@
 import { isIPv6, Socket } from 'node:net'
 import { seconds } from '../../../base/time.ts'
 import type { Call } from '../network/calls.ts'
-import type { TcpAddress, TcpError, TcpSocket } from '../network/tcp.ts'
+import type { TcpAddress, TcpError, TcpSocket, TlsHello } from '../network/tcp.ts'
 import type { AppProcess, Handle } from '../runtime/process.ts'
 import { captureContext } from './async-hook.ts'
 import { createSystemError } from './shim.ts'
@@ -47,6 +47,7 @@ export class SocketBackend implements Handle {
   private readonly socket: NodeSocket
   private readonly context = captureContext()
   private tcp: TcpSocket | undefined
+  private tls: TlsHello | undefined
   private isReferenced = true
   private keepAliveUs = 0
   private bytes = { read: 0, written: 0 }
@@ -64,6 +65,7 @@ export class SocketBackend implements Handle {
   attach(tcp: TcpSocket): void {
     const { socket } = this
     this.tcp = tcp
+    tcp.tls = this.tls
     tcp.setKeepAlive(this.keepAliveUs)
     tcp.listener = {
       connected: () =>
@@ -80,6 +82,12 @@ export class SocketBackend implements Handle {
         }),
       error: (code) => this.notify(() => this.fail(code, tcp.remote)),
     }
+  }
+
+  /** Marks a client's socket as using TLS, before or after it has connected. */
+  startTls(hello: TlsHello): void {
+    this.tls = hello
+    if (this.tcp !== undefined) this.tcp.tls = hello
   }
 
   /** Runs the socket's callbacks in a task of its process. */

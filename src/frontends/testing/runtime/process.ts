@@ -9,6 +9,10 @@ import { currentOwner, runAs, type TaskOwner } from './context.ts'
 import type { Hosts } from './hosts.ts'
 import type { Scheduler } from './scheduler.ts'
 
+/** The features that are not simulated, but that a test can choose to do without. */
+export const IGNORABLE = ['udp', 'log-transports', 'child-processes'] as const
+export type Ignorable = (typeof IGNORABLE)[number]
+
 /** The services that all the processes of one world share. */
 export interface Runtime {
   readonly scheduler: Scheduler
@@ -17,6 +21,8 @@ export interface Runtime {
   readonly timeline: Timeline
   /** Whether the output of applications also goes to the real console. */
   readonly echoesOutput: boolean
+  /** See `WorldOptions.ignore`. */
+  readonly ignored: readonly Ignorable[]
 }
 
 /** A timer, socket or other resource of a process. */

@@ -146,7 +146,8 @@ function validateName(
   machines: ReadonlyMap<string, unknown>,
 ): void {
   const at = [...path, 'name']
-  if (!isValidMachineName(name)) {
+  // A host of an application may have a qualified name, such as api.default.svc.
+  if (!isValidMachineName(name) && !(name.includes('.') && isValidHostname(name))) {
     context.errors.push(createIssue('SCENARIO_BAD_MACHINE_NAME', at, { name }))
   } else if (machines.has(name)) {
     context.errors.push(createIssue('SCENARIO_DUPLICATE_MACHINE', at, { name }))

@@ -1,0 +1,109 @@
+// Compiles TypeScript with the settings of the nearest tsconfig.json.
+//
+// Sucrase only removes types, and so keeps the line numbers of stack traces. It supports neither
+// decorators nor namespaces, so esbuild compiles the files that have them. Only TypeScript itself
+// can emit decorator metadata.
+
+import { createRequire } from 'node:module'
+import { dirname } from 'node:path'
+import { type TransformFailure, transformSync } from 'esbuild'
+import { createPathsMatcher, getTsconfig, type TsConfigResult } from 'get-tsconfig'
+import { transform } from 'sucrase'
+import { throwIssue } from '../../../base/errors.ts'
+
+export const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
+
+/** These may also match in a string or comment, which costs only the file's line numbers. */
+const DECORATOR = /(?:^|[(,;}]|\{\s|\b(?:export|default)\s|=\s)[ \t]*@[\w$(]/m
+const NAMESPACE = /(?:^|;)[ \t]*(?:export\s+)?(?:namespace|module)\s+[\w$.]+\s*\{/m
+
+/** The targets for which `useDefineForClassFields` is off by default. */
+const BEFORE_ES2022 = /^es(?:[356]|201\d|202[01])$/i
+
+const tsconfigCache = new Map<string, string>()
+
+function findTsconfig(file: string): TsConfigResult | null {
+  try {
+    return getTsconfig(dirname(file), 'tsconfig.json', tsconfigCache)
+  } catch (error) {
+    return throwBadModule(file, `Cannot read its tsconfig.json: ${(error as Error).message}`)
+  }
+}
+
+/** Returns the paths that `paths` and `baseUrl` give for a specifier in a TypeScript file. */
+export function matchTsconfigPaths(specifier: string, importer: string): readonly string[] {
+  const tsconfig = isTypeScript(importer) ? findTsconfig(importer) : null
+  return (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? []
+}
+
+interface JavaScript {
+  readonly code: string
+  /** True if the code may import names that are only types, as decorator metadata does. */
+  readonly importsTypes?: boolean
+}
+
+/** @throws {SimError} TESTING_BAD_MODULE. */
+export function compileTypeScript(source: string, file: string): JavaScript {
+  const {
+    target = 'esnext',
+    useDefineForClassFields = !BEFORE_ES2022.test(target),
+    experimentalDecorators = false,
+    emitDecoratorMetadata = false,
+  } = findTsconfig(file)?.config.compilerOptions ?? {}
+  const hasDecorators = DECORATOR.test(source)
+  if (!hasDecorators && !NAMESPACE.test(source)) {
+    const options = { filePath: file, disableESTransforms: useDefineForClassFields }
+    return transform(source, { ...options, transforms: ['typescript'] })
+  }
+  const compilerOptions = { useDefineForClassFields, experimentalDecorators }
+  const needsMetadata = hasDecorators && experimentalDecorators && emitDecoratorMetadata
+  const code = needsMetadata ? compileWithMetadata(source, file, compilerOptions) : undefined
+  if (code !== undefined) return { code, importsTypes: true }
+  try {
+    return transformSync(source, {
+      loader: 'ts',
+      target: 'node20',
+      tsconfigRaw: { compilerOptions },
+      logLevel: 'silent',
+    })
+  } catch (error) {
+    const [first] = (error as Partial<TransformFailure>).errors ?? []
+    if (!first?.location) throw error
+    return throwBadModule(`${file}:${first.location.line}`, first.text)
+  }
+}
+
+/** The part of the API of TypeScript 6 and earlier that is used here. */
+interface Compiler {
+  readonly ModuleKind: { readonly Preserve?: number; readonly ESNext: number }
+  transpileModule?(source: string, options: object): { readonly outputText: string }
+}
+
+/** Returns undefined if the file's project has no `typescript` package with a compiler API. */
+function compileWithMetadata(source: string, file: string, options: object): string | undefined {
+  let compiler: Compiler
+  try {
+    compiler = createRequire(file)('typescript')
+  } catch {
+    return undefined
+  }
+  const output = compiler.transpileModule?.(source, {
+    compilerOptions: {
+      ...options,
+      emitDecoratorMetadata: true,
+      target: 'es2022',
+      module: compiler.ModuleKind.Preserve ?? compiler.ModuleKind.ESNext,
+    },
+  })
+  // Metadata reads imported classes at once. In a cycle, a class that is not yet defined must be
+  // undefined, as in CommonJS, for NestJS's `forwardRef` to work.
+  return output?.outputText.replace(/^let(?= [\w$]+ = (?:[\w$]+ = )?class\b)/gm, 'var')
+}
+
+export function throwBadModule(location: string, problem: string): never {
+  return throwIssue({
+    code: 'TESTING_BAD_MODULE',
+    message: `${location}: ${problem.replace(/\.$/, '')}.`,
+    hint: 'Correct the file or, if it uses JSX, compile the application and start its JavaScript.',
+  })
+}
