@@ -59,7 +59,7 @@ import { inspectEtcdServer } from './inspect.ts'
 import { inspectRaft } from './inspect-raft.ts'
 import { handleProxyInput, PROXY_TIMERS } from './proxy/proxy.ts'
 import { REQUEST_TIMEOUT_TIMER } from './raft/pending-requests.ts'
-import { onReadTimeout, onRequestTimeout } from './raft/propose.ts'
+import { abandonRequests, onReadTimeout, onRequestTimeout } from './raft/propose.ts'
 import {
   handleFsyncComplete,
   handleRaftMessage,
@@ -250,14 +250,12 @@ function dispatchToTransport(server: Server, input: ProgramInput, system: System
 
 /** Drops all state held for a request whose client disconnected. */
 function handleClientDisconnect(server: Server, exchange: number, system: System): void {
-  const { serving, requests } = server
+  const { serving } = server
   serving.held = serving.held.filter((held) => held.exchange !== exchange)
   for (const [relayId, relay] of serving.relays) {
     if (relay.exchange === exchange) serving.relays.delete(relayId)
   }
-  for (const requestId of requests.waiting.keys()) {
-    if (requests.waiting.get(requestId)?.exchange === exchange) requests.waiting.delete(requestId)
-  }
+  abandonRequests(server, exchange)
   cancelV2Watches(server, exchange, system)
   cancelClientCalls(server, exchange, system)
 }

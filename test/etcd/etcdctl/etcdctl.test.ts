@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { runScenario, scenario } from '../../../src/index.ts'
+import { runScenario, Simulation, scenario } from '../../../src/index.ts'
 import { startMembers } from '../server/api/v3-world.ts'
 import { Player, type Session } from './sessions.ts'
 
@@ -65,4 +65,24 @@ test('gives up a read after 100 refusals, before its timeout', () => {
   )
 
   expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
+test.each([
+  ['2s', null],
+  ['20s', '1'],
+])('with a timeout of %s, a write that has to wait 3s for a leader stores %s', (timeout, value) => {
+  const run = Simulation.start(
+    scenario({
+      cluster: { size: 2, flags: ['--election-timeout=500'] },
+      steps: [
+        { at: '5s', pause: 'm2', duration: '5s' },
+        { at: '7s', etcdctl: { run: 'put a 1', to: 'm1', timeout }, 'allow-failure': true },
+      ],
+      duration: '15s',
+    }),
+  )
+
+  run.runUntil('15s')
+
+  expect(run.members()[0]?.view.getV3?.('a') ?? null).toBe(value)
 })

@@ -141,6 +141,24 @@ export function registerRequest(
   return id
 }
 
+/**
+ * Forgets the requests of a client that has disconnected. A v3 proposal that still waits for a leader
+ * is withdrawn, because it has the context of its call. The v2 API does not notice the disconnection.
+ *
+ * Source: etcd v3.4.23, raft/node.go, stepWithWaitOption; etcdserver/api/v2http/client.go.
+ */
+export function abandonRequests({ driver, requests }: RaftMember, exchange: number): void {
+  for (const number of requests.waiting.keys()) {
+    const pending = requests.waiting.get(number)
+    if (pending?.exchange !== exchange) continue
+    requests.waiting.delete(number)
+    if (pending.context.kind !== 'v3') continue
+    driver.proposals = driver.proposals.filter(
+      ({ id }) => parseRequestNumber(requests, id) !== number,
+    )
+  }
+}
+
 /** Fails all requests whose deadline has passed. */
 export function onRequestTimeout(server: RaftMember, system: System): void {
   const { driver, requests } = server
