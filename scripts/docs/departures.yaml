@@ -8,6 +8,12 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
+  stop-with-pending-call:
+    releases: ["3.4", "3.5"]
+    when: SIGTERM while a gRPC call waits for a quorum
+    etcd: Keeps the connection open, and the client reaches its own timeout
+    simulator: Closes the connection, and the call fails at once
+    evidence: measured
   exit-code-before-ready:
     releases: ["3.5"]
     when: A server stops before it was ready, such as a removed member that is started again

@@ -17,6 +17,8 @@ const START_INTERVAL_MS = 800
 
 /** Recognizes the rows of scripts/docs/departures.yaml that scenarios can reach, by their ID. */
 const DEPARTURES: Readonly<Record<string, (row: Row) => boolean>> = {
+  'stop-with-pending-call': ({ simulated, real }) =>
+    simulated.includes('code = Unavailable') && real.includes('timed out'),
   'database-size': ({ simulated, real }) =>
     [simulated, real].filter((text) => text.includes('database space exceeded')).length === 1,
 }

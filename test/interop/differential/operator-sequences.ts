@@ -170,6 +170,7 @@ export function generateOperatorSequence(version: '3.4' | '3.5', seed: string): 
     steps: operator.steps.sort(
       (a, b) => Number.parseFloat(a.at) - Number.parseFloat(b.at),
     ),
-    duration: `${(OPERATIONS + 1) * INTERVAL + 1}s`,
+    // A member that joins can spend 10 s on each peer that does not answer, before it starts or exits.
+    duration: `${(OPERATIONS + 1) * INTERVAL + 20}s`,
   })
 }
