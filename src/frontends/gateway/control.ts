@@ -35,8 +35,8 @@ function createRoutes(controller: Controller): readonly Route[] {
     {
       method: 'GET',
       path: '/_sim/trace',
-      handle({ query }) {
-        const body = streamTrace(() => session.run, parseTraceQuery(query))
+      handle({ query, isDisconnected }) {
+        const body = streamTrace(() => session.run, parseTraceQuery(query), isDisconnected)
         return { status: 200, type: 'application/x-ndjson', body }
       },
     },

@@ -55,16 +55,18 @@ export function parseTraceQuery(query: URLSearchParams): TraceQuery {
  * Streams events in the format of `etcdsim inspect trace`, in chunks of whole lines. A `{"kind":"dropped"}`
  * line replaces events that are no longer retained, and `{"kind":"reset"}` ends a followed trace.
  * @param current Returns the current simulation, which changes on a reset.
+ * @param isDisconnected Ends the stream, which may have no event whose write would fail.
  */
 export async function* streamTrace(
   current: () => Simulation,
   { from, kinds, follow }: TraceQuery,
+  isDisconnected: () => boolean,
 ): AsyncGenerator<string> {
   const run = current()
   const { trace } = run
   const last = follow ? Number.POSITIVE_INFINITY : trace.length
   let next = from
-  while (next <= last) {
+  while (next <= last && !isDisconnected()) {
     const to = Math.min(last, trace.length, next + CHUNK_EVENTS - 1)
     if (next <= to) {
       const firstRetained = Math.max(next, trace.first)

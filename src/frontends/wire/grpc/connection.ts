@@ -66,7 +66,13 @@ export class GrpcConnection extends Duplex {
     super()
     this.socket = socket
     socket.on('data', (chunk: Buffer) => this.handleInput(chunk))
-    socket.on('end', () => this.push(null))
+    // The end of the input closes the connection, as in grpc-go. Passing it on would make Node shut
+    // down the output while the session can still write, and such a write fails an assertion in
+    // Node that cannot be caught.
+    socket.on('end', () => {
+      this.flush()
+      socket.destroySoon()
+    })
     socket.on('close', () => this.destroy())
   }
 
