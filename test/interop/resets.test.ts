@@ -16,20 +16,19 @@ const CALLS = [
   { path: 'KV/Range', frame: '00000000030a0161' },
 ] as const
 
-/** Connects a client that watches, writes and reads. Resolves once its watch has been answered or has failed. */
+/** Connects a client that watches, writes and reads. Resolves once its watch has started or failed. */
 async function startClient(url: string) {
   const { hostname, port } = new URL(url)
   const socket = createConnection(Number(port), hostname).on('error', () => {})
   const session = connect(url, { createConnection: () => socket }).on('error', () => {})
-  const send = ({ path, frame }: (typeof CALLS)[number]) => {
+  const send = (call: (typeof CALLS)[number]) => {
+    const { path, frame } = call
     const headers = { ':path': `/etcdserverpb.${path}`, 'content-type': 'application/grpc' }
     const stream = session.request({ ':method': 'POST', ...headers })
     stream.on('error', () => {}).resume()
     stream.write(Buffer.from(frame, 'hex'))
     if (path !== 'Watch/Watch') {
-      stream
-        .end()
-        .on('close', () => session.closed || session.destroyed || send({ path, frame } as never))
+      stream.end().on('close', () => session.closed || session.destroyed || send(call))
     }
     return stream
   }
@@ -40,7 +39,7 @@ async function startClient(url: string) {
 
 type Client = Awaited<ReturnType<typeof startClient>>
 
-const DISCONNECTS = {
+const DISCONNECTS: Record<string, (client: Client) => unknown> = {
   fin: ({ socket }: Client) => socket.end(),
   rst: ({ socket }: Client) => socket.destroyed || socket.resetAndDestroy(),
   goaway: ({ session }: Client) => session.destroy(),

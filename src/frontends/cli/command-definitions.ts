@@ -437,6 +437,11 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
       parseListenPort,
     )
     .option('--control-host <ADDRESS>', 'address of the /_sim API (default: 127.0.0.1)')
+    .option(
+      '--clients <N>',
+      'tell up to N clients apart, as the hosts client-1, client-2 and so on',
+      parsePositiveInteger,
+    )
     .option('--cert-file <FILE>', 'serve TLS with this certificate')
     .option('--key-file <FILE>', 'private key of the certificate')
     .option('--auto-tls', 'serve TLS with a self-signed certificate')

@@ -14,8 +14,8 @@ import {
   type ServerOptions,
 } from './control/server.ts'
 import { parseTraceQuery, streamTrace } from './control/trace.ts'
-import type { Controller } from './controller.ts'
-import { formatSpeed, type Speed } from './speed.ts'
+import type { Controller, ControlTarget } from './controller.ts'
+import { formatSpeed } from './speed.ts'
 
 /** Creates the HTTP server of the control API. `GET /_sim/` lists its routes. */
 export function createControlServer(controller: Controller, options: ServerOptions): Server {
@@ -65,7 +65,16 @@ function createRoutes(controller: Controller): readonly Route[] {
       method: 'POST',
       path: '/_sim/reset',
       async handle({ body }) {
-        await controller.reset(parseJsonFields(body, ['to'], '{"to": 1}').to)
+        const { to, seed } = parseJsonFields(body, ['to', 'seed'], '{"to": 1}')
+        await controller.reset(to, seed)
+        return jsonResponse(captureTime(session.run))
+      },
+    },
+    {
+      method: 'POST',
+      path: '/_sim/speed',
+      async handle({ body }) {
+        await controller.setSpeed(parseJsonFields(body, ['speed'], '{"speed": 10}').speed)
         return jsonResponse(captureTime(session.run))
       },
     },
@@ -103,26 +112,25 @@ Apply a scenario step or a list of steps, in JSON or YAML:
   curl -d 'heal: true' ${origin}/_sim/faults
   curl --data-binary @steps.yaml ${origin}/_sim/faults
 
-Advance virtual time:
+Advance virtual time, or change its speed:
   curl -d '{"by": "5s"}' ${origin}/_sim/advance
   curl -d '{"until": "2014-08-10T00:01:00Z"}' ${origin}/_sim/advance
+  curl -d '{"speed": "manual"}' ${origin}/_sim/speed
 
 Fork the simulation, restore a fork, or restart the scenario:
   curl -X POST ${origin}/_sim/fork
   curl -d '{"to": 1}' ${origin}/_sim/reset
   curl -X POST ${origin}/_sim/reset
+  curl -d '{"seed": 7}' ${origin}/_sim/reset
 `
   return { status: 200, type: 'text/plain', body }
 }
 
-interface GatewayStatus {
-  readonly speed: Speed
-  /** Ports (`address:port`) that could not be opened because another process uses them. */
-  readonly portsInUse: ReadonlySet<string>
-}
-
 /** Builds the body of `GET /_sim/state`, with its fields in a fixed order. */
-function buildStateResponse(run: Simulation, { speed, portsInUse }: GatewayStatus): object {
+function buildStateResponse(
+  run: Simulation,
+  { speed, portsInUse, clients }: ControlTarget,
+): object {
   const { scenario, etcdVersion, seed, time, date, machines, members, registry } = captureState(run)
   return {
     scenario,
@@ -140,6 +148,12 @@ function buildStateResponse(run: Simulation, { speed, portsInUse }: GatewayStatu
       const isInUse = addresses.some((address) => portsInUse.has(`${address}:${port}`))
       return { host, port, addresses, mode: isInUse ? 'in-use' : mode }
     }),
+    clients: clients.hosts.map((host) => ({
+      host,
+      connections: clients
+        .connectionsOf(host)
+        .map(({ server, socket }) => ({ to: server, fromPort: socket.remotePort })),
+    })),
     registry,
     violations: run.violations(),
     diagnoses: run.diagnoses(),

@@ -6,16 +6,18 @@ import type { Simulation } from '../../harness/run/simulation.ts'
 import { namesDefinedBy, type StepScope } from '../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import { type StepClock, StepRunner } from '../steps/step-runner.ts'
+import type { Clients } from './clients.ts'
 import { type AdvanceRequest, advanceInSlices, advanceTargetTime } from './control/advance.ts'
 import type { Session } from './session.ts'
-import type { Speed } from './speed.ts'
+import { type Speed, toSpeed } from './speed.ts'
 
 /** The operations of a gateway that a controller uses. */
 export interface ControlTarget {
   readonly session: Session
-  readonly speed: Speed
+  speed: Speed
   /** Ports (`address:port`) that could not be opened because another process uses them. */
   readonly portsInUse: ReadonlySet<string>
+  readonly clients: Clients
   /**
    * Advances virtual time. Resolves when all due events have run and their responses have been
    * sent.
@@ -131,14 +133,25 @@ export class Controller {
     })
   }
 
+  /** @throws {SimError} GATEWAY_BAD_OPTION. */
+  async setSpeed(value: unknown): Promise<void> {
+    const speed = toSpeed(value)
+    await this.enqueue(() => {
+      this.gateway.speed = speed
+    })
+  }
+
   /**
    * @param to A fork ID, or undefined to restart the scenario.
-   * @throws {SimError} CONTROL_UNKNOWN_FORK.
+   * @param seed The seed for this restart and later ones. Default: the current one.
+   * @throws {SimError} CONTROL_UNKNOWN_FORK, CONTROL_BAD_SEED.
    */
-  async reset(to: unknown): Promise<void> {
+  async reset(to: unknown, seed?: unknown): Promise<void> {
     const forkId = to === undefined ? undefined : this.parseForkId(to)
+    if (seed !== undefined) validateSeed(seed, forkId)
     this.aborts += 1
     await this.enqueue(async () => {
+      if (seed !== undefined) this.gateway.session.reseed(String(seed))
       if (!(await this.gateway.reset(forkId))) this.throwUnknownFork(to)
       this.steps = this.createStepRunner(forkId === undefined ? undefined : this.forks.get(forkId))
     })
@@ -153,14 +166,14 @@ export class Controller {
   /** Waits until a time or a condition, and until the real ports reflect the simulation. */
   private async runUntil(run: Simulation, by: SimTime, isDone?: () => boolean): Promise<void> {
     const { gateway, waits } = this
-    const isManual = gateway.speed.kind === 'manual'
+    const isManual = (): boolean => gateway.speed.kind === 'manual'
     const isOver = (): boolean => run.now >= by || isDone?.() === true
     waits.set(isOver, by)
     try {
       while (!isOver()) {
-        await (isManual ? nextTurn() : sleep(POLL_INTERVAL_MS))
+        await (isManual() ? nextTurn() : sleep(POLL_INTERVAL_MS))
         if (this.isClosed || gateway.session.run !== run) throwAborted()
-        if (isManual) this.runToFirstResult()
+        if (isManual()) this.runToFirstResult()
         else await gateway.settle()
       }
       await gateway.settle()
@@ -224,6 +237,18 @@ const throwAborted = (): never =>
     message: 'The simulation was reset or closed before the command completed.',
     hint: 'Wait for each command before you reset or close the simulation.',
   })
+
+function validateSeed(seed: unknown, forkId: number | undefined): void {
+  const isSeed = Number.isSafeInteger(seed) || (typeof seed === 'string' && seed !== '')
+  if (isSeed && forkId === undefined) return
+  throwIssue({
+    code: 'CONTROL_BAD_SEED',
+    message: isSeed
+      ? 'A fork keeps its seed.'
+      : `Invalid seed ${JSON.stringify(seed).slice(0, 60)}.`,
+    hint: 'Pass only an integer or a string, such as {"seed": 7}.',
+  })
+}
 
 /**
  * Rejects names of the form `outside-N`, which are reserved for the requests of external clients.

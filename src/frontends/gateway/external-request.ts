@@ -23,6 +23,8 @@ export interface ExternalRequest {
 /** The gateway's hooks for the lifecycle of external requests. */
 export interface BridgeContext {
   readonly session: Session
+  /** Called with each new request, before it is submitted. */
+  readonly onCall?: ((from: string, request: UpstreamRequest) => void) | undefined
   /**
    * Advances virtual time to the present, before a new request or another chunk of one is
    * submitted.
@@ -36,13 +38,18 @@ export interface BridgeContext {
   readonly onComplete: (request: ExternalRequest) => void
 }
 
-/** Creates the `Upstream` that submits requests to a simulated port. */
-export function createUpstream(context: BridgeContext, endpoint: SimulatedPort): Upstream {
+/** Creates the `Upstream` that submits requests from a host to a simulated port. */
+export function createUpstream(
+  context: BridgeContext,
+  from: string,
+  endpoint: SimulatedPort,
+): Upstream {
   const translate = (text: string): string => context.translateUrls(endpoint.host, text)
   return {
     submit(request) {
       context.catchUp('new')
-      const external = submitRequest(context, endpoint, withRealUrls(request, translate))
+      context.onCall?.(from, request)
+      const external = submitRequest(context, from, endpoint, withRealUrls(request, translate))
       return {
         send: (body) => sendChunk(context, external, body),
         cancel: () => cancelRequest(context, external),
@@ -52,9 +59,9 @@ export function createUpstream(context: BridgeContext, endpoint: SimulatedPort):
   }
 }
 
-/** Sends an external request into the simulation, from the host `operator`. */
 function submitRequest(
   { session, onScheduled, onComplete }: BridgeContext,
+  from: string,
   { address, port }: SimulatedPort,
   { isWatch, request, onEvent, reset }: UpstreamRequest,
 ): ExternalRequest {
@@ -76,7 +83,7 @@ function submitRequest(
     onComplete(external)
   })
   const to = { host: address, port }
-  session.apply({ kind: 'raw-request', id, from: 'operator', to, ...request })
+  session.apply({ kind: 'raw-request', id, from, to, ...request })
   onScheduled(external)
   return external
 }

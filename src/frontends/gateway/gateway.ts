@@ -4,7 +4,7 @@
 // `Controller` for faults, which the control API (control.ts) offers over HTTP. The gateway listens
 // (listeners.ts) on the real ports that a `Router` assigns to simulated ones, terminates TLS
 // (tls.ts), and turns the requests that ../wire/ decodes into actions (external-request.ts) on a
-// `Session`, which owns the simulation. Since every input becomes an action, a session can be saved
+// `Session`, which owns the simulation. clients.ts decides from which host a request comes. Since every input becomes an action, a session can be saved
 // as a scenario and replayed (recording.ts). Virtual time follows real time at a configurable
 // speed, or advances only on demand (speed.ts).
 
@@ -15,6 +15,8 @@ import { hasV3Api } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import { createWireServer } from '../wire/server.ts'
+import { createClientUpstream } from './client-upstream.ts'
+import { type ClientConnection, Clients, listClientHosts } from './clients.ts'
 import { type BridgeContext, createUpstream, type ExternalRequest } from './external-request.ts'
 import { Listeners, type RealPort, type Route } from './listeners.ts'
 import { listHosts, Router } from './router.ts'
@@ -36,6 +38,7 @@ export interface GatewayOptions {
   readonly tls: TlsOptions | undefined
   /** Called for non-fatal errors, such as a port that cannot be opened after startup. */
   readonly onError: (error: Error) => void
+  readonly onCall?: BridgeContext['onCall']
 }
 
 const PEER_PORT = 2380
@@ -76,7 +79,7 @@ const MAX_EVENTS_PER_TURN = 50_000
 /** Connects real listeners to a simulation, and advances its virtual time. */
 export class Gateway {
   readonly session: Session
-  readonly speed: Speed
+  readonly clients: Clients
   readonly router: Router
   readonly tls: TlsTerminator
   private readonly options: GatewayOptions
@@ -84,12 +87,13 @@ export class Gateway {
   private readonly listeners: Listeners
   private readonly ports = new Map<string, RealPort>()
   private readonly open = new Set<ExternalRequest>()
+  private currentSpeed: Speed
   private lastSyncMs = 0
 
   private constructor(scenario: Scenario, options: GatewayOptions) {
     const { speed, from, isRecording, binding, tls, onError } = options
     this.options = options
-    this.speed = speed
+    this.currentSpeed = speed
     const hosts =
       binding.kind === 'ports'
         ? [binding.advertiseHost]
@@ -99,9 +103,25 @@ export class Gateway {
       binding.kind === 'ports' ? { ...binding, ports: this.ports } : binding,
       tls !== undefined,
     )
-    this.session = new Session(scenario, { from, isRecording, onError })
+    this.clients = new Clients(listClientHosts(scenario), () =>
+      this.router
+        .routes(this.session.run)
+        .flatMap(({ to }) => (to.host === DISCOVERY_HOST ? [] : to.host)),
+    )
+    this.session = new Session(scenario, {
+      from,
+      isRecording,
+      onError,
+      // The simulation has a connection for each request, and so knows nothing of an idle client.
+      onResetConnections: (action) => {
+        for (const { socket } of this.clients.connectionsOf(action.host)) {
+          this.session.run.effects.countFor(action, 1)
+          socket.destroy()
+        }
+      },
+    })
     this.listeners = new Listeners({ createHandler: (route) => this.createHandler(route), onError })
-    this.ticker = new Ticker(this.session, speed, () => {
+    this.ticker = new Ticker(this.session, () => {
       if (performance.now() - this.lastSyncMs >= SYNC_INTERVAL_MS) void this.syncListeners()
     })
   }
@@ -125,6 +145,15 @@ export class Gateway {
     if (failure === undefined) return gateway
     await gateway.close()
     throw failure
+  }
+
+  get speed(): Speed {
+    return this.currentSpeed
+  }
+
+  set speed(speed: Speed) {
+    this.currentSpeed = speed
+    this.ticker.setSpeed(speed)
   }
 
   /** See `ControlTarget`. */
@@ -163,6 +192,7 @@ export class Gateway {
     if (!this.session.reset(forkId)) return false
     for (const request of this.open) request.abort()
     this.open.clear()
+    this.clients.forgetLeases()
     this.ticker.anchor()
     await this.syncListeners()
     return true
@@ -189,20 +219,35 @@ export class Gateway {
       }
     }
     await this.syncListeners()
-    this.ticker.anchor()
+    this.ticker.setSpeed(this.speed)
   }
 
-  private createHandler({ to, tls }: Route): (socket: Socket) => void {
-    const { session, router } = this
+  private createHandler(route: Route): (socket: Socket) => void {
+    const { clients } = this
+    if (clients.hosts.length === 0) return this.createServer(route)
+    return (socket) => this.createServer(route, clients.accept(socket, route.to.host))(socket)
+  }
+
+  /** @param connection The server's only connection, if clients are told apart. */
+  private createServer(
+    { to, tls }: Route,
+    connection?: ClientConnection,
+  ): (socket: Socket) => void {
+    const { session, router, clients } = this
     const context: BridgeContext = {
       session,
+      onCall: this.options.onCall,
       catchUp: (input) => this.catchUp(input),
       translateUrls: (sender, text) => router.translateUrls(session.run, sender, text),
       onScheduled: (request) => this.handleScheduled(request),
       onComplete: (request) => void this.open.delete(request),
     }
+    const upstreamFrom = (host: string) => createUpstream(context, host, to)
     const server = createWireServer({
-      upstream: createUpstream(context, to),
+      upstream:
+        connection === undefined
+          ? upstreamFrom('operator')
+          : createClientUpstream(clients, connection, upstreamFrom),
       servesGrpc:
         hasV3Api(session.scenario.etcdVersion) &&
         to.host !== DISCOVERY_HOST &&

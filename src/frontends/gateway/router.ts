@@ -4,6 +4,7 @@ import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
 import type { OpenPort } from '../../world/runtime/view.ts'
+import { isClientHost } from './clients.ts'
 import type { RealPort, Route } from './listeners.ts'
 import { SERVICE_PORT } from './loopback-addresses.ts'
 
@@ -118,7 +119,8 @@ export class Router {
 
 /** Returns the hosts that get a real port: the machines, then the discovery service. */
 export function listHosts({ machines, discovery }: Scenario): readonly string[] {
-  return [...machines.map(({ name }) => name), ...(discovery === null ? [] : [DISCOVERY_HOST])]
+  const names = machines.map(({ name }) => name).filter((name) => !isClientHost(name))
+  return [...names, ...(discovery === null ? [] : [DISCOVERY_HOST])]
 }
 
 function findHost(run: Simulation, nameOrIp: string): string | undefined {

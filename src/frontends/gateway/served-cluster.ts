@@ -46,6 +46,11 @@ export interface ServeOptions {
    * https URL.
    */
   readonly tls?: TlsOptions | undefined
+  /**
+   * Tells up to this many clients apart. Their requests come from the hosts `client-1`, `client-2`
+   * and so on, in the order of their first requests. Default: 0, so all come from `operator`.
+   */
+  readonly clients?: number | undefined
   /** Retains every request and step for {@link ServedCluster.recording}. Default: false. */
   readonly record?: boolean | undefined
   /**
@@ -124,9 +129,15 @@ export interface ServedCluster extends AsyncDisposable {
   /**
    * Returns to the state in which serving started, or to a fork. The ports stay the same, and the
    * connections of unfinished calls are reset.
-   * @throws {SimError} CONTROL_UNKNOWN_FORK.
+   * @param to A fork, or the seed with which the scenario restarts from now on.
+   * @throws {SimError} CONTROL_UNKNOWN_FORK, CONTROL_BAD_SEED.
    */
-  reset(fork?: number): Promise<void>
+  reset(to?: number | { readonly seed: number | string }): Promise<void>
+  /**
+   * Changes {@link ServeOptions.speed} from now on.
+   * @throws {SimError} GATEWAY_BAD_OPTION.
+   */
+  setSpeed(speed: number | 'manual'): Promise<void>
   /**
    * Returns the session so far as a scenario that replays it, with the steps as they were written.
    * Also works after `close`.

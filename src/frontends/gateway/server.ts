@@ -5,6 +5,7 @@ import {
   CHECKED_LATER,
   either,
   FUNCTION,
+  integer,
   NUMBER,
   OBJECT,
   type OptionRules,
@@ -19,6 +20,7 @@ import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-s
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { latestBootOf } from '../../world/runtime/config.ts'
 import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
+import { addClientHosts, isClientHost } from './clients.ts'
 import { createControlServer } from './control.ts'
 import { Controller } from './controller.ts'
 import { Gateway, type GatewayOptions } from './gateway.ts'
@@ -26,11 +28,13 @@ import { listen } from './listeners.ts'
 import { relocateToLoopback } from './loopback-addresses.ts'
 import { serializeSession } from './recording.ts'
 import type { ServedCluster, ServeOptions, TlsOptions } from './served-cluster.ts'
-import { MAX_SPEED_FACTOR, type Speed } from './speed.ts'
+import { toSpeed } from './speed.ts'
 
 const LOOPBACK = '127.0.0.1'
 /** Time allowed after the last boot for the cluster to bootstrap. */
 const BOOTSTRAP_US = seconds(15)
+
+const MAX_CLIENTS = 100
 
 const OPTIONS: OptionRules<ServeOptions> = {
   speed: either(NUMBER, oneOf('manual')),
@@ -42,6 +46,7 @@ const OPTIONS: OptionRules<ServeOptions> = {
   controlPort: NUMBER,
   controlHost: STRING,
   tls: OBJECT,
+  clients: integer(0, MAX_CLIENTS),
   record: BOOLEAN,
   onError: FUNCTION,
 }
@@ -71,7 +76,8 @@ export async function startServer(
   validateOptions('serve', options, OPTIONS)
   validateOptions('tls', options.tls ?? {}, TLS_OPTIONS)
   const { ipPrefix, controlHost = LOOPBACK, controlPort = 0, advertiseHost } = options
-  const scenario = ipPrefix === undefined ? original : relocateToLoopback(original, ipPrefix)
+  const withClients = addClientHosts(original, options.clients ?? 0)
+  const scenario = ipPrefix === undefined ? withClients : relocateToLoopback(withClients, ipPrefix)
   validatePort('control port', controlPort)
   let firstError: Error | undefined
   const keepFirstError = (error: Error): void => {
@@ -125,7 +131,9 @@ export async function startServer(
       )
     },
     fork: () => controller.fork(),
-    reset: (fork) => controller.reset(fork),
+    reset: (to) =>
+      typeof to === 'object' ? controller.reset(undefined, to?.seed ?? null) : controller.reset(to),
+    setSpeed: (speed) => controller.setSpeed(speed),
     recording() {
       if (options.record === true) return serializeSession(gateway.session)
       return throwIssue({
@@ -142,15 +150,6 @@ export async function startServer(
 function defaultReadyTime({ machines, endsAt }: Scenario): SimTime {
   const lastBoot = Math.max(0, ...machines.map(latestBootOf))
   return Math.min(lastBoot + BOOTSTRAP_US, endsAt)
-}
-
-function toSpeed(speed: number | 'manual'): Speed {
-  if (speed === 'manual') return { kind: 'manual' }
-  if (speed > 0 && speed <= MAX_SPEED_FACTOR) return { kind: 'scaled', factor: speed }
-  return throwBadOption(
-    `Invalid speed ${speed}.`,
-    `Use "manual", or a factor up to ${MAX_SPEED_FACTOR}.`,
-  )
 }
 
 function toBinding(options: ServeOptions): GatewayOptions['binding'] {
@@ -189,14 +188,17 @@ function throwBadOption(message: string, hint: string): never {
 function describeEndpoints({ session, router, tls }: Gateway) {
   const { run } = session
   const { discovery, token } = run.scenario
-  const machines = run.machines().map(({ name, ip }) => {
-    return {
-      name,
-      ip,
-      client: router.clientUrl(run, name),
-      isListening: router.isListening(run, name),
-    }
-  })
+  const machines = run
+    .machines()
+    .filter(({ name }) => !isClientHost(name))
+    .map(({ name, ip }) => {
+      return {
+        name,
+        ip,
+        client: router.clientUrl(run, name),
+        isListening: router.isListening(run, name),
+      }
+    })
   const path =
     discovery?.service?.kind === 'registry' ? `/v2/keys${discovery.service.directory}` : ''
   return {

@@ -20,6 +20,8 @@ export interface SessionOptions {
   readonly isRecording: boolean
   /** Called when the simulation throws. The session continues. */
   readonly onError: (error: Error) => void
+  /** Called just before a `reset-connections` action takes effect. */
+  readonly onResetConnections?: (action: Extract<Action, { kind: 'reset-connections' }>) => void
 }
 
 /** Maximum number of exceptions tolerated in one call of `runGuarded`. */
@@ -47,14 +49,13 @@ export class Session {
   private current: Simulation
   private requestCount = 0
   private readonly listeners = new Map<string, ResponseListener>()
-  private readonly start: SavedFork
+  private start: SavedFork
   private readonly forks: SavedFork[] = []
 
   constructor(scenario: Scenario, options: SessionOptions) {
     this.scenario = scenario
     this.options = options
-    this.current = this.attachListeners(this.startSimulation())
-    if (options.from !== undefined) this.current.runUntil(options.from)
+    this.current = this.attachListeners(this.startSimulation(scenario.seed))
     this.start = this.save()
   }
 
@@ -131,22 +132,29 @@ export class Session {
     return true
   }
 
+  /** Makes later resets without a fork return to a start with another seed. */
+  reseed(seed: string): void {
+    this.start = { run: this.startSimulation(seed), requestCount: 0, openRequests: [] }
+  }
+
   private save(): SavedFork {
     const { current, requestCount, listeners } = this
     return { run: current.fork(), requestCount, openRequests: [...listeners.keys()] }
   }
 
-  private startSimulation(): Simulation {
+  private startSimulation(seed: string): Simulation {
     enableDiagnosis()
     // A served scenario runs until the server stops.
-    const endless = { ...this.scenario, endsAt: MAX_DURATION_US }
-    const { isRecording } = this.options
+    const endless = { ...this.scenario, seed, endsAt: MAX_DURATION_US }
+    const { isRecording, from } = this.options
     // Matching the narration needs the whole trace, which a session does not retain.
     const narration = { ...endless.narration, steps: [] }
-    return Simulation.start(
+    const run = Simulation.start(
       { ...endless, narration },
       { retainEvents: RETAINED_EVENTS, keepSteps: isRecording },
     )
+    if (from !== undefined) run.runUntil(from)
+    return run
   }
 
   private attachListeners(run: Simulation): Simulation {
@@ -156,6 +164,9 @@ export class Session {
     }
     const kinds = ['client.head', 'client.chunk', 'client.responded', 'client.failed'] as const
     for (const kind of kinds) run.on(kind, notify)
+    run.listeners.on('action.applied', ({ event: { action } }) => {
+      if (action.kind === 'reset-connections') this.options.onResetConnections?.(action)
+    })
     return run
   }
 }

@@ -1,3 +1,4 @@
+import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Session } from './session.ts'
 
@@ -10,6 +11,19 @@ export type Speed =
 
 /** The simulation cannot keep up with higher speeds. */
 export const MAX_SPEED_FACTOR = 10_000
+
+/** @throws {SimError} GATEWAY_BAD_OPTION unless `speed` is "real", "manual" or a factor. */
+export function toSpeed(speed: unknown): Speed {
+  if (speed === 'manual') return { kind: 'manual' }
+  const factor = speed === 'real' ? 1 : speed
+  if (typeof factor === 'number' && factor > 0 && factor <= MAX_SPEED_FACTOR)
+    return { kind: 'scaled', factor }
+  return throwIssue({
+    code: 'GATEWAY_BAD_OPTION',
+    message: `Invalid speed ${String(speed).slice(0, 60)}.`,
+    hint: `Use "manual", or a factor up to ${MAX_SPEED_FACTOR}.`,
+  })
+}
 
 /** Formats a speed as a value of `--speed`. */
 export function formatSpeed(speed: Speed): string {
@@ -27,7 +41,7 @@ const MAX_LAG_US = 2_000_000
 /** Advances a session's virtual time in step with real time. Does nothing at manual speed. */
 export class Ticker {
   private readonly session: Session
-  private readonly factor: number
+  private factor = 0
   /** Called after each tick. */
   private readonly onTick: () => void
   private timer: NodeJS.Timeout | undefined
@@ -37,9 +51,8 @@ export class Ticker {
   /** The virtual time that corresponds to `performance.now() === 0`. */
   private offsetUs = Number.NEGATIVE_INFINITY
 
-  constructor(session: Session, speed: Speed, onTick: () => void) {
+  constructor(session: Session, onTick: () => void) {
     this.session = session
-    this.factor = speed.kind === 'scaled' ? speed.factor : 0
     this.onTick = onTick
   }
 
@@ -53,7 +66,14 @@ export class Ticker {
     return Math.max(now, Math.floor(performance.now() * 1000 * this.factor + this.offsetUs))
   }
 
-  /** Aligns the current virtual time with the current real time. The first call starts the ticker. */
+  /** Continues from the current virtual time at another speed. The first call starts the ticker. */
+  setSpeed(speed: Speed): void {
+    this.factor = speed.kind === 'scaled' ? speed.factor : 0
+    clearTimeout(this.timer)
+    this.anchor()
+  }
+
+  /** Aligns the current virtual time with the current real time. */
   anchor(): void {
     this.offsetUs = this.session.run.now - performance.now() * 1000 * this.factor
     this.kick()
@@ -75,7 +95,7 @@ export class Ticker {
 
   private readonly tick = (): void => {
     this.isTickScheduled = false
-    if (this.isStopped) return
+    if (this.isStopped || this.factor === 0) return
     const { run } = this.session
     const end = this.session.runGuarded(() => {
       return run.runUntil(this.presentUs, { maxEvents: MAX_EVENTS_PER_TICK })

@@ -33,6 +33,8 @@ export type RequestChunk = Extract<Action, { readonly kind: 'send' }>['body']
 export interface UpstreamRequest {
   /** True for a watch or stream, which is not expected to complete. */
   readonly isWatch: boolean
+  /** The `user-agent` header of a gRPC call. */
+  readonly userAgent?: string | undefined
   readonly request: Pick<RawRequestAction, 'method' | 'path' | 'headers' | 'body' | 'isOpen'>
   /**
    * Handles a `client.*` event of the request. May throw, because Node rejects some headers that a

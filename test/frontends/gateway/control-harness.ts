@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import type { Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { Clients } from '../../../src/frontends/gateway/clients.ts'
 import { createControlServer } from '../../../src/frontends/gateway/control.ts'
 import { Controller, type ControlTarget } from '../../../src/frontends/gateway/controller.ts'
 import { Session } from '../../../src/frontends/gateway/session.ts'
@@ -28,7 +29,8 @@ const SMALL = createSmallScenario('127.0.77')
 /** A gateway without real ports or a ticker. */
 export class ManualGateway implements ControlTarget {
   readonly session: Session
-  readonly speed: Speed
+  speed: Speed
+  readonly clients = new Clients([], () => [])
   readonly portsInUse: ReadonlySet<string> = new Set()
 
   constructor(speed: Speed = { kind: 'manual' }) {

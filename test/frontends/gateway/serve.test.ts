@@ -378,3 +378,21 @@ test('reset-connections ends the watch of a real client', async () => {
 
   await ended
 })
+
+test('changes its speed and its seed while it runs', async () => {
+  const etcd = await start()
+  const { fingerprint, now } = etcd.simulation
+
+  await etcd.setSpeed(100)
+  await expect.poll(() => etcd.simulation.now, { timeout: 30_000 }).toBeGreaterThan(now)
+  await etcd.setSpeed('manual')
+  await etcd.reset({ seed: 7 })
+  const reseeded = etcd.simulation.fingerprint
+  await post(etcd.endpoints[0], 'kv/put', { key: KEY })
+  await etcd.reset()
+
+  expect(reseeded).not.toBe(fingerprint)
+  expect(etcd.simulation).toMatchObject({ seed: '7', fingerprint: reseeded, now })
+  await expect(etcd.setSpeed(0)).rejects.toThrow('Invalid speed 0')
+  await expect(etcd.reset({ seed: '' })).rejects.toThrow('Invalid seed')
+})

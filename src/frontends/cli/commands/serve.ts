@@ -19,7 +19,7 @@ import { checkWritable, writeOutputFile } from '../write-file.ts'
 export interface ServeCommandOptions
   extends Pick<
     ServeOptions,
-    'speed' | 'port' | 'listenHost' | 'advertiseHost' | 'ipPrefix' | 'controlHost'
+    'speed' | 'port' | 'listenHost' | 'advertiseHost' | 'ipPrefix' | 'controlHost' | 'clients'
   > {
   readonly etcdVersion?: EtcdVersion | undefined
   readonly at?: SimTime | undefined
@@ -75,6 +75,7 @@ export async function serveCommand(
     advertiseHost,
     ipPrefix,
     controlHost,
+    clients: options.clients,
     port: port ?? (ipPrefix === undefined ? DEFAULT_PORT : undefined),
     controlPort: options.control ?? (port === 0 ? 0 : DEFAULT_CONTROL_PORT),
     tls: readTlsOptions(options),

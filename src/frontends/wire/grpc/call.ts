@@ -151,9 +151,10 @@ class ServerCall {
   }
 
   private submit(body: GrpcBody): void {
-    const { upstream, stream } = this.options
+    const { upstream, stream, headers } = this.options
     this.exchange = upstream.submit({
       isWatch: this.isStream,
+      userAgent: headers['user-agent'],
       request: {
         method: 'POST',
         path: this.path,
