@@ -140,7 +140,7 @@ test('real clients and the control API act on the same simulation', async () => 
 test('holds its IP prefix even while all of its hosts are down', async () => {
   const etcd = await start()
   for (const { name } of etcd.machines) await etcd.apply({ crash: name })
-  await etcd.apply({ discovery: 'refusing' })
+  await etcd.apply({ discovery: 'refusing', 'allow-failure': true })
 
   await expect(serve(scenario, { ipPrefix })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
 })

@@ -63,7 +63,12 @@ describe('origin checks', () => {
   ])('rejects %s and applies no action', async (_, headers) => {
     const control = await start()
 
-    const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"crash": "m1"}' }
+    const sent = {
+      method: 'POST',
+      path: '/_sim/faults',
+      headers,
+      body: '{"crash": "m1", "allow-failure": true}',
+    }
     const response = await sendRequest(control, sent)
 
     expect([response.status, response.headers['access-control-allow-origin']]).toEqual([
@@ -98,7 +103,12 @@ describe('origin checks', () => {
   ])('accepts %s', async (_, headers) => {
     const control = await start()
 
-    const sent = { method: 'POST', path: '/_sim/faults', headers, body: '{"crash": "m1"}' }
+    const sent = {
+      method: 'POST',
+      path: '/_sim/faults',
+      headers,
+      body: '{"crash": "m1", "allow-failure": true}',
+    }
     expect((await sendRequest(control, sent)).status).toBe(200)
   })
 
@@ -167,7 +177,7 @@ describe('request bodies', () => {
   test('accepts a body of exactly 1 MiB', async () => {
     const { post } = await start()
 
-    const body = '{"crash": "m1"}'.padEnd(1_048_576)
+    const body = '{"crash": "m1", "allow-failure": true}'.padEnd(1_048_576)
     expect((await post('/_sim/faults', body)).status).toBe(200)
   })
 
@@ -204,5 +214,7 @@ test('responds with 500 to an internal error and keeps serving', async () => {
 
   expect(status).toBe(500)
   expect(body).toMatchSnapshot()
-  expect((await control.post('/_sim/faults', 'crash: m1')).status).toBe(200)
+  expect((await control.post('/_sim/faults', '{ crash: m1, allow-failure: true }')).status).toBe(
+    200,
+  )
 })
