@@ -1,19 +1,15 @@
-import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { requireInput } from '../support/required-input.ts'
 import { run } from './child.ts'
 import { buildGoProgram, GO_INPUT } from './go.ts'
+import { PYTHON_INPUT } from './needed-programs.ts'
 import { type ServedWorld, scenarioPath, serve } from './served-world.ts'
 
 const example = (path: string): string =>
   fileURLToPath(new URL(`../../docs/examples/${path}`, import.meta.url))
 
-const hasPython = requireInput({
-  name: 'python',
-  isPresent: existsSync('/usr/lib/python3/dist-packages/etcd3'),
-  hint: 'On Debian, install python3-etcd3.',
-})
+const hasPython = requireInput(PYTHON_INPUT)
 
 const hasGo = requireInput(GO_INPUT)
 

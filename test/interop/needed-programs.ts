@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import type { ExternalInput } from '../support/required-input.ts'
 
 export const isInstalled = (program: string): boolean => spawnSync('which', [program]).status === 0
@@ -8,6 +9,12 @@ export const KUBERNETES: ExternalInput = {
   name: 'kubernetes',
   isPresent: isInstalled('kube-apiserver'),
   hint: "Put kube-apiserver on the PATH, for example from conda-forge's kubernetes-server.",
+}
+
+export const PYTHON_INPUT: ExternalInput = {
+  name: 'python',
+  isPresent: existsSync('/usr/lib/python3/dist-packages/etcd3'),
+  hint: 'On Debian, install python3-etcd3.',
 }
 
 /** The external programs that these tests need, with their Debian packages. */

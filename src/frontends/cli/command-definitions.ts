@@ -51,6 +51,7 @@ export function defineCommands(context: CommandContext): void {
   defineValidate(context)
   defineDiagnose(context)
   defineServe(context)
+  defineExec(context)
   defineConfirm(context)
   defineMergeReports(context)
 }
@@ -155,6 +156,12 @@ function addShrinkOptions(command: Command): Command {
     )
 }
 
+const reporterOption = (): Option =>
+  new Option(
+    '--reporter <NAME[=FILE]>',
+    `output format, optionally written to a file: ${REPORTERS.join(', ')} (repeatable)`,
+  ).argParser(parseReporter)
+
 /** Adds the options that `run` and `fuzz` share. */
 function addJobOptions(command: Command): Command {
   return command
@@ -169,12 +176,7 @@ function addJobOptions(command: Command): Command {
     .option('--bail <N>', 'stop after N failures', parsePositiveInteger)
     .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
     .option('--check-determinism', 'run everything twice and report the first event that differs')
-    .addOption(
-      new Option(
-        '--reporter <NAME[=FILE]>',
-        `output format, optionally written to a file: ${REPORTERS.join(', ')} (repeatable)`,
-      ).argParser(parseReporter),
-    )
+    .addOption(reporterOption())
     .option('--verbose', 'print every failure, the fixes, and the invariants with nothing to check')
     .option('--trace <DIR>', 'write an NDJSON trace of each run to this directory')
     .addOption(
@@ -454,6 +456,46 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
       const { serveCommand } = await import('./commands/serve.ts')
       setExitCode(await serveCommand(file, options, terminal))
     })
+}
+
+function defineExec({ program, terminal, setExitCode }: CommandContext): void {
+  const command = program
+    .command('exec')
+    .description('search for faults under which a program in any language fails')
+    .showHelpAfterError(formatUsageHint(terminal, 'exec', '-- etcdctl put colour green'))
+    .passThroughOptions()
+    .argument('<COMMAND...>', 'program and arguments; it gets ETCD_ENDPOINTS and ETCDCTL_ENDPOINTS')
+    .option('--scenario <FILE>', 'cluster to serve (default: three healthy members)')
+    .addOption(
+      etcdVersionOption(
+        terminal,
+        `etcd version without a scenario (default: ${DEFAULT_ETCD_VERSION})`,
+      ),
+    )
+    .option(
+      '--seeds <A..B>',
+      'run once for each seed from A to B (default: 1..30, until the first failure)',
+      parseSeedRange,
+    )
+    .option('--jobs <N>', 'number of runs at a time (default: 10)', parseJobs)
+    .option('--bail <N>', 'stop after N failures', parsePositiveInteger)
+    .option(
+      '--timeout <TIME>',
+      'fail a run after this much real time (default: fitted to the run without faults)',
+      parseTime,
+    )
+    .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
+    .addOption(
+      new Option(
+        '--replay <FILE>',
+        'repeat a saved failure ten times, without new faults',
+      ).conflicts(['scenario', 'seeds', 'bail', 'maxTime', 'shrinkTime', 'output']),
+    )
+    .addOption(reporterOption())
+  addShrinkOptions(command).action(async (args: string[], options) => {
+    const { execCommand } = await import('./exec/command.ts')
+    setExitCode(await execCommand(args, options, terminal))
+  })
 }
 
 function definePlayground({ program, terminal, setExitCode }: CommandContext): void {

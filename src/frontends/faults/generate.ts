@@ -215,9 +215,17 @@ export function createFaultArbitrary(
   })
 }
 
+/**
+ * The gateway answers the keepalive pings of a real client itself, so even a correct client would
+ * never notice a silent connection. Replacing a member takes longer than most commands run.
+ */
+const UNFAIR_IN_REAL_TIME: readonly FaultKind[] = ['half-open', 'idle-drop', 'replace-member']
+
 function listDefaultKinds({ profile, isRealTime }: Clients): readonly FaultKind[] {
+  if (!isRealTime) return DEFAULT_FAULT_KINDS
+  const kinds = DEFAULT_FAULT_KINDS.filter((kind) => !UNFAIR_IN_REAL_TIME.includes(kind))
   const canWait = listOutlastedLeases(profile, isRealTime).length === profile.leases.length
-  return isRealTime && !canWait ? [...DEFAULT_FAULT_KINDS, 'expire lease-of'] : DEFAULT_FAULT_KINDS
+  return canWait ? kinds : [...kinds, 'expire lease-of']
 }
 
 /** Returns a profile with another length, and without the calls that come later. */

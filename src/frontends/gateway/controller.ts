@@ -108,12 +108,7 @@ export class Controller {
    * @throws {Error} With the failed expectations, and the failed steps that `apply` has not reported.
    */
   async requireSuccess(): Promise<void> {
-    const run = this.gateway.session.run.fork()
-    const clock = createClock(run, async (by, isDone) =>
-      isDone === undefined ? run.runUntil(by) : run.runUntil(isDone, { by }),
-    )
-    const steps = new StepRunner(clock, this.steps)
-    await steps.runToEnd()
+    const steps = await runToEnd(this.gateway.session.run.fork(), this.steps)
     steps.requireSuccess()
   }
 
@@ -220,6 +215,16 @@ export class Controller {
       hint: `${size === 0 ? 'Create' : `Use ${validIds}, or create`} a fork with POST /_sim/fork.`,
     })
   }
+}
+
+/** Simulates the rest of a served scenario, without clients. See `StepRunner.runToEnd`. */
+export async function runToEnd(run: Simulation, from?: StepRunner): Promise<StepRunner> {
+  const clock = createClock(run, async (by, isDone) =>
+    isDone === undefined ? run.runUntil(by) : run.runUntil(isDone, { by }),
+  )
+  const steps = new StepRunner(clock, from)
+  await steps.runToEnd()
+  return steps
 }
 
 const createClock = (run: Simulation, runUntil: StepClock['runUntil']): StepClock => ({

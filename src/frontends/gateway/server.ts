@@ -147,10 +147,12 @@ export async function startServer(
   }
 }
 
-function defaultReadyTime({ machines, endsAt }: Scenario): SimTime {
-  const lastBoot = Math.max(0, ...machines.map(latestBootOf))
-  return Math.min(lastBoot + BOOTSTRAP_US, endsAt)
-}
+/** Returns the time by which a healthy cluster has bootstrapped. */
+export const bootstrapTimeOf = ({ machines }: Scenario): SimTime =>
+  Math.max(0, ...machines.map(latestBootOf)) + BOOTSTRAP_US
+
+const defaultReadyTime = (scenario: Scenario): SimTime =>
+  Math.min(bootstrapTimeOf(scenario), scenario.endsAt)
 
 function toBinding(options: ServeOptions): GatewayOptions['binding'] {
   const { ipPrefix, port, listenHost, advertiseHost } = options
@@ -185,7 +187,7 @@ function throwBadOption(message: string, hint: string): never {
   throwIssue({ code: 'GATEWAY_BAD_OPTION', message, hint })
 }
 
-function describeEndpoints({ session, router, tls }: Gateway) {
+export function describeEndpoints({ session, router, tls }: Gateway) {
   const { run } = session
   const { discovery, token } = run.scenario
   const machines = run

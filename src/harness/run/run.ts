@@ -34,7 +34,13 @@ import {
   type SimulationOptions,
 } from './simulation-options.ts'
 import { countChecks, listWarnings, type RunTotals } from './totals.ts'
-import { decideVerdict, type Evidence, matchNarration, type Verdict } from './verdict.ts'
+import {
+  decideVerdict,
+  type Evidence,
+  matchNarration,
+  type Verdict,
+  type VerdictOptions,
+} from './verdict.ts'
 
 /** Options for `runScenario`. */
 export interface RunOptions extends SimulationOptions, Pick<SimulationLimits, 'maxEvents'> {
@@ -144,7 +150,11 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
 }
 
 /** Evaluates a simulation that has stopped. The simulation can be resumed afterwards. */
-export function evaluateRun(simulation: Simulation, end: StopReason): Run {
+export function evaluateRun(
+  simulation: Simulation,
+  end: StopReason,
+  verdictOptions: VerdictOptions = {},
+): Run {
   const { scenario, seed, options } = simulation
   const bugs = bugNames(options)
   // The caller may resume the simulation, so the lazy diagnoses and fix verification use a fork.
@@ -165,7 +175,7 @@ export function evaluateRun(simulation: Simulation, end: StopReason): Run {
     registry: simulation.registry() ?? null,
     reproCommand: formatReproCall(simulation) ?? formatReproCommand(scenario, seed, bugs),
   }
-  const { verdict, failures, evidence } = decideVerdict(simulation, { end })
+  const { verdict, failures, evidence } = decideVerdict(simulation, { ...verdictOptions, end })
   return {
     ...parts,
     get diagnoses() {

@@ -4,6 +4,7 @@ import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { quotePath } from '../../../platform.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { createDefaultScenario } from '../../gateway/default-scenario.ts'
@@ -43,7 +44,7 @@ const RECORD_EXAMPLE = '--record session.yaml'
 
 /**
  * Implements `etcdsim serve`: serves a scenario on real ports until interrupted, then saves the
- * session if `--record` is set, and checks the scenario's expectations. The default scenario is a healthy three-member cluster.
+ * session if `--record` is set, and checks the scenario's expectations.
  */
 export async function serveCommand(
   file: string | undefined,
@@ -52,17 +53,7 @@ export async function serveCommand(
 ): Promise<ExitCode> {
   const { port, record, bug: bugs = [] } = options
   findBugs(bugs)
-  if (file !== undefined && options.etcdVersion !== undefined) {
-    throwIssue({
-      code: 'CLI_VERSION_WITH_SCENARIO',
-      message: `--etcd-version cannot be combined with a scenario, which names its own version.`,
-      hint: `Set etcd-version in "${file}", or leave the scenario out.`,
-    })
-  }
-  const opened =
-    file === undefined
-      ? createDefaultScenario(options.etcdVersion)
-      : await openScenario(file, terminal, options.seed, bugs)
+  const opened = await openServedScenario(file, options, terminal)
   const seed = options.seed ?? opened.seed
   const scenario = { ...opened, seed, bugs: [...new Set([...opened.bugs, ...bugs])] }
   if (record !== undefined) checkWritable({ path: record, example: RECORD_EXAMPLE })
@@ -98,6 +89,24 @@ export async function serveCommand(
   if (failure === undefined) return 0
   terminal.err(`${failure.message}\n`)
   return 1
+}
+
+/** Loads the scenario of `serve` or `exec`. The default is a healthy three-member cluster. */
+export async function openServedScenario(
+  file: string | undefined,
+  options: Pick<ServeCommandOptions, 'etcdVersion' | 'seed' | 'bug'>,
+  terminal: Terminal,
+): Promise<Scenario> {
+  if (file !== undefined && options.etcdVersion !== undefined) {
+    throwIssue({
+      code: 'CLI_VERSION_WITH_SCENARIO',
+      message: `--etcd-version cannot be combined with a scenario, which names its own version.`,
+      hint: `Set etcd-version in "${file}", or leave the scenario out.`,
+    })
+  }
+  return file === undefined
+    ? createDefaultScenario(options.etcdVersion)
+    : await openScenario(file, terminal, options.seed, options.bug)
 }
 
 function readTlsOptions(options: ServeCommandOptions): TlsOptions | undefined {

@@ -27,7 +27,7 @@ export interface ShrinkOptions {
 }
 
 /** Long enough to shrink a typical fuzz run. */
-const DEFAULT_SHRINK_TIME_US = 30_000_000
+export const DEFAULT_SHRINK_TIME_US = 30_000_000
 
 /**
  * The maximum number of distinct failures to shrink. With more, each would get too small a share of

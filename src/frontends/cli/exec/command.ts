@@ -1,0 +1,311 @@
+// `etcdsim exec`: searches for faults under which a command fails, as `check` does for a test.
+//
+// The command first runs without faults, which gives the profile for the generator in ../../faults/.
+// Each seed then gives one list of faults and one run (trial.ts) of real processes
+// (process-tree.ts), which report.ts describes. The first failure is shrunk (shrink.ts), saved as a
+// scenario and replayed.
+
+import { writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { throwIssue } from '../../../base/errors.ts'
+import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
+import { shellQuote } from '../../../base/text/shell-quote.ts'
+import { type Micros, minutes, ms, seconds } from '../../../base/time.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
+import { SearchTally } from '../../../harness/explore/search.ts'
+import { markGenerated } from '../../../harness/run/evidence/faults.ts'
+import { Simulation } from '../../../harness/run/simulation.ts'
+import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import type { Step } from '../../../harness/scenario/schema.ts'
+import { serializeScenario } from '../../../harness/scenario/serialize.ts'
+import { packageVersion } from '../../../package.ts'
+import { toPortablePath } from '../../../platform.ts'
+import { createFaultArbitrary } from '../../faults/generate.ts'
+import { createProfile, type Profile } from '../../faults/profile.ts'
+import { collectSituations, formatSituations, listSituations } from '../../faults/situations.ts'
+import { addClientHosts } from '../../gateway/clients.ts'
+import { bootstrapTimeOf } from '../../gateway/server.ts'
+import { openServedScenario } from '../commands/serve.ts'
+import { withProgramName } from '../program-name.ts'
+import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
+import { JobLimits } from '../run/limits.ts'
+import { DEFAULT_SHRINK_TIME_US, type ShrinkOptions } from '../run/shrink-failures.ts'
+import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
+import type { ExitCode, Terminal } from '../terminal.ts'
+import { writeWithDirectory } from '../write-file.ts'
+import { createReport, formatOutput, formatSteps } from './report.ts'
+import { drawFaults, type Faults, shrinkFaults } from './shrink.ts'
+import { hasFailed, overlap, type Pool, runTrial, type Trial } from './trial.ts'
+
+export interface ExecCommandOptions extends ShrinkOptions {
+  /** The scenario to which faults are added. */
+  readonly scenario?: string
+  /** A scenario to repeat as it is. */
+  readonly replay?: string
+  readonly etcdVersion?: EtcdVersion | undefined
+  readonly seeds?: SeedRange
+  /** The limit on one run, in microseconds of real time. */
+  readonly timeout?: Micros
+  /** Start no new run after this many microseconds of real time. */
+  readonly maxTime?: Micros
+  readonly bail?: number
+  readonly reporter?: readonly ReporterSpec[]
+}
+
+const DEFAULT_SEEDS: SeedRange = { from: 1, to: 30, step: 1 }
+const DEFAULT_JOBS = 10
+const REPLAYS = 10
+/** The requests of further clients come from `operator`. */
+const CLIENTS = 8
+/** The time limit if the length of a run without faults is not known. */
+const DEFAULT_TIMEOUT_US = minutes(5)
+/** Enough for the faults of a run, the restart of a killed member and the backoff of a client. */
+const RECOVERY_US = seconds(30)
+
+/**
+ * Implements `etcdsim exec`.
+ * @throws {SimError} EXEC_CANNOT_START, EXEC_NO_REQUEST, EXEC_FAILS_WITHOUT_FAULTS.
+ */
+export async function execCommand(
+  command: readonly string[],
+  options: ExecCommandOptions,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const opened = await openServedScenario(options.replay ?? options.scenario, options, terminal)
+  const interruption = new AbortController()
+  void terminal.interrupted?.().then(() => {
+    // One Ctrl-C can arrive twice, because npm forwards it.
+    void terminal.interrupted?.()
+    interruption.abort()
+  })
+  const { signal } = interruption
+  const job = new ExecJob(addClientHosts(opened, CLIENTS), command, options, terminal, signal)
+  const hasPassed = await (options.replay === undefined ? job.search() : job.replay(options.replay))
+  if (signal.aborted) terminal.err('Interrupted.\n')
+  return hasPassed && !signal.aborted ? 0 : 1
+}
+
+class ExecJob {
+  private readonly base: Scenario
+  private readonly command: readonly string[]
+  private readonly options: ExecCommandOptions
+  private readonly terminal: Terminal
+  private readonly pool: Pool
+  private timeoutUs: Micros
+
+  constructor(
+    base: Scenario,
+    command: readonly string[],
+    options: ExecCommandOptions,
+    terminal: Terminal,
+    signal: AbortSignal,
+  ) {
+    this.base = base
+    this.command = command
+    this.options = options
+    this.terminal = terminal
+    this.pool = { jobs: options.jobs ?? DEFAULT_JOBS, signal }
+    this.timeoutUs = options.timeout ?? DEFAULT_TIMEOUT_US
+  }
+
+  /** Returns true if every run passed, and some fault had an effect. */
+  async search(): Promise<boolean> {
+    const { base, options, terminal, pool } = this
+    const { seeds = DEFAULT_SEEDS, bail = options.seeds === undefined ? 1 : Infinity } = options
+    const count = countSeeds(seeds)
+    const reporter = this.openReporter(count)
+    const limits = new JobLimits({ maxTimeMs: (options.maxTime ?? Infinity) / 1000, bail })
+    const baseline = await this.run(base, pool.signal)
+    if (baseline === undefined) return false
+    requirePassWithoutFaults(baseline)
+    const profile = createProfile({
+      ...baseline,
+      origin: bootstrapTimeOf(base),
+      end: baseline.endedAt,
+    })
+    this.timeoutUs = options.timeout ?? chooseTimeout(baseline, profile)
+    const arbitrary = createFaultArbitrary(
+      [...new Set(baseline.simulation.members().map(({ machine }) => machine))],
+      { etcdVersion: base.etcdVersion },
+      { profile, isRealTime: true },
+    )
+
+    function* listSeeds() {
+      for (const seed of iterateSeeds(seeds)) if (!limits.shouldStop) yield seed
+    }
+    const runs = overlap(listSeeds(), pool, async (seed, signal, abortOthers) => {
+      const faults = drawFaults(arbitrary, Number(seed))
+      const scenario = addFaults(base, seed, faults.value)
+      const trial = await this.run(scenario, signal)
+      if (trial !== undefined && hasFailed(trial)) limits.countFailure()
+      if (limits.hasBailed) abortOthers()
+      return trial && { trial, faults }
+    })
+    const tally = new SearchTally([], listSituations(profile))
+    const group = {
+      name: 'exec',
+      file: 'exec',
+      range: seeds,
+      unit: 'seed',
+      count,
+      note: null,
+    } as const
+    let failure: { trial: Trial; faults: Faults } | undefined
+    reporter.begin?.(group)
+    for await (const finished of runs) {
+      const { trial, faults } = finished
+      const { seed } = trial.run
+      const repro = this.formatCommand(['--seeds', `${seed}..${seed}`, ...this.clusterArgs()])
+      const report = createReport(trial, repro, formatSteps(faults.value))
+      reporter.add(report)
+      tally.add({ ...report, coverage: collectSituations(trial.simulation, profile) })
+      if (hasFailed(trial)) failure ??= finished
+    }
+    reporter.close?.(group)
+    reporter.end({
+      completed: tally.runs,
+      stoppedEarly: tally.runs < count,
+      generatedFaults: tally.faults,
+      situations: [`Reached: ${formatSituations(tally)}.`],
+    })
+
+    if (pool.signal.aborted) return false
+    if (failure !== undefined) await this.shrink(failure.trial, failure.faults)
+    else if (tally.faults.effective === 0)
+      terminal.err('The search failed, because none of its faults had an effect. Run more seeds.\n')
+    return failure === undefined && tally.faults.effective > 0
+  }
+
+  /** Reports the first replay that fails. Returns true if none does, and the faults had an effect. */
+  async replay(file: string): Promise<boolean> {
+    const reporter = this.openReporter(1)
+    const trials = await this.repeat(this.base)
+    const shown = trials.find(hasFailed) ?? trials[0]
+    if (shown === undefined) return false
+    if (trials.every(({ calls }) => calls.length === 0)) requirePassWithoutFaults(shown)
+    const summary = formatReplays(trials)
+    const group = {
+      name: 'exec',
+      file,
+      range: null,
+      unit: 'seed',
+      count: 1,
+      note: summary,
+    } as const
+    reporter.begin?.(group)
+    reporter.add(createReport(shown, this.formatCommand(['--replay', file]), []))
+    reporter.close?.(group)
+    reporter.end({ completed: 1, stoppedEarly: false })
+    if (hasFailed(shown)) return false
+    if (trials.some(({ run }) => (run.evidence?.faults.effective ?? 0) > 0)) return true
+    this.terminal.err('The replay tested nothing, because none of its faults had an effect.\n')
+    return false
+  }
+
+  private async shrink({ run: { seed, failures } }: Trial, faults: Faults): Promise<void> {
+    const { base, terminal, pool } = this
+    const { shrinkTime = DEFAULT_SHRINK_TIME_US, output = '.etcdsim' } = this.options
+    if (shrinkTime > 0)
+      terminal.err(`Shrinking the failure for up to ${formatDuration(shrinkTime)}.\n`)
+    const limits = new JobLimits({ maxTimeMs: shrinkTime / 1000 })
+    const steps = await shrinkFaults(faults, pool, {
+      isLate: () => limits.shouldStop,
+      fails: async (candidate, signal) => {
+        const trial = await this.run(addFaults(base, seed, candidate), signal)
+        if (trial === undefined) return false
+        if (candidate.length === 0) requirePassWithoutFaults(trial, OVERLAP_HINT)
+        return trial.run.failures.some(({ signature }) => signature === failures[0]?.signature)
+      },
+    })
+    const scenario = addFaults(base, seed, steps)
+    const path = toPortablePath(join(output, `exec-${seed}`, 'shrunk.yaml'))
+    const { yaml, files } = serializeScenario(scenario)
+    writeWithDirectory({ path, example: '--output out' }, yaml)
+    for (const [name, bytes] of files) writeFileSync(join(dirname(path), name), bytes, 'latin1')
+    const size = `${steps.length} of ${formatCount(faults.value.length, 'step')}`
+    terminal.err(`${[`${path}: ${size}.`, ...formatSteps(steps)].join('\n  ')}\n`)
+    terminal.err(
+      `  Replay: ${withProgramName(this.formatCommand(['--replay', path]), terminal.name)}\n`,
+    )
+    const trials = await this.repeat(scenario)
+    if (trials.length > 0) terminal.err(`  ${formatReplays(trials)}.\n`)
+  }
+
+  private async repeat(scenario: Scenario): Promise<readonly Trial[]> {
+    const trials: Trial[] = []
+    const replays = overlap(Array(REPLAYS).keys(), this.pool, (_, signal) =>
+      this.run(scenario, signal),
+    )
+    for await (const trial of replays) trials.push(trial)
+    return trials
+  }
+
+  private run(scenario: Scenario, signal: AbortSignal): Promise<Trial | undefined> {
+    const { command, terminal, timeoutUs, options } = this
+    const hasGeneratedFaults =
+      options.replay !== undefined || scenario.steps.some(({ isGenerated }) => isGenerated)
+    return runTrial(scenario, { command, env: terminal.env, timeoutUs, hasGeneratedFaults }, signal)
+  }
+
+  private openReporter(count: number) {
+    const versions = { etcdsim: packageVersion(), node: process.versions.node }
+    const info = { count, invalidFiles: [], versions, bugs: [] }
+    return openReporters(this.options.reporter ?? [], this.terminal, info)
+  }
+
+  private clusterArgs(): readonly string[] {
+    const { scenario, etcdVersion } = this.options
+    if (scenario !== undefined) return ['--scenario', scenario]
+    return etcdVersion === undefined ? [] : ['--etcd-version', etcdVersion]
+  }
+
+  private formatCommand(args: readonly string[]): string {
+    const { jobs } = this.options
+    const limits = ['--timeout', formatDuration(this.timeoutUs)]
+    if (jobs !== undefined) limits.push('--jobs', String(jobs))
+    return ['etcdsim', 'exec', ...args, ...limits, '--', ...this.command].map(shellQuote).join(' ')
+  }
+}
+
+const OVERLAP_HINT =
+  'It passed alone. If its runs share a port or a file, pass --jobs 1. Otherwise it is flaky.'
+
+/** @throws {SimError} EXEC_NO_REQUEST, EXEC_FAILS_WITHOUT_FAULTS. */
+function requirePassWithoutFaults(trial: Trial, hint = 'Make it pass against a healthy cluster.') {
+  const { verdict } = trial.run
+  if (verdict.kind !== 'failed') return
+  const lines = [...verdict.reasons, ...formatOutput(trial)].join('\n')
+  if (trial.calls.length > 0)
+    throwIssue({
+      code: 'EXEC_FAILS_WITHOUT_FAULTS',
+      message: `The command fails without any fault. ${lines}`,
+      hint,
+    })
+  throwIssue({
+    code: 'EXEC_NO_REQUEST',
+    message: `The command never reached the cluster. ${lines}`,
+    hint: 'Connect to the comma-separated URLs in ETCD_ENDPOINTS.',
+  })
+}
+
+/** A lease that a fault has orphaned can block a correct program, and an election renews it. */
+function chooseTimeout(baseline: Trial, { leases }: Profile): Micros {
+  const ttlMs = leases.reduce((longest, lease) => Math.max(longest, lease.ttlMs), 0)
+  return seconds(Math.ceil(3 * baseline.seconds)) + RECOVERY_US + 2 * ms(ttlMs)
+}
+
+/** @param faults Steps whose times count from the command's first request. */
+function addFaults(base: Scenario, seed: string, faults: readonly Step[]): Scenario {
+  const timed = faults.map(({ at = '0s', ...step }) => ({
+    at: formatDuration(bootstrapTimeOf(base) + requireDuration(at as Duration, 'at')),
+    ...step,
+  }))
+  const added = markGenerated(parseSteps(timed, Simulation.start(base).stepScope))
+  const steps = [...base.steps, ...added].toSorted((a, b) => a.at - b.at)
+  return { ...base, seed, steps, endsAt: Math.max(base.endsAt, ...added.map(({ at }) => at)) }
+}
+
+const formatReplays = (trials: readonly Trial[]): string =>
+  `${trials.filter(hasFailed).length} of ${formatCount(trials.length, 'replay')} failed`

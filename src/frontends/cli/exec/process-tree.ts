@@ -1,0 +1,133 @@
+// Runs the command of `etcdsim exec`, and ends every process that it has started.
+
+import { spawn, spawnSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { readdirSync, readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { throwIssue } from '../../../base/errors.ts'
+
+export interface ProcessOptions {
+  readonly env: Readonly<Record<string, string | undefined>>
+  readonly timeoutMs: number
+  /** Kills the processes. */
+  readonly signal: AbortSignal
+}
+
+export interface ProcessEnd {
+  /** The exit status, the name of the fatal signal, or `timeout`. */
+  readonly status: number | NodeJS.Signals | 'timeout'
+  /** The end of standard output and standard error, interleaved. */
+  readonly output: string
+}
+
+const MAX_OUTPUT_LENGTH = 64 * 1024
+/** The longest delay that `setTimeout` accepts. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1
+/** How long to wait for the rest of the output, if a process that was not found keeps a pipe open. */
+const OUTPUT_TIMEOUT_MS = 2000
+/** Descendants inherit this variable, which identifies them even after they leave the process group. */
+const MARKER_VARIABLE = 'ETCDSIM_RUN_ID'
+
+const IS_WINDOWS = process.platform === 'win32'
+
+/**
+ * Runs a program without a shell or input. When it ends for any reason, its descendants are killed.
+ * @throws {SimError} EXEC_CANNOT_START.
+ */
+export async function runProcessTree(
+  [program = '', ...args]: readonly string[],
+  { env, timeoutMs, signal }: ProcessOptions,
+): Promise<ProcessEnd> {
+  const id = randomUUID()
+  const child = spawn(program, args, {
+    env: { ...env, [MARKER_VARIABLE]: id },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: !IS_WINDOWS,
+  })
+  const { pid } = child
+  if (pid === undefined) {
+    const [error] = await once(child, 'error')
+    return throwIssue({
+      code: 'EXEC_CANNOT_START',
+      message: `Cannot start "${program}": ${error.code}.`,
+      hint: "Name a program on the PATH. For shell syntax, use `-- sh -c 'COMMAND'`.",
+    })
+  }
+  const watchdog = IS_WINDOWS ? undefined : startWatchdog(pid)
+  const startTime = readStartTime(pid)
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output = (output + text).slice(-MAX_OUTPUT_LENGTH)
+    })
+  }
+  const kill = (): void => killTree(pid, `${MARKER_VARIABLE}=${id}`, startTime)
+  let hasTimedOut = false
+  const timer = setTimeout(
+    () => {
+      hasTimedOut = true
+      kill()
+    },
+    Math.min(timeoutMs, MAX_TIMEOUT_MS),
+  )
+  signal.addEventListener('abort', kill)
+  if (signal.aborted) kill()
+  const closed = once(child, 'close')
+  const [code, fatalSignal] = await once(child, 'exit')
+  clearTimeout(timer)
+  signal.removeEventListener('abort', kill)
+  kill()
+  watchdog?.kill('SIGKILL')
+  await Promise.race([closed, sleep(OUTPUT_TIMEOUT_MS, undefined, { ref: false })])
+  child.stdout.destroy()
+  child.stderr.destroy()
+  return { status: hasTimedOut ? 'timeout' : (code ?? fatalSignal), output }
+}
+
+/** Starts a process that kills a process group if this process dies, which closes its input. */
+function startWatchdog(group: number) {
+  return spawn('/bin/sh', ['-c', `read line; kill -9 -${group}`], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  }).on('error', () => undefined)
+}
+
+function killTree(pid: number, marker: string, startTime: number): void {
+  if (IS_WINDOWS) {
+    spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
+    return
+  }
+  const killed = new Set<number>()
+  // A process can start another one between the search and the signal.
+  for (let found = [-pid]; found.length > 0; ) {
+    for (const target of found) {
+      killed.add(target)
+      attempt(() => process.kill(target, 'SIGKILL'))
+    }
+    found = listMarkedProcesses(marker, startTime).filter((one) => !killed.has(one))
+  }
+}
+
+/** Returns the processes since `startTime` that have a variable. Empty on systems without /proc. */
+function listMarkedProcesses(marker: string, startTime: number): readonly number[] {
+  return (attempt(() => readdirSync('/proc')) ?? [])
+    .map(Number)
+    .filter((pid) => pid > 0 && readStartTime(pid) >= startTime)
+    .filter((pid) => attempt(() => readFileSync(`/proc/${pid}/environ`).includes(marker)))
+}
+
+/** Returns field 22 of proc_pid_stat(5), or NaN. The name in field 2 can contain any character. */
+function readStartTime(pid: number): number {
+  const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1')) ?? ''
+  return Number(stat.slice(stat.lastIndexOf(') ')).split(' ')[20])
+}
+
+/** Returns undefined if a call fails, as it does for a process that has exited or is another user's. */
+function attempt<T>(call: () => T): T | undefined {
+  try {
+    return call()
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,52 @@
+import { formatLiteral } from '../../../base/text/format-literal.ts'
+import type { Step } from '../../../harness/scenario/schema.ts'
+import type { RunReport } from '../reporters/run-report.ts'
+import { hasFailed, type Trial } from './trial.ts'
+
+const OUTPUT_LINES = 20
+
+const formatSection = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)]
+
+export const formatSteps = (steps: readonly Step[]): readonly string[] =>
+  formatSection(
+    'Faults, timed from the first request:',
+    steps.map((step) => `- ${formatLiteral(step)}`),
+  )
+
+/** Formats the last lines that the command printed. */
+export function formatOutput({ output }: Trial): readonly string[] {
+  const lines = output.split(/\r?\n/).filter((line) => line !== '')
+  const title =
+    lines.length > OUTPUT_LINES ? `The last ${OUTPUT_LINES} lines of output:` : 'Output:'
+  return formatSection(title, lines.slice(-OUTPUT_LINES))
+}
+
+/** @param details Lines to show if the run has failed. */
+export function createReport(
+  trial: Trial,
+  reproCommand: string,
+  details: readonly string[],
+): RunReport {
+  const { scenario, seed, verdict, failures, totals, evidence, end, fingerprint } = trial.run
+  const { at: endedAt, events } = end
+  return {
+    name: 'exec',
+    file: scenario.file ?? 'exec',
+    seed,
+    bugs: [],
+    verdict: verdict.kind,
+    ...(verdict.knownBugs === undefined ? {} : { knownBugs: verdict.knownBugs }),
+    stats: { endedAt, events, fingerprint, traceHash: null, seconds: trial.seconds },
+    reasons: verdict.kind === 'passed' ? [] : verdict.reasons,
+    failures,
+    // The exit status of the command is an assertion too.
+    totals: { ...totals, assertions: totals.assertions + 1 },
+    evidence,
+    warnings: [],
+    details: hasFailed(trial) ? [...details, ...formatOutput(trial)] : [],
+    diagnoses: [],
+    comparison: null,
+    reproCommand,
+  }
+}

@@ -1,0 +1,141 @@
+// One run of `etcdsim exec`: the command against a fresh served cluster, and the verdict on both.
+
+import { setMaxListeners } from 'node:events'
+import { formatDuration } from '../../../base/text/duration.ts'
+import type { Micros, SimTime } from '../../../base/time.ts'
+import type { FailureFacts } from '../../../harness/run/failure.ts'
+import { evaluateRun, type Run } from '../../../harness/run/run.ts'
+import type { Simulation } from '../../../harness/run/simulation.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import type { ClientCall } from '../../faults/profile.ts'
+import { runToEnd } from '../../gateway/controller.ts'
+import { Gateway } from '../../gateway/gateway.ts'
+import { bootstrapTimeOf, describeEndpoints } from '../../gateway/server.ts'
+import { type ProcessEnd, runProcessTree } from './process-tree.ts'
+
+export interface TrialSettings {
+  readonly command: readonly string[]
+  readonly env: Readonly<Record<string, string | undefined>>
+  /** The limit on the real time of the command. */
+  readonly timeoutUs: Micros
+  /** See `VerdictOptions`. */
+  readonly hasGeneratedFaults: boolean
+}
+
+export interface Trial extends ProcessEnd {
+  readonly run: Run
+  readonly simulation: Simulation
+  readonly calls: readonly ClientCall[]
+  /** The virtual time at which the command ended. */
+  readonly endedAt: SimTime
+  /** The real time of the command. */
+  readonly seconds: number
+}
+
+const LOOPBACK = '127.0.0.1'
+
+export const hasFailed = ({ run }: Trial): boolean => run.verdict.kind === 'failed'
+
+/**
+ * Runs the command once. Virtual time stands still until its first request, so the time that it
+ * takes to start does not shift the faults.
+ * @returns Undefined if `signal` has aborted the run.
+ * @throws {SimError} EXEC_CANNOT_START, or the codes of `Gateway.open`.
+ */
+export async function runTrial(
+  scenario: Scenario,
+  { command, env, timeoutUs, hasGeneratedFaults }: TrialSettings,
+  signal: AbortSignal,
+): Promise<Trial | undefined> {
+  const calls: ClientCall[] = []
+  const errors: Error[] = []
+  const gateway: Gateway = await Gateway.open(scenario, {
+    speed: { kind: 'manual' },
+    from: bootstrapTimeOf(scenario),
+    isRecording: false,
+    binding: { kind: 'ports', first: { address: LOOPBACK, port: 0 }, advertiseHost: LOOPBACK },
+    tls: undefined,
+    onError: (error) => errors.push(error),
+    onCall(caller, { request: { method, path, body }, isWatch }) {
+      if (calls.length === 0) gateway.speed = { kind: 'scaled', factor: 1 }
+      calls.push({ caller, method, path, body, isStream: isWatch, at: gateway.session.run.now })
+    },
+  })
+  const endpoints = describeEndpoints(gateway).endpoints.join(',')
+  const startedAt = performance.now()
+  const end = await runProcessTree(command, {
+    env: { ...env, ETCD_ENDPOINTS: endpoints, ETCDCTL_ENDPOINTS: endpoints },
+    timeoutMs: timeoutUs / 1000,
+    signal,
+  }).finally(() => gateway.close())
+  if (errors.length > 0) throw errors[0]
+  if (signal.aborted) return undefined
+  const seconds = (performance.now() - startedAt) / 1000
+  const simulation = gateway.session.run
+  const endedAt = simulation.now
+  const appFailures = describeFailure(end, calls, timeoutUs).map(
+    (failure): FailureFacts => ({ ...failure, kind: 'test', at: endedAt, location: null }),
+  )
+  await runToEnd(simulation)
+  simulation.decideExpectations()
+  const stop = { kind: 'time-reached', at: simulation.now, events: simulation.eventCount } as const
+  const run = evaluateRun(simulation, stop, { appFailures, hasGeneratedFaults, hasTestBody: true })
+  return { ...end, run, simulation, calls, endedAt, seconds }
+}
+
+function describeFailure({ status }: ProcessEnd, calls: readonly ClientCall[], timeoutUs: Micros) {
+  if (status === 'timeout') {
+    const message = `The command was still running after ${formatDuration(timeoutUs)}, and was killed.`
+    return [{ name: status, message, hint: 'If it needs longer, pass --timeout.' }]
+  }
+  if (status !== 0) {
+    const end = typeof status === 'number' ? `exited with status ${status}` : `died of ${status}`
+    return [{ name: `exit ${status}`, message: `The command ${end}.` }]
+  }
+  return calls.length > 0
+    ? []
+    : [{ name: 'idle', message: 'The command sent no request to the cluster.' }]
+}
+
+export interface Pool {
+  /** The number of tasks that run at once. */
+  readonly jobs: number
+  /** Aborts all tasks. */
+  readonly signal: AbortSignal
+}
+
+/**
+ * Runs up to `jobs` tasks at once, and yields their results in order. A task mostly waits, so all
+ * share this process. When the caller stops early, the remaining tasks are aborted and awaited.
+ * @param items Read only when a task can start.
+ */
+export async function* overlap<I, R>(
+  items: Iterable<I>,
+  { jobs, signal }: Pool,
+  task: (item: I, signal: AbortSignal, abortAll: () => void) => Promise<R | undefined>,
+): AsyncGenerator<R> {
+  const controller = new AbortController()
+  setMaxListeners(jobs + 1, controller.signal)
+  const abort = (): void => controller.abort()
+  signal.addEventListener('abort', abort)
+  const iterator = items[Symbol.iterator]()
+  const results: Promise<R | undefined>[] = []
+  const startNext = (): void => {
+    const next = signal.aborted || controller.signal.aborted ? undefined : iterator.next()
+    if (next === undefined || next.done === true) return
+    const result = task(next.value, controller.signal, abort)
+    result.then(startNext, abort)
+    results.push(result)
+  }
+  try {
+    for (let job = 0; job < jobs; job += 1) startNext()
+    while (results.length > 0) {
+      const result = await results.shift()
+      if (result !== undefined) yield result
+    }
+  } finally {
+    abort()
+    signal.removeEventListener('abort', abort)
+    await Promise.allSettled(results)
+  }
+}

@@ -1,0 +1,90 @@
+// `etcdsim exec` with real processes: the examples, and the processes that a command leaves behind.
+
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { beforeAll, describe, expect, test } from 'vitest'
+import { requireInput } from '../support/required-input.ts'
+import { buildGoProgram, GO_INPUT } from './go.ts'
+import { PYTHON_INPUT } from './needed-programs.ts'
+import { startCli } from './served-world.ts'
+
+const example = (path: string): string =>
+  fileURLToPath(new URL(`../../docs/examples/${path}`, import.meta.url))
+
+const newFolder = (): string => mkdtempSync(join(tmpdir(), 'exec-'))
+
+/** Only a run that hangs reaches this limit, however slow the machine is. */
+const TIMEOUT = ['--timeout', '4m']
+
+async function expectBugAndFix(command: readonly string[], message: string): Promise<void> {
+  // The default is 30 seeds. More make sure that a noisy machine does not miss the bug.
+  const search = [
+    '--seeds',
+    '1..200',
+    '--bail',
+    '1',
+    '--shrink-time',
+    '0s',
+    '--output',
+    newFolder(),
+  ]
+  const buggy = await startCli('exec', ...search, ...TIMEOUT, '--', ...command).ended
+  expect([buggy.code, buggy.out]).toEqual([1, expect.stringContaining(message)])
+
+  const saved = /--replay (\S+)/.exec(buggy.err)?.[1] ?? ''
+  const fixed = await startCli('exec', '--replay', saved, ...TIMEOUT, '--', ...command, 'fixed')
+    .ended
+  expect(fixed.out).toContain('0 of 10 replays failed')
+}
+
+describe.runIf(requireInput(GO_INPUT))('the Go example', { timeout: 600_000 }, () => {
+  let program = ''
+  beforeAll(async () => {
+    program = await buildGoProgram(example('exec-go'))
+  }, 600_000)
+
+  test.each([
+    ['counter', 'after 10 increments'],
+    ['mirror', 'of 20 keys'],
+    ['lock', 'after 8 appends'],
+  ])('%s fails, and its correction survives the same faults', (name, message) =>
+    expectBugAndFix([program, name], message),
+  )
+})
+
+test.runIf(requireInput(PYTHON_INPUT))(
+  'the Python example fails, and its correction survives the same faults',
+  { timeout: 600_000 },
+  () =>
+    expectBugAndFix(['/usr/bin/python3', example('exec-python/counter.py')], 'after 10 increments'),
+)
+
+/** A zombie has ended, although its new parent may never collect it. */
+function isRunning(pid: string): boolean {
+  try {
+    return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))
+  } catch {
+    return false
+  }
+}
+
+test.each([
+  { end: 'its exit', escapes: 'setsid', last: 'true' },
+  { end: 'a timeout', escapes: 'setsid', last: 'sleep 600', args: ['--timeout', '10s'] },
+  { end: 'SIGINT', escapes: 'setsid', last: 'sleep 600', signal: 'SIGINT' },
+  { end: 'SIGKILL', escapes: '', last: 'sleep 600', signal: 'SIGKILL' },
+] as const)('leaves no descendant of the command after $end', async (row) => {
+  const file = join(newFolder(), 'pids')
+  const script = `trap '' INT TERM; (sleep 600 & echo $! > $0.new; ${row.escapes} sleep 600 & echo $! $$ >> $0.new); mv $0.new $0; ${row.last}`
+  const cli = startCli('exec', ...('args' in row ? row.args : []), '--', 'sh', '-c', script, file)
+  await expect.poll(() => existsSync(file), { timeout: 100_000 }).toBe(true)
+  const pids = readFileSync(file, 'utf8').trim().split(/\s+/)
+
+  if ('signal' in row) cli.kill(row.signal)
+  await cli.ended
+
+  expect(pids).toHaveLength(3)
+  await expect.poll(() => pids.filter(isRunning), { timeout: 30_000 }).toEqual([])
+})
