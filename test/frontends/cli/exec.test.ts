@@ -1,0 +1,53 @@
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { longTest } from '../../support/long-suite.ts'
+import { etcdsim, writeTempFile } from './run-cli.ts'
+
+const node = (script: string) => ['--', process.execPath, '--input-type=module', '-e', script]
+
+/** Fails if its only write does. */
+const PUT = `
+  const [url] = process.env.ETCD_ENDPOINTS.split(',')
+  await fetch(url + '/v3/kv/put', { method: 'POST', body: '{"key": "YQ=="}' })`
+
+const withStep = (step: string): string =>
+  writeTempFile(
+    'saved.yaml',
+    `cluster: 3\nmachines: [{ name: client-1, private-ipv4: 10.1.0.1, bare: true }]\nsteps: [{ ${step}, allow-failure: true }]\nduration: 20s\n`,
+  )
+
+test.each([
+  ['EXEC_CANNOT_START', ['--', 'no-such-program']],
+  ['EXEC_NO_REQUEST', node('')],
+  ['EXEC_FAILS_WITHOUT_FAULTS', node(`${PUT}; process.exit(3)`)],
+])('rejects a command with %s', async (issue, command) => {
+  expect(await etcdsim('exec', ...command)).toMatchObject({
+    code: 2,
+    out: '',
+    err: expect.stringContaining(issue),
+  })
+})
+
+longTest('rejects a command whose failure needs no fault', async () => {
+  const marker = JSON.stringify(join(mkdtempSync(join(tmpdir(), 'exec-')), 'marker'))
+  const passesOnce = `${PUT}; (await import('node:fs')).mkdirSync(${marker})`
+
+  const { code, err } = await etcdsim('exec', '--jobs', '1', ...node(passesOnce))
+
+  expect([code, err]).toEqual([2, expect.stringContaining('It passed alone')])
+})
+
+longTest(
+  'counts the replays that fail, and rejects a replay whose faults touch nothing',
+  async () => {
+    const replay = (step: string) => etcdsim('exec', '--replay', withStep(step), ...node(PUT))
+
+    const lost = await replay('at: 15s, drop-response: { from: client-1 }')
+    const idle = await replay('at: 15s, drop-response: { from: operator }')
+
+    expect(lost).toMatchObject({ code: 1, out: expect.stringContaining('10 of 10 replays failed') })
+    expect(idle).toMatchObject({ code: 1, err: expect.stringContaining('tested nothing') })
+  },
+)
