@@ -95,6 +95,8 @@ describe('without a command', () => {
                                      deployment files or its log
         serve [FILE]                 serve a simulated cluster to real clients on
                                      loopback addresses
+        exec <COMMAND...>            search for faults under which a program in any
+                                     language fails
         confirm <FILE...>            run scenarios on real etcd too, and compare the
                                      results (Linux only)
         merge-reports <DIR|FILE...>  merge the files written by --resume into one
