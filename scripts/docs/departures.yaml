@@ -230,6 +230,11 @@ Authentication:
     etcd: Stores the hash if the password is empty
     simulator: Ignores the field
     evidence: source
+  empty-range-permission:
+    when: A user accesses a range whose end is not after its key
+    etcd: Permits or denies it, depending on the shape of a tree of the user's permissions
+    simulator: Permits it if the permissions cover its key
+    evidence: measured
 
 Maintenance and HTTP endpoints:
   metrics:
@@ -255,9 +260,9 @@ Maintenance and HTTP endpoints:
     simulator: Stores the alarm
     evidence: measured
   v2-read-statistics:
-    releases: ["3.5"]
+    releases: ["3.4", "3.5"]
     when: "`getsSuccess` and `getsFail` in `/v2/stats/store`"
-    etcd: Also counts the member's own reads of the membership
+    etcd: Also counts the member's own reads of the membership, at each change and on 3.5 at the start
     simulator: Counts only the reads of requests
     evidence: measured
   defragment-at-snapshot:

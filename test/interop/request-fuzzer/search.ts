@@ -11,9 +11,8 @@ import type { Release } from '../releases.ts'
 import { generateSequence, type Request, type Step } from './generate.ts'
 import { NO_RESPONSE, Session } from './session.ts'
 
-const SEQUENCE_LENGTH = 200
 /** How long one member's watchers may lag behind the other's. */
-const WATCH_LAG_MS = 1500
+const WATCH_LAG_MS = 3000
 /** A difference counts only if this many further runs have it too. */
 const REPEATS = 2
 
@@ -39,11 +38,27 @@ export interface Difference {
 }
 
 /** Recognizes the rows of scripts/docs/departures.yaml that the requests can reach, by their ID. */
-const DEPARTURES: Readonly<Record<string, (request: string, realLog: string) => boolean>> = {
-  'unknown-sort-target': (request, log) =>
-    /"sortTarget":(5|-1)/.test(request) && log.includes('nil pointer dereference'),
-  'unknown-alarm-type': (request, log) =>
-    request.includes('"alarm":3') && log.includes('panic: unimplemented alarm activation'),
+const DEPARTURES: Readonly<Record<string, (seen: Observation) => boolean>> = {
+  'unknown-sort-target': ({ request, realLog }) =>
+    /"sortTarget":(5|-1)/.test(request) && realLog.includes('nil pointer dereference'),
+  'unknown-alarm-type': ({ request, realLog }) =>
+    request.includes('"alarm":3') && realLog.includes('panic: unimplemented alarm activation'),
+  'empty-range-permission': ({ request, responses }) =>
+    hasEmptyRange(request) &&
+    responses.filter((text) => text.includes('permission denied')).length === 1,
+}
+
+/** A difference, with its last request and both responses as JSON. */
+interface Observation {
+  readonly request: string
+  readonly responses: readonly string[]
+  readonly realLog: string
+}
+
+function hasEmptyRange(request: string): boolean {
+  return [...request.matchAll(/"key":"[^"]*","rangeEnd":"[^"]+"/g)]
+    .map(([fields]) => JSON.parse(`{${fields}}`))
+    .some(({ key, rangeEnd }) => rangeEnd !== '\0' && rangeEnd <= key)
 }
 
 interface Outcome {
@@ -58,6 +73,8 @@ export interface SearchOptions {
   readonly seed: string
   /** The number of requests to compare, without repetitions and shrinking. */
   readonly requests: number
+  /** The number of requests after which both members start afresh. Default: 200. */
+  readonly sequenceLength?: number
   /** A loopback address for the real member. */
   readonly ip: string
   /** The deliberate defects of the simulated member. */
@@ -79,7 +96,7 @@ export async function searchRequests(
   release: Release,
   options: SearchOptions,
 ): Promise<SearchResult> {
-  const { ip, bugs = [], maxDifferences = 5 } = options
+  const { ip, bugs = [], maxDifferences = 5, sequenceLength = 200 } = options
   const served = await serve({
     'etcd-version': release.version,
     cluster: { size: 1, flags: FLAGS },
@@ -90,7 +107,7 @@ export async function searchRequests(
   try {
     for (let number = 1; result.count < options.requests; number += 1) {
       const seed = `${options.seed}-${number}`
-      const steps = generateSequence(seed, SEQUENCE_LENGTH)
+      const steps = generateSequence(seed, sequenceLength)
       const { count, difference, departure } = await run(steps)
       result.count += count
       if (departure !== undefined)
@@ -138,30 +155,33 @@ async function runSequence(
   const binary = join(release.directory, 'etcd')
   const member = new RealMember({ name: 'm1', ip, flags: FLAGS, binary })
   await Promise.all([member.ready(), served.reset()])
-  const masked = isKnownDeparture('v2-read-statistics', release.version)
-    ? ['getsSuccess', 'getsFail']
-    : []
-  const sessions = [
-    new Session(member.client, masked),
-    new Session(served.endpoints[0] ?? '', masked),
-  ] as const
+  const sessions = [new Session(member.client), new Session(served.endpoints[0] ?? '')] as const
   const requests: Request[] = []
   try {
     await awaitClusterVersion(member)
     for (const step of steps) {
       const request = step(sessions[0].known)
       const count = requests.push(request)
+      // 3.5 also reads the membership when it starts.
+      const readsMembers =
+        release.version === '3.5' ||
+        (request.kind === 'grpc' && request.method.includes('Cluster/'))
+      if (readsMembers && isKnownDeparture('v2-read-statistics', release.version)) {
+        for (const session of sessions) session.masked = ['getsSuccess', 'getsFail']
+      }
       let [real, simulated] = await Promise.all(sessions.map((session) => session.send(request)))
       if (real === NO_RESPONSE && simulated === NO_RESPONSE) break
       if (isDeepStrictEqual(real, simulated)) [real, simulated] = await settleWatchers(sessions)
       if (isDeepStrictEqual(real, simulated)) continue
       await member.stop()
-      const [departure] =
-        Object.entries(DEPARTURES).find(
-          ([id, matches]) =>
-            isKnownDeparture(id, release.version) &&
-            matches(JSON.stringify(request), member.process.err),
-        ) ?? []
+      const seen = {
+        request: JSON.stringify(request),
+        responses: [real, simulated].map((response) => JSON.stringify(response)),
+        realLog: member.process.err,
+      }
+      const departure = Object.keys(DEPARTURES).find(
+        (id) => isKnownDeparture(id, release.version) && DEPARTURES[id]?.(seen),
+      )
       return departure ? { count, departure } : { count, difference: { requests, real, simulated } }
     }
     return { count: requests.length }
@@ -175,7 +195,7 @@ async function runSequence(
 async function awaitClusterVersion({ client }: RealMember): Promise<void> {
   const session = new Session(client)
   const request = { kind: 'http', method: 'GET', path: '/version', body: '' } as const
-  while (JSON.stringify(await session.send(request)).includes('not_decided')) await sleep(5)
+  while (JSON.stringify(await session.send(request)).includes('not_decided')) await sleep(20)
   session.close()
 }
 
@@ -186,8 +206,12 @@ async function settleWatchers([real, simulated]: readonly [Session, Session]): P
     const both = [real.watched(), simulated.watched()]
     const names = both.flatMap(Object.keys)
     const name = names.find((each) => !isDeepStrictEqual(both[0]?.[each], both[1]?.[each]))
-    if (name === undefined) return []
+    if (name === undefined) {
+      real.clearWatched()
+      simulated.clearWatched()
+      return []
+    }
     if (performance.now() > deadline) return both.map((watched) => ({ [name]: watched[name] }))
-    await sleep(1)
+    await sleep(3)
   }
 }

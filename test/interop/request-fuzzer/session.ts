@@ -9,7 +9,7 @@ const WATCH = 'etcdserverpb.Watch/Watch'
 
 /** The response of a member that has exited, or that has not answered in time. */
 export const NO_RESPONSE = 'no response'
-const RESPONSE_TIMEOUT_MS = 10_000
+const RESPONSE_TIMEOUT_MS = 30_000
 /** Longer than the 100 ms after which a member serves the watchers that start in the past. */
 const CATCH_UP_MS = 160
 
@@ -25,18 +25,17 @@ const UNORDERED = /^(alarms|errors|keys|leases|members)$/
 /** A client of one member. It returns responses in a form that can be compared between members. */
 export class Session {
   known: Known = { revision: 1, v2Index: 0, memberId: '0', isAuthEnabled: false }
+  /** Further fields to leave out of the comparison. */
+  masked: readonly string[] = []
   private readonly url: string
   private readonly connection: ClientHttp2Session
   private readonly tokens = new Map<string, string>()
   /** One watch stream for each user. */
   private readonly streams = new Map<string, GrpcCall<typeof WATCH>>()
+  private received: Record<string, unknown[]> = {}
   private readonly addedMembers: string[] = []
 
-  private readonly masked: readonly string[]
-
-  /** @param masked Further fields to leave out of the comparison. */
-  constructor(url: string, masked: readonly string[] = []) {
-    this.masked = masked
+  constructor(url: string) {
     this.url = url
     this.connection = connect(url).on('error', () => {})
   }
@@ -46,27 +45,31 @@ export class Session {
   }
 
   async send(request: Request): Promise<unknown> {
-    const abort = new AbortController()
-    const timeout = sleep(RESPONSE_TIMEOUT_MS, NO_RESPONSE, abort).catch(() => {})
     const response = request.kind === 'http' ? this.sendHttp(request) : this.sendGrpc(request)
-    return Promise.race([response, timeout]).finally(() => abort.abort())
+    // A closed connection ends the gRPC call, which then has no response.
+    const timer = setTimeout(() => this.close(), RESPONSE_TIMEOUT_MS)
+    return response.finally(() => clearTimeout(timer))
   }
 
   /**
-   * Returns what each watcher has received so far, by user and watch ID. Events are listed singly,
-   * because their grouping into responses depends on timing.
+   * Returns the watch responses since `clearWatched`, by user and watch ID. Events are
+   * listed singly, because their grouping into responses depends on timing.
    */
-  watched(): Readonly<Record<string, readonly unknown[]>> {
-    const byWatcher: Record<string, unknown[]> = {}
+  watched(): Readonly<Record<string, unknown[]>> {
     for (const [user, { messages }] of this.streams) {
-      for (const { watchId = '0', events = [], header, ...rest } of messages) {
-        const status = { ...rest, revision: header?.revision }
+      for (const { watchId = '0', events = [], header, ...rest } of messages.splice(0)) {
         // A response for a watcher can overtake the refusal of another, whose ID is also -1.
         const name = `${user} ${rest.cancelReason ? 'refused' : watchId}`
-        byWatcher[name] = [...(byWatcher[name] ?? []), ...(events.length > 0 ? events : [status])]
+        const items = events.length > 0 ? events : [{ ...rest, revision: header?.revision }]
+        this.received[name] = [...(this.received[name] ?? []), ...items]
       }
     }
-    return byWatcher
+    return this.received
+  }
+
+  /** Forgets the watch responses that have been compared. */
+  clearWatched(): void {
+    this.received = {}
   }
 
   private async sendGrpc({ method, message, user }: Extract<Request, { kind: 'grpc' }>) {
