@@ -51,7 +51,13 @@ import {
   type FaultSpec,
 } from './kinds.ts'
 import { drawFaults, listOutlastedLeases } from './placement.ts'
-import { type ClientCall, type Profile, UNKNOWN_PROFILE, withoutQuery } from './profile.ts'
+import {
+  type ClientCall,
+  type Clients,
+  type Profile,
+  UNKNOWN_CLIENTS,
+  withoutQuery,
+} from './profile.ts'
 
 /** Options of `faults`. */
 export interface FaultOptions {
@@ -102,16 +108,6 @@ const CHOICES_PER_WEIGHT = 24
 const RECOVERY_US = seconds(5)
 const RESTART_US = seconds(10)
 
-/** What a search knows about the clients for which it generates faults. */
-export interface Clients {
-  readonly profile: Profile
-  /**
-   * True if the clients are real processes of `serve`. Faults then last a few seconds, and wait for
-   * the event `client.requested`. A lease that is too long to wait for is revoked instead.
-   */
-  readonly isRealTime: boolean
-}
-
 /**
  * Generates lists of steps that shrink towards fewer, earlier, shorter and milder faults. Some
  * faults start at a time, and some on a call of an application. The lists are for the `faults`
@@ -149,7 +145,7 @@ export function faults(
 export function createFaultArbitrary(
   hosts: number | readonly string[],
   options: FaultOptions,
-  known: Clients = { profile: UNKNOWN_PROFILE, isRealTime: false },
+  known = UNKNOWN_CLIENTS,
 ): fc.Arbitrary<readonly Step[]> {
   const { kinds = listDefaultKinds(known), appHosts = [], max = 3, keepQuorum = false } = options
   const specs = selectSpecs({ ...options, kinds })
@@ -265,7 +261,7 @@ export function listFaultsAtCall(
       peers: [],
       strength: 1,
       duration,
-      profile: UNKNOWN_PROFILE,
+      ...UNKNOWN_CLIENTS,
     })
     return [steps.map((step) => ({ ...timing, ...step }))]
   })
@@ -320,7 +316,7 @@ function listChoices(
   if (spec.kind === 'isolate' && hosts.length === 1 && machines.length === 1) return []
   const hasSteps = (host: string) => {
     const peers = machines.filter((machine) => machine !== host && !ROLES.includes(machine))
-    return spec.create({ host, peers, strength: 1, duration: '1s', profile }).length > 0
+    return spec.create({ host, peers, strength: 1, duration: '1s', profile, isRealTime }).length > 0
   }
   return hosts.filter(hasSteps).map((host) => ({ host, spec }))
 }
@@ -354,7 +350,14 @@ function decode(
   const host = when !== undefined && followsCall && !isRealTime ? targetAtCall(spec) : fault.host
   const peers = machines.filter((machine) => machine !== host)
   const duration = formatDuration(ms(fault.duration))
-  const steps = spec.create({ host, peers, strength: strength / 1000, duration, profile })
+  const steps = spec.create({
+    host,
+    peers,
+    strength: strength / 1000,
+    duration,
+    profile,
+    isRealTime,
+  })
   if (when !== undefined) return steps.map((step) => ({ at, when: { ...when }, ...count, ...step }))
   return steps.map(({ after = '0s', ...step }) => ({
     at: formatDuration(atUs + requireDuration(after as Duration, 'after')),

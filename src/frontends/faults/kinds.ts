@@ -5,7 +5,7 @@ import { type Duration, formatDuration, requireDuration } from '../../base/text/
 import { ms, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { APP_PROGRAM, type AppCallEvent } from '../../world/runtime/app-call.ts'
-import type { Profile } from './profile.ts'
+import type { Clients } from './profile.ts'
 
 /**
  * A type of step that can be generated, followed by its value in the case of `etcdctl` and `expire`.
@@ -40,7 +40,7 @@ export type FaultKind =
   | 'etcdctl member remove'
 
 /** The inputs from which the steps of one fault are created. */
-export interface FaultParameters {
+export interface FaultParameters extends Clients {
   /** The target: a host, a role, `event-machine` or `event-peer`; or a prefix of leased keys. */
   readonly host: string
   /** The machines that run etcd, other than `host`. */
@@ -48,7 +48,6 @@ export interface FaultParameters {
   /** Severity in (0, 1]. Most faults ignore it. */
   readonly strength: number
   readonly duration: string
-  readonly profile: Profile
 }
 
 /**
@@ -107,16 +106,23 @@ export interface Choice {
 const COMPACTION_US = ms(100)
 
 /**
- * Resets a watcher's connections, and holds back the events of its next watch until the history has
- * been compacted. Unlike a partition, this lets writers on the same host continue.
+ * Keeps the events of a watch from its client until the history has been compacted, and then makes
+ * the client reconnect. Unlike a partition, this lets writers on the same host continue.
+ *
+ * Under `serve`, each request has a simulated connection of its own, so a half-open watch stays
+ * silent. In the sandbox, the next request would reveal that the shared connection is half-open, so
+ * the watch is restarted with a delayed response instead.
  */
-function compactBehindWatcher({ host, duration, profile }: FaultParameters): readonly Step[] {
+function compactBehindWatcher(parameters: FaultParameters): readonly Step[] {
+  const { host, duration, profile, isRealTime } = parameters
   const path = profile.watches.find(({ client }) => client === host)?.path ?? '*/Watch'
   const endUs = requireDuration(duration as Duration, 'duration') + COMPACTION_US
   const by = formatDuration(endUs + COMPACTION_US)
+  const silence: readonly Step[] = isRealTime
+    ? [{ 'half-open': host }]
+    : [{ 'delay-response': { from: host, path, by }, duration }, { 'reset-connections': host }]
   return [
-    { 'delay-response': { from: host, path, by }, duration },
-    { 'reset-connections': host },
+    ...silence,
     { expire: 'history', after: duration },
     { 'reset-connections': host, after: formatDuration(endUs) },
   ]

@@ -6,18 +6,16 @@
 
 import fc from 'fast-check'
 import { AT_TIME, type EncodedFault, ON_REQUEST, ON_RESPONSE, ON_STREAM } from './arbitrary.ts'
-import type { Choice } from './kinds.ts'
-import type { Profile, ProfiledCall } from './profile.ts'
+import type { Choice, FaultKind } from './kinds.ts'
+import type { Clients, Profile, ProfiledCall } from './profile.ts'
 
-export interface Placement {
-  readonly profile: Profile
+export interface Placement extends Clients {
   /** The choices from which a fault is drawn, each repeated according to its weight. */
   readonly choices: readonly (Choice & { readonly index: number })[]
   /** The maximum number of faults. */
   readonly max: number
   /** The user's limit on the duration of a fault. */
   readonly maxDurationMs: number | undefined
-  readonly isRealTime: boolean
 }
 
 type Start = Pick<EncodedFault, 'at' | 'trigger' | 'nth' | 'call'>
@@ -161,6 +159,12 @@ function outlastLease({ profile, choices, isRealTime }: Placement): Faults | und
   })
 }
 
+/** Outlasts two leases, so that a lock or an election changes hands while a waiter has lost its own. */
+function outlastTwoLeases(placement: Placement): Faults | undefined {
+  const one = outlastLease(placement)
+  return one && fc.tuple(one, one).map((lists) => lists.flat())
+}
+
 /** Revokes a lease at a call, when its holder is likely to rely on it. */
 function revokeLease({ profile, choices }: Placement): Faults | undefined {
   const revoking = choices.filter(({ spec }) => spec.on === 'leased-prefix')
@@ -201,11 +205,15 @@ function expireTokens({ profile, choices }: Placement): Faults | undefined {
 }
 
 /** Drops the response to a write, so that its client cannot tell whether it has happened. */
-function loseWriteResponse({ profile, choices }: Placement): Faults | undefined {
-  const dropping = onClient(choices, ({ kind }) => kind === 'drop-response')
-  return aimAt(profile.writes.slice(0, 1), dropping, (_, found) =>
-    drawFault(found, atCall(profile.writes), between(1, TIMEOUT_SCALE_MS)),
-  )
+const loseWriteResponse = (placement: Placement) => interruptWrite(placement, 'drop-response')
+
+/** Closes a connection silently during a write, for which a client without a deadline waits for ever. */
+const abandonWrite = (placement: Placement) => interruptWrite(placement, 'half-open')
+
+function interruptWrite({ profile, choices }: Placement, kind: FaultKind): Faults | undefined {
+  const found = choices.filter(({ spec }) => spec.kind === kind)
+  if (found.length === 0 || profile.writes.length === 0) return undefined
+  return fc.tuple(drawFault(found, atCall(profile.writes), between(1, TIMEOUT_SCALE_MS)))
 }
 
 /**
@@ -225,12 +233,12 @@ function interruptRecovery(placement: Placement): Faults | undefined {
 
 /** Each returns undefined if the profile or the allowed kinds of fault rule its situation out. */
 const AIMS: readonly ((placement: Placement) => Faults | undefined)[] = [
-  // Listed twice, because the outcome depends on the moment at which the holder falls silent.
   outlastLease,
-  outlastLease,
+  outlastTwoLeases,
   revokeLease,
   compactBehindWatcher,
   expireTokens,
   loseWriteResponse,
+  abandonWrite,
   interruptRecovery,
 ]

@@ -57,16 +57,29 @@ export interface Profile {
   readonly revisionsMs: readonly number[]
 }
 
-/** The profile of a test about which nothing is known. */
-export const UNKNOWN_PROFILE: Profile = {
-  lengthMs: 30_000,
-  calls: [],
-  writes: [],
-  leases: [],
-  leasedPrefixes: [],
-  watches: [],
-  logins: [],
-  revisionsMs: [],
+/** What a search knows about the clients for which it generates faults. */
+export interface Clients {
+  readonly profile: Profile
+  /**
+   * True if the clients are real processes of `serve`. Faults then last a few seconds, and wait for
+   * the event `client.requested`. A lease that is too long to wait for is revoked instead.
+   */
+  readonly isRealTime: boolean
+}
+
+/** Stands in for the clients of a test that has not run yet. */
+export const UNKNOWN_CLIENTS: Clients = {
+  profile: {
+    lengthMs: 30_000,
+    calls: [],
+    writes: [],
+    leases: [],
+    leasedPrefixes: [],
+    watches: [],
+    logins: [],
+    revisionsMs: [],
+  },
+  isRealTime: false,
 }
 
 /** The last calls of a short test take about this long to complete. */

@@ -385,7 +385,8 @@ export class World {
    *
    * An attempt starts 250 ms after the previous one has failed, or once that one has taken a tenth
    * of `within`. The slow attempt then keeps running, and still counts if it succeeds.
-   * @param options `within` is the time allowed. Default: 1 minute.
+   * @param options `within` is the time allowed. Default: 1 minute, plus the length of the longest
+   *   of the `faults` up to 2 minutes, for which TCP's backoff can stall a connection.
    * @throws The error of the last attempt, if none has succeeded in time.
    * @example
    * ```ts
@@ -405,12 +406,13 @@ export class World {
   ): Promise<void> {
     validateOptions('eventually', options, { within: CHECKED_LATER })
     requireArgument('condition of eventually', condition, FUNCTION)
-    const withinUs = requireDuration(options.within ?? '1m', 'within')
+    const givenUs = requireDuration(options.within ?? '1m', 'within')
+    const withinUs = givenUs + (options.within === undefined ? this.parts.faults.maxStallUs : 0)
     let last: Error | undefined
     const poll: App = () =>
       retryUntilSuccess(
         async () => requireHolds('eventually', await condition(), error),
-        withinUs * SLOW_ATTEMPT_FRACTION,
+        givenUs * SLOW_ATTEMPT_FRACTION,
         (thrown) => {
           last = toError(thrown)
         },

@@ -7,12 +7,15 @@ import { type SimTime, seconds } from '../../base/time.ts'
 import type { NetworkEnv } from './environment.ts'
 import { closeAsServer } from './server.ts'
 import { type Connection, type Network, removeConnection } from './state.ts'
+import { NO_PAYLOAD, sendToClient } from './transmit.ts'
 
 /** An `idle-drop` fault affects the connections that have carried nothing for this long. */
 export const MIN_IDLE_US = seconds(1)
 
-/** Resets the connections from and to a host. */
+/** Resets the connections from and to a host, including those that are half-open. */
 export function resetConnections(network: Network, env: NetworkEnv, host: number): void {
+  for (const connection of halfOpenConnectionsOf(network, host))
+    sendToClient(network, env, connection, 'reset', NO_PAYLOAD, 0)
   for (const connection of connectionsOf(network, host)) {
     closeAsServer(network, env, connection)
     abortServing(env, connection)
@@ -62,15 +65,18 @@ export function idleConnectionsOf(
 }
 
 /** Returns the established connections from and to a host. */
-export function connectionsOf(
-  { connections, exchanges }: Network,
-  host: number,
-): readonly Connection[] {
+export const connectionsOf = (network: Network, host: number): readonly Connection[] =>
+  establishedOn(network, host).filter(({ serverOpen }) => serverOpen)
+
+/** Returns the connections from and to a host that only their client still takes to be open. */
+export const halfOpenConnectionsOf = (network: Network, host: number): readonly Connection[] =>
+  establishedOn(network, host).filter(({ serverOpen, clientOpen }) => clientOpen && !serverOpen)
+
+function establishedOn({ connections, exchanges }: Network, host: number): readonly Connection[] {
   return connections.matching(
-    ({ clientHost, serverHost, established, serverOpen, exchange }) =>
+    ({ clientHost, serverHost, established, exchange }) =>
       (clientHost === host || serverHost === host) &&
       established &&
-      serverOpen &&
       exchanges.get(exchange)?.request.isRelayed !== true,
   )
 }

@@ -58,8 +58,8 @@ const CASES: readonly (readonly [string, WorldOptions, TestBody, TestBody | unde
     {
       hosts: CANDIDATES,
       faults: [
-        { at: '1s', isolate: 'a', duration: '8s' },
-        { at: '1s', isolate: 'b', duration: '8s' },
+        { at: '1s', isolate: 'a', duration: '80s' },
+        { at: '1s', isolate: 'b', duration: '80s' },
       ],
     },
     oneLeaderRemains('documented'),

@@ -26,6 +26,13 @@ describe('a watch that was opened at 10 s', () => {
     [[{ at: '12s', 'reset-connections': 'operator' }], 'reset at 12s'],
     [[{ at: '9s', 'reset-connections': 'm1' }], 'total-timeout at 30s'],
     [[{ at: '12s', 'half-open': 'm1' }], 'reset at 20s'],
+    [
+      [
+        { at: '12s', 'half-open': 'm1' },
+        { at: '14s', 'reset-connections': 'm1' },
+      ],
+      'reset at 14s',
+    ],
     [[{ at: '12s', 'idle-drop': 'm1', duration: '5s' }], 'reset at 20s'],
     [[{ at: '12s', 'idle-drop': 'm1' }], 'total-timeout at 30s'],
   ])('and sends at 20 s: after %j it ends with %s', (faults, expected) => {

@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { Etcd3 } from 'etcd3'
 
 const etcd = new Etcd3({ hosts: process.env.ETCD_HOSTS?.split(',') ?? 'localhost:2379' })
-const election = etcd.election('job', 5)
+const election = etcd.election('job')
 
 export let isLeader = false
 

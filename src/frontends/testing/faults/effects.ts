@@ -56,10 +56,15 @@ function isShownInTimeline(action: Action): boolean {
 
 /** Returns the number of application processes or connections that an action is about to touch. */
 function countTargets(runtime: Runtime, apps: Apps, action: Action): number {
+  const { network } = runtime
   switch (action.kind) {
     case 'reset-connections':
+      return (
+        network.connectionsOf(action.host).length +
+        network.halfOpenConnectionsOf(action.host).length
+      )
     case 'half-open':
-      return runtime.network.connectionsOf(action.host).length
+      return network.connectionsOf(action.host).length
     case 'idle-drop':
       return idleConnectionsOf(runtime, action.host).length
     case 'kill':
@@ -83,6 +88,7 @@ function countTargets(runtime: Runtime, apps: Apps, action: Action): number {
 
 function applyInstantly({ network }: Runtime, apps: Apps, action: Action): void {
   if (action.kind === 'reset-connections') {
+    for (const client of network.halfOpenConnectionsOf(action.host)) client.fail('ECONNRESET')
     for (const server of network.connectionsOf(action.host)) server.fail('ECONNRESET', true)
   } else if (action.kind === 'half-open') {
     for (const server of network.connectionsOf(action.host)) server.fail('ETIMEDOUT')

@@ -5,6 +5,7 @@ import { markGenerated } from '../../../harness/run/evidence/faults.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
+import { maxStallAfter } from '../../../sim/network/link.ts'
 import { isDisruptive, isFault } from '../../../world/runtime/action-properties.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
@@ -27,6 +28,7 @@ export class FaultSchedule {
   /** Starts the generated steps that are due at once, unless the body begins with `heal: true`. */
   private readonly first: (() => void)[] = []
   private extraUs = 0
+  private longestUs = 0
 
   /** @param areGenerated If true, a step may have no effect, or never start. */
   constructor(scheduler: Scheduler, areGenerated: boolean) {
@@ -46,6 +48,8 @@ export class FaultSchedule {
       ...scheduler.lagging.scenario.steps.map((step) => endOf(step) - scheduler.now),
     ]
     this.extraUs = 2 * Math.max(0, ...ends)
+    const actions = parsed.flatMap((step) => step.actions.map(withoutTrigger))
+    this.longestUs = Math.max(0, ...actions.filter(isFault).map(({ durationUs = 0 }) => durationUs))
     for (const [index, step] of faults.entries()) {
       // The events of the current microsecond have already run, and a step precedes all events.
       const at = scheduler.now + Math.max(1, parsed[index]?.at ?? 0)
@@ -70,6 +74,11 @@ export class FaultSchedule {
    */
   get extraTimeUs(): Micros {
     return this.extraUs
+  }
+
+  /** The time for which TCP's backoff can stall a connection after the faults have ended. */
+  get maxStallUs(): Micros {
+    return this.longestUs === 0 ? 0 : maxStallAfter(this.longestUs)
   }
 
   /**

@@ -105,6 +105,14 @@ export class AppNetwork {
     )
   }
 
+  /** Returns the client-side sockets from or to a host whose server has closed its end. */
+  halfOpenConnectionsOf(host: string): readonly TcpSocket[] {
+    return [...this.sockets].filter(
+      ({ isServer, isClosed, peer, local, remote }) =>
+        !isServer && !isClosed && peer?.isClosed && (local.host === host || remote.host === host),
+    )
+  }
+
   /** Opens a port, or an ephemeral one for port 0. Returns the bound address or an error code. */
   listen(
     wanted: TcpAddress,

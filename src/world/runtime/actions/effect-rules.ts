@@ -2,7 +2,11 @@
 // is applied. Things that the action touches later are counted where they meet it: see effects.ts.
 
 import { capabilitiesOf } from '../../../base/version.ts'
-import { connectionsOf, idleConnectionsOf } from '../../../sim/network/connection-faults.ts'
+import {
+  connectionsOf,
+  halfOpenConnectionsOf,
+  idleConnectionsOf,
+} from '../../../sim/network/connection-faults.ts'
 import type { Action, Fault } from '../action.ts'
 import { isFault } from '../action-properties.ts'
 import type { Core } from '../core.ts'
@@ -218,9 +222,11 @@ function onFirewall(core: Core, { from, to, port, action }: Of<'firewall'>): Ini
   )
 }
 
-function onConnections(core: Core, { host }: { host: string }): InitialEffect {
-  const connections = connectionsOf(core.network, core.machineByName(host).number)
-  return now(connections.length, `${host} had no connection`)
+function onConnections(core: Core, action: Of<'reset-connections' | 'half-open'>): InitialEffect {
+  const { number } = core.machineByName(action.host)
+  const halfOpen = action.kind === 'half-open' ? [] : halfOpenConnectionsOf(core.network, number)
+  const count = connectionsOf(core.network, number).length + halfOpen.length
+  return now(count, `${action.host} had no connection`)
 }
 
 function onPower(core: Core, action: Of<'stop' | 'crash'>): InitialEffect {

@@ -1,0 +1,101 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { type Duration, requireDuration } from '../../../src/base/text/duration.ts'
+import { seconds } from '../../../src/base/time.ts'
+import { createFaultArbitrary, type FaultOptions } from '../../../src/frontends/faults/generate.ts'
+import { type ClientCall, createProfile } from '../../../src/frontends/faults/profile.ts'
+import { collectSituations } from '../../../src/frontends/faults/situations.ts'
+import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
+import { Simulation, type Step, scenario } from '../../../src/index.ts'
+
+const CLUSTER = scenario({ cluster: 3, duration: '1m' })
+
+const call = (
+  at: number,
+  path: string,
+  body: string | Record<string, unknown> = {},
+): ClientCall => ({
+  at: seconds(at),
+  caller: 'operator',
+  method: 'POST',
+  path,
+  body: typeof body === 'string' ? body : { kind: 'grpc', messages: [body] },
+  isStream: /watch/i.test(path),
+})
+
+const profileOf = (calls: readonly ClientCall[]) =>
+  createProfile({ simulation: Simulation.start(CLUSTER), calls, origin: 0, end: seconds(200) })
+
+const LOCK = [
+  call(1, '/etcdserverpb.Lease/LeaseGrant', { ttl: 60 }),
+  call(2, '/etcdserverpb.KV/Txn', { success: [{ requestPut: { key: '/lock/7', lease: '7' } }] }),
+]
+
+function sample(calls: readonly ClientCall[], isRealTime: boolean, options: FaultOptions = {}) {
+  const faults = createFaultArbitrary(3, options, { profile: profileOf(calls), isRealTime })
+  const steps = fc.sample(faults, { numRuns: 100, seed: 1 }).flat()
+  parseSteps(steps, { scenario: CLUSTER })
+  return steps
+}
+
+const latest = (steps: readonly Step[], key: 'at' | 'duration') =>
+  Math.max(...steps.map((step) => requireDuration((step[key] ?? '0s') as Duration, key)))
+
+describe('a profile', () => {
+  test('has the TTLs of gRPC, JSON and v2 requests, and the prefixes of leased keys', () => {
+    const others = [call(3, '/v3/lease/grant', '{"TTL":30}'), call(4, '/v2/keys/a', 'ttl=5')]
+    const { leases, leasedPrefixes } = profileOf([...LOCK, ...others])
+
+    expect(leases.map(({ ttlMs }) => ttlMs)).toEqual([60_000, 30_000, 5000])
+    expect(leasedPrefixes).toEqual(['/lock/'])
+  })
+
+  test('ends at the last call, unless a stream is open', () => {
+    expect(profileOf([call(3, '/v3/kv/put')]).lengthMs).toBe(3000)
+    expect(profileOf([call(3, '/v3/watch')]).lengthMs).toBe(200_000)
+  })
+})
+
+describe('faults for a lease of 60 s', () => {
+  const REVOKE = expect.objectContaining({ expire: { 'lease-of': '/lock/' } })
+
+  test('outlast it in virtual time, and never revoke it', () => {
+    const steps = sample(LOCK, false)
+
+    expect(latest(steps, 'duration')).toBeGreaterThan(seconds(60))
+    expect(latest(steps, 'at')).toBeGreaterThan(seconds(100))
+    expect(steps).not.toContainEqual(REVOKE)
+  })
+
+  test('are short in real time, and revoke it', () => {
+    const steps = sample(LOCK, true)
+
+    expect(latest(steps, 'duration')).toBeLessThanOrEqual(seconds(3))
+    expect(steps).toContainEqual(REVOKE)
+  })
+
+  test('keep to `within` and `maxDuration`', () => {
+    const steps = sample(LOCK, false, { within: '5s', maxDuration: '2s' })
+
+    expect(latest(steps, 'duration')).toBeLessThanOrEqual(seconds(2))
+    expect(latest(steps, 'at')).toBeLessThanOrEqual(seconds(5))
+  })
+})
+
+test('a watch that resumes behind a compaction counts as that situation', () => {
+  const simulation = Simulation.start(CLUSTER)
+  const profile = profileOf([call(1, '/v3/watch')])
+  const body = '{"create_request": {"key": "YQ==", "start_revision": 2}}'
+  const watch = { to: '10.10.10.1:2379', path: '/v3/watch', method: 'POST', body } as const
+  simulation.apply([
+    { at: '8s', etcdctl: 'put a 1' },
+    { at: '9s', etcdctl: 'put a 2' },
+    { at: '10s', expire: 'history' },
+    { at: '11s', 'raw-request': watch },
+  ])
+
+  simulation.runUntil('10.5s')
+  expect(collectSituations(simulation, profile)).toEqual([])
+  simulation.runUntil('12s')
+  expect(collectSituations(simulation, profile)).toEqual(['a watch fell behind a compaction'])
+})
