@@ -296,9 +296,21 @@ Maintenance and HTTP endpoints:
 
 Flags:
   flags-without-effect:
-    when: Flags for tracing, log rotation, socket options and the compact hash check, and `--wal-dir`
-    etcd: Validates and applies them
-    simulator: Ignores them, and may accept invalid values
+    when: A flag or feature gate that the [reference](../reference/flags.md) does not list as simulated
+    etcd: Validates and applies it
+    simulator: Ignores it, with a warning if it could matter. May accept invalid values for tracing and log rotation
+    evidence: source
+  unix-socket-paths:
+    releases: ["3.5", "3.6", "3.7"]
+    when: "`unix:///path` URLs"
+    etcd: Listens on the socket, and accepts such URLs in `--initial-cluster`, `--cors` and MemberAdd
+    simulator: Accepts listen and advertise URLs as etcd does, with a warning, but opens no socket. Rejects them elsewhere, as 3.4 does
+    evidence: measured
+  config-file-keys:
+    releases: ["3.5", "3.6", "3.7"]
+    when: A configuration file has a value of the wrong type for a key that is newer than 3.4 and not simulated, or, from 3.6 on, a `discovery-fallback` or `experimental-snapshot-catch-up-entries`
+    etcd: Rejects the value, ignores the second key, and on 3.6 applies the third
+    simulator: Accepts the value, validates the second key and ignores the third
     evidence: source
 
 Log:

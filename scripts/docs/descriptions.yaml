@@ -317,6 +317,7 @@ errors:
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.
   CONTROL_UNKNOWN_PATH: The control API has no such endpoint.
   DEPLOYMENT_UNHEALTHY: The files do not boot one healthy cluster. Run `etcdsim diagnose` on them.
+  FLAGS_NOT_SIMULATED: The file sets flags or feature gates of etcd that could matter and are not simulated.
   FORMAT_ALIAS: A value starts with an asterisk, which YAML reads as an alias. Quote it.
   FORMAT_CORRUPT_GZIP: The compressed user-data cannot be decompressed.
   FORMAT_LOOPBACK_ADDRESS: A loopback address is used where other machines must reach etcd.

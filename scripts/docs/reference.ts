@@ -7,6 +7,15 @@ import { Command, type Option } from 'commander'
 import { parse } from 'yaml'
 import { DIAGNOSIS_NAMES } from '../../src/analysis/diagnosis/names.ts'
 import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
+import { V3_VERSIONS } from '../../src/base/version.ts'
+import {
+  ALL_FLAGS,
+  ALL_GATES,
+  type FlagTable,
+  flagsOf,
+  gatesOf,
+  type Support,
+} from '../../src/etcd/server/options/flag-table.ts'
 import { defineCommands } from '../../src/frontends/cli/command-definitions.ts'
 import { createTerminal } from '../../src/frontends/cli/terminal.ts'
 import { OBSTACLE_NAMES } from '../../src/harness/deployment/deployment.ts'
@@ -323,6 +332,37 @@ function cliPage(): string {
   )
 }
 
+const SUPPORT_LABELS: Readonly<Record<Support, string>> = {
+  simulated: 'Simulated',
+  'logs-or-resources': 'Only logs or resources',
+  'not-simulated': '**Not simulated**',
+}
+
+function flagsPage(): string {
+  const row = (name: string, support: Support, has: (flags: FlagTable) => boolean) => [
+    code(name),
+    V3_VERSIONS.filter((version) => has(flagsOf(version))).join(', '),
+    SUPPORT_LABELS[support],
+  ]
+  const flags = [...ALL_FLAGS.values()].filter(({ type }) => type.kind !== 'ignored')
+  return page(
+    'Flags and feature gates of etcd',
+    'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `validate`, `diagnose` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
+    table(
+      ['Flag', 'Versions', 'In etcdsim'],
+      flags
+        .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+        .map(({ name, support }) => row(`--${name}`, support, (own) => own.has(name))),
+    ),
+    table(
+      ['Feature gate', 'Versions', 'In etcdsim'],
+      ALL_GATES.map(({ name, support }) =>
+        row(name, support, (own) => gatesOf(own).some((gate) => gate.name === name)),
+      ),
+    ),
+  )
+}
+
 /** The generator of each file in docs/reference. Each throws if a name lacks its documentation. */
 export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
   'scenario.md': scenarioPage,
@@ -333,4 +373,5 @@ export const REFERENCE_PAGES: Readonly<Record<string, () => string>> = {
   'diagnoses.md': diagnosesPage,
   'errors.md': errorsPage,
   'cli.md': cliPage,
+  'flags.md': flagsPage,
 }

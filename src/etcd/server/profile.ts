@@ -42,6 +42,14 @@ interface Startup {
   readonly dropsRepeatedUrls: boolean
   /** Whether an error in the configuration file names the Go struct that embeds the key. */
   readonly namesEmbeddedStructs: boolean
+  /** The settings whose defaults in a configuration file differ from those of their flags. */
+  readonly configFileDefaults: Readonly<Record<string, string>>
+  /** Whether an empty `--auto-compaction-mode` is an error. */
+  readonly requiresCompactionMode: boolean
+  /** Whether an advertised URL can be the path of a Unix socket. */
+  readonly advertisesSockets: boolean
+  /** How the error about one URL for both gRPC and HTTP spells `--listen-client`. */
+  readonly listenFlagInErrors: string
   /**
    * The storage version that the release reports until it has migrated the data, or null if the
    * release has no storage version.
@@ -220,6 +228,10 @@ const V3_4: ServerProfile = {
   ignoresVersionVariable: false,
   dropsRepeatedUrls: false,
   namesEmbeddedStructs: false,
+  configFileDefaults: { 'auto-compaction-mode': '', 'enable-grpc-gateway': 'false' },
+  requiresCompactionMode: false,
+  advertisesSockets: false,
+  listenFlagInErrors: 'client-listen',
   minStorageVersion: null,
   raft: RAFT_3_4,
   hasStreamReadTimeout: true,
@@ -291,6 +303,7 @@ const V3_5: ServerProfile = {
   ignoresVersionVariable: true,
   dropsRepeatedUrls: true,
   namesEmbeddedStructs: true,
+  configFileDefaults: { 'auto-compaction-mode': '' },
   raft: RAFT_3_5,
   hasStreamReadTimeout: false,
   renewsReadIndexId: true,
@@ -334,6 +347,9 @@ const V3_6: ServerProfile = {
   version: '3.6',
   doubleQuotesArguments: true,
   hasBootstrapPhase: true,
+  configFileDefaults: {},
+  requiresCompactionMode: true,
+  listenFlagInErrors: 'listen-client',
   minStorageVersion: '3.5.0',
   raft: RAFT_3_6,
   logCompactionEntries: 100,
@@ -367,6 +383,7 @@ const V3_7: ServerProfile = {
   ...V3_6,
   ...capabilitiesOf('3.7'),
   version: '3.7',
+  advertisesSockets: true,
   minStorageVersion: '3.6.0',
   v2Requests: 'none',
   checksV2Keys: false,

@@ -206,6 +206,8 @@ export interface EtcdConfigured {
 
 /** Events that only the invariant checkers see. They are never recorded in the trace. */
 export type EtcdTransientEvent =
+  /** A process has started with settings that could matter and are not simulated. */
+  | { readonly kind: 'etcd.not-simulated'; readonly settings: readonly string[] }
   /** The discovery service has a token for a cluster of `size` members when the run starts. */
   | { readonly kind: 'discovery.token-stored'; readonly token: string; readonly size: number }
   /** A snapshot from the leader replaced this member's log up to `index`. */

@@ -278,6 +278,7 @@ export async function runWorld<T>(
   ports.closeAll()
   testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
+  printWarnings(test.name, run)
   const replay = { test: test.name, seed: run.seed, faults, hasGeneratedFaults, isSearch }
   const failed = {
     run,
@@ -302,6 +303,16 @@ export async function runWorld<T>(
     machines,
     calls: network.calls.all,
     faultsEndAt: parts.faults.cancelledAt ?? bodyEndedAt,
+  }
+}
+
+/** The lines that have been printed, so that a test that runs many worlds warns only once. */
+const printedWarnings = new Set<string>()
+
+function printWarnings(test: string, { warnings }: Simulation): void {
+  for (const line of warnings.map((warning) => `etcdsim: "${test}": ${warning}`)) {
+    if (!printedWarnings.has(line)) console.error(line)
+    printedWarnings.add(line)
   }
 }
 

@@ -38,7 +38,9 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
     outcome,
     remarks: [
       ...remarks,
-      ...(decided.length === 0 || execution.simulation === null ? run.warnings : []),
+      ...(decided.length === 0 || execution.simulation === null
+        ? run.warnings
+        : execution.simulation.warnings),
     ],
     failures: decided
       .map((failure) => ({ ...failure, seq: findFailingEvent(run, failure) }))

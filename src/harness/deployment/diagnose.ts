@@ -41,6 +41,8 @@ export interface DeploymentReport {
   readonly assumptions: readonly string[]
   /** The parts of the files that were not simulated. */
   readonly limits: readonly Limit[]
+  /** See `Simulation.warnings`. */
+  readonly warnings: readonly string[]
   /** True if all members form one cluster and are in sync. */
   readonly isHealthy: boolean
   /** The result of the health check, in complete sentences. */
@@ -68,6 +70,7 @@ export function diagnoseScenario(
     scenario,
     assumptions,
     limits: [],
+    warnings: simulation.warnings,
     isHealthy: health.isHealthy,
     health: formatHealth(health),
     findings: diagnoseAndVerify(simulation).map(({ name, cause, effects, fix }) => ({
@@ -99,6 +102,7 @@ export function diagnoseFiles(
     }),
     assumptions: layout.assumptions,
     limits: layout.limits,
+    warnings: simulation.warnings,
     isHealthy,
     health:
       health.isHealthy && !isHealthy

@@ -1,7 +1,6 @@
 // The limits of a verdict: whatever the files contain that is not simulated and could matter.
 
 import { DIAGNOSIS_NAMES } from '../../analysis/diagnosis/names.ts'
-import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
 import type { Deployment, Limit, Member, Position, Word } from './deployment.ts'
 import { getSetting, keepsData } from './settings.ts'
 
@@ -84,16 +83,10 @@ export function createCommandLimit(at: Position, subject: string, command: reado
   return (isHarmless ? createLimit : createSetupLimit)(at, subject)
 }
 
-/** The flags that the simulated etcd accepts without effect, and that can keep a real one from working. */
-const IGNORED_FLAGS =
-  /^wal-dir$|-allowed-(cn|hostname)$|crl-file$|^cipher-suites$|^tls-m..-version$|^raft-\w+-timeout$|memory-mlock$|^unsafe-no-fsync$|^auth-token$|^discovery-(user|password|proxy)$/
-
-const findFlagLimits = (member: Member): readonly Limit[] =>
-  [...ALL_FLAGS.values()].flatMap(({ name, defaultValue }) => {
-    const setting = IGNORED_FLAGS.test(name) ? getSetting(member, name) : undefined
-    if (setting === undefined || setting.text === defaultValue) return []
-    return (name === 'wal-dir' ? createRestartLimit : createLimit)(setting.at, setting.spelling)
-  })
+function findWalDirLimits(member: Member): readonly Limit[] {
+  const setting = getSetting(member, 'wal-dir')
+  return setting?.text ? [createRestartLimit(setting.at, setting.spelling)] : []
+}
 
 /** Returns a limit if it is not known whether a member's data directory survives a restart. */
 function findDataDirLimits(member: Member): readonly Limit[] {
@@ -130,7 +123,7 @@ export function listLimits(
 ): readonly Limit[] {
   const all = [
     ...limits,
-    ...members.flatMap(findFlagLimits),
+    ...members.flatMap(findWalDirLimits),
     ...members.flatMap(findDataDirLimits),
     ...(isVersionForced ? [] : members.flatMap(findReleaseLimits)),
   ]

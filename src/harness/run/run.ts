@@ -191,7 +191,7 @@ export function evaluateRun(
     failures: addLeadingEvents(failures, simulation),
     evidence,
     totals: countChecks(parts),
-    warnings: listWarnings(parts),
+    warnings: [...listWarnings(parts), ...simulation.warnings],
   }
 }
 

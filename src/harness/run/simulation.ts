@@ -64,6 +64,7 @@ import { ExpectationMonitor, type ExpectationResult } from './expectation-monito
 import type { FailureFacts } from './failure.ts'
 import { IntendedMembers } from './intended-members.ts'
 import { MemberNames, type MemberUrls } from './member-names.ts'
+import { NotSimulatedSettings } from './not-simulated.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
 import {
@@ -98,6 +99,7 @@ interface Parts {
   readonly monitor: ExpectationMonitor
   readonly names: MemberNames
   readonly intended: IntendedMembers
+  readonly notSimulated: NotSimulatedSettings
   readonly recording: Recording
 }
 
@@ -149,7 +151,16 @@ export class Simulation {
     this.options = options
     this.stepMonitor = new StepMonitor(scenario, this, from?.stepMonitor)
     const sink = new FanOut(
-      [trace, checker, names, parts.intended, monitor, this.stepMonitor, this.listeners],
+      [
+        trace,
+        checker,
+        names,
+        parts.intended,
+        parts.notSimulated,
+        monitor,
+        this.stepMonitor,
+        this.listeners,
+      ],
       packets,
     )
     const world =
@@ -195,6 +206,7 @@ export class Simulation {
       monitor: new ExpectationMonitor(scenario.expect),
       names: new MemberNames(),
       intended: new IntendedMembers(scenario.machines),
+      notSimulated: new NotSimulatedSettings(),
       recording: new Recording(options.keepSteps ?? true),
     })
   }
@@ -217,6 +229,14 @@ export class Simulation {
   /** Hash of the whole history so far. Equal histories have equal fingerprints. */
   get fingerprint(): string {
     return this.world.fingerprint
+  }
+
+  /**
+   * A warning that names the flags and feature gates that etcd has been started with, that could
+   * matter and that are not simulated. Empty if there are none.
+   */
+  get warnings(): readonly string[] {
+    return this.parts.notSimulated.warnings
   }
 
   /**
@@ -819,6 +839,7 @@ export class Simulation {
       monitor: monitor.fork(),
       names: names.fork(),
       intended: this.parts.intended.fork(),
+      notSimulated: this.parts.notSimulated.fork(),
       recording: recording.fork(),
     }
     if (seed !== this.seed) {

@@ -22,7 +22,7 @@ import {
   startV2Discovery,
 } from '../../discovery/v2/client.ts'
 import { advanceV3Discovery, startV3Discovery } from '../../discovery/v3/client.ts'
-import { emitEvent, printFatalError } from '../../shared/emit.ts'
+import { emitEvent, emitTransientEvent, printFatalError } from '../../shared/emit.ts'
 import { countLearners } from '../apply/membership.ts'
 import type { EtcdServerRules } from '../bug-hooks.ts'
 import type { HexId } from '../ids.ts'
@@ -115,7 +115,8 @@ function readAndBoot(
     system.exit(parsed.code)
     return undefined
   }
-  const { config, ignoredFlags } = parsed
+  const { config, ignoredFlags, notSimulated: settings } = parsed
+  if (settings.length > 0) emitTransientEvent(system, { kind: 'etcd.not-simulated', settings })
   for (const flag of ignoredFlags) {
     emitEvent(system, { kind: 'etcd.setting-ignored', flag, etcdVersion: config.etcdVersion })
   }

@@ -1,4 +1,4 @@
-import { validateGoDuration } from '../../../base/go/duration.ts'
+import { parseGoDuration, validateGoDuration } from '../../../base/go/duration.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Config } from '../options/config.ts'
 import { parseUrlsMap } from '../options/urls-map.ts'
@@ -24,10 +24,15 @@ export function resolveInitialCluster(config: Config, system: System): Config | 
  */
 export function validateCompactionRetention({
   compactionRetention: text,
+  compactionMode,
 }: Config): string | undefined {
   if (text === '' || /^\+?\d{1,18}$/.test(text)) return undefined
   const error = validateGoDuration(text)
-  return error && `error parsing CompactionRetention: ${error}`
+  if (error !== undefined) return `error parsing CompactionRetention: ${error}`
+  // Without a mode, a number disables compaction silently, and only a duration is an error.
+  return compactionMode === '' && parseGoDuration(text) !== 0
+    ? 'unsupported compaction mode '
+    : undefined
 }
 
 /**

@@ -7,6 +7,7 @@ import { logEvent, logLine } from '../logger.ts'
 import type { Config, ListenAddress } from '../options/config.ts'
 import { isCipherSuite, isWithoutTls, type TlsSettings } from '../options/tls.ts'
 import { formatBoundAddress } from '../options/urls.ts'
+import { profileOf } from '../profile.ts'
 import { localPort } from '../transport/failure.ts'
 
 /**
@@ -40,7 +41,8 @@ function bindClients(config: Config, system: System): string | undefined {
   if (config.isProfiled) logLine(system, 'I', 'embed', 'pprof is enabled under /debug/pprof')
   const both = config.httpListen.find((http) => config.clientListen.some(isSameSocket(http)))
   if (both !== undefined) {
-    return `cannot bind both --client-listen-urls and --client-listen-http-urls on the same url ${both.url}`
+    const flag = profileOf(config).listenFlagInErrors
+    return `cannot bind both --${flag}-urls and --${flag}-http-urls on the same url ${both.url}`
   }
   const addresses = [...config.clientListen, ...config.httpListen]
   for (const address of addresses) {

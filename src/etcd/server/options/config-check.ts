@@ -1,12 +1,14 @@
 import { isIpAddress } from '../../../base/address.ts'
+import { formatGoDuration, parseGoDuration } from '../../../base/go/duration.ts'
 import { goQuote } from '../../../base/go/quote.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import { createLogLine } from '../logger.ts'
 import type { ServerProfile } from '../profile.ts'
 import { flagsOf } from './flag-table.ts'
 import { getSetting, getUrlsSetting, type Settings } from './flags.ts'
 import type { OutputLine } from './output-line.ts'
 import { validateTlsVersions } from './tls.ts'
-import { parseUrlAddress } from './urls.ts'
+import { isSocketPath, parseUrlAddress } from './urls.ts'
 import { validateV3Discovery } from './v3-discovery.ts'
 
 /** Source: etcd v3.4.23, embed/config.go, maxElectionMs. */
@@ -43,14 +45,16 @@ export function validateSettings(
     validateAdvertiseUrls(
       'initial-advertise-peer-urls',
       getUrlsSetting(settings, 'initial-advertise-peer-urls'),
+      profile,
     ) ??
-    validateAdvertiseUrls('advertise-client-urls', clientUrls) ??
+    validateAdvertiseUrls('advertise-client-urls', clientUrls, profile) ??
     validateBootstrapFlags(settings, initialCluster, profile) ??
     (profile.hasV3Discovery ? validateV3Discovery(settings) : undefined) ??
     validateTimeouts(settings) ??
     (isAdvertiseMissing ? ERR_UNSET_ADVERTISE_CLIENT_URLS : undefined) ??
-    validateCompactionMode(getSetting(settings, 'auto-compaction-mode')) ??
+    validateCompactionMode(getSetting(settings, 'auto-compaction-mode'), profile) ??
     validateCheckpointFlags(settings, profile) ??
+    validateHashCheckTime(settings, profile) ??
     validateTlsVersions(settings) ??
     validateFallback(settings, profile)
   )
@@ -72,22 +76,35 @@ function validateListenUrls(urls: readonly string[]): string | undefined {
   return undefined
 }
 
-/** Source: etcd v3.4.23, embed/config.go, checkHostURLs. */
-function validateAdvertiseUrls(flag: string, urls: readonly string[]): string | undefined {
-  const empty = urls.find((url) => parseUrlAddress(url)?.host === '')
-  if (empty === undefined) return undefined
-  const list = goQuote(urls.join(','))
-  return `--${flag} ${list} must be "host:port" (unexpected empty host (${empty}))`
+/** Source: etcd v3.4.23 and v3.7.1, embed/config.go, checkHostURLs and Validate. */
+function validateAdvertiseUrls(
+  flag: string,
+  urls: readonly string[],
+  { advertisesSockets }: ServerProfile,
+): string | undefined {
+  const bad = urls
+    .filter((url) => !(advertisesSockets && url.startsWith('unix')))
+    .find((url) => !parseUrlAddress(url)?.host)
+  if (bad === undefined) return undefined
+  const reason = isSocketPath(bad) ? 'missing port in address' : `unexpected empty host (${bad})`
+  const format =
+    advertisesSockets && flag === 'advertise-client-urls'
+      ? 'in the format "host:port", "unix:/path/to/socket" or "unixs:/path/to/socket"'
+      : '"host:port"'
+  return `--${flag} ${goQuote(urls.join(','))} must be ${format} (${reason})`
 }
 
 function validateBootstrapFlags(
   settings: Settings,
   initialCluster: string,
-  { hasV3Discovery }: ServerProfile,
+  { hasV2Discovery, hasV3Discovery }: ServerProfile,
 ): string | undefined {
   const state = getSetting(settings, 'initial-cluster-state')
   if (state !== 'new' && state !== 'existing') return `unexpected clusterState ${goQuote(state)}`
-  const others = ['discovery', ...(hasV3Discovery ? ['discovery-endpoints'] : [])]
+  const others = [
+    ...(hasV2Discovery ? ['discovery'] : []),
+    ...(hasV3Discovery ? ['discovery-endpoints'] : []),
+  ]
   const values = [...others, 'discovery-srv'].map((flag) => getSetting(settings, flag))
   if ([initialCluster, ...values].filter((text) => text !== '').length < 2) return undefined
   const choice = `Choose one of "initial-cluster", ${others.map(goQuote).join(', ')} or "discovery-srv"`
@@ -109,9 +126,19 @@ function validateTimeouts(settings: Settings): string | undefined {
   return undefined
 }
 
-function validateCompactionMode(mode: string): string | undefined {
-  if (mode === '' || mode === 'revision' || mode === 'periodic') return undefined
+function validateCompactionMode(mode: string, profile: ServerProfile): string | undefined {
+  if (mode === '')
+    return profile.requiresCompactionMode ? 'undefined auto-compaction-mode' : undefined
+  if (mode === 'revision' || mode === 'periodic') return undefined
   return `unknown auto-compaction-mode ${goQuote(mode)}`
+}
+
+/** Source: etcd v3.5.30 and v3.6.14, embed/config.go, Validate. */
+function validateHashCheckTime(settings: Settings, { version }: ServerProfile): string | undefined {
+  const us = parseGoDuration(getSetting(settings, 'experimental-compact-hash-check-time')) ?? 0
+  if (us > 0) return undefined
+  const prefix = flagsOf(version).has('compact-hash-check-time') ? '' : 'experimental-'
+  return `--${prefix}compact-hash-check-time must be >0 (set to ${us < 0 ? '-' : ''}${formatGoDuration(Math.abs(us))})`
 }
 
 const CHECKPOINTS = 'experimental-enable-lease-checkpoint'
@@ -228,8 +255,11 @@ function validateCapnslogOutput(outputs: readonly string[]): string | undefined 
   return `unknown log-output ${goQuote(output)} (only supports "default", "stderr", "stdout")`
 }
 
-/** Source: etcd v3.4.23, etcdserver/server.go, DefaultSnapshotCount and recommendedMaxRequestBytes. */
-export const DEFAULT_SNAPSHOT_COUNT = 100_000
+/** The count that `--snapshot-count=0` stands for. */
+export const defaultSnapshotCount = (version: EtcdVersion): number =>
+  Number(flagsOf(version).get('snapshot-count')?.defaultValue)
+
+/** Source: etcd v3.4.23, etcdserver/server.go, recommendedMaxRequestBytes. */
 const RECOMMENDED_MAX_REQUEST_BYTES = 10 * 1024 * 1024
 
 /** Source: etcd v3.4.23, etcdserver/quota.go, MaxQuotaBytes. */
@@ -251,7 +281,10 @@ export function createConfigWarnings(settings: Settings): readonly OutputLine[] 
  *
  * Source: etcd v3.4.23, etcdserver/quota.go, NewBackendQuota; server.go, start.
  */
-export function createServerStartNotices(settings: Settings): readonly OutputLine[] {
+export function createServerStartNotices(
+  settings: Settings,
+  profile: ServerProfile,
+): readonly OutputLine[] {
   const lines: OutputLine[] = []
   const quota = getSetting(settings, 'quota-backend-bytes')
   if (quota.startsWith('-')) {
@@ -261,7 +294,7 @@ export function createServerStartNotices(settings: Settings): readonly OutputLin
     lines.push(createLogLine('W', 'etcdserver', `backend quota ${quota} ${limit}`))
   }
   if (getSetting(settings, 'snapshot-count') === '0') {
-    const text = `set snapshot count to default ${DEFAULT_SNAPSHOT_COUNT}`
+    const text = `set snapshot count to default ${defaultSnapshotCount(profile.version)}`
     lines.push(createLogLine('I', 'etcdserver', text))
   }
   return lines

@@ -247,8 +247,8 @@ function decode(value: YamlValue, type: GoType, isLenient: boolean): DecodedValu
       return typeError
     default:
       if (value.kind !== 'int' && value.kind !== 'float') return typeError
-      if (fits(value.value, type)) return { kind: 'text', text: BigInt(value.value).toString() }
-      return { ...typeError, found: `number ${value.value}` }
+      if (!fits(value.value, type)) return { ...typeError, found: `number ${value.value}` }
+      return { kind: 'text', text: `${BigInt(value.value)}${type === 'time.Duration' ? 'ns' : ''}` }
   }
 }
 

@@ -11,7 +11,8 @@ import {
   PROXY_CONFIG_FIELDS,
   SERVER_CONFIG_FIELDS,
 } from './config-decoding.ts'
-import { ALL_FLAGS, type FlagTable, flagsOf } from './flag-table.ts'
+import { validateFeatureGates } from './feature-gates.ts'
+import { ALL_FLAGS, type FlagTable, flagsOf, gatesOf } from './flag-table.ts'
 import type { Settings } from './flags.ts'
 import type { OutputLine } from './output-line.ts'
 import { parseEtcdUrls } from './urls.ts'
@@ -28,8 +29,8 @@ export type ConfigFileResult =
   | {
       readonly kind: 'settings'
       readonly settings: Settings
-      /** All top-level keys, including unknown ones. */
-      readonly keys: readonly string[]
+      /** The text of every key, including unknown ones. TLS keys have the names of their flags. */
+      readonly values: Settings
       /**
        * An error in the proxy settings. It is reported only after the server settings have been
        * validated.
@@ -48,7 +49,7 @@ export type ConfigFileResult =
 export function parseConfigFile(
   path: string,
   text: string | undefined,
-  { version, namesEmbeddedStructs }: ServerProfile,
+  { version, namesEmbeddedStructs, configFileDefaults }: ServerProfile,
 ): ConfigFileResult {
   const flags = flagsOf(version)
   if (text === undefined) return failed(`open ${path}: no such file or directory`)
@@ -73,11 +74,34 @@ export function parseConfigFile(
   }
   const decoded = decodeFields(entries, server)
   if (decoded.error !== undefined) return failed(decoded.error)
-  const settings = new Map(decoded.settings)
-  const error = parseUrlLists(settings)
+  const settings = new Map([...Object.entries(configFileDefaults), ...decoded.settings])
+  const error = parseUrlLists(settings, flags) ?? validateGates(settings, flags)
   if (error !== undefined) return error
   const proxyError = decodeProxySettings(entries, settings, flags)
-  return { kind: 'settings', settings, keys: [...entries.keys()], proxyError }
+  return { kind: 'settings', settings, values: new Map(listValues(entries)), proxyError }
+}
+
+function listValues(entries: ReadonlyMap<string, YamlValue>): readonly [string, string][] {
+  return [...entries].flatMap(([key, value]) => {
+    const side = /^(peer|client)-transport-security$/.exec(key)?.[1]
+    if (side === undefined || value.kind !== 'map') return [[key, textOf(value)]]
+    return listValues(value.entries).map(([name, text]): [string, string] => {
+      const isPrefixed = side === 'peer' || name.startsWith('allowed-')
+      const flag = name.replace(/^allowed-/, 'cert-allowed-')
+      return [isPrefixed ? `${side}-${flag}` : flag, text]
+    })
+  })
+}
+
+function textOf(value: YamlValue): string {
+  if (value.kind === 'list') return value.items.map(textOf).join(',')
+  return 'value' in value ? String(value.value) : ''
+}
+
+/** Source: etcd v3.6.14, embed/config.go, configFromFile. */
+function validateGates(settings: Settings, flags: FlagTable): ConfigFileError | undefined {
+  const reason = validateFeatureGates(settings.get('feature-gates') ?? '', gatesOf(flags))
+  return reason === undefined ? undefined : failed(reason)
 }
 
 /**
@@ -123,12 +147,16 @@ const URL_LISTS = [
   ['listen-metrics-urls', 'listen-metrics-urls'],
 ] as const
 
-function parseUrlLists(settings: Map<string, string>): ConfigFileError | undefined {
+function parseUrlLists(
+  settings: Map<string, string>,
+  flags: FlagTable,
+): ConfigFileError | undefined {
   for (const [name, label] of URL_LISTS) {
     const text = settings.get(name) ?? ''
     settings.delete(name)
     if (text === '') continue
-    const parsed = parseEtcdUrls(text.split(','))
+    const type = flags.get(name)?.type
+    const parsed = parseEtcdUrls(text.split(','), type?.kind === 'urls' && type.acceptsSocketPaths)
     if (parsed.kind === 'error') {
       const reason = `unexpected error setting up ${label}: ${parsed.message}`
       return { kind: 'exits', code: 1, line: { stream: 'stderr', text: reason, isFatal: true } }

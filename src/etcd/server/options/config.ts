@@ -23,7 +23,7 @@ import {
 } from './config-check.ts'
 import { type ConfigFileError, parseConfigFile } from './config-file.ts'
 import { applyNewSpellings } from './feature-gates.ts'
-import { ALL_FLAGS, type FlagSpec, flagsOf } from './flag-table.ts'
+import { ALL_FLAGS, type FlagSpec, flagsOf, gatesOf } from './flag-table.ts'
 import {
   getSetting,
   getUrlsSetting,
@@ -32,10 +32,11 @@ import {
   setFlagsFromEnv,
   withDefaults,
 } from './flags.ts'
+import { findNotSimulated } from './not-simulated.ts'
 import { ETCD_USAGE, type OutputLine, toOutputLines, versionLines } from './output-line.ts'
 import { createPeerDialer, type PeerDialer } from './peer-dialer.ts'
 import { getTlsSettings, isWithoutTls, type TlsSettings, type TlsSide } from './tls.ts'
-import { parseUrlAddress } from './urls.ts'
+import { isSocketPath, parseUrlAddress } from './urls.ts'
 import { parseV3Config, type V3Config } from './v3-config.ts'
 import { parseV3Discovery } from './v3-discovery.ts'
 
@@ -60,6 +61,8 @@ export interface Config {
   readonly cipherSuites: readonly string[]
   /** `--auto-compaction-retention`, such as `5` or `1h30m`. Not yet validated. */
   readonly compactionRetention: string
+  /** `periodic`, `revision` or empty. */
+  readonly compactionMode: string
   readonly peerListen: readonly ListenAddress[]
   readonly clientListen: readonly ListenAddress[]
   /**
@@ -128,6 +131,8 @@ export type ConfigResult =
        * in other etcd versions. This version ignores them.
        */
       readonly ignoredFlags: readonly string[]
+      /** See `findNotSimulated`. */
+      readonly notSimulated: readonly string[]
     }
   | { readonly kind: 'exits'; readonly code: number; readonly lines: readonly OutputLine[] }
 
@@ -237,6 +242,7 @@ const fromCommandLine = memoize(
       case 'settings':
         return withIgnoredFlags(
           withLines(lines, validateAndBuild(result.settings, 'command-line', [], profile)),
+          result.settings,
           ({ variable }) => Boolean(env.get(variable)),
         )
     }
@@ -251,11 +257,20 @@ const versionVariableWarning = (value: string): OutputLine => ({
   fields: { key: 'ETCD_VERSION', value },
 })
 
-function withIgnoredFlags(result: ConfigResult, isSet: (flag: FlagSpec) => boolean): ConfigResult {
+/** Adds the settings that this etcd version ignores, and those that the simulator ignores. */
+function withIgnoredFlags(
+  result: ConfigResult,
+  given: Settings,
+  isSet: (flag: FlagSpec) => boolean,
+): ConfigResult {
   if (result.kind === 'exits') return result
   const own = flagsOf(result.config.etcdVersion)
   const ignored = [...ALL_FLAGS.values()].filter((flag) => !own.has(flag.name) && isSet(flag))
-  return { ...result, ignoredFlags: ignored.map(({ name }) => name) }
+  return {
+    ...result,
+    ignoredFlags: ignored.map(({ name }) => name),
+    notSimulated: findNotSimulated(given, own),
+  }
 }
 
 function fromFile(path: string, text: string | undefined, profile: ServerProfile): ConfigResult {
@@ -275,7 +290,8 @@ function fromFile(path: string, text: string | undefined, profile: ServerProfile
           file.proxyError,
           lines,
         ),
-        ({ name }) => file.keys.includes(name),
+        file.values,
+        ({ name }) => file.values.has(name),
       )
   }
 }
@@ -300,7 +316,7 @@ function validateAndBuild(
   profile: ServerProfile,
 ): ConfigResult {
   const settings = withDefaults(given, flagsOf(profile.version))
-  const conflict = applyNewSpellings(settings)
+  const conflict = applyNewSpellings(settings, gatesOf(flagsOf(profile.version)))
   if (conflict !== undefined) return flagError(conflict, before)
   const get = (flag: string): string => getSetting(settings, flag)
   const discovers =
@@ -330,7 +346,7 @@ function validateAndBuild(
     etcdVersion: profile.version,
   }
   const lines = [...warned, ...startLines(config, get('data-dir') === '', profile)]
-  return { kind: 'config', config, lines, ignoredFlags: [] }
+  return { kind: 'config', config, lines, ignoredFlags: [], notSimulated: [] }
 }
 
 /**
@@ -371,6 +387,11 @@ function buildConfig(
     const urls = getUrlsSetting(settings, flag)
     return profile.dropsRepeatedUrls ? [...new Set(urls)] : urls
   }
+  // Departure: nothing listens on the path of a Unix socket.
+  const addressesOf = (flag: string) =>
+    urlsOf(flag)
+      .filter((url) => !isSocketPath(url))
+      .map(listenAddress)
   const advertisePeerUrls = urlsOf('initial-advertise-peer-urls')
   const heartbeatMs = Number(get('heartbeat-interval'))
   const proxy = get('proxy')
@@ -387,10 +408,11 @@ function buildConfig(
     peerDialer: createPeerDialer(!isWithoutTls(peerTls), new Map()),
     cipherSuites: settings.get('cipher-suites')?.split(',') ?? [],
     compactionRetention: get('auto-compaction-retention'),
-    peerListen: urlsOf('listen-peer-urls').map(listenAddress),
-    clientListen: urlsOf('listen-client-urls').map(listenAddress),
-    httpListen: urlsOf('listen-client-http-urls').map(listenAddress),
-    metricsListen: urlsOf('listen-metrics-urls').map(listenAddress),
+    compactionMode: get('auto-compaction-mode'),
+    peerListen: addressesOf('listen-peer-urls'),
+    clientListen: addressesOf('listen-client-urls'),
+    httpListen: addressesOf('listen-client-http-urls'),
+    metricsListen: addressesOf('listen-metrics-urls'),
     advertisePeerUrls,
     advertiseClientUrls: urlsOf('advertise-client-urls'),
     initialCluster: updateDefaultCluster(initialCluster, name, advertisePeerUrls),
@@ -419,7 +441,7 @@ function buildConfig(
     discoverySrvName: get('discovery-srv-name'),
     authToken: get('auth-token'),
     notices: createConfigWarnings(settings),
-    serverNotices: createServerStartNotices(settings),
+    serverNotices: createServerStartNotices(settings, profile),
     logLines,
   }
 }

@@ -4,28 +4,14 @@
 
 import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
-import { ALL_FLAGS } from './flag-table.ts'
+import { ALL_FLAGS, ALL_GATES, type GateSpec } from './flag-table.ts'
 
-/**
- * The flag that each gate replaces, or an empty string if there is none.
- *
- * Source: etcd v3.6.14, features/etcd_features.go.
- */
-const GATES: ReadonlyMap<string, string> = new Map([
-  ['AllAlpha', ''],
-  ['AllBeta', ''],
-  ['CompactHashCheck', 'experimental-compact-hash-check-enabled'],
-  ['InitialCorruptCheck', 'experimental-initial-corrupt-check'],
-  ['LeaseCheckpoint', 'experimental-enable-lease-checkpoint'],
-  ['LeaseCheckpointPersist', 'experimental-enable-lease-checkpoint-persist'],
-  ['SetMemberLocalAddr', ''],
-  ['StopGRPCServiceOnDefrag', 'experimental-stop-grpc-service-on-defrag'],
-  ['TxnModeWriteWithSharedBuffer', 'experimental-txn-mode-write-with-shared-buffer'],
-])
+/** The pseudo-gates that set every gate of a stage that is not named itself. */
+const STAGE_GATES = { alpha: 'AllAlpha', beta: 'AllBeta' }
 
 /** Returns the gate that replaces a flag, or undefined if there is none. */
 export const gateOfFlag = (flag: string): string | undefined =>
-  [...GATES].find(([, replaced]) => replaced === flag)?.[0]
+  ALL_GATES.find((gate) => gate.flag === flag)?.name
 
 function splitGates(text: string): readonly (readonly [gate: string, value: string | undefined])[] {
   return text
@@ -42,7 +28,7 @@ function splitGates(text: string): readonly (readonly [gate: string, value: stri
  *
  * Source: etcd v3.6.14, pkg/featuregate/feature_gate.go, Set.
  */
-export function validateFeatureGates(text: string): string | undefined {
+export function validateFeatureGates(text: string, known: readonly GateSpec[]): string | undefined {
   const gates = splitGates(text)
   for (const [gate, value] of gates) {
     if (value === undefined) return `missing bool value for ${gate}`
@@ -50,23 +36,40 @@ export function validateFeatureGates(text: string): string | undefined {
     const reason = `strconv.ParseBool: parsing ${goQuote(value)}: invalid syntax`
     return `invalid value of ${gate}=${value}, err: ${reason}`
   }
-  const unknown = gates.find(([gate]) => !GATES.has(gate))
+  const names = [...Object.values(STAGE_GATES), ...known.map(({ name }) => name)]
+  const unknown = gates.find(([gate]) => !names.includes(gate))
   return unknown && `unrecognized feature gate: ${unknown[0]}`
+}
+
+/** Returns the gates that a value of `--feature-gates` sets, by name or through their stage. */
+export function resolveGates(
+  text: string,
+  known: readonly GateSpec[],
+): readonly (readonly [gate: GateSpec, isOn: boolean])[] {
+  const values = new Map(splitGates(text))
+  return known.flatMap((gate) => {
+    const isOn = parseGoBool(values.get(gate.name) ?? values.get(STAGE_GATES[gate.stage]) ?? '')
+    return isOn === undefined ? [] : [[gate, isOn] as const]
+  })
 }
 
 /**
  * Copies the value of each feature gate and renamed flag to the original `experimental-*` name.
  * Returns an error message if both spellings are set.
  */
-export function applyNewSpellings(settings: Map<string, string>): string | undefined {
-  for (const [gate, text = ''] of new Map(splitGates(settings.get('feature-gates') ?? ''))) {
-    const flag = GATES.get(gate) ?? ''
-    const value = String(parseGoBool(text))
-    if (settings.has(flag)) {
-      const both = `--${flag}=${settings.get(flag)} and --feature-gates=${gate}=${value}`
-      return `cannot specify both flags: ${both} at the same time, please just use --feature-gates=${gate}=${value}`
+export function applyNewSpellings(
+  settings: Map<string, string>,
+  known: readonly GateSpec[],
+): string | undefined {
+  const text = settings.get('feature-gates') ?? ''
+  const named = new Map(splitGates(text))
+  for (const [{ name, flag }, isOn] of resolveGates(text, known)) {
+    if (flag === undefined) continue
+    if (!settings.has(flag)) settings.set(flag, String(isOn))
+    else if (named.has(name)) {
+      const both = `--${flag}=${settings.get(flag)} and --feature-gates=${name}=${isOn}`
+      return `cannot specify both flags: ${both} at the same time, please just use --feature-gates=${name}=${isOn}`
     }
-    if (flag !== '') settings.set(flag, value)
   }
   for (const [name, value] of [...settings]) {
     const original = `experimental-${name}`

@@ -176,7 +176,7 @@ function parseFlagValue(spec: FlagSpec, text: string, current: string): ParsedVa
         ? { kind: 'value', value: text }
         : invalid('parse error')
     case 'feature-gates': {
-      const reason = validateFeatureGates(text)
+      const reason = validateFeatureGates(text, type.gates)
       const value = current === '' ? text : `${current},${text}`
       return reason === undefined ? { kind: 'value', value } : invalid(reason)
     }
@@ -186,7 +186,7 @@ function parseFlagValue(spec: FlagSpec, text: string, current: string): ParsedVa
       // An exception, or a URL that is already in the list, leaves the list unchanged.
       const isKept = type.exceptions.includes(text) || current.split(',').includes(text)
       if (isKept) return { kind: 'value', value: current }
-      const parsed = parseEtcdUrls(text.split(','))
+      const parsed = parseEtcdUrls(text.split(','), type.acceptsSocketPaths)
       if (parsed.kind === 'error') return invalid(parsed.message)
       return { kind: 'value', value: parsed.urls.join(',') }
     }

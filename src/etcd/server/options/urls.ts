@@ -13,18 +13,29 @@ const SCHEMES: ReadonlySet<string> = new Set(['http', 'https', 'unix', 'unixs'])
 /**
  * Parses peer or client URLs. Trims whitespace and sorts the result, keeping duplicates.
  *
- * Source: etcd v3.4.23, pkg/types/urls.go, NewURLs.
+ * @param acceptsSocketPaths - Whether to accept `unix:///path`, as etcd does from 3.5 on.
+ *
+ * Source: etcd v3.4.23 and v3.5.30, pkg/types/urls.go, NewURLs.
  */
-export function parseEtcdUrls(strings: readonly string[]): ParsedEtcdUrls {
+export function parseEtcdUrls(
+  strings: readonly string[],
+  acceptsSocketPaths = false,
+): ParsedEtcdUrls {
   if (strings.length === 0) return { kind: 'error', message: 'no valid URLs given' }
   const urls: string[] = []
   for (const text of strings) {
-    const parsed = parseEtcdUrl(text.trim())
+    const url = text.trim()
+    const parsed: ParsedEtcdUrl =
+      acceptsSocketPaths && isSocketPath(url) ? { kind: 'url', url } : parseEtcdUrl(url)
     if (parsed.kind === 'error') return parsed
     urls.push(parsed.url)
   }
   return { kind: 'urls', urls: urls.sort(compareBytes) }
 }
+
+/** Returns true for a `unix:` or `unixs:` URL that does not have the form `unix://host:port`. */
+export const isSocketPath = (url: string): boolean =>
+  /^unixs?:/.test(url) && parseEtcdUrl(url).kind === 'error'
 
 type ParsedEtcdUrl =
   | { readonly kind: 'url'; readonly url: string }

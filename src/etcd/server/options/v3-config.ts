@@ -73,7 +73,7 @@ function checkpointMode(get: (flag: string) => string): V3Config['checkpoints'] 
 function parseAutoCompaction(mode: string, retention: string): AutoCompaction | null {
   const isNumber = /^\d+$/.test(retention)
   const amount = isNumber ? Number(retention) : (parseGoDuration(retention) ?? 0)
-  if (amount <= 0) return null
+  if (amount <= 0 || mode === '') return null
   if (mode === 'revision')
     return { kind: 'revision', retainedRevisions: isNumber ? amount : amount * 1000 }
   return { kind: 'periodic', retentionUs: isNumber ? amount * HOUR_US : amount }

@@ -16,7 +16,7 @@ import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
-import { DEFAULT_SNAPSHOT_COUNT } from '../options/config-check.ts'
+import { defaultSnapshotCount } from '../options/config-check.ts'
 import { profileOf } from '../profile.ts'
 import type { RaftMember, WalRecord } from './state.ts'
 
@@ -322,8 +322,8 @@ function persistSnapshot(server: RaftMember, snapshot: Snapshot, system: System)
 }
 
 /** Returns the number of applied entries that triggers a snapshot. */
-export function snapshotCountOf({ snapshotCount }: Config): number {
-  return snapshotCount || DEFAULT_SNAPSHOT_COUNT
+export function snapshotCountOf(config: Config): number {
+  return config.snapshotCount || defaultSnapshotCount(config.etcdVersion)
 }
 
 /**

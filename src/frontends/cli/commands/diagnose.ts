@@ -131,7 +131,7 @@ function saveScenario(scenario: Scenario, path: string): void {
 }
 
 function formatReport(
-  { scenario, assumptions, limits, health, findings }: DeploymentReport,
+  { scenario, assumptions, limits, warnings, health, findings }: DeploymentReport,
   restarts: RestartReport | null,
 ): readonly string[] {
   return [
@@ -143,6 +143,7 @@ function formatReport(
     ),
     '',
     health,
+    ...warnings.map((warning) => `Warning: ${warning}`),
     ...findings.flatMap(formatFinding),
     ...(restarts === null ? [] : formatRestarts(restarts, limits, scenario.machines.length)),
   ]
@@ -193,7 +194,7 @@ const toLocation = (at: Position | null) => ({
 })
 
 function toJson(
-  { isHealthy, health, assumptions, limits, findings }: DeploymentReport,
+  { isHealthy, health, assumptions, limits, warnings, findings }: DeploymentReport,
   restarts: RestartReport | null,
 ): string {
   const located = findings.map(({ name, at, cause, effects, fix }) => ({
@@ -213,6 +214,7 @@ function toJson(
         subject,
         affectsRestarts,
       })),
+      warnings,
       findings: located,
       restarts: restarts && {
         survives: restarts.survives,

@@ -1,8 +1,12 @@
 import type { Issue } from '../../../base/errors.ts'
 import { formatIssue, SimError } from '../../../base/errors.ts'
+import { minutes } from '../../../base/time.ts'
+import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { diagnoseFiles } from '../../../harness/deployment/diagnose.ts'
 import { detectFormat, type FileFormat } from '../../../harness/deployment/formats.ts'
+import { Simulation } from '../../../harness/run/simulation.ts'
 import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
+import { parseScenario } from '../../../harness/scenario/parse.ts'
 import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
 import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
@@ -75,10 +79,13 @@ function validateFile(
   const datasource = options.provider === undefined ? undefined : DATASOURCES.get(options.provider)
   const issues = isDeployment
     ? checkDeployment(file, all)
-    : lintDocument(file, raw, {
-        read: new IncludedFiles(file).read,
-        ...(datasource === undefined ? {} : { datasource }),
-      })
+    : [
+        ...lintDocument(file, raw, {
+          read: new IncludedFiles(file).read,
+          ...(datasource === undefined ? {} : { datasource }),
+        }),
+        ...findNotSimulatedSettings(file, raw),
+      ]
   for (const issue of issues) terminal.out(renderLintIssue(issue))
   const errors = issues.filter(({ severity }) => severity === 'error').length
   const warnings = issues.length - errors
@@ -110,7 +117,7 @@ function checkDeployment(file: string, all: readonly string[]): readonly Issue[]
   const others = all.map(readSource).filter(({ text }) => companions.includes(detectFormat(text)))
   const hint = `Run \`etcdsim diagnose ${quotePath(file)}\` for details.`
   try {
-    const { isHealthy, health, findings } = diagnoseFiles([source, ...others], {
+    const { isHealthy, health, findings, warnings } = diagnoseFiles([source, ...others], {
       readRelative,
       readOriginal: readDocument,
     })
@@ -121,17 +128,58 @@ function checkDeployment(file: string, all: readonly string[]): readonly Issue[]
       message: health,
       hint,
     } as const
-    if (findings.length === 0) return isHealthy ? [] : [issue]
-    return findings.map(({ at, cause }) => ({
+    const errors = findings.map(({ at, cause }) => ({
       ...issue,
       ...(at && { file: at.source.file, line: at.line }),
       message: cause,
     }))
+    return [...(errors.length > 0 || isHealthy ? errors : [issue]), ...toIssues(file, warnings)]
   } catch (thrown) {
     if (thrown instanceof SimError) return thrown.issues
     throw thrown
   }
 }
+
+/** How long a machine may take from its boot to the start of etcd. */
+const BOOT_TIME_US = minutes(2)
+
+/**
+ * Warns about the flags and feature gates in a scenario or user-data that are not simulated. Only a
+ * simulation shows which settings reach etcd, so one is run if the file mentions such a setting.
+ */
+function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
+  try {
+    if (detectDocumentKind(raw) !== 'scenario') {
+      if (!mentionsNotSimulated(raw)) return []
+      const options = { readRelative, readOriginal: readDocument }
+      return toIssues(file, diagnoseFiles([readSource(file)], options).warnings)
+    }
+    const scenario = parseScenario(raw, { file, read: new IncludedFiles(file).read })
+    const { machines, steps, endsAt } = scenario
+    const launches = steps.filter(({ actions }) => mentionsNotSimulated(JSON.stringify(actions)))
+    if (launches.length === 0 && !mentionsNotSimulated(JSON.stringify(machines))) return []
+    const lastAt = Math.max(
+      ...steps.map(({ at }) => at),
+      ...machines.map(({ bootAt }) => bootAt ?? 0),
+    )
+    const simulation = Simulation.start(scenario)
+    simulation.runUntil(Math.min(endsAt, lastAt + BOOT_TIME_US))
+    return toIssues(file, simulation.warnings)
+  } catch (thrown) {
+    // The linter has reported the errors of the file.
+    if (thrown instanceof SimError) return []
+    throw thrown
+  }
+}
+
+const toIssues = (file: string, warnings: readonly string[]): readonly Issue[] =>
+  warnings.map((message) => ({
+    severity: 'warning',
+    code: 'FLAGS_NOT_SIMULATED',
+    file,
+    message,
+    hint: 'Test these settings on real etcd.',
+  }))
 
 function renderLintIssue(issue: Issue): string {
   const { severity, excerpt } = issue

@@ -9,6 +9,7 @@ import type { RunFailure } from '../../../harness/run/failure.ts'
 import { formatFailures } from '../../../harness/run/format-failures.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
+import { NO_ASSERTIONS } from '../../../harness/run/totals.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { loadDiagnosis } from '../load-diagnosis.ts'
 import { withProgramName } from '../program-name.ts'
@@ -133,7 +134,7 @@ export async function createRunReport(
     failures: run.failures,
     totals: run.totals,
     evidence: run.evidence,
-    warnings: reasons.length === 0 ? run.warnings : [],
+    warnings: run.warnings.filter((text) => reasons.length === 0 || text !== NO_ASSERTIONS),
     details,
     diagnoses,
     comparison,

@@ -46,6 +46,7 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
     maxLearners: 1,
     v2Deprecation: 'not-yet',
     authToken: 'simple',
+    compactionMode: 'periodic',
     httpListen: [],
     metricsListen: [],
     etcdVersion: '3.4',

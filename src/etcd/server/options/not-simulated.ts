@@ -1,0 +1,47 @@
+// Finds the settings that could change what a client or peer sees, but that the simulator ignores.
+
+import { parseGoDuration } from '../../../base/go/duration.ts'
+import { resolveGates } from './feature-gates.ts'
+import { ALL_FLAGS, ALL_GATES, type FlagSpec, type FlagTable, gatesOf } from './flag-table.ts'
+import type { Settings } from './flags.ts'
+import { isSocketPath } from './urls.ts'
+
+/**
+ * Returns the flags and feature gates that are not simulated and differ from their defaults, such
+ * as `--cors` and `--feature-gates=CompactHashCheck=true`. The values of flags are left out,
+ * because they may be secret.
+ */
+export function findNotSimulated(given: Settings, flags: FlagTable): readonly string[] {
+  const names = [...given].flatMap(([name, value]) => {
+    const flag = flags.get(name)
+    if (flag?.type.kind === 'urls' && value.split(',').some(isSocketPath))
+      return `the Unix socket in --${name}`
+    return flag?.support === 'not-simulated' && !isDefault(flag, value) ? `--${name}` : []
+  })
+  const gates = resolveGates(given.get('feature-gates') ?? '', gatesOf(flags))
+    .filter(
+      ([{ support, stage }, isOn]) => support === 'not-simulated' && isOn !== (stage === 'beta'),
+    )
+    .map(([{ name }, isOn]) => `--feature-gates=${name}=${isOn}`)
+  return [...names, ...gates]
+}
+
+function isDefault({ type, defaultValue }: FlagSpec, value: string): boolean {
+  if (value === '' || value === defaultValue) return true
+  // A configuration file gives a duration in nanoseconds.
+  const duration = parseGoDuration(value) ?? parseGoDuration(`${value}ns`)
+  return type.kind === 'duration' && duration === parseGoDuration(defaultValue)
+}
+
+/**
+ * Returns false if no setting in `text` can be one that `findNotSimulated` reports, whether it is
+ * written as a flag, a variable or a key.
+ */
+export function mentionsNotSimulated(text: string): boolean {
+  const names = [...ALL_FLAGS.values(), ...ALL_GATES]
+    .filter(({ support }) => support === 'not-simulated')
+    .map(({ name }) =>
+      name.replace(/^(peer|client)-(cert-(?=allowed))?/, '').replaceAll('-', '[-_]'),
+    )
+  return new RegExp([...names, 'AllAlpha', 'AllBeta', 'unixs?:'].join('|'), 'i').test(text)
+}

@@ -1,0 +1,45 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { simulate } from '../../src/frontends/testing/testing.ts'
+import { etcdsim, writeTempFile } from './cli/run-cli.ts'
+
+const WARNING = 'because etcdsim does not simulate --host-whitelist.'
+const SCENARIO = `cluster: { size: 1, flags: [--host-whitelist=a, --max-wals=9] }
+duration: 5s
+`
+const UNIT = '[Service]\nExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd --host-whitelist=a\n'
+const BUTANE = `variant: flatcar
+version: 1.0.0
+systemd:
+  units:
+    - name: etcd-member.service
+      enabled: true
+      dropins:
+        - name: 20-etcd.conf
+          contents: |
+            [Service]
+            Environment=ETCD_HOST_WHITELIST=a
+`
+
+test.each([
+  ['run', 'a.yaml', SCENARIO],
+  ['validate', 'a.yaml', SCENARIO],
+  ['diagnose', 'a.yaml', SCENARIO],
+  ['validate', 'etcd.service', UNIT],
+  ['diagnose', 'etcd.service', UNIT],
+  ['validate', 'a.bu', BUTANE],
+])('%s %s names the flag that is not simulated, once', async (command, name, text) => {
+  const { out, err } = await etcdsim(command, writeTempFile(name, text))
+
+  expect(`${out}${err}`.split(WARNING)).toHaveLength(2)
+})
+
+test('the library names the flag that is not simulated', async () => {
+  const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
+  onTestFinished(() => printed.mockRestore())
+
+  await simulate({ cluster: { size: 1, flags: ['--host-whitelist=a'] } }, {}, (world) =>
+    world.advance('1s'),
+  )
+
+  expect(printed.mock.calls).toEqual([[expect.stringContaining(WARNING)]])
+})
