@@ -330,10 +330,50 @@ Log:
 
 etcdctl:
   etcdctl-output:
-    when: Output formats
-    etcd: "`simple`, `json`, `fields` and `table`. `endpoint status` has more columns from 3.6 on"
-    simulator: Only `simple`, with the columns of 3.4. A command or flag that is not simulated is an input error
+    when: Output formats, and the commands and flags that the error for an unknown one does not list
+    etcd: "Has `json`, `fields` and `table`, `make-mirror`, `check`, `migrate`, `ETCDCTL_API=2` and more"
+    simulator: Only `simple`, with stdout before stderr and an abridged usage. A command or flag that is not simulated is an input error
     evidence: measured
+  etcdutl-on-3-4:
+    releases: ["3.4"]
+    when: An `etcdutl` step
+    etcd: Has no such program
+    simulator: Runs the same command of etcdctl, and also accepts `--bump-revision`
+    evidence: measured
+  snapshot-status:
+    when: "`snapshot status`"
+    etcd: Counts the entries of all buckets. From 3.6 on, counts the live keys and prints the version
+    simulator: Counts the revisions of keys, and prints another hash and no version
+    evidence: source
+  txn-lease-comparison:
+    when: "`etcdctl txn` compares a `lease`"
+    etcd: "`panic: bad value`, exit 2"
+    simulator: Sends the comparison
+    evidence: measured
+  etcdctl-login:
+    when: "`--user`"
+    etcd: >-
+      May log in once for each endpoint. 3.4 omits the credentials when it lists the members for `--cluster`, which a later
+      server refuses, and logs in again when a watch is cancelled for its token
+    simulator: Logs in once, and uses the token for every call
+    evidence: source
+  etcdctl-retries:
+    when: LeaseGrant, LeaseRevoke, Alarm or MoveLeader fails with code 14
+    etcd: The client retries
+    simulator: The command fails
+    evidence: source
+  watch-after-progress:
+    releases: ["3.4"]
+    when: The Go client resumes a watch after a progress notification
+    etcd: Can repeat the events of that revision
+    simulator: etcdctl requests no notifications
+    evidence: source
+  lock-after-expiry:
+    releases: ["3.4"]
+    when: The session of `lock NAME COMMAND` expires while it waits
+    etcd: Runs the command without the lock
+    simulator: Fails with `lock lost on init`
+    evidence: source
 
 # coreos-cloudinit, Butane and etcd read YAML with go-yaml. etcdsim converts the errors of js-yaml.
 YAML errors of etcd, coreos-cloudinit and Butane:

@@ -1,4 +1,6 @@
+import type { EtcdVersion } from '../../base/version.ts'
 import type { Command } from './args.ts'
+import { exitOk, exitWithError, type Task } from './command-step.ts'
 import { DOWNGRADE_COMMANDS } from './downgrade.ts'
 import { CLUSTER_COMMANDS } from './endpoint.ts'
 import { GLOBAL_FLAGS, type ParsedFlags, parseEtcdctlFlags } from './flags.ts'
@@ -9,6 +11,7 @@ import { MEMBER_COMMANDS } from './members.ts'
 import { ETCDUTL_COMMANDS, SNAPSHOT_COMMANDS } from './snapshot.ts'
 import { TXN_COMMANDS } from './txn.ts'
 import { USER_COMMANDS } from './users.ts'
+import { etcdctlProfileOf, isAvailable } from './versions.ts'
 
 const ETCDCTL_COMMANDS: ReadonlyMap<string, Command> = new Map(
   Object.entries({
@@ -85,4 +88,27 @@ export function parseEtcdctlArgs(
   const format = parsed.flags.get('write-out') ?? 'simple'
   if (format !== 'simple') return { kind: 'other-format', name: format }
   return { ...parsed, name, command }
+}
+
+/** Returns the exit task of a command line whose command or flag this version of etcdctl lacks. */
+export function rejectUnavailable(
+  { name, flags }: CommandLine,
+  etcdVersion: EtcdVersion,
+): Task | undefined {
+  const fail = (text: string, between: string): Task =>
+    exitWithError(
+      etcdctlProfileOf({ etcdVersion }).repeatsUsageErrors
+        ? `${text}\n${between}\nError: ${text}`
+        : text,
+    )
+  const [parent = ''] = name.split(' ')
+  if (!isAvailable(parent, etcdVersion))
+    return fail(`unknown command "${parent}" for "etcdctl"`, "Run 'etcdctl --help' for usage.")
+  const hasCommand = isAvailable(name, etcdVersion)
+  const unknown = [...flags.keys()].find((flag) =>
+    hasCommand ? !isAvailable(`${name} --${flag}`, etcdVersion) : !(flag in GLOBAL_FLAGS),
+  )
+  if (unknown !== undefined) return fail(`unknown flag: --${unknown}`, '')
+  // An unknown subcommand is not an error. Departure: the usage is abridged.
+  return hasCommand ? undefined : exitOk(`USAGE:\n\tetcdctl ${parent} <subcommand> [flags]\n`)
 }

@@ -34,7 +34,7 @@ export interface Session {
 /** The result of a unary RPC. */
 export type RpcOutcome =
   | { readonly kind: 'response'; readonly message: object; readonly tookUs: Micros }
-  | { readonly kind: 'failed'; readonly text: string }
+  | { readonly kind: 'failed'; readonly text: string; readonly tookUs: Micros }
 
 interface RpcTask {
   readonly kind: 'rpc'
@@ -107,7 +107,7 @@ interface RpcOptions<M extends MethodName> {
   readonly endpoint?: string
   readonly hasNoTimeout?: boolean
   /** Default: print the error and exit with code 1. */
-  readonly failed?: (text: string) => Task
+  readonly failed?: (text: string, tookUs: Micros) => Task
   readonly andThen: (message: Message<ResponseOf<M>>, tookUs: Micros) => Task
 }
 
@@ -130,7 +130,7 @@ export function unaryRpc<M extends MethodName>(
     hasNoTimeout,
     andThen: (outcome) =>
       outcome.kind === 'failed'
-        ? failed(outcome.text)
+        ? failed(outcome.text, outcome.tookUs)
         : // The response was decoded with this method's response type.
           andThen(outcome.message as Message<ResponseOf<M>>, outcome.tookUs),
   }

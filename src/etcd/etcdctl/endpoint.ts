@@ -1,4 +1,5 @@
 import { formatGoDuration } from '../../base/go/duration.ts'
+import type { Message } from '../api/schema.ts'
 import { type Command, formatHexId, type Invocation, isFlagSet } from './args.ts'
 import {
   EXIT,
@@ -9,7 +10,8 @@ import {
   unaryRpc,
 } from './command-step.ts'
 import { resolveMemberId } from './members.ts'
-import { formatAlarms, humanizeBytes } from './printer.ts'
+import { ALARM_NAMES, formatAlarms, humanizeBytes } from './printer.ts'
+import { etcdctlProfileOf } from './versions.ts'
 
 /** The output accumulated over the endpoints so far. */
 interface Output {
@@ -62,6 +64,71 @@ const appendError = (output: Output, reason: string, errors: string): Output => 
   reason,
 })
 
+/** Reads a key and, from 3.5 on, the alarms. A denied read has passed through Raft too. */
+function checkHealth(invocation: Invocation): EndpointVisitor {
+  const { checksAlarms, healthyStream } = etcdctlProfileOf(invocation)
+  return (endpoint, output, next) => {
+    const unhealthy = (reason: string) =>
+      next(
+        appendError(
+          output,
+          reason,
+          `${endpoint} is unhealthy: failed to commit proposal: ${reason}\n`,
+        ),
+      )
+    const afterRead = (tookUs: number): Task => {
+      const line = `${endpoint} is healthy: successfully committed proposal: took = ${formatGoDuration(tookUs)}\n`
+      const healthy = () => next({ ...output, [healthyStream]: output[healthyStream] + line })
+      if (!checksAlarms) return healthy()
+      return unaryRpc(
+        'etcdserverpb.Maintenance/Alarm',
+        {},
+        {
+          endpoint,
+          failed: () => unhealthy('Unable to fetch the alarm list'),
+          andThen({ alarms }) {
+            const names = alarms.map(({ alarm }) => `${ALARM_NAMES[alarm] ?? 'UNKNOWN'} `).join('')
+            return names === '' ? healthy() : unhealthy(`Active Alarm(s): ${names}`)
+          },
+        },
+      )
+    }
+    return unaryRpc(
+      'etcdserverpb.KV/Range',
+      { key: 'health' },
+      {
+        endpoint,
+        failed: (reason, tookUs) =>
+          reason === 'etcdserver: permission denied' ? afterRead(tookUs) : unhealthy(reason),
+        andThen: (_, tookUs) => afterRead(tookUs),
+      },
+    )
+  }
+}
+
+/** Source: etcd v3.4.23 and v3.6.14, etcdctl/ctlv3/command/printer.go, makeEndpointStatusTable. */
+function formatStatus(invocation: Invocation, status: Message<'StatusResponse'>): string {
+  const { header, dbSize, dbSizeInUse, downgradeInfo } = status
+  const id = header?.memberId ?? '0'
+  const details = (...columns: readonly unknown[]) =>
+    etcdctlProfileOf(invocation).hasDetailedOutput ? columns : []
+  const unused = `${100 - Math.floor((dbSizeInUse * 100) / dbSize)}%`
+  return [
+    formatHexId(id),
+    status.version,
+    ...details(status.storageVersion),
+    humanizeBytes(dbSize),
+    ...details(humanizeBytes(dbSizeInUse), unused, humanizeBytes(status.dbSizeQuota)),
+    id === status.leader,
+    status.isLearner,
+    status.raftTerm,
+    status.raftIndex,
+    status.raftAppliedIndex,
+    status.errors.join(', '),
+    ...details(downgradeInfo?.targetVersion ?? '', downgradeInfo?.enabled ?? false),
+  ].join(', ')
+}
+
 const CLUSTER_FLAG = { cluster: 'switch' } as const
 
 /**
@@ -73,31 +140,7 @@ const ENDPOINT_COMMANDS = {
   'endpoint health': {
     flags: CLUSTER_FLAG,
     run: (invocation) =>
-      forEachEndpoint(
-        invocation,
-        (endpoint, output, next) => {
-          const unhealthy = (reason: string) =>
-            next(
-              appendError(
-                output,
-                reason,
-                `${endpoint} is unhealthy: failed to commit proposal: ${reason}\n`,
-              ),
-            )
-          const healthy = (tookUs: number) => {
-            const took = `successfully committed proposal: took = ${formatGoDuration(tookUs)}`
-            return next({ ...output, errors: `${output.errors}${endpoint} is healthy: ${took}\n` })
-          }
-          const message = { key: 'health' }
-          const andThen = (_: object, tookUs: number) => healthy(tookUs)
-          return unaryRpc('etcdserverpb.KV/Range', message, {
-            endpoint,
-            failed: unhealthy,
-            andThen,
-          })
-        },
-        () => 'Error: unhealthy cluster\n',
-      ),
+      forEachEndpoint(invocation, checkHealth(invocation), () => 'Error: unhealthy cluster\n'),
   },
   'endpoint status': {
     flags: CLUSTER_FLAG,
@@ -116,24 +159,8 @@ const ENDPOINT_COMMANDS = {
                   `Failed to get the status of endpoint ${endpoint} (${reason})\n`,
                 ),
               ),
-            andThen: (status) => {
-              const { header, version, dbSize, leader, isLearner, raftTerm, errors } = status
-              const id = header?.memberId ?? '0'
-              const { raftIndex, raftAppliedIndex } = status
-              const columns = [
-                endpoint,
-                formatHexId(id),
-                version,
-                humanizeBytes(dbSize),
-                id === leader,
-                isLearner,
-                raftTerm,
-                raftIndex,
-                raftAppliedIndex,
-                errors.join(', '),
-              ]
-              return next(appendOutput(output, `${columns.join(', ')}\n`))
-            },
+            andThen: (status) =>
+              next(appendOutput(output, `${endpoint}, ${formatStatus(invocation, status)}\n`)),
           },
         ),
       ),
@@ -157,7 +184,12 @@ const ENDPOINT_COMMANDS = {
                     `Failed to get the hash of endpoint ${endpoint} (${reason})\n`,
                   ),
                 ),
-              andThen: ({ hash }) => next(appendOutput(output, `${endpoint}, ${hash}\n`)),
+              andThen: ({ hash, hashRevision }) => {
+                const revision = etcdctlProfileOf(invocation).hasDetailedOutput
+                  ? `, ${hashRevision}`
+                  : ''
+                return next(appendOutput(output, `${endpoint}, ${hash}${revision}\n`))
+              },
             },
           ),
         (reason) => `Error: ${reason}\n`,
@@ -166,25 +198,29 @@ const ENDPOINT_COMMANDS = {
   defrag: {
     flags: CLUSTER_FLAG,
     run: (invocation) =>
-      forEachEndpoint(invocation, (endpoint, output, next) =>
-        unaryRpc(
+      forEachEndpoint(invocation, (endpoint, output, next) => {
+        const member = `etcd member[${endpoint}]`
+        const { hasDetailedOutput } = etcdctlProfileOf(invocation)
+        const took = (us: number, end = '') =>
+          hasDetailedOutput ? `. took ${formatGoDuration(us)}${end}` : ''
+        return unaryRpc(
           'etcdserverpb.Maintenance/Defragment',
           {},
           {
             endpoint,
-            failed: (reason) =>
+            failed: (reason, us) =>
               next(
                 appendError(
                   output,
                   reason,
-                  `Failed to defragment etcd member[${endpoint}] (${reason})\n`,
+                  `Failed to defragment ${member}${took(us, '.')} (${reason})\n`,
                 ),
               ),
-            andThen: () =>
-              next(appendOutput(output, `Finished defragmenting etcd member[${endpoint}]\n`)),
+            andThen: (_, us) =>
+              next(appendOutput(output, `Finished defragmenting ${member}${took(us)}\n`)),
           },
-        ),
-      ),
+        )
+      }),
   },
 } as const satisfies Readonly<Record<string, Command>>
 

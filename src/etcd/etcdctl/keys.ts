@@ -1,3 +1,5 @@
+import { goQuote } from '../../base/go/quote.ts'
+import { seconds } from '../../base/time.ts'
 import type { Message, MessageInit } from '../api/schema.ts'
 import { type Command, type Invocation, isFlagSet, parseGoInt } from './args.ts'
 import {
@@ -16,6 +18,7 @@ import {
   formatWatchEvent,
 } from './printer.ts'
 import { parseKeyRange } from './ranges.ts'
+import { etcdctlProfileOf } from './versions.ts'
 
 /** A parsed request, or the exit task for invalid arguments. */
 export type ParsedRequest<N extends 'RangeRequest' | 'PutRequest' | 'DeleteRangeRequest'> =
@@ -53,6 +56,9 @@ export function parseGetArgs(invocation: Arguments): ParsedRequest<'RangeRequest
     return reject('get command needs one argument as key and an optional argument as range_end')
   }
   if (hasConflictingRangeFlags(invocation)) return reject(RANGE_FLAGS_CONFLICT)
+  const countOnly = isFlagSet(invocation, 'count-only')
+  if (countOnly && isFlagSet(invocation, 'keys-only'))
+    return reject('`--keys-only` and `--count-only` cannot be set at the same time, choose one')
   const consistency = flags.get('consistency') ?? 'l'
   if (consistency !== 'l' && consistency !== 's') {
     return reject(`unknown consistency flag "${consistency}"`, EXIT.badFeature)
@@ -63,9 +69,20 @@ export function parseGetArgs(invocation: Arguments): ParsedRequest<'RangeRequest
     return reject(`bad sort order ${flags.get('order')}`, EXIT.badFeature)
   if (target === undefined)
     return reject(`bad sort target ${flags.get('sort-by')}`, EXIT.badFeature)
+  const bound = (name: string) => numberFlag(invocation, `${name.toLowerCase()}-rev`)
+  for (const kind of ['Create', 'Mod']) {
+    const [min, max] = [bound(`min-${kind}`), bound(`max-${kind}`)]
+    if (max > 0 && min > max)
+      return reject(`getMin${kind}Rev(=${min}) > getMax${kind}Rev(=${max})`, EXIT.badFeature)
+  }
   return {
     request: {
       ...parseKeyRange(invocation, args),
+      countOnly,
+      minCreateRevision: bound('min-create'),
+      maxCreateRevision: bound('max-create'),
+      minModRevision: bound('min-mod'),
+      maxModRevision: bound('max-mod'),
       limit: numberFlag(invocation, 'limit'),
       revision: numberFlag(invocation, 'rev'),
       serializable: consistency === 's',
@@ -104,6 +121,24 @@ export function parseDelArgs(invocation: Arguments): ParsedRequest<'DeleteRangeR
   }
 }
 
+/**
+ * Precedes `task` with the warning and the delay of `del KEY END` without `--range`.
+ *
+ * Source: etcd v3.5.30 and v3.6.14, etcdctl/ctlv3/command/del_command.go, getDelOp.
+ */
+export function warnOfRange(del: Invocation, task: Task): Task {
+  const [key = '', end] = del.args
+  const { rangeDeletion } = etcdctlProfileOf(del)
+  if (end === undefined || isFlagSet(del, 'range') || rangeDeletion === 'silent') return task
+  if (rangeDeletion === 'warns') {
+    const warning =
+      'In etcd v3.6, the operation will be suspended for a few seconds to provide the user time to verify range.\n'
+    return { ...task, errors: warning + (task.errors ?? '') }
+  }
+  const errors = `Warning: Keys between ${goQuote(key)} and ${goQuote(end)} will be deleted. Please interrupt the command within next 2 seconds to cancel. You can provide \`--range\` flag to avoid the delay.\n`
+  return { kind: 'wait', us: seconds(2), errors, andThen: () => task }
+}
+
 const RANGE_FLAGS = { prefix: 'switch', 'from-key': 'switch' } as const
 
 export const KEY_COMMANDS = {
@@ -126,8 +161,13 @@ export const KEY_COMMANDS = {
     flags: {
       ...RANGE_FLAGS,
       consistency: 'text',
+      'count-only': 'switch',
       'keys-only': 'switch',
       limit: 'text',
+      'max-create-rev': 'text',
+      'max-mod-rev': 'text',
+      'min-create-rev': 'text',
+      'min-mod-rev': 'text',
       order: 'text',
       'print-value-only': 'switch',
       rev: 'text',
@@ -137,18 +177,23 @@ export const KEY_COMMANDS = {
       const parsed = parseGetArgs(invocation)
       if ('exit' in parsed) return parsed.exit
       const andThen = (message: Message<'RangeResponse'>) =>
-        exitOk(formatRangeResponse(invocation, message))
+        isFlagSet(invocation, 'count-only')
+          ? exitWithBadArgs('--count-only is only for `--write-out=fields`')
+          : exitOk(formatRangeResponse(invocation, message))
       return unaryRpc('etcdserverpb.KV/Range', parsed.request, { andThen })
     },
   },
   del: {
-    flags: { ...RANGE_FLAGS, 'prev-kv': 'switch' },
+    flags: { ...RANGE_FLAGS, 'prev-kv': 'switch', range: 'switch' },
     run(invocation) {
       const parsed = parseDelArgs(invocation)
       if ('exit' in parsed) return parsed.exit
       const andThen = (message: Message<'DeleteRangeResponse'>) =>
         exitOk(formatDeleteResponse(invocation, message))
-      return unaryRpc('etcdserverpb.KV/DeleteRange', parsed.request, { andThen })
+      return warnOfRange(
+        invocation,
+        unaryRpc('etcdserverpb.KV/DeleteRange', parsed.request, { andThen }),
+      )
     },
   },
   watch: { flags: { prefix: 'switch', 'prev-kv': 'switch', rev: 'text' }, run: watch },

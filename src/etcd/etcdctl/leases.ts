@@ -17,6 +17,8 @@ function parseLeaseArg({ args }: Invocation, usageError: string): { readonly id:
   return exitWithBadArgs(`bad lease ID arg (${parsed.error}), expecting ID in Hex`)
 }
 
+const exitRefused = (reason: string): Task => exitWithError(reason, EXIT.badConnection)
+
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/lease_command.go. */
 export const LEASE_COMMANDS = {
   'lease grant': {
@@ -58,6 +60,7 @@ export const LEASE_COMMANDS = {
         'etcdserverpb.Lease/LeaseLeases',
         {},
         {
+          failed: exitRefused,
           andThen: ({ leases }) =>
             exitOk(
               `found ${leases.length} leases\n${leases.map(({ id }) => `${formatLeaseId(id)}\n`).join('')}`,
@@ -78,6 +81,7 @@ function timeToLive(invocation: Invocation): Task {
     { ...lease, keys: hasKeys },
     {
       hasNoTimeout: true,
+      failed: exitRefused,
       andThen({ ttl, grantedTtl, keys }) {
         if (grantedTtl === 0 && ttl === -1) return exitOk(`${name} already expired\n`)
         const attached = hasKeys ? `, attached keys([${keys.join(' ')}])` : ''

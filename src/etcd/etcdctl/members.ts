@@ -2,8 +2,16 @@ import { hostOf } from '../../base/address.ts'
 import type { Message } from '../api/schema.ts'
 import { profileOf } from '../server/profile.ts'
 import { type Command, formatHexId, type Invocation, isFlagSet, parseGoInt } from './args.ts'
-import { exitOk, exitWithBadArgs, exitWithError, type Task, unaryRpc } from './command-step.ts'
+import {
+  EXIT,
+  exitOk,
+  exitWithBadArgs,
+  exitWithError,
+  type Task,
+  unaryRpc,
+} from './command-step.ts'
 import { parseMemberReference } from './id-variables.ts'
+import { etcdctlProfileOf } from './versions.ts'
 
 type Member = Message<'Member'>
 
@@ -68,16 +76,17 @@ function validatePeerUrls(urls: readonly string[]): string | undefined {
 export const MEMBER_COMMANDS = {
   'member list': {
     flags: { consistency: 'text' },
-    run: (invocation) =>
-      unaryRpc(
+    run(invocation) {
+      const consistency = invocation.flags.get('consistency') ?? 'l'
+      // Upstream quotes the default of `get --consistency` instead of the given value.
+      if (consistency !== 'l' && consistency !== 's')
+        return exitWithError('unknown consistency flag "l"', EXIT.badFeature)
+      return unaryRpc(
         'etcdserverpb.Cluster/MemberList',
-        {
-          linearizable:
-            profileOf(invocation).hasLinearizableMemberList &&
-            invocation.flags.get('consistency') !== 's',
-        },
+        { linearizable: profileOf(invocation).hasLinearizableMemberList && consistency === 'l' },
         { andThen: ({ members }) => exitOk(members.map(formatMember).join('')) },
-      ),
+      )
+    },
   },
   'member add': { flags: { learner: 'switch', 'peer-urls': 'text' }, run: addMember },
   'member remove': {
@@ -145,7 +154,7 @@ function addMember(invocation: Invocation): Task {
     { peerUrls, isLearner: isFlagSet(invocation, 'learner') },
     {
       andThen: ({ header, member, members }) =>
-        reportAdded(name, header?.clusterId, member, members),
+        reportAdded(invocation, header?.clusterId, member, members),
     },
   )
 }
@@ -154,12 +163,15 @@ function addMember(invocation: Invocation): Task {
  * Prints the result of `member add`, with the environment variables for starting the new member.
  */
 function reportAdded(
-  name: string,
+  invocation: Invocation,
   clusterId = '0',
   added: Member | undefined,
   members: readonly Member[],
 ): Task {
+  const [name] = invocation.args
   const id = added?.id ?? '0'
+  const role =
+    added?.isLearner && etcdctlProfileOf(invocation).hasDetailedOutput ? ' as learner' : ''
   const cluster = members.flatMap((member) => {
     const memberName = member.id === id ? name : member.name
     return member.peerUrls.map((url) => `${memberName}=${url}`)
@@ -170,6 +182,6 @@ function reportAdded(
     `ETCD_INITIAL_ADVERTISE_PEER_URLS="${added?.peerUrls.join(',') ?? ''}"`,
     'ETCD_INITIAL_CLUSTER_STATE="existing"',
   ]
-  const summary = `Member ${formatPaddedId(id)} added to cluster ${formatPaddedId(clusterId)}\n\n`
+  const summary = `Member ${formatPaddedId(id)} added${role} to cluster ${formatPaddedId(clusterId)}\n\n`
   return exitOk(`${summary}${settings.join('\n')}\n`)
 }

@@ -59,12 +59,11 @@ export function formatWatchEvent(
   return `${type === 1 ? 'DELETE' : 'PUT'}\n${before}${kv === undefined ? '' : formatKeyValue(invocation, kv)}`
 }
 
+export const ALARM_NAMES = ['NONE', 'NOSPACE', 'CORRUPT']
+
 export const formatAlarms = ({ alarms }: Message<'AlarmResponse'>): string =>
   alarms
-    .map(
-      ({ memberId, alarm }) =>
-        `memberID:${memberId} alarm:${['NONE', 'NOSPACE', 'CORRUPT'][alarm]} \n`,
-    )
+    .map(({ memberId, alarm }) => `memberID:${memberId} alarm:${ALARM_NAMES[alarm]} \n`)
     .join('')
 
 /**

@@ -9,7 +9,7 @@ import type { Endpoint } from '../../sim/network/http.ts'
 import { parseGrpcEndpoint, readTlsFlags } from '../client/grpc-endpoint.ts'
 import type { KeyRequest } from '../client/key-request.ts'
 import type { Invocation } from './args.ts'
-import { parseEtcdctlArgs } from './command-line.ts'
+import { parseEtcdctlArgs, rejectUnavailable } from './command-line.ts'
 import {
   chainTask,
   exitOk,
@@ -24,6 +24,7 @@ import type { EtcdctlEvent } from './event.ts'
 import { deriveLeaseId } from './id-variables.ts'
 import { runKeyRequest } from './key-request.ts'
 import type { PendingRpc } from './rpc.ts'
+import { etcdctlProfileOf } from './versions.ts'
 
 export interface EtcdctlOptions {
   readonly etcdVersion: EtcdVersion
@@ -108,6 +109,8 @@ function initialTask(options: EtcdctlOptions): Task {
       line.kind === 'unknown-command' ? `unknown command "${line.name}" for "etcdctl"` : line.name,
     )
   }
+  const rejection = tool === undefined ? rejectUnavailable(line, etcdVersion) : undefined
+  if (rejection !== undefined) return rejection
   const { command, positionals, flags } = line
   const given = flags.get('endpoints')?.split(',') ?? endpoints
   const invocation: Invocation = {
@@ -241,10 +244,12 @@ function runSubprocess([program = '', ...args]: readonly string[], invocation: I
             ? `unknown command "${line.name}" for "etcdctl"`
             : `unknown flag: ${line.name}`,
         )
-      : line.command.run({ ...invocation, args: line.positionals, flags: line.flags })
+      : (rejectUnavailable(line, invocation.etcdVersion) ??
+        line.command.run({ ...invocation, args: line.positionals, flags: line.flags }))
   return chainTask(task, (ended) => {
     const errors = `${ended.errors ?? ''}Error: exit status ${ended.code}\n`
-    return ended.code === 0 ? ended : { ...ended, code: 1, errors }
+    const code = etcdctlProfileOf(invocation).passesExitCode ? ended.code : 1
+    return ended.code === 0 ? ended : { ...ended, code, errors }
   })
 }
 

@@ -12,8 +12,10 @@ import { parseGoDuration } from '../../base/go/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { Program, ProgramInput, Signal } from '../../sim/host/program.ts'
 import type { ToolSystem } from '../../sim/host/system.ts'
+import type { RpcStatus } from '../api/errors.ts'
+import { profileOf } from '../server/profile.ts'
 import { parseEtcdctlArgs } from './command-line.ts'
-import { exitWithError, type RpcOutcome, type Task } from './command-step.ts'
+import { EXIT, exitWithError, type RpcOutcome, type Task } from './command-step.ts'
 import {
   beginSession,
   delayUntilKeepAlive,
@@ -51,10 +53,13 @@ import {
   parseRpcResponse,
   startRpc,
   takeMessages,
+  UNAVAILABLE,
   withChunk,
 } from './rpc.ts'
+import { etcdctlProfileOf } from './versions.ts'
 
 const DEADLINE_EXCEEDED = 'context deadline exceeded'
+const LEARNER_ERROR = 'etcdserver: rpc not supported for learner'
 const DEFAULT_COMMAND_TIMEOUT_US = seconds(5)
 /** Source: etcd v3.4.23, clientv3/options.go, defaultBackoffWaitBetween; grpc-go v1.33.3, backoff. */
 const RETRY_BACKOFF_US = ms(25)
@@ -62,7 +67,7 @@ const RECONNECT_BACKOFF_US = seconds(1)
 /** Source: etcd v3.4.23, clientv3/options.go, defaultUnaryMaxRetries. */
 const MAX_ATTEMPTS = 100
 
-/** Runs one `etcdctl` 3.4.23 command, with the `simple` output format. */
+/** Runs one `etcdctl` command, with the `simple` output format. */
 export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
   name: 'etcdctl',
   timers: ['limit', 'resend', 'renew', 'session-expiry'],
@@ -164,7 +169,7 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
       state.endpointIndex += 1
       const triedAllEndpoints = state.endpointIndex % endpointsOf(state.options).length === 0
       scheduleRetry(state, triedAllEndpoints ? RECONNECT_BACKOFF_US : RETRY_BACKOFF_US, system)
-    } else completeTask(state, { kind: 'failed', text: formatEtcdctlError(status) }, system)
+    } else failTask(state, formatEtcdctlError(status), system)
   }
 }
 
@@ -175,7 +180,11 @@ function scheduleRetry(state: EtcdctlState, inUs: Micros, system: ToolSystem): v
 
 function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: ToolSystem): void {
   if (state.isSessionExpired) {
-    exitIfEnded(state, sessionExpiredExit(state, 'lock lost on init'), system)
+    exitIfEnded(
+      state,
+      sessionExpiredExit(state, etcdctlProfileOf(state.options).lostLockError),
+      system,
+    )
     return
   }
   state.call = null
@@ -184,28 +193,48 @@ function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: ToolSyst
   advance(state, system)
 }
 
+function failTask(state: EtcdctlState, text: string, system: ToolSystem): void {
+  const tookUs = system.monotonic() - state.rpcStartUs
+  completeTask(state, { kind: 'failed', text, tookUs }, system)
+}
+
 function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSystem): void {
   const task = currentTask(state)
   const { messages, failure } = parseRpcResponse(pending)
   const [message] = messages
   state.attempts += 1
-  if (task.kind === 'renew') scheduleRetry(state, STREAM_RETRY_US, system)
-  else if (task.kind === 'stream') {
+  if (task.kind === 'renew') {
+    if (task.isOnce && failure !== undefined && failure.code !== UNAVAILABLE)
+      exitIfEnded(state, exitWithError(formatEtcdctlError(failure), EXIT.badConnection), system)
+    else scheduleRetry(state, STREAM_RETRY_US, system)
+  } else if (task.kind === 'stream') {
     if (failure === undefined) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
     else exitIfEnded(state, task.fail(formatEtcdctlError(failure)), system)
-  } else if (
-    failure !== undefined &&
-    isRetryable(pending, failure) &&
-    state.attempts < MAX_ATTEMPTS
-  )
+  } else if (failure !== undefined && shouldRetry(state, pending, failure)) {
+    if (failure.text === LEARNER_ERROR) state.endpointIndex += 1
     scheduleRetry(state, RETRY_BACKOFF_US, system)
-  else if (message === undefined) {
+  } else if (message === undefined) {
     const status = failure ?? { code: 14, text: 'transport is closing' }
-    completeTask(state, { kind: 'failed', text: formatEtcdctlError(status) }, system)
+    failTask(state, formatEtcdctlError(status), system)
   } else {
     const tookUs = system.monotonic() - state.rpcStartUs
     completeTask(state, { kind: 'response', message, tookUs }, system)
   }
+}
+
+/** Source: etcd v3.5.30, client/v3/retry_interceptor.go, isSafeRetry; options.go. */
+function shouldRetry(
+  { options, attempts }: EtcdctlState,
+  pending: PendingRpc,
+  failure: RpcStatus,
+): boolean {
+  const isStream = pending.method === 'etcdserverpb.Maintenance/Snapshot'
+  if (attempts >= MAX_ATTEMPTS && !isStream) return false
+  // The client recognizes the error only with the code that its own release gives it.
+  const isLearner =
+    failure.text === LEARNER_ERROR && failure.code === profileOf(options).learnerCode
+  const skipsLearner = etcdctlProfileOf(options).skipsLearners && endpointsOf(options).length > 1
+  return (isLearner && skipsLearner) || isRetryable(pending, failure)
 }
 
 /** Processes the messages buffered on a stream. */
@@ -241,7 +270,7 @@ function onTimer(state: EtcdctlState, timer: string, system: ToolSystem): void {
   else {
     if (pending !== null) system.abort(pending.exchange)
     system.clearTimer('resend', 0)
-    completeTask(state, { kind: 'failed', text: DEADLINE_EXCEEDED }, system)
+    failTask(state, DEADLINE_EXCEEDED, system)
   }
 }
 

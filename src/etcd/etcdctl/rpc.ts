@@ -99,7 +99,7 @@ export function takeMessages(stream: PendingRpc) {
 }
 
 /** The gRPC status code for a transient failure. */
-const UNAVAILABLE = 14
+export const UNAVAILABLE = 14
 
 /**
  * Read-only RPCs, which are safe to retry.
@@ -112,7 +112,12 @@ const RETRYABLE_METHODS: ReadonlySet<MethodName> = new Set([
   'etcdserverpb.Lease/LeaseTimeToLive',
   'etcdserverpb.Lease/LeaseLeases',
   'etcdserverpb.Maintenance/HashKV',
+  'etcdserverpb.Maintenance/Snapshot',
   'etcdserverpb.Maintenance/Status',
+  'etcdserverpb.Auth/RoleGet',
+  'etcdserverpb.Auth/RoleList',
+  'etcdserverpb.Auth/UserGet',
+  'etcdserverpb.Auth/UserList',
 ])
 
 /** Returns true if the client silently retries the RPC after this error. */

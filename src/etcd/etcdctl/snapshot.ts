@@ -23,6 +23,7 @@ import {
 import type { SnapshotEvent } from './event.ts'
 import type { FlagTable } from './flags.ts'
 import { humanizeBytes } from './printer.ts'
+import { etcdctlProfileOf } from './versions.ts'
 
 const revisionOf = ({ v3 }: DatabaseSnapshot): number => v3?.keys.revision ?? 1
 
@@ -42,9 +43,10 @@ function readSnapshot(file: string, call: 'open' | 'stat', system: ToolSystem): 
 }
 
 /** Departure: the default command timeout applies; real etcdctl waits indefinitely. */
-function save({ args: [file, ...more], endpoints }: Invocation): Task {
+function save({ args: [file, ...more], endpoints, etcdVersion }: Invocation): Task {
   if (file === undefined || more.length > 0) {
-    return exitWithBadArgs('snapshot save expects one argument')
+    const name = etcdctlProfileOf({ etcdVersion }).hasDetailedOutput ? ' <filename>' : ''
+    return exitWithBadArgs(`snapshot save expects one argument${name}`)
   }
   if (endpoints.length > 1) {
     const text = `snapshot must be requested to one selected node, not multiple [${endpoints.join(' ')}]`
@@ -102,7 +104,11 @@ function restore(invocation: Invocation, system: ToolSystem): Task {
   const name = flags.get('name') ?? 'default'
   const dataDir = flags.get('data-dir') || `${name}.etcd`
   const disk = system.diskOf('etcd')
-  if (disk.files().some((path) => path.startsWith(`${dataDir}/`) && path !== `${dataDir}/`)) {
+  const paths = disk.files().filter((path) => path.startsWith(`${dataDir}/`))
+  if (paths.length > 0 && !etcdctlProfileOf(invocation).restoresIntoEmptyDirectory) {
+    return exitWithError(`data-dir ${goQuote(dataDir)} exists`)
+  }
+  if (paths.some((path) => path !== `${dataDir}/`)) {
     return exitWithError(`data-dir ${goQuote(dataDir)} not empty or could not be read`)
   }
   const source = readSnapshot(file, 'open', system)
@@ -148,42 +154,27 @@ const RESTORE_FLAGS: FlagTable = {
 
 /** The commands of `etcdutl`, which work on files and contact no member. */
 export const ETCDUTL_COMMANDS = {
-  'snapshot restore': offline(RESTORE_FLAGS, restore),
+  'snapshot restore': offline(RESTORE_FLAGS, (invocation, system) =>
+    etcdctlProfileOf(invocation).requiresRestoreDirectory && !invocation.flags.has('data-dir')
+      ? exitWithError('required flag(s) "data-dir" not set')
+      : restore(invocation, system),
+  ),
   'snapshot status': offline({}, status),
 } as const satisfies Readonly<Record<string, Command>>
 
-/**
- * Wraps an etcdutl command for use in etcdctl, where it is supported, deprecated or removed,
- * depending on the version.
- */
-function toEtcdctlCommand(name: keyof typeof ETCDUTL_COMMANDS): Command {
-  const { flags, run } = ETCDUTL_COMMANDS[name]
-  const runVersion = (invocation: Invocation): Task => {
-    const given = Object.keys(flags).filter((flag) => invocation.flags.has(flag))
-    switch (profileOf(invocation).offlineCommands) {
-      case 'supported': {
-        const later = given.find((flag) => flag === 'bump-revision' || flag === 'mark-compacted')
-        return later === undefined ? run(invocation) : exitWithError(`unknown flag: --${later}`)
-      }
-      case 'deprecated':
-        return chainTask(run(invocation), (ended) => ({
-          ...ended,
-          out: `Deprecated: Use \`etcdutl ${name}\` instead.\n\n${ended.out ?? ''}`,
-        }))
-      case 'removed':
-        // Departure: without flags, etcdctl prints its usage and exits with code 0.
-        return exitWithError(
-          given[0] === undefined
-            ? `unknown command "${name}" for "etcdctl"`
-            : `unknown flag: --${given[0]}`,
-        )
-    }
-  }
-  return { flags, run: runVersion }
-}
+/** Adds the pointer to etcdutl, in the versions of etcdctl that print one. */
+const deprecated = (name: string, { flags, run }: Command): Command => ({
+  flags,
+  run: (invocation) =>
+    chainTask(run(invocation), (ended) =>
+      etcdctlProfileOf(invocation).deprecatesOfflineCommands
+        ? { ...ended, out: `Deprecated: Use \`etcdutl ${name}\` instead.\n\n${ended.out ?? ''}` }
+        : ended,
+    ),
+})
 
 export const SNAPSHOT_COMMANDS = {
   'snapshot save': { flags: {}, run: save },
-  'snapshot restore': toEtcdctlCommand('snapshot restore'),
-  'snapshot status': toEtcdctlCommand('snapshot status'),
+  'snapshot restore': deprecated('snapshot restore', offline(RESTORE_FLAGS, restore)),
+  'snapshot status': deprecated('snapshot status', offline({}, status)),
 } as const satisfies Readonly<Record<string, Command>>

@@ -2,9 +2,10 @@ import type { Message, MessageInit } from '../api/schema.ts'
 import { type Command, type Invocation, isFlagSet, parseGoInt } from './args.ts'
 import { EXIT, exitOk, exitWithError, type Task, unaryRpc } from './command-step.ts'
 import { parseEtcdctlFlags } from './flags.ts'
-import { KEY_COMMANDS, parseDelArgs, parseGetArgs, parsePutArgs } from './keys.ts'
+import { KEY_COMMANDS, parseDelArgs, parseGetArgs, parsePutArgs, warnOfRange } from './keys.ts'
 import { formatTxnResponse } from './printer.ts'
 import { shellSplit } from './shell-split.ts'
+import { etcdctlProfileOf, isAvailable } from './versions.ts'
 
 const RESULTS: Readonly<Record<string, number>> = { '=': 0, '>': 1, '<': 2, '!=': 3 }
 
@@ -40,22 +41,50 @@ function parseCompare(line: string): MessageInit<'Compare'> | Task {
   return exitWithBadInput(`malformed comparison: ${line}`)
 }
 
+/** One request of a transaction, such as `put a 1`. */
+interface RequestLine {
+  readonly name: 'get' | 'put' | 'del'
+  readonly invocation: Invocation
+}
+
 /**
- * Parses one request of a transaction, or returns an exit task.
+ * Splits a line as etcdctl 3.4 does: the number of words in the line, not the closing quote, ends an
+ * argument in single quotes. Returns an exit task if that position is outside the argument.
  *
- * Source: txn_command.go, parseRequestUnion.
+ * Source: etcd v3.4.23, etcdctl/ctlv3/command/util.go, argify.
  */
-function parseRequestOp(line: string): MessageInit<'RequestOp'> | Task {
-  const [name = '', ...args] = shellSplit(line) ?? []
-  const invalid = exitWithError(`invalid txn request: ${line}`, EXIT.badInput)
+function splitCuttingQuotes(line: string): readonly string[] | Task {
+  const words = line.match(/'[^']*'|"(?:\\.|[^"\\])*"|\S+/g) ?? []
+  const end = words.length - 1
+  const short = words.find((word) => word.startsWith("'") && word.length < end)
+  if (short === undefined)
+    return words.flatMap((word) =>
+      word.startsWith("'") ? word.slice(1, end) : (shellSplit(word) ?? []),
+    )
+  const errors = `panic: runtime error: slice bounds out of range [:${end}] with length ${short.length}\n`
+  return { kind: 'end', code: 2, errors }
+}
+
+/** Source: txn_command.go, parseRequestUnion. */
+function parseRequestLine(line: string, txn: Invocation): RequestLine | Task {
+  const isCut = etcdctlProfileOf(txn).cutsSingleQuotes && line.includes("'")
+  const words = isCut ? splitCuttingQuotes(line) : (shellSplit(line) ?? [])
+  if ('kind' in words) return words
+  const [name = '', ...args] = words
+  const invalid = exitWithBadInput(`invalid txn request: ${line}`)
   if (name !== 'get' && name !== 'put' && name !== 'del') return invalid
-  const parsedFlags = parseEtcdctlFlags(args, KEY_COMMANDS[name].flags)
-  if ('reason' in parsedFlags) return invalid
-  const invocation = {
-    args: parsedFlags.positionals,
-    flags: parsedFlags.flags,
-    input: '',
-  }
+  const parsed = parseEtcdctlFlags(args, KEY_COMMANDS[name].flags)
+  if ('reason' in parsed) return invalid
+  const { positionals, flags } = parsed
+  if ([...flags.keys()].some((flag) => !isAvailable(`${name} --${flag}`, txn.etcdVersion)))
+    return invalid
+  return { name, invocation: { ...txn, args: positionals, flags, input: '' } }
+}
+
+/** Returns the request of a line, or an exit task. */
+function toRequestOp(line: RequestLine | Task): MessageInit<'RequestOp'> | Task {
+  if ('kind' in line) return line
+  const { name, invocation } = line
   if (name === 'get') {
     const parsed = parseGetArgs(invocation)
     return 'exit' in parsed ? parsed.exit : { requestRange: parsed.request }
@@ -102,12 +131,16 @@ function runTxn(invocation: Invocation): Task {
     if ('kind' in parsed) return { ...parsed, out }
     compare.push(parsed)
   }
-  const [success = [], failure = []] = branches.map((lines) => lines.map(parseRequestOp))
+  const requests = branches.map((lines) => lines.map((line) => parseRequestLine(line, invocation)))
+  const [success = [], failure = []] = requests.map((lines) => lines.map(toRequestOp))
   const error = [...success, ...failure].find((parsed) => 'kind' in parsed)
   if (error !== undefined) return error as Task
   const request = { compare, success, failure } as MessageInit<'TxnRequest'>
   const andThen = (message: Message<'TxnResponse'>): Task => exitOk(formatTxnResponse(message))
-  return { ...unaryRpc('etcdserverpb.KV/Txn', request, { hasNoTimeout: true, andThen }), out }
+  let task = unaryRpc('etcdserverpb.KV/Txn', request, { hasNoTimeout: true, andThen })
+  for (const line of requests.flat().reverse())
+    if ('name' in line && line.name === 'del') task = warnOfRange(line.invocation, task)
+  return { ...task, out }
 }
 
 export const TXN_COMMANDS = {

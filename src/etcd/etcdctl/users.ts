@@ -2,6 +2,7 @@ import type { Message } from '../api/schema.ts'
 import { type Command, type Invocation, isFlagSet } from './args.ts'
 import { exitOk, exitWithBadArgs, exitWithError, type Task, unaryRpc } from './command-step.ts'
 import { parseKeyRange } from './ranges.ts'
+import { etcdctlProfileOf } from './versions.ts'
 
 /** Returns the arguments if there are exactly `count`, otherwise an exit task. */
 function requireArgs(
@@ -65,7 +66,7 @@ const USERS: Readonly<Record<string, Command>> = {
       const [name = ''] = names
       const andThen = ({ roles }: Message<'AuthRolesResponse'>) =>
         isFlagSet(invocation, 'detail')
-          ? printRoles(roles, `User: ${name}\n`)
+          ? printRoles(invocation, roles, `User: ${name}\n`)
           : exitOk(`User: ${name}\nRoles:${roles.map((role) => ` ${role}`).join('')}\n`)
       return unaryRpc('etcdserverpb.Auth/UserGet', { name }, { andThen })
     },
@@ -126,10 +127,10 @@ const USERS: Readonly<Record<string, Command>> = {
   },
 }
 
-function printRoles([role, ...rest]: readonly string[], out: string): Task {
+function printRoles(invocation: Invocation, [role, ...rest]: readonly string[], out: string): Task {
   if (role === undefined) return exitOk(out)
   const andThen = (response: Message<'AuthRoleGetResponse'>) =>
-    printRoles(rest, `${out}\n${formatRole(role, response)}`)
+    printRoles(invocation, rest, `${out}\n${formatRole(invocation, role, response)}`)
   return unaryRpc('etcdserverpb.Auth/RoleGet', { role }, { andThen })
 }
 
@@ -152,12 +153,14 @@ const ROLES: Readonly<Record<string, Command>> = {
       { andThen: () => exitOk(`Role ${role} deleted\n`) },
     ),
   ),
-  'role get': commandWithName(argumentError('role get command requires role name'), (role) =>
-    unaryRpc(
-      'etcdserverpb.Auth/RoleGet',
-      { role },
-      { andThen: (response) => exitOk(formatRole(role, response)) },
-    ),
+  'role get': commandWithName(
+    argumentError('role get command requires role name'),
+    (role, invocation) =>
+      unaryRpc(
+        'etcdserverpb.Auth/RoleGet',
+        { role },
+        { andThen: (response) => exitOk(formatRole(invocation, role, response)) },
+      ),
   ),
   'role list': {
     flags: {},
@@ -221,12 +224,21 @@ function formatPermissionRange({
 const BY_PREFIX = { flags: new Map([['prefix', 'true']]) }
 
 /** Source: etcd v3.4.23, etcdctl/ctlv3/command/printer_simple.go, RoleGet. */
-function formatRole(role: string, { perm }: Message<'AuthRoleGetResponse'>): string {
+function formatRole(
+  invocation: Invocation,
+  role: string,
+  response: Message<'AuthRoleGetResponse'>,
+): string {
+  const { hasDetailedOutput } = etcdctlProfileOf(invocation)
+  const isRoot = hasDetailedOutput && role === 'root' && response.perm.length === 0
+  const perm = isRoot ? [{ permType: 2, key: '', rangeEnd: '\0' }] : response.perm
   const lines = (kind: number) =>
     perm
       .filter(({ permType }) => permType === kind || permType === 2)
       .map((permission) => {
-        const isPrefix = parseKeyRange(BY_PREFIX, [permission.key]).rangeEnd === permission.rangeEnd
+        const isPrefix =
+          parseKeyRange(BY_PREFIX, [permission.key]).rangeEnd === permission.rangeEnd &&
+          !(hasDetailedOutput && permission.key === '')
         return `\t${formatPermissionRange(permission)}${isPrefix ? ` (prefix ${permission.key})` : ''}\n`
       })
       .join('')

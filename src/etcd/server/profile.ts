@@ -124,11 +124,6 @@ interface VersionRules {
 }
 
 interface ClientApi {
-  /**
-   * The status of `snapshot restore` and `snapshot status` in etcdctl. Both commands have moved to
-   * etcdutl.
-   */
-  readonly offlineCommands: 'supported' | 'deprecated' | 'removed'
   /** The release of grpc-gateway, which decides how JSON is parsed and errors are formatted. */
   readonly gateway: '1.9' | '1.16' | '2'
   /** The gRPC methods and gateway paths that only later versions have. */
@@ -254,7 +249,6 @@ const V3_4: ServerProfile = {
   limitsVersionRequests: false,
   v2Requests: 'all',
   checksV2Keys: false,
-  offlineCommands: 'supported',
   gateway: '1.9',
   missingCalls: [
     'etcdserverpb.Auth/AuthStatus',
@@ -316,7 +310,6 @@ const V3_5: ServerProfile = {
   runsOnlyDowngradeTarget: true,
   checksDowngradeOnJoin: true,
   checksV2Keys: true,
-  offlineCommands: 'deprecated',
   gateway: '1.16',
   missingCalls: [],
   hasHealthProbes: true,
@@ -362,7 +355,6 @@ const V3_6: ServerProfile = {
   downgradeCrash: 'panic',
   limitsVersionRequests: true,
   v2Requests: 'cluster',
-  offlineCommands: 'removed',
   gateway: '2',
   keepsChecksUnderAlarm: true,
   learnerCode: 9,
