@@ -109,7 +109,7 @@ describe('snapshot restore', () => {
       etcdctl('16s', 'snapshot restore backup.db', 'defaults'),
     ])
     expect(results).toMatchObject({
-      inUse: '1 Error: data-dir "m1.etcd" not empty or could not be read',
+      inUse: '1 Error: data-dir "m1.etcd" exists',
       missing: '1 Error: open other.db: no such file or directory',
       unlisted: `1 Error: couldn't find local name "m9" in the initial cluster configuration`,
       unmarked: '128 Error: --mark-compacted required if --revision-bump > 0',

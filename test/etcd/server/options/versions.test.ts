@@ -1,5 +1,6 @@
 // The behaviour of 3.6 and 3.7 is read in upstream's source.
 
+import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { type EtcdVersion, V3_VERSIONS } from '../../../../src/base/version.ts'
 import { validateCompactionRetention } from '../../../../src/etcd/server/boot/config-errors.ts'
@@ -157,4 +158,15 @@ describe.each(V3_VERSIONS)('what %s lists as simulated changes the configuration
     })
     expect(unread.map(({ name }) => name)).toEqual([])
   })
+})
+
+test('the server reads every field of its configuration', () => {
+  const source = readdirSync('src/etcd', { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts') && !/v04|options.(v3-)?config\.ts/.test(path))
+    .map((path) => readFileSync(`src/etcd/${path}`, 'utf8'))
+    .join('\n')
+  const config = configOf('3.6', '')
+  const fields = Object.keys({ ...config, ...config.v3, ...config.proxyTimes })
+
+  expect(fields.filter((field) => !new RegExp(`\\b${field}\\b`).test(source))).toEqual([])
 })
