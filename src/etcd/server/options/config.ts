@@ -89,8 +89,6 @@ export interface Config {
     readonly failureWaitUs: Micros
     readonly refreshUs: Micros
     readonly dialUs: Micros
-    readonly writeUs: Micros
-    readonly readUs: Micros
   }
   readonly tickUs: Micros
   readonly electionTicks: number
@@ -369,8 +367,6 @@ function proxyTimesOf(settings: Settings): Config['proxyTimes'] {
     failureWaitUs: timeOf('proxy-failure-wait'),
     refreshUs: timeOf('proxy-refresh-interval'),
     dialUs: timeOf('proxy-dial-timeout'),
-    writeUs: timeOf('proxy-write-timeout'),
-    readUs: timeOf('proxy-read-timeout'),
   }
 }
 

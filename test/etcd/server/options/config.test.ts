@@ -76,8 +76,6 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
       failureWaitUs: 5_000_000,
       refreshUs: 30_000_000,
       dialUs: 1_000_000,
-      writeUs: 5_000_000,
-      readUs: 0,
     },
     tickUs: 100_000,
     electionTicks: 10,
