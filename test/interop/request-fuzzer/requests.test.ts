@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RELEASES } from '../releases.ts'
+import { ETCD_34, RELEASES } from '../releases.ts'
 import { searchRequests } from './search.ts'
 
 const OPTIONS = { seed: 'ci', requests: 2000, ip: '127.78.1.1', maxDifferences: 1 }
@@ -13,3 +13,20 @@ test.for(RELEASES)(
     expect((await searchRequests(release, OPTIONS)).differences).toEqual([])
   },
 )
+
+test('an injected bug is found and shrunk', { timeout: TIMEOUT_MS }, async () => {
+  const { differences } = await searchRequests(ETCD_34, {
+    ...OPTIONS,
+    // This sequence compacts early.
+    seed: 'bug241',
+    requests: 30,
+    sequenceLength: 30,
+    bugs: ['compaction-drops-latest'],
+  })
+
+  expect(differences).toHaveLength(1)
+  expect(differences[0]?.requests).toContainEqual(
+    expect.objectContaining({ method: 'etcdserverpb.KV/Compact' }),
+  )
+  expect(differences[0]?.requests.length).toBeLessThan(10)
+})
