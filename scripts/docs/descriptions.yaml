@@ -331,7 +331,6 @@ errors:
   FORMAT_UNIT_PATH_CONFLICT: A file is defined under both systemd.units and storage.files.
   FORMAT_UNIT_TEXT: The contents of a unit are not valid systemd syntax.
   FORMAT_UNKNOWN_KEY: A key is unknown, and is ignored with everything under it.
-  GATEWAY_BAD_OPTION: An option of `serve` is invalid, or conflicts with another.
   SCENARIO_OTHER_RELEASE: The scenario names a patch release, and another release of that minor version is simulated.
   SCENARIO_OTHER_VERSION: A flag or variable belongs to another etcd version. Remove it, or change etcd-version.
   STEP_NO_EFFECT: A step had nothing to act on. Change it, or give it allow-failure.

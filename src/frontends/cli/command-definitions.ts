@@ -459,7 +459,9 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
 }
 
 function defineExec({ program, terminal, setExitCode }: CommandContext): void {
+  // The options after the name of the user's program are that program's, even without `--`.
   const command = program
+    .enablePositionalOptions()
     .command('exec')
     .description('search for faults under which a program in any language fails')
     .showHelpAfterError(formatUsageHint(terminal, 'exec', '-- etcdctl put colour green'))
@@ -477,7 +479,7 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
       'run once for each seed from A to B (default: 1..30, until the first failure)',
       parseSeedRange,
     )
-    .option('--jobs <N>', 'number of runs at a time (default: 10)', parseJobs)
+    .option('--jobs <N>', 'maximum number of runs at a time (default: 10)', parseJobs)
     .option('--bail <N>', 'stop after N failures', parsePositiveInteger)
     .option(
       '--timeout <TIME>',

@@ -48,7 +48,6 @@ function createProgram(terminal: Terminal, setExitCode: (code: ExitCode) => void
   program
     .option('--version', 'print the version and exit')
     .allowExcessArguments()
-    .enablePositionalOptions()
     .passThroughOptions()
   program.action(async (options) => {
     const [arg] = program.args

@@ -6,6 +6,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { listClientHosts } from './clients.ts'
 
 /** Receives the `client.*` events of one external request, in order. */
 export type ResponseListener = (record: TraceRecord) => void
@@ -20,7 +21,7 @@ export interface SessionOptions {
   readonly isRecording: boolean
   /** Called when the simulation throws. The session continues. */
   readonly onError: (error: Error) => void
-  /** Called just before a `reset-connections` action takes effect. */
+  /** Called just before a `reset-connections` action takes effect, if clients are told apart. */
   readonly onResetConnections?: (action: Extract<Action, { kind: 'reset-connections' }>) => void
 }
 
@@ -164,8 +165,10 @@ export class Session {
     }
     const kinds = ['client.head', 'client.chunk', 'client.responded', 'client.failed'] as const
     for (const kind of kinds) run.on(kind, notify)
+    const { onResetConnections } = this.options
+    if (onResetConnections === undefined || listClientHosts(this.scenario).length === 0) return run
     run.listeners.on('action.applied', ({ event: { action } }) => {
-      if (action.kind === 'reset-connections') this.options.onResetConnections?.(action)
+      if (action.kind === 'reset-connections') onResetConnections(action)
     })
     return run
   }

@@ -1,6 +1,8 @@
 // One run of `etcdsim exec`: the command against a fresh served cluster, and the verdict on both.
 
 import { setMaxListeners } from 'node:events'
+import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import type { FailureFacts } from '../../../harness/run/failure.ts'
@@ -97,8 +99,23 @@ function describeFailure({ status }: ProcessEnd, calls: readonly ClientCall[], t
     : [{ name: 'idle', message: 'The command sent no request to the cluster.' }]
 }
 
+const IDLE_CHECK_MS = 50
+const MAX_UTILIZATION = 0.5
+
+/**
+ * Resolves once this process is idle for much of the time. Another run on a busy event loop would
+ * slow down all clusters, until their clients time out without any fault.
+ */
+async function waitForSpareTime(signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const before = performance.eventLoopUtilization()
+    await sleep(IDLE_CHECK_MS)
+    if (performance.eventLoopUtilization(before).utilization < MAX_UTILIZATION) return
+  }
+}
+
 export interface Pool {
-  /** The number of tasks that run at once. */
+  /** The maximum number of tasks that run at once. */
   readonly jobs: number
   /** Aborts all tasks. */
   readonly signal: AbortSignal
@@ -107,7 +124,7 @@ export interface Pool {
 /**
  * Runs up to `jobs` tasks at once, and yields their results in order. A task mostly waits, so all
  * share this process. When the caller stops early, the remaining tasks are aborted and awaited.
- * @param items Read only when a task can start.
+ * @param items Read only when there is room for another task.
  */
 export async function* overlap<I, R>(
   items: Iterable<I>,
@@ -120,10 +137,14 @@ export async function* overlap<I, R>(
   signal.addEventListener('abort', abort)
   const iterator = items[Symbol.iterator]()
   const results: Promise<R | undefined>[] = []
+  let turn = Promise.resolve()
   const startNext = (): void => {
     const next = signal.aborted || controller.signal.aborted ? undefined : iterator.next()
     if (next === undefined || next.done === true) return
-    const result = task(next.value, controller.signal, abort)
+    turn = turn.then(() => waitForSpareTime(controller.signal))
+    const result = turn.then(() =>
+      controller.signal.aborted ? undefined : task(next.value, controller.signal, abort),
+    )
     result.then(startNext, abort)
     results.push(result)
   }
