@@ -1,8 +1,20 @@
-import { type AuthError, type AuthStore, type Permission, ROOT, type User } from './store.ts'
+import {
+  type AuthError,
+  type AuthStore,
+  type Permission,
+  ROOT,
+  refreshPermissions,
+  type User,
+} from './store.ts'
 
 // User and role administration. Each function returns an error, or undefined on success.
 //
 // Source: etcd v3.4.23, auth/store.go.
+
+function commitChange(auth: AuthStore): void {
+  auth.revision += 1
+  refreshPermissions(auth)
+}
 
 /** Enables authentication. Requires a `root` user with the `root` role. */
 export function enableAuth(auth: AuthStore): AuthError | undefined {
@@ -11,13 +23,14 @@ export function enableAuth(auth: AuthStore): AuthError | undefined {
   if (root === undefined) return 'root-user-missing'
   if (!root.roles.includes(ROOT)) return 'root-role-missing'
   auth.isEnabled = true
+  refreshPermissions(auth)
   return undefined
 }
 
 export function disableAuth(auth: AuthStore): undefined {
   if (!auth.isEnabled) return
   auth.isEnabled = false
-  auth.revision += 1
+  commitChange(auth)
 }
 
 /** @param password Null for a user created with `--no-password`. */
@@ -33,14 +46,14 @@ export function addUser(
 
 function putUser(auth: AuthStore, name: string, user: User): undefined {
   auth.users.set(name, user)
-  auth.revision += 1
+  commitChange(auth)
 }
 
 /** Deletes a user. `root` cannot be deleted while authentication is enabled. */
 export function deleteUser(auth: AuthStore, name: string): AuthError | undefined {
   if (auth.isEnabled && name === ROOT) return 'invalid-auth-management'
   if (!auth.users.delete(name)) return 'user-not-found'
-  auth.revision += 1
+  commitChange(auth)
   return undefined
 }
 
@@ -93,7 +106,7 @@ export function addRole(auth: AuthStore, name: string): AuthError | undefined {
 
 function putRole(auth: AuthStore, name: string, permissions: readonly Permission[]): undefined {
   auth.roles.set(name, permissions)
-  auth.revision += 1
+  commitChange(auth)
 }
 
 /** Deletes a role and revokes it from all users. */
@@ -104,7 +117,7 @@ export function deleteRole(auth: AuthStore, name: string): AuthError | undefined
     if (!user.roles.includes(name)) continue
     auth.users.set(owner, { ...user, roles: user.roles.filter((role) => role !== name) })
   }
-  auth.revision += 1
+  commitChange(auth)
   return undefined
 }
 

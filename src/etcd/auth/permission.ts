@@ -37,10 +37,8 @@ export function checkKeyPermission(
   if (!auth.isEnabled) return undefined
   if (authInfo.revision === 0) return 'user-name-empty'
   if (authInfo.revision < auth.revision) return 'old-auth-revision'
-  const user = auth.users.get(authInfo.user)
-  if (user === undefined) return 'permission-denied'
   if (hasRootRole(auth, authInfo.user)) return undefined
-  const granted = user.roles.flatMap((role) => auth.roles.get(role) ?? [])
+  const granted = auth.granted.get(authInfo.user) ?? []
   const type = access.kind === 'read' ? PERMISSION.READ : PERMISSION.WRITE
   const applicable = granted.filter(
     ({ permType }) => permType === type || permType === PERMISSION.READWRITE,

@@ -25,6 +25,9 @@ export interface User {
   readonly roles: readonly string[]
 }
 
+/** The permissions of all the roles of each user, by user name. */
+export type PermissionCache = ReadonlyMap<string, readonly Permission[]>
+
 /** Users and roles by name. The map values are immutable. */
 export interface AuthStore {
   isEnabled: boolean
@@ -32,6 +35,8 @@ export interface AuthStore {
   revision: number
   readonly users: Map<string, User>
   readonly roles: Map<string, readonly Permission[]>
+  /** What key permissions are checked against. Rebuilt whenever users or roles change. */
+  granted: PermissionCache
 }
 
 /** The reasons for which the auth store rejects a request. */
@@ -61,7 +66,13 @@ export const ROOT = 'root'
 
 /** Creates an empty store with authentication disabled. */
 export function createAuthStore(): AuthStore {
-  return { isEnabled: false, revision: 1, users: new Map(), roles: new Map() }
+  return { isEnabled: false, revision: 1, users: new Map(), roles: new Map(), granted: new Map() }
+}
+
+/** Source: etcd v3.5.30, auth/range_perm_cache.go, refreshRangePermCache. */
+export function refreshPermissions(auth: AuthStore): void {
+  const grantedTo = ({ roles }: User) => roles.flatMap((role) => auth.roles.get(role) ?? [])
+  auth.granted = new Map([...auth.users].map(([name, user]) => [name, grantedTo(user)]))
 }
 
 export function cloneAuthStore({ users, roles, ...rest }: AuthStore): AuthStore {
@@ -81,7 +92,15 @@ export function saveAuthStore({ isEnabled, revision, users, roles }: AuthStore):
 }
 
 export function recoverAuthStore({ isEnabled, revision, users, roles }: SavedAuthStore): AuthStore {
-  return { isEnabled, revision, users: new Map(users), roles: new Map(roles) }
+  const auth = {
+    ...createAuthStore(),
+    isEnabled,
+    revision,
+    users: new Map(users),
+    roles: new Map(roles),
+  }
+  refreshPermissions(auth)
+  return auth
 }
 
 /** Returns a 32-bit hash of the store; 0 before the first change. */

@@ -1,5 +1,6 @@
+import type { PermissionCache } from '../auth/store.ts'
 import type { DiscoveryRules } from '../discovery/bug-hooks.ts'
-import type { Mvcc } from '../mvcc/mvcc.ts'
+import type { Mvcc, SavedMvcc } from '../mvcc/mvcc.ts'
 import type { TxnRequest } from '../mvcc/request.ts'
 import type { RaftHooks } from '../raft/bug-hooks.ts'
 import type { HardState } from '../raft/ready.ts'
@@ -73,6 +74,10 @@ interface V3Rules {
   appliesAgain(index: number, lastBefore: number): boolean
   /** Whether a put with a different lease detaches the key from its previous lease. */
   readonly detachesFromOldLease: boolean
+  /** Returns the keys that a member loads from its own snapshot or the leader's. */
+  restoreKeys(saved: SavedMvcc): SavedMvcc
+  /** Returns the permission cache of a member that has installed a snapshot from the leader. */
+  permissionsAfterSnapshot(rebuilt: PermissionCache, previous: PermissionCache): PermissionCache
   /** Whether snapshots include leases. */
   readonly savesLeases: boolean
   /** Whether compaction keeps the latest revision of each key. */
@@ -109,6 +114,8 @@ export const REAL_MEMBER_RULES: MemberRules = {
   txnToPropose: (request) => request,
   appliesAgain: () => false,
   detachesFromOldLease: true,
+  restoreKeys: (saved) => saved,
+  permissionsAfterSnapshot: (rebuilt) => rebuilt,
   savesLeases: true,
   keepsLatest: true,
   learnersVote: false,

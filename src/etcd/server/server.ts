@@ -46,7 +46,7 @@ export function createServer(
   if (profileOf(system).hasBootstrapPhase)
     membership.version = versions.cluster ?? membership.version
   const backend = createBackend(storage.hardState.commit)
-  if (saved?.v3 !== undefined) recoverBackend(backend, saved.v3)
+  if (saved?.v3 !== undefined) recoverBackend(backend, saved.v3, rules.member)
   const { term = 0 } = snapshot ?? {}
   const { commit } = storage.hardState
   const index = snapshot === null ? 0 : rules.member.appliedIndexOnRestart(snapshot.index, commit)

@@ -9,7 +9,7 @@ import { type Issue, SimError } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import type { BootstrapEvidence } from '../../etcd/discovery/bug-hooks.ts'
 import type { Registration } from '../../etcd/discovery/registration.ts'
-import type { Mvcc } from '../../etcd/mvcc/mvcc.ts'
+import type { Mvcc, SavedMvcc } from '../../etcd/mvcc/mvcc.ts'
 import { COMPARE_RESULT, COMPARE_TARGET, type TxnRequest } from '../../etcd/mvcc/request.ts'
 import { evaluateCompares } from '../../etcd/mvcc/transaction.ts'
 import type { VoteRequest } from '../../etcd/raft/bug-hooks.ts'
@@ -135,7 +135,7 @@ export const BUGS: readonly InjectedBug[] = [
       'Messages with a stale term are dropped without a response. The leader never learns the ' +
       'higher term of a returning member, which therefore cannot rejoin.',
   },
-  // Source: etcd issues 15271 and 18089.
+  // Not modelled on a known issue.
   {
     name: 'watch-gap',
     replaces: 'member.v2WatchStartIndex',
@@ -233,7 +233,7 @@ export const BUGS: readonly InjectedBug[] = [
       'A new leader treats all leases as expired instead of refreshing their TTLs. Keys are ' +
       'deleted while their owners are still alive.',
   },
-  // Source: etcd issue 18089.
+  // Not modelled on a known issue.
   {
     name: 'watch-skips-history',
     replaces: 'member.watchStartRevision',
@@ -346,7 +346,56 @@ export const BUGS: readonly InjectedBug[] = [
       'A leader accepts a second membership change before the first is applied. The old and new ' +
       'configurations can then form disjoint majorities.',
   },
+  // Source: etcd issue 14571 and pull request 14574.
+  {
+    name: 'stale-permission-cache',
+    replaces: 'member.permissionsAfterSnapshot',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, permissionsAfterSnapshot: (_, previous) => previous },
+    }),
+    description:
+      'A member that installs a snapshot keeps its cache of permissions until users or roles next ' +
+      'change. It refuses writes that the other members apply, or the reverse.',
+  },
+  // Source: etcd issue 17780. Real etcd also had to crash before the compaction had finished.
+  {
+    name: 'restore-lowers-revision',
+    replaces: 'member.restoreKeys',
+    inject: (hooks) => ({
+      ...hooks,
+      member: {
+        ...hooks.member,
+        restoreKeys: (saved) => ({ ...saved, revision: saved.changes.at(-1)?.modRevision ?? 1 }),
+      },
+    }),
+    description:
+      'A member that loads its keys takes the revision from the newest stored change. If that was ' +
+      'a deletion and compaction has removed it, the revision decreases.',
+  },
+  // Source: etcd issue 19179 and pull request 19188. In real etcd the deletion was left out of the
+  // index, and then removed by the compaction that a crash had interrupted.
+  {
+    name: 'restore-drops-tombstone',
+    replaces: 'member.restoreKeys',
+    inject: (hooks) => ({
+      ...hooks,
+      member: { ...hooks.member, restoreKeys: dropLeadingTombstones },
+    }),
+    description:
+      'A member that loads its keys skips a deletion that is the oldest stored change of its key. ' +
+      'From etcd 3.5 on, a watch that starts at the compacted revision then misses the deletion.',
+  },
 ]
+
+function dropLeadingTombstones(saved: SavedMvcc): SavedMvcc {
+  const indexed = new Set<string>()
+  const changes = saved.changes.filter(({ key, isDelete }) => {
+    if (!isDelete) indexed.add(key)
+    return indexed.has(key)
+  })
+  return { ...saved, changes }
+}
 
 function forceAdmission(
   registrations: readonly Registration[],

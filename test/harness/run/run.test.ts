@@ -203,7 +203,7 @@ describe('a verdict', () => {
 
     expect(start).toThrow(SimError)
     expect(start).toThrowErrorMatchingInlineSnapshot(
-      `[SimError: Unknown bug "assume-dead-mean-new". Did you mean "assume-dead-means-new"? Use one of vote-not-persisted, torn-vote-record, term-reset-on-restart, ack-before-fsync, single-node-early-ack, rejoin-empty-directory, local-leader-read, applied-index-ahead, stale-term-ignored, watch-gap, discovery-over-admission, ttl-uses-local-clock, short-log-elected, half-is-a-majority, assume-dead-means-new, read-without-index, lease-not-refreshed-on-promote, watch-skips-history, txn-compare-before-apply, entry-applied-twice, snapshot-without-leases, compaction-drops-latest, learner-counts, removed-member-counts, key-keeps-old-lease, two-changes-at-once. [BUG_UNKNOWN]]`,
+      `[SimError: Unknown bug "assume-dead-mean-new". Did you mean "assume-dead-means-new"? Use one of vote-not-persisted, torn-vote-record, term-reset-on-restart, ack-before-fsync, single-node-early-ack, rejoin-empty-directory, local-leader-read, applied-index-ahead, stale-term-ignored, watch-gap, discovery-over-admission, ttl-uses-local-clock, short-log-elected, half-is-a-majority, assume-dead-means-new, read-without-index, lease-not-refreshed-on-promote, watch-skips-history, txn-compare-before-apply, entry-applied-twice, snapshot-without-leases, compaction-drops-latest, learner-counts, removed-member-counts, key-keeps-old-lease, two-changes-at-once, stale-permission-cache, restore-lowers-revision, restore-drops-tombstone. [BUG_UNKNOWN]]`,
     )
   })
 })

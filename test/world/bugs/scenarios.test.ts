@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { attempt } from '../../../src/harness/explore/failure.ts'
 import { scenarioSize } from '../../../src/harness/explore/scenario-size.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
 import { BUG_NAMES } from '../../../src/world/bugs/registry.ts'
@@ -25,4 +26,21 @@ test('a fix can be tried that moves a data directory while its unit has restarte
   const run = runScenario(loadScenario('scenarios/bugs/rejoin-empty-directory.yaml'))
 
   expect(run.verifyFixes()).not.toEqual([])
+})
+
+test('a violation by a watcher of all keys says so, instead of printing its NUL key', () => {
+  const text = `
+    cluster: 1
+    bugs: [watch-skips-history]
+    steps:
+      - { at: 5s, etcdctl: put k 1 }
+      - { at: 6s, etcdctl: 'watch "" --prefix --rev=2' }
+      - { at: 7s, etcdctl: put k 2 }
+    duration: 8s`
+
+  const { violations } = runScenario(parseScenario(text, { file: 'w.yaml', read: () => undefined }))
+
+  expect(violations.map(({ message }) => message)).toEqual([
+    'On m1, the watcher on all keys missed the put of k at revision 2.',
+  ])
 })

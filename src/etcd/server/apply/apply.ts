@@ -105,7 +105,10 @@ export function applySnapshot(
   const { watchers } = replica.store
   replica.store = { ...recoverStore(saved), watchers }
   recoverMembership(replica.membership, saved.nodes)
-  recoverBackend(replica.backend, saved.v3)
+  const { backend, rules } = replica
+  const { granted } = backend.users
+  recoverBackend(backend, saved.v3, rules.member)
+  backend.users.granted = rules.member.permissionsAfterSnapshot(backend.users.granted, granted)
   replica.applied = { index, term }
   recordDowngradeTarget(replica, system)
   if (exitIfDowngraded(replica, system)) return

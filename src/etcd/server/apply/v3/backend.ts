@@ -26,6 +26,7 @@ import {
   type SavedMvcc,
   saveMvcc,
 } from '../../../mvcc/mvcc.ts'
+import { type MemberRules, REAL_MEMBER_RULES } from '../../bug-hooks.ts'
 
 /** An active alarm. `memberId` is an unsigned decimal string, which is not validated. */
 export interface Alarm {
@@ -150,10 +151,14 @@ export function saveBackend(backend: Backend): SavedBackend | undefined {
  * Restores the v3 state from a snapshot, and reinstalls the guards of active alarms.
  * Source: etcd v3.4.23, etcdserver/server.go, applySnapshot and restoreAlarms.
  */
-export function recoverBackend(backend: Backend, saved: SavedBackend | undefined): void {
+export function recoverBackend(
+  backend: Backend,
+  saved: SavedBackend | undefined,
+  rules: MemberRules = REAL_MEMBER_RULES,
+): void {
   const fresh = createBackend(0)
   const { keys, leases, users, alarms, size } = saved ?? {}
-  backend.keys = keys === undefined ? fresh.keys : recoverMvcc(keys)
+  backend.keys = keys === undefined ? fresh.keys : recoverMvcc(rules.restoreKeys(keys))
   backend.leases = leases === undefined ? fresh.leases : recoverLeases(leases)
   backend.users = users === undefined ? fresh.users : recoverAuthStore(users)
   backend.usersDigest = digestAuthStore(backend.users)
