@@ -24,11 +24,11 @@ export const KNOWN_BUGS = {
   'transfer-before-change-applied':
     'the target of a leadership transfer campaigns although it has not applied a committed membership change, and so counts the votes of outdated voters',
   'watch-misses-compacted-deletion':
-    'a watcher does not receive a deletion at exactly the compacted revision (etcd issues 18089 and 19179)',
+    'a watcher does not receive a deletion at exactly the compacted revision (etcd issue 18089)',
   'progress-overtakes-events':
     'a progress request is answered although a watcher on the stream has not caught up (etcd issues 15220 and 15237)',
   'progress-before-start-revision':
-    'a watcher whose start revision is in the future is notified of progress to an earlier revision (etcd issue 17507)',
+    'a watcher whose start revision is in the future is notified of progress to an earlier revision (etcd issue 20221)',
   'lock-without-lease':
     'a waiter whose key was deleted, as when its lease expired, still gets the lock (etcd issue 11456)',
   'update-unlists-learner':
@@ -37,7 +37,9 @@ export const KNOWN_BUGS = {
   'alarm-disables-auth': 'permissions are not checked once an alarm has been raised',
   'open-watch-unchecked': 'a watch from a key onwards needs permission only for that key',
   'watch-restarts-after-snapshot':
-    'when its member receives a snapshot, a watcher goes back to the revision at which it last caught up, or starts before its start revision (etcd PRs 15515 and 20290)',
+    'when its member receives a snapshot, a watcher goes back to the revision at which it last caught up (etcd issue 15271)',
+  'watch-forgets-start-revision':
+    'when its member receives a snapshot, a watcher whose start revision is in the future gets earlier events (etcd issue 20221)',
   'stalled-leader-keeps-leases':
     'a deposed leader whose disk is stalled still renews and revokes leases (etcd issue 15247)',
   'txn-read-splits-members':

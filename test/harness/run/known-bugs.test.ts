@@ -184,6 +184,7 @@ describe.each([
   'transfer-before-change-applied',
   'open-watch-unchecked',
   'watch-restarts-after-snapshot',
+  'watch-forgets-start-revision',
   'stalled-leader-keeps-leases',
   'update-unlists-learner',
 ])('an invariant exempts %s', (name) => {

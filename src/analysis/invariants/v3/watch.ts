@@ -209,7 +209,9 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   const first = events[0]?.kv?.modRevision ?? 0
   if (watcher.mayRestart && first < watcher.next) {
     const problem = `went back from revision ${watcher.next} to ${first}`
-    report(context, watcher.request, problem, 'watch-restarts-after-snapshot')
+    const isEarly = first < watcher.request.startRevision
+    const knownBug = isEarly ? 'watch-forgets-start-revision' : 'watch-restarts-after-snapshot'
+    report(context, watcher.request, problem, knownBug)
     Object.assign(watcher, { next: first, cursor: first })
   }
   const last = events.at(-1)?.kv?.modRevision ?? 0
