@@ -1,10 +1,16 @@
 import { assertDefined } from '../../src/base/assert.ts'
-import { detectBug, shrinkDetectedBug } from '../../src/harness/explore/bug-detection.ts'
+import {
+  detectBug,
+  type SoughtBug,
+  shrinkDetectedBug,
+} from '../../src/harness/explore/bug-detection.ts'
 import { formatCheckName } from '../../src/harness/run/failure.ts'
+import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
 import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds, medianOf } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'
+import { readTrackRecord } from './track-record.ts'
 
 /** CPU seconds after which a bug counts as missed. */
 const BUDGET_SECONDS = 120
@@ -25,32 +31,55 @@ interface Detection {
 const readFlag = (flags: readonly string[], name: string): string | undefined =>
   flags.includes(name) ? flags[flags.indexOf(name) + 1] : undefined
 
+interface Search {
+  readonly name: string
+  readonly bug: SoughtBug
+  /** The runs that the track record names. Absent for the default runs. */
+  readonly fuzz?: FuzzOptions
+}
+
+/**
+ * Returns a search for each injected bug, or with `--track-record` for each bug in
+ * docs/track-record.md. `--bug NAME` selects one of them.
+ */
+function listSearches(flags: readonly string[]): readonly Search[] {
+  const only = readFlag(flags, '--bug')
+  if (!flags.includes('--track-record')) {
+    return (only === undefined ? BUGS : findBugs([only])).map((bug) => ({ name: bug.name, bug }))
+  }
+  const rows = readTrackRecord().filter(({ name }) => only === undefined || name === only)
+  if (rows.length === 0) throw new Error(`The track record has no search for "${only}".`)
+  return rows
+}
+
 /** `--from N` selects other seeds than 1, 2, 3 and so on. */
 function measure(name: string, flags: readonly string[]): Detection {
   const firstSeed = Number(readFlag(flags, '--from') ?? 1)
   const start = cpuSeconds()
   const shouldStop = () => cpuSeconds() - start > BUDGET_SECONDS
   const options = { maxRuns: Number.POSITIVE_INFINITY, firstSeed, shouldStop }
-  const bug = assertDefined(findBugs([name])[0], 'the bug exists')
-  const { found, runs } = detectBug(bug, options)
+  const search = listSearches(flags).find((one) => one.name === name)
+  const { bug, fuzz } = assertDefined(search, 'the bug exists')
+  const { found, runs } = detectBug(bug, { ...options, fuzz })
   const seconds = cpuSeconds() - start
   if (found === null) return { seconds, runs, check: null, details: '' }
+  const check = formatCheckName(found.violation)
+  const option = typeof bug === 'string' ? '--fail-on-known-bugs' : `--bug ${name}`
+  const command = `etcdsim run ${found.target} --seed ${found.seed} ${option}`
+  // The bugs of the track record have scenarios already, and are not shrunk.
+  if (typeof bug === 'string' || fuzz !== undefined)
+    return { seconds, runs, check, details: `: ${command}` }
   const { size, isMinimal } = shrinkDetectedBug(bug, found.seed, {
     shouldStop: () => cpuSeconds() - start > seconds + SHRINK_SECONDS,
   })
   const shrunk = `size ${size}${isMinimal ? '' : ' or less'}`
-  const details = `, ${shrunk}: etcdsim run ${found.target} --seed ${found.seed} --bug ${name}`
-  return { seconds, runs, check: formatCheckName(found.violation), details }
+  return { seconds, runs, check, details: `, ${shrunk}: ${command}` }
 }
 
-/**
- * Prints the CPU time until fuzzing detects each injected bug, or the one that `--bug NAME` selects.
- * Returns false if it misses one.
- */
+/** Prints the CPU time until fuzzing detects each bug. Returns false if it misses one. */
 function run(flags: readonly string[]): boolean {
   console.log(`detection (CPU seconds until fuzzing finds a bug; budget: ${BUDGET_SECONDS} s each)`)
-  const only = readFlag(flags, '--bug')
-  const results = (only === undefined ? BUGS : findBugs([only])).map(({ name }) => {
+  const results = listSearches(flags).map(({ name }) => {
     const result = measureInSubprocess<Detection>('detection', name, flags)
     const { seconds, runs, check, details } = result
     console.log(

@@ -1,16 +1,21 @@
+import type { KnownBugName } from '../../analysis/invariants/known-bugs.ts'
+import type { EtcdVersion } from '../../base/version.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
 import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
 import { generateFuzzScenario } from '../fuzz/generate.ts'
 import { formatFuzzName } from '../fuzz/names.ts'
-import type { FailureFacts } from '../run/failure.ts'
+import { describeViolation, type FailureFacts } from '../run/failure.ts'
 import type { FuzzOptions } from '../scenario/fuzz-options.ts'
 import { attempt, findMainFailure } from './failure.ts'
 import { type ShrinkResult, shrink } from './shrink.ts'
 import type { ShrinkerOptions } from './shrinker.ts'
 
-/** The result of fuzzing for one injected bug. */
+/** An injected bug, or the name of a known upstream bug. */
+export type SoughtBug = InjectedBug | KnownBugName
+
+/** The result of fuzzing for one bug. */
 export interface BugDetection {
-  readonly bug: InjectedBug
+  readonly bug: SoughtBug
   /** The fuzz run that detected the bug, or null if none did. */
   readonly found: {
     readonly target: string
@@ -26,25 +31,34 @@ export interface DetectionOptions {
   readonly maxRuns: number
   /** The first of the consecutive seeds to try. Default: 1. */
   readonly firstSeed?: number
+  /** The runs to generate. Default: all kinds, on a version that can show the bug. */
+  readonly fuzz?: FuzzOptions | undefined
   /** Called before each run. Returning true stops the search. */
   readonly shouldStop?: () => boolean
 }
 
 /**
- * Fuzzes for an injected bug with consecutive seeds, until the bug is detected or the search is
- * stopped. A seed counts only if it fails with the bug and passes without it.
+ * Fuzzes for a bug with consecutive seeds, until the bug is detected or the search is stopped. For
+ * an injected bug, a seed counts only if it fails with the bug and passes without it. For a known
+ * upstream bug, it counts if the run names that bug.
  */
 export function detectBug(
-  bug: InjectedBug,
-  { maxRuns, firstSeed = 1, shouldStop = () => false }: DetectionOptions,
+  bug: SoughtBug,
+  {
+    maxRuns,
+    firstSeed = 1,
+    fuzz = fuzzOptionsFor(bug),
+    shouldStop = () => false,
+  }: DetectionOptions,
 ): BugDetection {
   let runs = 0
   while (runs < maxRuns && !shouldStop()) {
     const seed = `${firstSeed + runs}`
     runs += 1
-    const violation = fuzzWithBug(bug, seed)
+    const violation =
+      typeof bug === 'string' ? fuzzForKnownBug(bug, fuzz, seed) : fuzzWithBug(bug, fuzz, seed)
     if (violation === undefined) continue
-    return { bug, found: { target: formatFuzzName(fuzzOptionsFor(bug)), seed, violation }, runs }
+    return { bug, found: { target: formatFuzzName(fuzz), seed, violation }, runs }
   }
   return { bug, found: null, runs }
 }
@@ -60,18 +74,32 @@ export function shrinkDetectedBug(
 }
 
 /**
- * Returns the fuzz options under which a bug can be detected. Only etcd 0.4 uses the hook that
- * `assume-dead-means-new` replaces. etcd 3.4 uses all other hooks, including those of the v2 API
- * and v2 discovery.
+ * The injected bugs that etcd 3.4 cannot show. It uses the hooks of all the others, including those
+ * of the v2 API and v2 discovery.
  */
-const fuzzOptionsFor = ({ name }: InjectedBug): FuzzOptions => ({
-  etcdVersion: name === 'assume-dead-means-new' ? '0.4' : '3.4',
+const VERSION_BY_BUG: Readonly<Record<string, EtcdVersion>> = {
+  'assume-dead-means-new': '0.4',
+  'restore-drops-tombstone': '3.6',
+}
+
+const fuzzOptionsFor = (bug: SoughtBug): FuzzOptions => ({
+  etcdVersion: VERSION_BY_BUG[typeof bug === 'string' ? bug : bug.name] ?? '3.4',
   allowQuorumLoss: false,
 })
 
-function fuzzWithBug(bug: InjectedBug, seed: string): FailureFacts | undefined {
+function fuzzForKnownBug(
+  name: KnownBugName,
+  fuzz: FuzzOptions,
+  seed: string,
+): FailureFacts | undefined {
+  const { failures, run } = attempt(generateFuzzScenario(fuzz, seed))
+  const exempted = run.checks.exemptions.map((violation) => describeViolation(violation))
+  return findMainFailure([...failures, ...exempted].filter(({ knownBug }) => knownBug === name))
+}
+
+function fuzzWithBug(bug: InjectedBug, fuzz: FuzzOptions, seed: string): FailureFacts | undefined {
   const bugs = [BUG_NAMES.includes(bug.name) ? bug.name : bug]
-  const scenario = generateFuzzScenario(fuzzOptionsFor(bug), seed, { bugs })
+  const scenario = generateFuzzScenario(fuzz, seed, { bugs })
   const { verdict, failures } = attempt(scenario, { bugs })
   const isNew = verdict.kind === 'failed' && attempt(scenario).failures.length === 0
   return isNew ? findMainFailure(failures) : undefined

@@ -1,0 +1,34 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { readTrackRecord, TRACK_RECORD_PAGE } from '../../scripts/bench/track-record.ts'
+import { INVARIANTS } from '../../src/analysis/invariants/registry.ts'
+import { detectBug } from '../../src/harness/explore/bug-detection.ts'
+import { longTest } from '../support/long-suite.ts'
+
+const page = readFileSync(TRACK_RECORD_PAGE, 'utf8')
+const tracked = readTrackRecord()
+
+test("has a row for each of the 17 bugs in etcd's track record, and counts those that are found", () => {
+  expect(page.match(/^\| \[\d+\]/gm)).toHaveLength(17)
+  expect(page).toContain(`finds **${tracked.length} of the 17**`)
+  expect(tracked.length).toBeGreaterThanOrEqual(12)
+})
+
+test('names only scenarios and invariants that exist', () => {
+  const scenarios = page.match(/(?<=`)(?:bugs|upstream)\/[^`]+/g) ?? []
+  const invariants = INVARIANTS.map(({ name }) => name)
+
+  expect(scenarios.length).toBeGreaterThanOrEqual(tracked.length)
+  expect(scenarios.filter((name) => !existsSync(`scenarios/${name}.yaml`))).toEqual([])
+  expect(tracked.filter(({ invariant }) => !invariants.includes(invariant))).toEqual([])
+})
+
+// After a change to the fuzzer or the simulation, `npm run bench -- detection --track-record`
+// prints the new seeds.
+for (const { name, bug, fuzz, seed, invariant } of tracked) {
+  longTest(`the fuzzer finds ${name} with the seed on the page`, () => {
+    const { found } = detectBug(bug, { fuzz, firstSeed: seed, maxRuns: 1 })
+
+    expect(found?.violation.name).toBe(invariant)
+  })
+}
