@@ -24,7 +24,7 @@ export interface TrackedBug {
   readonly seed: number
 }
 
-/** Matches the cells "Scenario", "Invariant", "Runs" and "Seed" of a row. */
+/** Matches the cells "Scenario", "First invariant", "Runs" and "Seed" of a row. */
 const ROW = /\| `(bugs|upstream)\/([^`]+)`[^|]*\| `([^`]+)` \| `([^`]+)` \| (\d+) \|/g
 
 const isKnownBug = (name: string): name is KnownBugName => name in KNOWN_BUGS
