@@ -49,14 +49,12 @@ function smallerByOne(scenario: Scenario): readonly Scenario[] {
 test.each(['half-is-a-majority', 'watch-gap', 'lease-not-refreshed-on-promote'])(
   'shrinks a fuzz run that detects %s to a minimal scenario of size 8 or less',
   (name) => {
-    const [detection] = findBugs([name]).map((bug) => detectBug(bug, { maxRuns: 50 }))
-    assert(detection?.found)
+    const [bug] = findBugs([name])
+    assert(bug)
+    const detection = detectBug(bug, { maxRuns: 50 })
+    assert(detection.found)
 
-    const { scenario, failure, size, isMinimal } = shrinkDetectedBug(
-      detection.bug,
-      detection.found.seed,
-      {},
-    )
+    const { scenario, failure, size, isMinimal } = shrinkDetectedBug(bug, detection.found.seed, {})
 
     expect({ isMinimal, isSmall: size <= 8 }).toEqual({ isMinimal: true, isSmall: true })
     expect(demonstratesBug(scenario, failure)).toBe(true)
