@@ -43,3 +43,16 @@ test('the library names the flag that is not simulated', async () => {
 
   expect(printed.mock.calls).toEqual([[expect.stringContaining(WARNING)]])
 })
+
+test('a member that advertises only a Unix socket is healthy, with a warning', async () => {
+  const urls = ['listen', 'advertise'].map((flag) => `--${flag}-client-urls=unix:///run/etcd.sock`)
+  const unit = writeTempFile(
+    'etcd.service',
+    `[Service]\nExecStart=/usr/bin/etcd ${urls.join(' ')}\n`,
+  )
+
+  const { code, out, err } = await etcdsim('diagnose', unit, '--etcd-version=3.7')
+
+  expect(out + err).toContain('the Unix socket in --listen-client-urls')
+  expect(code).toBe(0)
+})

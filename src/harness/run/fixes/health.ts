@@ -35,6 +35,7 @@ import type { SimTime } from '../../../base/time.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { putRequest } from '../../../etcd/client/v2-requests.ts'
+import { isSocketPath } from '../../../etcd/server/options/urls.ts'
 import { clusterStatus, findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
 import { stallsEndAt } from '../../../sim/network/transmit.ts'
@@ -249,6 +250,7 @@ const servesAdvertisedUrl = ({ config }: EtcdStart): boolean =>
   config.clientUrls.some(
     (url) =>
       isLocalAddress(url) ||
+      isSocketPath(url) ||
       config.clientListen.some(
         (address) => portOf(address) === portOf(url) && !isLoopbackAddress(address),
       ),
