@@ -190,20 +190,27 @@ export function hasFailed(outcome: RequestOutcome): boolean {
   return (status !== null && !isSuccessStatus(status)) || isEmptyWatch(outcome)
 }
 
-/** Returns the key or the prefix that a request watches. Undefined for a range or another request. */
-export function findWatchedKey(
-  action: RequestAction,
-): { readonly key: string; readonly isPrefix: boolean } | undefined {
-  if (action.kind === 'request' && isV2Watch(action)) {
-    const key = /\/v2\/keys([^?%]*)\?/.exec(action.url)?.[1]
-    return key === undefined ? undefined : { key, isPrefix: action.url.includes('recursive=true') }
+/** The key or the prefix of a `get` or `watch`. */
+export interface ReadKey {
+  readonly key: string
+  readonly isPrefix: boolean
+  readonly isWatch: boolean
+}
+
+/** Returns what a request reads or watches. Undefined for a range or another request. */
+export function findReadKey(action: RequestAction): ReadKey | undefined {
+  if (isV2KeyRequest(action) && action.method === 'GET') {
+    const key = /\/v2\/keys([^?%]*)(\?|$)/.exec(action.url)?.[1]
+    const isPrefix = action.url.includes('recursive=true')
+    return key === undefined ? undefined : { key, isPrefix, isWatch: isV2Watch(action) }
   }
   if (action.kind !== 'etcdctl') return undefined
   const line = parseEtcdctlArgs(action.args)
-  if ('kind' in line || line.name !== 'watch') return undefined
+  if ('kind' in line || (line.name !== 'watch' && line.name !== 'get')) return undefined
   const [key, end] = line.positionals
   const isPrefix = line.flags.get('prefix') === 'true'
-  return key === undefined || end !== undefined ? undefined : { key, isPrefix }
+  const isWatch = line.name === 'watch'
+  return key === undefined || end !== undefined ? undefined : { key, isPrefix, isWatch }
 }
 
 /** Returns true if the request has completed successfully, or is streaming its response. */

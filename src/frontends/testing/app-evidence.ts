@@ -3,6 +3,7 @@
 
 import { basename } from 'node:path'
 import { seconds } from '../../base/time.ts'
+import { hasV3Api } from '../../base/version.ts'
 import type { Finding } from '../../harness/run/evidence/finding.ts'
 import type { FailureFacts } from '../../harness/run/failure.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
@@ -44,12 +45,13 @@ export function examineApps(
 ): Finding<readonly AppEvidence[]> {
   const allowsOfflineCode = !isSearch || apps.some(({ contacts }) => contacts.hasDialled)
   const hasFaults = runtime.timeline.hasFaults
+  const hasV3 = hasV3Api(runtime.scheduler.lagging.scenario.etcdVersion)
   const failures = apps.flatMap((app): readonly FailureFacts[] => {
     const problem =
       findLoadFailure(app) ??
       findExit(app) ??
       (hasGeneratedFaults ? undefined : findCrashLoop(app, runtime)) ??
-      findMissingContact(app, { hasGeneratedFaults, isSearch, hasFaults, allowsOfflineCode })
+      findMissingContact(app, { hasGeneratedFaults, isSearch, hasFaults, allowsOfflineCode, hasV3 })
     if (problem === undefined) return []
     const { name, text, ...details } = problem
     const message = `The application on ${app.spec.host} ${text}`.replace(/\.?$/, '.')
@@ -156,6 +158,7 @@ interface ContactRules extends AppEvidenceOptions {
   /** True if the run has a fault, which may explain why no request succeeded. */
   readonly hasFaults: boolean
   readonly allowsOfflineCode: boolean
+  readonly hasV3: boolean
 }
 
 function hasReachedEtcd({ spec, contacts }: RunningApp, rules: ContactRules): boolean {
@@ -201,11 +204,12 @@ function findMissingContact(app: RunningApp, rules: ContactRules): Problem | und
       : hasDialled
         ? `it tried ${firstTarget}, but ${outcome}`
         : `no host is named "${firstTarget}"`
+  const version = rules.hasV3 ? '' : 'etcd 0.4 has no v3 API, which clients such as etcd3 need. '
   return {
     name: 'app-no-etcd',
     text: `never reached etcd: ${reason}${exit === undefined ? '' : `. It ${formatExit(exit)}`}`,
     expected: 'a successful request to etcd, or a connection to another application',
     received: 'none',
-    hint: "Give it world.endpoints, or declare its own endpoints in the option `names`. Give it enough time and await its requests or, if that is intended, pass allow: ['no-etcd'].",
+    hint: `${version}Give it world.endpoints, or declare its own endpoints in the option \`names\`. Give it enough time and await its requests or, if that is intended, pass allow: ['no-etcd'].`,
   }
 }

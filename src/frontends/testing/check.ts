@@ -235,7 +235,9 @@ function describeIdleSearch(
     `No fault took effect in ${formatCount(runs, 'run')}, so check tested nothing (seed ${seed}).`,
     '  Expected: a fault that touches a packet, a connection, a process or a disk',
     `  Received: ${formatCount(applied, 'fault')} injected, in a test that lasts ${formatDuration(faultsEndAt - timeline.origin)} before it ends or heals all faults`,
-    '  Hint:     Let the test do its work before `heal: true`, or choose other `faults`.',
+    applied === 0
+      ? '  Hint:     Faults need time: await requests, world.runApp() or world.advance() before the test ends or heals.'
+      : '  Hint:     Choose other `faults`, or let the test do more while they are active.',
   ].join('\n')
 }
 

@@ -156,6 +156,8 @@ export class World {
   private inspectedAt: SimTime = 0
   /** When the test last called `runApp` or `eventually`, or applied a request. */
   private attendedAt: SimTime = 0
+  /** When the test last read `leader` or `members`. */
+  private rolesReadAt: SimTime | undefined
   private decided: TestResult | undefined
 
   /** @internal */
@@ -191,6 +193,7 @@ export class World {
 
   /** The machine that is the leader with the highest term, or null if there is none. */
   get leader(): string | null {
+    this.rolesReadAt = this.scheduler.now
     return leaderOf(this.simulation)
   }
 
@@ -199,6 +202,7 @@ export class World {
    * Empty if there is no leader.
    */
   get members(): readonly string[] {
+    this.rolesReadAt = this.scheduler.now
     return membersOf(this.simulation, null)?.toSorted() ?? []
   }
 
@@ -240,7 +244,7 @@ export class World {
   v3(machine: string, options: V3Options = {}): V3Client {
     validateOptions('v3', options, { timeout: CHECKED_LATER, token: STRING })
     this.requireV3Api()
-    if (currentProcess() === undefined) throwOutsideApp()
+    if (currentProcess() === undefined) throwOutsideApp('world.v3()')
     return new V3Client(this.url(machine), options)
   }
 
@@ -473,6 +477,7 @@ export class World {
       appFailures: apps.failures,
       hasTestBody: true,
       unattendedSince: apps.counts.length === 0 ? undefined : this.attendedAt,
+      rolesReadAt: this.rolesReadAt,
     })
     const { verdict, evidence } = decision
     if (verdict.kind === 'failed') throw new VerdictError(decision, this.simulation)
@@ -651,7 +656,7 @@ export class World {
 
   /** Returns the machines that have a role or an alias, or undefined for any other name. */
   private select(name: string): readonly string[] | undefined {
-    if (name === 'leader') return [this.leader ?? []].flat()
+    if (name === 'leader') return [leaderOf(this.simulation) ?? []].flat()
     if (name === 'follower') return followersOf(this.simulation).slice(0, 1)
     if (name === 'followers') return followersOf(this.simulation)
     return this.scheduler.lagging.machinesOf(name)

@@ -6,6 +6,9 @@ import { isEtcd } from '../../world/runtime/is-etcd.ts'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 import type { RunView } from './run-view.ts'
 
+/** etcd logs most errors of its start as "discovery failed", even if it does not use discovery. */
+const START_FAILURE = /^discovery failed \((.*)\)$/s
+
 /**
  * Returns the error that etcd reported, or else its last journal line before any usage text.
  * @param events The last events on its machine before the exit.
@@ -13,7 +16,8 @@ import type { RunView } from './run-view.ts'
 export function findEtcdError(events: readonly TraceEvent[], code: number): string {
   let line = ''
   for (const event of events) {
-    if (event.kind === 'etcd.failed') return summarizeJsonLogLine(line) ?? event.error
+    if (event.kind === 'etcd.failed')
+      return summarizeJsonLogLine(line)?.replace(START_FAILURE, '$1') ?? event.error
     if (event.kind !== 'journal.line' || !event.source.startsWith('etcd')) continue
     if (event.text.startsWith('Usage')) break
     line = event.text

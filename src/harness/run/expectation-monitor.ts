@@ -17,6 +17,7 @@ import {
   assertionHolds,
   canObserve,
   type Evaluation,
+  isKeyStillPresent,
   NOT_RETAINED,
   needsWholeTrace,
   observeAssertion,
@@ -60,7 +61,7 @@ export interface ExpectationResult {
 
 interface TrackedExpectation {
   readonly expectation: Expectation
-  /** One history for each assertion. The history of a state assertion stays empty. */
+  /** One history for each assertion. */
   readonly histories: History[]
   /**
    * True once the expectation's time window has begun, and all events of its first microsecond have
@@ -241,8 +242,12 @@ export class ExpectationMonitor implements WorldSink {
     if (isDeadline && !view.isTraceComplete && assertions.some(needsWholeTrace)) {
       return createFailure(expectation, now, assertions, [{ actual: NOT_RETAINED }])
     }
+    for (const [position, assertion] of assertions.entries()) {
+      if (timing.kind === 'by' && isKeyStillPresent(assertion, evaluation))
+        tracked.histories[position] = { ...EMPTY_HISTORY, count: 1 }
+    }
     const holdsAll = assertions.every((assertion, position) =>
-      !isDeadline && waitsForDeadline(assertion, timing)
+      !isDeadline && waitsForDeadline(assertion, timing, historyAt(tracked, position))
         ? timing.kind === 'always'
         : assertionHolds(assertion, historyAt(tracked, position), evaluation),
     )

@@ -7,11 +7,11 @@ import {
   type NarrationBindings,
   narratedEventKinds,
 } from '../../analysis/render/narration.ts'
-import type { SimTime } from '../../base/time.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type AssertionEvidence, examineAssertions } from './evidence/assertions.ts'
 import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
+import type { EvidenceInput } from './evidence/finding.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
 import { findUncheckedFault } from './evidence/unchecked.ts'
@@ -52,17 +52,14 @@ export interface Evidence {
   readonly pending: PendingEvidence
 }
 
-export interface VerdictOptions {
+export interface VerdictOptions
+  extends Pick<EvidenceInput, 'hasTestBody' | 'unattendedSince' | 'rolesReadAt'> {
   /** Why the simulation stopped. Default: it reached the time at which it was meant to stop. */
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
   readonly hasGeneratedFaults?: boolean
   /** The failures of a test's applications, which a simulation cannot see. Default: none. */
   readonly appFailures?: readonly FailureFacts[]
-  /** True for a test of the library, whose body can check what the scenario does not. Default: false. */
-  readonly hasTestBody?: boolean
-  /** See `EvidenceInput.unattendedSince`. */
-  readonly unattendedSince?: SimTime | undefined
   /** The invariants that a test allows to be violated. Default: none. */
   readonly allowViolations?: readonly string[] | undefined
 }
@@ -76,12 +73,12 @@ export interface Decision {
 
 /** Decides whether a run that ends now has passed. Does not change the simulation. */
 export function decideVerdict(simulation: Simulation, options: VerdictOptions = {}): Decision {
-  const { end, hasGeneratedFaults = false, allowViolations = [], unattendedSince } = options
+  const { end, hasGeneratedFaults = false, allowViolations = [] } = options
   const { scenario, now } = simulation
   const expectations = hasGeneratedFaults
     ? simulation.expectationsUnderFaults()
     : simulation.expectations()
-  const input = { simulation, expectations, hasGeneratedFaults, unattendedSince }
+  const input = { ...options, simulation, expectations, hasGeneratedFaults }
   const system = examineSystem(input)
   const faults = examineFaults(input)
   const assertions = examineAssertions(input)

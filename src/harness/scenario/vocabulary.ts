@@ -5,6 +5,7 @@
 // same checks run twice: when the scenario is parsed, as far as they can be decided, and after the
 // run (`run/assertions/vacuous.ts`), when all steps and generated names are known.
 
+import type { ReadKey } from '../../analysis/requests/outcome.ts'
 import { hostOf } from '../../base/address.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
@@ -166,13 +167,26 @@ export class Vocabulary {
     return this.checkString('key', key)
   }
 
-  /** Explains why a watch can never report a change. Returns undefined if it can. */
-  checkWatch(key: string, isPrefix: boolean): Impossibility | undefined {
+  /**
+   * Explains why a watch or a read can never find its key. Returns undefined if it can. A read of a
+   * missing key is a test of its own, so it is reported only if the key looks misspelt.
+   */
+  checkRead({ key, isPrefix, isWatch }: ReadKey): Impossibility | undefined {
     const keys = [...this.listed('key'), ...this.observed('key')]
     const isWritten = keys.some((one) => (isPrefix ? one.startsWith(key) : one === key))
     if (isWritten || this.hasGeneratedRequests) return undefined
-    const hint = 'Correct the key, or write it once to show that the watch works.'
-    return { reason: `nothing writes the watched key "${key}"`, hint }
+    if (isWatch) {
+      const hint = 'Correct the key, or write it once to show that the watch works.'
+      return { reason: `nothing writes the watched key "${key}"`, hint }
+    }
+    const candidates = isPrefix ? keys.map((one) => one.slice(0, key.length)) : keys
+    const intended = findClosestName(
+      key,
+      candidates.filter((one) => !isSiblingKey(key, one)),
+    )
+    if (intended === undefined) return undefined
+    const hint = `Did you mean "${intended}"? If the key is meant to be missing, give it a less similar name.`
+    return { reason: `nothing writes the key "${key}"`, hint }
   }
 
   /** Explains why no key can have this value. Returns undefined if one can, or if that is unknown. */
@@ -252,9 +266,10 @@ export class Vocabulary {
     if (isAmong(listed) || !this.canDecide(domain, value) || this.canGenerate(domain, value))
       return undefined
     const observed = this.observed(domain)
-    return isAmong(observed)
-      ? undefined
-      : { reason, hint: suggest(value, [...observed, ...listed]) }
+    if (isAmong(observed)) return undefined
+    // Any word with a dot may be a dialled address, but is a poor suggestion for a host.
+    const likely = domain === 'host' ? listed.filter((one) => !one.includes('.')) : listed
+    return { reason, hint: suggest(value, [...observed, ...likely]) }
   }
 
   /** Returns the strings of a format that the configuration has. It may return others too. */
@@ -473,19 +488,20 @@ export const isOpaqueTraffic = (action: Action): boolean =>
   action.kind === 'raw-request' ||
   (action.kind === 'request' && action.url.includes('/v3'))
 
-/** Returns the words of a request that is not just a read. They include its keys and values. */
+/** Returns the words of a request that does not just read or delete. They include its keys and values. */
 export const listWrittenWords = (action: Action): readonly string[] =>
   listWrittenTexts(action).flatMap(splitWords)
 
 function listWrittenTexts(action: Action): readonly string[] {
   if (action.kind === 'etcdctl') {
     const { keyRequest, args, input } = action
-    const isRead = ['get', 'watch'].includes(keyRequest?.operation ?? args[0] ?? '')
-    return isRead ? [] : listStrings([keyRequest, args, input])
+    const operation = keyRequest?.operation ?? args[0] ?? ''
+    const createsNothing = ['get', 'watch', 'delete', 'del'].includes(operation)
+    return createsNothing ? [] : listStrings([keyRequest, args, input])
   }
   if (action.kind === 'raw-request' || action.kind === 'send')
     return listStrings(action.body).map(decodeUtf8)
-  if (action.kind !== 'request' || action.method === 'GET') return []
+  if (action.kind !== 'request' || ['GET', 'DELETE'].includes(action.method)) return []
   return action.url
     .replace(/^.*?\/v2\/keys/, '')
     .concat('&', action.body)
@@ -532,6 +548,13 @@ const withParentDirectories = (key: string): readonly string[] =>
   key.startsWith('/')
     ? key.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/') || '/')
     : [key]
+
+/** Returns true for keys such as `/a` and `/b`, or `/a/1` and `/b/1`, that differ on purpose. */
+function isSiblingKey(key: string, other: string): boolean {
+  const stemOf = (text: string) => text.replace(/\d+|\b[a-z]{1,2}\b/gi, '')
+  const isSlashOnly = key.replaceAll('/', '') === other.replaceAll('/', '')
+  return !isSlashOnly && stemOf(key) === stemOf(other)
+}
 
 function suggest(value: PatternValue, candidates: readonly string[]): string {
   const known = [...new Set(candidates)].filter((candidate) => candidate !== '')

@@ -158,10 +158,11 @@ function missingKeyIssue(path: DocumentPath): ScenarioIssue {
   })
 }
 
-/** Returns an example value for a key. `start` has two meanings: a date, and a step type. */
+/** Returns an example value for a key. `start` and `to` each have a second meaning in a step. */
 function findExample(path: DocumentPath): string | undefined {
   const key = String(path.at(-1) ?? 'title')
   if (key === 'start' && isStepPath(path.slice(0, -1))) return '{ machine: m1 }'
+  if (key === 'to' && path.at(-2) === 'upgrade') return '"3.6"'
   return EXAMPLES.get(key)
 }
 

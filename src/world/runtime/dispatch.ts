@@ -117,6 +117,7 @@ function countArrival({ effects, network }: Core, { from, to, kind, connection }
     to,
     dialedPort: kind === 'syn' && !isPoll ? port : undefined,
     isRequest: kind === 'request' && !isPoll,
+    isClose: kind === 'fin' || kind === 'reset',
   })
 }
 

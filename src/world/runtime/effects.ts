@@ -37,6 +37,8 @@ export interface CountedPacket {
   /** The port that the packet dials, if it is a SYN. */
   readonly dialedPort?: number | undefined
   readonly isRequest?: boolean
+  /** True for a FIN or an RST. */
+  readonly isClose?: boolean
 }
 
 /** The parts of `Core` that decide which faults a packet or process meets. */
@@ -154,8 +156,10 @@ function meetsPacket(fault: Fault, packet: CountedPacket, { hosts }: Network): b
       matchesDial(fault, { from, to, port })
     )
   }
-  // The members of the service's own cluster always exchange packets.
-  if (fault.kind === 'discovery' && isDiscoveryHost(from) === isDiscoveryHost(to)) return false
+  // The members of the service's own cluster always exchange packets, and closing a connection
+  // that is left from the bootstrap is no use of the service.
+  const isUse = isDiscoveryHost(from) !== isDiscoveryHost(to) && packet.isClose !== true
+  if (fault.kind === 'discovery' && !isUse) return false
   const host = fault.kind === 'host' ? fault.host : DISCOVERY_HOST
   // A dial fails differently if the address is absent than if its host is merely powered off.
   if (!receiver.powered && fault.state !== 'absent') return false

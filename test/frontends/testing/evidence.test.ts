@@ -420,7 +420,7 @@ describe('check', () => {
       'the test heals first',
       (world) => world.apply({ heal: true }).then(() => world.advance('1s')),
       {},
-      /Received: 0 faults injected/,
+      /Received: 0 faults injected.*Faults need time/s,
     ],
     [
       'no request succeeds',
@@ -462,6 +462,13 @@ test('an invalid argument has no report, and writes no file', async () => {
 
   expect(message).toMatch(/^[^\n]*"m9"[^\n]*$/)
   expect(existsSync('.etcdsim/argument.json')).toBe(false)
+})
+
+test('a v3 client is told that etcd 0.4 has no v3 API', async () => {
+  const put = (world: World) => new Etcd3({ hosts: world.endpoints }).put('a').exec().catch(String)
+  const body: Body = (world) => world.runApp(() => put(world), { on: ['a'] })
+
+  expect(await run(body, {}, { cluster: 1, 'etcd-version': '0.4' })).toContain('0.4 has no v3 API')
 })
 
 test('the calls of a service do not excuse a cluster that is down at the end', async () => {

@@ -110,7 +110,7 @@ test('rejects a v3 client outside runApp or on etcd 0.4', async () => {
     world.v3('m1')
   })
 
-  await expect(outside).rejects.toThrow(/TESTING_OUTSIDE_APP/)
+  await expect(outside).rejects.toThrow(/world\.v3\(\) was used.*TESTING_OUTSIDE_APP/)
   await expect(old).rejects.toThrow(/TESTING_NO_V3_API/)
   expect(new RpcError({ code: 14, text: 'gone' })).toMatchObject({ code: 14, message: 'gone' })
 })

@@ -44,7 +44,7 @@ const COMMON_ROWS: readonly Row[] = [
   state({ leader: 'first' }, { leader: 'second' }),
   state({ leaders: ['first'] }, { leaders: ['others'] }),
   state({ followers: ['others'] }, { followers: ['first'] }),
-  state({ members: ['m1', 'm2', 'm3'] }, { members: ['m1', 'm2'] }),
+  state({ members: ['m1', 'm2', 'm3'] }, { members: ['m1'] }),
   state({ members: ['leader', 'followers'], on: 'm2' }, { members: ['leader'], on: 'followers' }),
   state({ store: { '/a': '100' }, on: 'm1' }, { store: { '/a': '1' }, on: 'm1' }),
   state({ store: { '/b': null }, on: 'leader' }, { store: { '/a': null }, on: 'leader' }),

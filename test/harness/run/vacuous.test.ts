@@ -116,7 +116,12 @@ steps:
     ['never: { store: { /colour: green }, on: m1 }, since: 13s', PASSED],
     ['never: { response: w, output: { contains: PUT } }', PASSED],
     ['at: 9s, linearizable: true', /^failed.*no client operation/],
-    ['at: 20s, linearizable: true', PASSED],
+    ['at: 20s, linearizable: true, leader: any', PASSED],
+    ['at: 20s, linearizable: true', /^failed.*Nothing checks the fault.*earlier requests/],
+    ['by: 20s, since: 15s, leader: any', /^failed.*held at the instant of the fault/],
+    ['at: 10s, store: { /colour: null }, on: m1', /^failed.*nothing writes \/colour until 10s/],
+    ['never: { members: [m1, m2] }', /^failed.*no step removes a member/],
+    ['never: { members: [m1], on: m1 }, since: 10s }, { at: 20s, leader: any', PASSED],
     ['always: one-cluster-per-token', /^failed.*nothing to check/],
     ['always: election-safety', PASSED],
   ],
@@ -139,6 +144,7 @@ steps:
     ['at: 9s, store: { /b: null }, on: m1 }, { at: 20s, store: { /b: "1" }, on: m1', PASSED],
     [never('lease.expired'), /^failed.*no lease can expire before 10m10s/],
     [never('member.removed, peerMachine: m2'), PASSED],
+    ['never: { members: [m1, m3] }', PASSED],
   ],
 )
 
@@ -152,6 +158,47 @@ steps:
   [
     [never('lease.expired', ', until: 14s'), PASSED],
     ['at: 20s, store: { /b: null }, on: m1', PASSED],
+  ],
+)
+
+describeCases(
+  'keys that are meant to disappear',
+  `cluster: 1
+steps:
+  - { at: 5s, put: { key: /job, value: x } }
+  - { at: 5s, put: { key: /a, value: x, ttl: 5 } }
+  - { at: 6s, etcdctl: del /job/ --prefix }
+  - { at: 20s, get: { key: job }, as: slash }
+  - { at: 20s, etcdctl: get /jobs, as: plural }
+  - { at: 20s, etcdctl: get /jbo --prefix, as: prefix }
+  - { at: 20s, get: { key: /a }, as: expired }
+  - { at: 20s, get: { key: /b }, as: sibling }
+  - { at: 20s, get: { key: /missing }, as: missing }`,
+  [
+    ['by: 20s, since: 5s, store: { /job: null }, on: m1', /^failed.*\/job is "x"/],
+    ['by: 20s, since: 5s, store: { /a: null }, on: m1', PASSED],
+    ['by: 20s, since: 15s, store: { /a: null }, on: m1', PASSED],
+    ['never: { store: { /job/: x }, on: m1 }, since: 7s', /^failed.*not a key/],
+    ['at: 21s, response: slash, value: null', /^failed.*Did you mean "\/job"/],
+    ['at: 21s, response: plural, output: ""', /^failed.*Did you mean "\/job"/],
+    ['at: 21s, response: prefix, output: ""', /^failed.*Did you mean "\/job"/],
+    ['never: { response: plural, output: { contains: x } }', /^failed.*Did you mean "\/job"/],
+    ['at: 21s, response: expired, value: null', PASSED],
+    ['at: 21s, response: sibling, value: null', PASSED],
+    ['at: 21s, response: missing, value: null', PASSED],
+  ],
+)
+
+describeCases(
+  'members that each start a cluster',
+  `etcd-version: "0.4"
+cluster:
+  size: 2
+  user-data: "#cloud-config\\ncoreos: { units: [{ name: etcd.service, command: start }] }"`,
+  [
+    ['never: { journal: { contains: panic } }', /^failed.*formed separate clusters/],
+    ['at: 20s, leader: any', /^failed.*no single leader/],
+    ['at: 20s, leaders: [m1, m2]', PASSED],
   ],
 )
 
@@ -195,6 +242,7 @@ steps: [{ at: 10s, upgrade: { machine: m1, to: "3.6" } }]`,
   [
     [never('cluster.version-changed, clusterVersion: "3.6"'), /^rejected.*Did you mean "3\.6\.0"/],
     [never('cluster.version-changed, clusterVersion: "3.7.0"'), /^rejected/],
+    [never('http.requested, to: gateway'), /^rejected.*Use one of m1, operator\./],
     [
       'by: 25s, since: 10s, event: { kind: cluster.version-changed, clusterVersion: "3.6.0" }',
       PASSED,

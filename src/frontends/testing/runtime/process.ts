@@ -260,11 +260,10 @@ export const outsideApps = <T>(code: () => T): T =>
   runAs(currentSandbox()?.runtime.scheduler.test, code)
 
 /** @throws {SimError} TESTING_OUTSIDE_APP. */
-export function throwOutsideApp(): never {
+export function throwOutsideApp(subject = 'The network'): never {
   return throwIssue({
     code: 'TESTING_OUTSIDE_APP',
-    message:
-      'The network was used outside an application: by the body of the test, an assertion, a listener, or a queue that began before the test.',
+    message: `${subject} was used outside an application: by the body of the test, an assertion, a listener, or a queue that began before the test.`,
     hint: 'Create and use clients and servers inside world.runApp(), world.start() or world.eventually(), or call world.apply() instead.',
   })
 }

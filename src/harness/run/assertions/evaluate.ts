@@ -7,7 +7,7 @@ import { type Observation, observeHistory } from './actual.ts'
 import { bindMachines } from './bind-machines.ts'
 import type { History } from './history.ts'
 import { formatLinearizability } from './linearizable.ts'
-import { evaluateStateAssertion, isObservable, observeState } from './state.ts'
+import { evaluateStateAssertion, isObservable, observeState, valueOn } from './state.ts'
 import { matchesOutput } from './text.ts'
 
 /** The inputs to one evaluation of an expectation's assertions. */
@@ -87,13 +87,16 @@ export const needsWholeTrace = ({ kind }: Assertion): boolean =>
 /**
  * Returns true if the assertion is evaluated only at the deadline. Either evaluating it is
  * expensive, or under `by` it could hold early and be false later, as an exact event count can.
+ * The absence of a key waits only until the key has been present.
  */
-export function waitsForDeadline(assertion: Assertion, timing: Timing): boolean {
+export function waitsForDeadline(assertion: Assertion, timing: Timing, history: History): boolean {
   if (needsWholeTrace(assertion)) return true
   if (timing.kind !== 'by') return false
   switch (assertion.kind) {
     case 'holds':
       return true
+    case 'store':
+      return assertion.value === null && history.count === 0
     case 'event':
       return assertion.count !== null
     case 'command':
@@ -103,6 +106,14 @@ export function waitsForDeadline(assertion: Assertion, timing: Timing): boolean 
     default:
       return false
   }
+}
+
+/** Returns true if the assertion is that a key is absent, and a running member has the key. */
+export function isKeyStillPresent(assertion: Assertion, { aliases, view }: Evaluation): boolean {
+  if (assertion.kind !== 'store' || assertion.value !== null) return false
+  return bindMachines(assertion, aliases, view).some(
+    (bound) => bound.kind === 'store' && valueOn(view, bound.on, bound.key) != null,
+  )
 }
 
 /** Reported as the actual value when `retainEvents` has discarded the start of the trace. */

@@ -19,7 +19,8 @@ import { matchesOutput, matchesText } from './text.ts'
 export interface History {
   /**
    * The number of matching events in the window. For an assertion about a request, 1 if the
-   * request's outcome currently matches, and otherwise 0.
+   * request's outcome currently matches, and otherwise 0. For the absence of a key under `by`, 1
+   * once the key has been present in the window.
    */
   readonly count: number
   /** The latest matching event. Null for an assertion about a request. */

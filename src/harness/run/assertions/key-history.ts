@@ -38,7 +38,7 @@ export function checkNeverWritten(
   )
   const [first] = writes
   if (first === undefined) return undefined
-  if (first.sentAt > until) {
+  if (first.sentAt >= until) {
     const reason = `nothing writes ${key} until ${formatTimeMs(first.sentAt)}`
     return { reason, hint: 'Check the key after the write, or also assert the value that it gets.' }
   }

@@ -102,6 +102,10 @@ export function observeState(
   if (assertion.kind === 'healthy' && assertion.expected) {
     return { actual, values: { healthy: false }, received: `healthy: false (${state})` }
   }
+  if (assertion.kind === 'leader' && leaderOf(view) === null && leadersOf(view).length > 1) {
+    const received = `leader: "none" (${formatNames(leadersOf(view))} each lead)`
+    return { actual: `there is no single leader: ${actual}`, values: { leader: 'none' }, received }
+  }
   return isAboutRoles || isObservable(assertion, view)
     ? { actual, values: readValues(assertion, view) }
     : { actual }

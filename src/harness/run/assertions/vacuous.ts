@@ -2,7 +2,7 @@
 // known only after the run. `scenario/resolve/soundness.ts` rejects the others before it.
 
 import {
-  findWatchedKey,
+  findReadKey,
   getLifetime,
   type RequestOutcome,
   readOutput,
@@ -20,6 +20,7 @@ import { formatTimeMs } from './actual.ts'
 import type { History } from './history.ts'
 import { checkExpiry, checkNeverWritten } from './key-history.ts'
 import { findIntendedText } from './misspelt.ts'
+import { membersOf } from './state.ts'
 
 /** An assertion of an expectation that has held. */
 interface Subject {
@@ -93,7 +94,8 @@ function checkNames(
     const wasSeen = (value === null) === (timing.kind === 'never')
     return wasSeen ? undefined : (createVocabulary(view).checkKey(key) ?? checkValue(value))
   }
-  if (!isNegative(assertion, timing)) return undefined
+  if (!isNegative(assertion, timing)) return checkEmptyRead(assertion, history, view)
+  if (assertion.kind === 'members') return checkShorterList(assertion.machines, view)
   if (assertion.kind === 'event') {
     const { pattern } = assertion
     return createVocabulary(view).checkPattern(pattern)[0] ?? checkMemberName(pattern, view)
@@ -107,13 +109,38 @@ function checkNames(
   const { request } = history
   if (!('id' in assertion) || request === null) return undefined
   const text = assertion.kind === 'command' ? assertion.output : assertion.body
-  const watched =
-    (text ?? assertion.value) === undefined ? undefined : findWatchedKey(request.action)
+  const read = (text ?? assertion.value) === undefined ? undefined : findReadKey(request.action)
   return (
     checkValue(assertion.value) ??
     checkSpelling(text, [readOutput(request)], view) ??
-    (watched && createVocabulary(view).checkWatch(watched.key, watched.isPrefix))
+    (read && createVocabulary(view).checkRead(read))
   )
+}
+
+/** Explains why a request that is asserted to find nothing could not have found anything. */
+function checkEmptyRead(
+  assertion: Assertion,
+  { request }: History,
+  view: RunView,
+): Impossibility | undefined {
+  if (!('id' in assertion) || request === null) return undefined
+  const isEmpty = assertion.kind === 'command' ? assertion.output === '' : assertion.status === 404
+  const read = isEmpty || assertion.value === null ? findReadKey(request.action) : undefined
+  // A silent watch may show that it never connected, so it too needs only a well-spelt key.
+  return read && createVocabulary(view).checkRead({ ...read, isWatch: false })
+}
+
+/**
+ * Explains why the member list cannot become a part of itself. A list of one machine can also
+ * result from a member that starts a cluster of its own.
+ */
+function checkShorterList(machines: readonly string[], view: RunView): Impossibility | undefined {
+  const members = membersOf(view, null) ?? []
+  const isPart = machines.length < members.length && machines.every((one) => members.includes(one))
+  if (!isPart || machines.length < 2) return undefined
+  if (createVocabulary(view).checkKind('member.removed') === undefined) return undefined
+  const hint = `Assert the list that you expect: \`members: [${members.toSorted().join(', ')}]\`.`
+  return { reason: 'no step removes a member', hint }
 }
 
 function checkSpelling(

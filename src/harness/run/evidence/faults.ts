@@ -143,7 +143,9 @@ function describeNoEffect({ step, effects }: EffectGroup): readonly FailureFacts
       message,
       expected: 'the step to take effect',
       received: reason,
-      hint: 'Change the step, or add `allow-failure: true` to it.',
+      hint: isFinal
+        ? 'Change the step, or add `allow-failure: true` to it.'
+        : 'To test that nothing depends on what the step breaks, add `allow-failure: true` to it. Otherwise change the step.',
       at,
       location: step.check.location,
     },

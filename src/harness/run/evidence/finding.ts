@@ -17,6 +17,10 @@ export interface EvidenceInput {
    * etcd come from applications that were already running, and do not show what the test expects.
    */
   readonly unattendedSince?: SimTime | undefined
+  /** In a test, the time at which it last read `world.leader` or `world.members`. */
+  readonly rolesReadAt?: SimTime | undefined
+  /** True for a test of the library, whose body can check what the scenario does not. */
+  readonly hasTestBody?: boolean
 }
 
 /** One kind of evidence. */

@@ -180,7 +180,11 @@ function checkCluster(
   )
   const isDown = running === 0 && (hasFormed || isStopped || machines.some(hasRunEtcd))
   // A scenario about provisioning or discovery may end before the first election.
-  if (isDown ? isTestingOutage(input) : hasFormed || assertsProgress(input)) return []
+  if (isDown ? isTestingOutage(input) : assertsProgress(input)) return []
+  if (!isDown && hasFormed) return checkSeparateClusters(input)
+  const remedy = input.hasTestBody
+    ? "check `world.leader` or send a request after the fault, or add `'allow-etcd-failure': true` to the scenario."
+    : `assert \`healthy: false\` at the end, ${ALLOW}`
   return [
     {
       kind: 'system',
@@ -190,7 +194,28 @@ function checkCluster(
         : 'The cluster never formed: no member was elected leader.',
       expected: isDown ? 'a running member' : 'a leader',
       received: describeMachines(machines),
-      hint: `If that is intended, assert \`healthy: false\` at the end, ${ALLOW}`,
+      hint: `If that is intended, ${remedy}`,
+      at: simulation.now,
+      location: null,
+    },
+  ]
+}
+
+/** Reports members that formed several clusters, which satisfy `never` as well as one would. */
+function checkSeparateClusters(input: EvidenceInput): readonly FailureFacts[] {
+  const { simulation, expectations, hasTestBody } = input
+  const leaders = simulation.members().filter(({ view }) => view.role === 'leader')
+  const alone = leaders.filter(({ view }) => view.members.length === 1)
+  if (hasTestBody || expectations.length === 0 || leaders.length < 2 || alone.length === 0)
+    return []
+  return [
+    {
+      kind: 'system',
+      name: 'separate-clusters',
+      message: 'The members formed separate clusters, and no expectation says so.',
+      expected: 'one cluster',
+      received: `${formatNameList(leaders.map(({ machine }) => machine))} each lead a cluster`,
+      hint: `If that is intended, assert \`leaders\` or \`healthy: false\` at the end, ${ALLOW}`,
       at: simulation.now,
       location: null,
     },
@@ -201,13 +226,15 @@ const hasRunEtcd = ({ programs, exits }: MachineView): boolean =>
   programs.some(isEtcd) || exits.some(({ program }) => isEtcd(program))
 
 /**
- * Returns true if a test applied a fault and called the cluster afterwards. The test then asserts
- * the outcome in its own code.
+ * Returns true if a test applied a fault, and called the cluster or read its roles afterwards. The
+ * test then asserts the outcome in its own code.
  */
-function isTestingOutage({ simulation: { actions }, unattendedSince }: EvidenceInput): boolean {
+function isTestingOutage({ simulation, unattendedSince, rolesReadAt }: EvidenceInput): boolean {
+  const { actions } = simulation
   const faultAt = actions.findLast(({ action }) => isDisruptive(action))?.at
-  if (faultAt === undefined || (unattendedSince !== undefined && faultAt > unattendedSince))
-    return false
+  if (faultAt === undefined) return false
+  if (rolesReadAt !== undefined && rolesReadAt >= faultAt) return true
+  if (unattendedSince !== undefined && faultAt > unattendedSince) return false
   return actions.some(({ at, action }) => at >= faultAt && hasProperty(action, 'traffic'))
 }
 

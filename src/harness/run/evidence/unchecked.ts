@@ -11,6 +11,7 @@ import { isJoinAction } from '../../../world/runtime/joins.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { isHistoryAssertion, isNegative } from '../../scenario/timing.ts'
+import type { Impossibility } from '../../scenario/vocabulary.ts'
 import { bindAlias } from '../assertions/bind-machines.ts'
 import { matchesEvent } from '../assertions/history.ts'
 import { activeMembers, leaderOf } from '../assertions/state.ts'
@@ -48,8 +49,7 @@ export function findUncheckedFault(input: EvidenceInput): readonly FailureFacts[
   const later = expectations.flatMap((result) => listAssertionsAfter(input, result, at))
   // Without expectations, a scenario relies on the invariants, which only need time to pass.
   if (later.length === 0 && (expectations.length > 0 || at === now)) {
-    const reason = at === now ? 'the run ends at that moment' : 'every expectation holds before it'
-    const hint = 'Assert what happens after the fault, or add `allow-failure: true` to the step.'
+    const { reason, hint } = explainUnchecked(input, at)
     return report('unchecked', `Nothing checks ${subject}: ${reason}.`, hint)
   }
   if (scenario.allowsEtcdFailure || later.some(noticesLostQuorum) || hasQuorum(simulation))
@@ -59,6 +59,22 @@ export function findUncheckedFault(input: EvidenceInput): readonly FailureFacts[
     `The cluster has no quorum at the end, after ${subject}, and no expectation says so.`,
     'End the fault with `duration`, or assert `healthy: false` at the end.',
   )
+}
+
+function explainUnchecked({ simulation, expectations }: EvidenceInput, at: SimTime): Impossibility {
+  const hint = 'Assert what happens after the fault, or add `allow-failure: true` to the step.'
+  if (at === simulation.now) return { reason: 'the run ends at that moment', hint }
+  const instant = expectations.find((one) => one.at === at && one.expectation.timing.kind === 'by')
+  if (instant !== undefined) {
+    return {
+      reason: `\`${instant.expectation.text}\` held at the instant of the fault, before any member had noticed it`,
+      hint: 'Use `at` with a later time, or wait for an event, such as raft.became-leader.',
+    }
+  }
+  const reason = expectations.some((one) => one.at !== null && one.at > at)
+    ? "the expectations after it depend only on earlier requests or events, or on the fault's own events"
+    : 'every expectation holds before it'
+  return { reason, hint }
 }
 
 /** Returns true if a request, a workload or a join was in progress after a time. */
@@ -77,6 +93,11 @@ function hasClientAfter(simulation: Simulation, time: SimTime): boolean {
   )
 }
 
+const AUDIT_KINDS = new Set(['workload.finished'])
+
+/** The kinds of event that a step causes by itself, whatever the cluster does. */
+const STEP_KINDS = new Set(['action.applied', 'fault.healed', 'machine.resumed', 'machine.wiped'])
+
 interface LaterAssertion {
   readonly assertion: Assertion
   readonly isNegative: boolean
@@ -92,7 +113,11 @@ function listAssertionsAfter(
   const aliases = listAliases(input)
   const isOpen = (assertion: Assertion): boolean => {
     if (at === null || at < time) return false
+    // No client follows the fault, so only a workload's audit can still extend the history.
+    if (assertion.kind === 'linearizable')
+      return [...simulation.eventsOfKind(AUDIT_KINDS)].some(({ t }) => t > time)
     if (!isHistoryAssertion(assertion)) return at > time
+    if (assertion.kind === 'event' && STEP_KINDS.has(assertion.pattern.kind)) return false
     if ('id' in assertion) return (simulation.outcomeOf(assertion.id)?.endedAt ?? at) >= time
     const isCounted = assertion.kind === 'event' && assertion.count !== null
     if (isCounted || timing.kind === 'never') return at > time

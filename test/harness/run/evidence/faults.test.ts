@@ -97,7 +97,11 @@ describe('a fault fails the run unless it touches something', () => {
         discovery: {},
         cluster: { size: 3, bootstrap: 'discovery' },
       } as const
-      expect(reasonsOf([{ at: '10s', discovery: state }], input)).toEqual([
+      const late = [
+        { at: '10s', discovery: state },
+        { at: '11s', reboot: 'm1' },
+      ]
+      expect(reasonsOf(late, input)).toEqual([
         expect.stringContaining('no machine contacted the discovery service'),
       ])
       expect(reasonsOf([{ at: '0s', discovery: state }], input)).toEqual([])

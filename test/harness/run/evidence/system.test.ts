@@ -93,10 +93,20 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
     'steps: [{ at: 9s, crash: m1 }], expect: [{ at: 19s, journal: ready to serve, on: m1 }]',
     'step crash unchecked',
   ],
+  [
+    'the history ends before a fault',
+    `steps: [${WORKLOAD}, { at: 15s, isolate: m1, duration: 1s }], expect: [{ at: 20s, linearizable: true }]`,
+    'step partition unchecked',
+  ],
+  [
+    'only the end of a fault is asserted',
+    'steps: [{ at: 9s, isolate: m1, duration: 1s }], expect: [{ at: 20s, event: { kind: fault.healed } }]',
+    'step partition unchecked',
+  ],
   ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`, 'step crash lost quorum'],
   [
     'the members stay separated',
-    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [{ at: 20s, linearizable: true }]`,
+    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`,
     'step partition lost quorum',
   ],
   [
@@ -130,7 +140,7 @@ test.each([
   ['a lost quorum', `${NO_QUORUM}, expect: [${STORED}, { at: 20s, healthy: false }]`],
   [
     'an election in progress',
-    `steps: [${PUT}, { at: 19.9s, crash: leader }], expect: [{ at: 20s, linearizable: true }]`,
+    `steps: [${PUT}, { at: 19.9s, crash: leader }], expect: [{ at: 20s, holds: election-safety }]`,
   ],
   [
     'the immediate effect of a fault',
@@ -160,6 +170,14 @@ test.each([
   })
 
   expect(runScenario(outage).failures.map(({ signature }) => signature)).toEqual(signatures)
+})
+
+test('an error of a static bootstrap is not reported as one of discovery', () => {
+  expect(runScenario(parse(WIPED)).failures[0]?.message).toMatch(/on m2: member \w+ has already/)
+})
+
+test('a missing version of an upgrade gets a version as its example', () => {
+  expect(() => parse('steps: [{ at: 5s, upgrade: { machine: m1 } }]')).toThrow('`to: "3.6"`')
 })
 
 test('a run counts its evidence', () => {
@@ -214,6 +232,19 @@ describe('simulate', () => {
       await world.apply(crash)
       await expect(world.apply({ put: { key: '/a', value: '1' } })).rejects.toThrow()
     })
+  })
+
+  test('passes a test that reads the leader after its own outage, but not before', async () => {
+    const run = (isAfter: boolean) =>
+      simulate(3, { seed: 1 }, async (world) => {
+        expect(world.leader).not.toBeNull()
+        await world.apply(crash)
+        await world.advance('1s')
+        if (isAfter) expect(world.leader).toBeNull()
+      })
+
+    await run(true)
+    await expect(run(false)).rejects.toThrow('check `world.leader`')
   })
 
   test('waits for a workload to finish', async () => {
