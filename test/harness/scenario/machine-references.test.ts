@@ -146,7 +146,7 @@ describe('`heal`', () => {
 test.each([
   [['{ at: 1s, start: m1 }'], 'no earlier "start" step'],
   [['{ at: 1s, start: { machine: m1 } }', '{ at: 2s, start: m1 }'], 'already running'],
-  [['{ at: 1s, crash: m1 }', '{ at: 2s, start: m1 }'], 'powered off'],
+  [['{ at: 1s, crash: m1, allow-failure: true }', '{ at: 2s, start: m1 }'], 'powered off'],
 ])('`start: m1` in %j has no effect', (steps, reason) => {
   const machines = 'machines: [{ name: m1, private-ipv4: 10.0.0.1, bare: true }]'
 
