@@ -77,7 +77,8 @@ test.each([
   { end: 'SIGKILL', escapes: '', last: 'sleep 600', signal: 'SIGKILL' },
 ] as const)('leaves no descendant of the command after $end', async (row) => {
   const file = join(newFolder(), 'pids')
-  const script = `trap '' INT TERM; (sleep 600 & echo $! > $0.new; ${row.escapes} sleep 600 & echo $! $$ >> $0.new); mv $0.new $0; ${row.last}`
+  // The request returns only once etcdsim has finished starting the command.
+  const script = `etcdctl --command-timeout 1m get a; trap '' INT TERM; (sleep 600 & echo $! > $0.new; ${row.escapes} sleep 600 & echo $! $$ >> $0.new); mv $0.new $0; ${row.last}`
   const cli = startCli('exec', ...('args' in row ? row.args : []), '--', 'sh', '-c', script, file)
   await expect.poll(() => existsSync(file), { timeout: 100_000 }).toBe(true)
   const pids = readFileSync(file, 'utf8').trim().split(/\s+/)

@@ -40,6 +40,7 @@ export async function runProcessTree(
   { env, timeoutMs, signal }: ProcessOptions,
 ): Promise<ProcessEnd> {
   const id = randomUUID()
+  const watchdog = IS_WINDOWS ? undefined : startWatchdog()
   const child = spawn(program, args, {
     env: { ...env, [MARKER_VARIABLE]: id },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -47,6 +48,7 @@ export async function runProcessTree(
   })
   const { pid } = child
   if (pid === undefined) {
+    watchdog?.kill('SIGKILL')
     const [error] = await once(child, 'error')
     return throwIssue({
       code: 'EXEC_CANNOT_START',
@@ -54,7 +56,7 @@ export async function runProcessTree(
       hint: "Name a program on the PATH. For shell syntax, use `-- sh -c 'COMMAND'`.",
     })
   }
-  const watchdog = IS_WINDOWS ? undefined : startWatchdog(pid)
+  watchdog?.stdin.on('error', () => undefined).write(`${pid}\n`)
   const startTime = readStartTime(pid)
   let output = ''
   for (const stream of [child.stdout, child.stderr]) {
@@ -85,9 +87,12 @@ export async function runProcessTree(
   return { status: hasTimedOut ? 'timeout' : (code ?? fatalSignal), output }
 }
 
-/** Starts a process that kills a process group if this process dies, which closes its input. */
-function startWatchdog(group: number) {
-  return spawn('/bin/sh', ['-c', `read line; kill -9 -${group}`], {
+/**
+ * Starts a process that reads the ID of a process group, and kills the group when its input ends,
+ * which happens if this process dies.
+ */
+function startWatchdog() {
+  return spawn('/bin/sh', ['-c', 'read group && { read rest; kill -9 -$group; }'], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   }).on('error', () => undefined)
