@@ -5,6 +5,7 @@
 // produces such a situation for a client of the profile, beside the random ones.
 
 import fc from 'fast-check'
+import { assertDefined } from '../../base/assert.ts'
 import { AT_TIME, type EncodedFault, ON_REQUEST, ON_RESPONSE, ON_STREAM } from './arbitrary.ts'
 import type { Choice, FaultKind } from './kinds.ts'
 import type { Clients, Profile, ProfiledCall } from './profile.ts'
@@ -60,7 +61,9 @@ export function drawFaults(placement: Placement): Faults {
     .tuple(fc.oneof(...aims), fc.array(fault, { maxLength: max - 1, size: 'max' }))
     .map(([first, others]) => [...first, ...others].slice(0, max))
     .map((list) => list.map((one) => ({ ...one, duration: Math.min(one.duration, maxDurationMs) })))
-  return fc.oneof({ arbitrary: random, weight: 2 }, { arbitrary: aimed, weight: aims.length })
+  // A search in real time has few runs, so more of them are aimed.
+  const weight = placement.isRealTime ? 1 : 2
+  return fc.oneof({ arbitrary: random, weight }, { arbitrary: aimed, weight: aims.length })
 }
 
 function drawFault(
@@ -177,6 +180,27 @@ function revokeLease({ profile, choices }: Placement): Faults | undefined {
 }
 
 /**
+ * Revokes a lease while a write of a lease's holder is held up. To the other clients, that looks like
+ * a holder that was paused for longer than its TTL just before it wrote.
+ */
+function revokeLeaseBeforeWrite({ profile, choices }: Placement): Faults | undefined {
+  const revoking = choices.filter(({ spec }) => spec.on === 'leased-prefix')
+  const isolating = onClient(choices, ({ kind }) => kind === 'isolate')
+  const writes = profile.writes.filter(
+    (write) =>
+      !/lease|lock|election/i.test(write.path) &&
+      isolating(write).length > 0 &&
+      profile.leases.some(({ client, atMs }) => client === write.client && atMs <= write.atMs),
+  )
+  if (revoking.length === 0 || writes.length === 0) return undefined
+  return drawFault(revoking, atCall(writes), between(500, 2000)).chain((revocation) =>
+    drawFrom(isolating(assertDefined(revocation.call, 'the fault waits for a call'))).map(
+      ({ index }) => [revocation, { ...revocation, choice: index }],
+    ),
+  )
+}
+
+/**
  * Keeps a watcher away until it has missed several revisions, and compacts them. A watch can still
  * resume at the compacted revision, so it has to miss two.
  */
@@ -236,6 +260,9 @@ const AIMS: readonly ((placement: Placement) => Faults | undefined)[] = [
   outlastLease,
   outlastTwoLeases,
   revokeLease,
+  // Listed twice, because only some of a holder's writes rely on its lease.
+  revokeLeaseBeforeWrite,
+  revokeLeaseBeforeWrite,
   compactBehindWatcher,
   expireTokens,
   loseWriteResponse,
