@@ -119,7 +119,12 @@ test.each(sampleCases(ETCD_VERSIONS.filter(hasV3Api)))(
       duration: '45s',
     }
     expect(check({ ...input, steps })).toEqual([])
-    expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toHaveLength(2)
+    // Without the removal, only 3.4 refuses the join: later releases still count the dead member as
+    // connected.
+    expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toEqual([
+      ...(version === '3.4' ? [expect.stringContaining('unhealthy cluster')] : []),
+      expect.stringMatching(/^the scenario leaves m\d stopped/),
+    ])
   },
 )
 
