@@ -63,17 +63,22 @@ test('a fork deep-equals its original', () => {
   expect(plain(world.fork(NULL_SINK))).toEqual(plain(world))
 })
 
-/** Returns a world's data without functions, the process-context cache and the sink. */
-function plain(value: unknown): unknown {
+/**
+ * Returns a world's data without functions, the process-context cache and the sink. A reference to an
+ * enclosing object becomes its depth, so a fork that refers back to its original differs from it.
+ */
+function plain(value: unknown, ancestors: readonly unknown[] = []): unknown {
   if (typeof value === 'function') return undefined
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, plain(item)]))
-  if (value instanceof Set) return new Set([...value].map(plain))
-  if (Array.isArray(value)) return value.map(plain)
+  if (ancestors.includes(value)) return { ancestor: ancestors.indexOf(value) }
+  const inner = (item: unknown) => plain(item, [...ancestors, value])
+  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, inner(item)]))
+  if (value instanceof Set) return new Set([...value].map(inner))
+  if (Array.isArray(value)) return value.map(inner)
   return Object.fromEntries(
     Object.entries(value)
       .filter(([key]) => !['contexts', 'sink', 'programs', 'extensions'].includes(key))
-      .map(([key, item]) => [key, plain(item)]),
+      .map(([key, item]) => [key, inner(item)]),
   )
 }
 
