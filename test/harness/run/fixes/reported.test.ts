@@ -279,10 +279,10 @@ const CLIENT_PROBLEMS: readonly ReportedProblem[] = [
     [[5, etcdctl('put /a', 'm1', { input: 'x'.repeat(1_600_000) })]],
   ],
   [
-    'etcdctl connects to the peer port',
+    'a v2 client connects to the peer port',
     'wrong-port m1',
     1,
-    [[5, etcdctl('put /a 1 --endpoints=http://10.10.10.1:2380')]],
+    [[5, { curl: { url: 'http://10.10.10.1:2380/v2/keys/', from: 'm1' } }]],
   ],
   [
     'a client connects to the legacy port 4001',
@@ -313,6 +313,19 @@ describe('publicly reported problems', () => {
     const world = bareWorld(machines, [[0, start(1, [1])], ...steps])
 
     expect(summarize(world)).toEqual([cause])
+  })
+
+  // Until 3.5, the peer port serves gRPC too.
+  test.each([
+    ['3.5', []],
+    ['3.6', ['wrong-port m1']],
+  ])('etcdctl connects to the peer port of etcd %s', (version, causes) => {
+    const steps: TimedStep[] = [
+      [0, start(1, [1], { ETCD_ENABLE_V2: null })],
+      [5, etcdctl(`put /a 1 --endpoints=${peerUrl(1)}`)],
+    ]
+
+    expect(summarize(bareWorld(1, steps, { 'etcd-version': version }))).toEqual(causes)
   })
 
   test('a healthy member is removed before a failed one, which is to be replaced', () => {
