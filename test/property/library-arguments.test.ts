@@ -91,7 +91,7 @@ const callsOf = (calls: Calls) =>
 
 /** Failures of the simulated cluster or of an assertion, which valid arguments can cause too. */
 const OUTCOMES =
-  /^(A step|The (step|fault|test|body)|eventually|No (fault|request)|.*\n {2}Expected: |No cluster formed|The (condition|application|assertion)|".*" occurred in)/
+  /^(A step|The (step|fault|test|body|search)|eventually|No (fault|request)|.*\n {2}Expected: |No cluster formed|The (condition|application|assertion)|".*" occurred in)/
 
 function expectUsefulError(error: unknown): void {
   if (error instanceof testing.RpcError) return
@@ -142,6 +142,17 @@ const FAULT_OPTIONS = {
   maxDuration: '1s',
   keepQuorum: false,
 }
+const FUZZ_OPTIONS = {
+  etcdVersion: '3.6',
+  seeds: { from: 1, to: 1 },
+  kinds: ['bootstrap'],
+  allowQuorumLoss: false,
+  invariants: [],
+  bugs: [],
+  failOnKnownBugs: false,
+  shrinkTime: '1s',
+  onRun: noop,
+}
 const APP_OPTIONS = { env: { A: 'b' }, args: ['a'], restarts: true }
 const advance = (world: testing.World) => world.advance('2s')
 
@@ -154,6 +165,7 @@ const FUNCTIONS: Calls = {
   serve: [1, { speed: 'manual' }],
   simulate: [INPUT, { ...WORLD_OPTIONS, faults: [{ at: '1s', kill: 'm1' }] }, noop],
   check: [1, { ...WORLD_OPTIONS, runs: 1, everyStep: false, faults: FAULT_OPTIONS }, advance],
+  fuzz: [FUZZ_OPTIONS],
   faults: [['m1'], FAULT_OPTIONS],
   passes: [noop],
   coverage: [],
@@ -227,6 +239,13 @@ test('the calls cover every exported function', () => {
   expect(Object.keys(FUNCTIONS)).toEqual(expect.arrayContaining(exported))
 })
 
+/** Calls `fuzz`, with one seed where valid options would run the default of 100. */
+function fuzzFewSeeds(options: testing.FuzzSearchOptions = {}) {
+  const isObject = typeof options === 'object' && options !== null && !Array.isArray(options)
+  const usesDefault = isObject && options.seeds === undefined
+  return testing.fuzz(usesDefault ? { ...options, seeds: FUZZ_OPTIONS.seeds } : options)
+}
+
 test('functions', () => {
   const library = {
     ...main,
@@ -234,6 +253,7 @@ test('functions', () => {
     ...testing,
     ...testing.coverage(),
     start: main.Simulation.start,
+    fuzz: fuzzFewSeeds,
   }
   return assertProperty(callsOf(FUNCTIONS), 300, (one) => call(library, one))
 })
