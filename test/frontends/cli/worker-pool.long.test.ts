@@ -149,7 +149,7 @@ describe.skipIf(IS_WINDOWS)('a killed worker', () => {
     expect(code).toBe(1)
     expect(out).toContain('No result for this run: the worker process was killed by SIGKILL.')
     expect(normalizeOutput(out)).toContain('Reproduce: etcdsim run pool-good.yaml --seed 1\n')
-    expect(out).toContain('5 passed, 1 failed')
+    expect(out).toContain('5 of 6 as expected')
   })
 
   test('fails its own fault and no other', async () => {
@@ -180,7 +180,7 @@ test.skipIf(IS_WINDOWS)(
     import { loadScenario } from ${JSON.stringify(pathToFileURL(join(dist, 'node.js')))}
     const worker = fork(${JSON.stringify(join(dist, 'worker.js'))}, { execArgv: [] })
     const scenario = loadScenario('scenarios/new-cluster.yaml')
-    const settings = { scenarios: [scenario, { ...scenario, endsAt: 1e15 }], bugs: [] }
+    const settings = { scenarios: [scenario, { ...scenario, endsAt: 1e15 }], bugs: [], extensions: {} }
     worker.send({ kind: 'start', taskKind: 'run', settings, parentPid: process.pid })
     for (const scenario of [0, 1]) worker.send({ kind: 'task', task: { scenario, seed: '1' } })
     worker.on('message', () => process.kill(process.pid, 'SIGKILL'))`
