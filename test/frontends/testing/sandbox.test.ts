@@ -80,8 +80,8 @@ const PLACES: Record<string, (code: Code) => Promise<unknown>> = {
   'a listener': (code) =>
     inWorld(async (world) => {
       world.simulation.once('machine.paused', code)
-      await onA(world, () => world.apply({ pause: 'b', duration: '1s' }))
-      await world.advance('1ms')
+      await onA(world, () => world.apply({ pause: 'm1', duration: '1s' }))
+      await world.advance('2s')
     }),
   'a predicate': (code) =>
     inWorld((world) => void world.simulation.runUntil(() => code() !== false, { by: '1m' })),
@@ -272,7 +272,7 @@ describe('a body that waits', () => {
       'a listener',
       2000,
       async (world) => {
-        await world.apply({ pause: 'b', duration: '2s' })
+        await world.apply({ pause: 'm1', duration: '2s' })
         await new Promise((done) => world.simulation.once('machine.resumed', done))
       },
     ],

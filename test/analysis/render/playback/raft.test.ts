@@ -109,7 +109,7 @@ duration: 11s`)
 test('fails a drop-message step that no message matches', () => {
   const run = runScenario(
     parse(`cluster: 3
-steps: [{ at: 10s, drop-message: { from: m1, to: m1 } }]
+steps: [{ at: 9s, crash: m1 }, { at: 10s, drop-message: { from: m1, to: m2 } }]
 duration: 11s`),
   )
 
