@@ -7,19 +7,41 @@
 
 import { defineConfig } from 'vitest/config'
 
-/**
- * Two files run at a time, because much of their duration is spent waiting for real timeouts. Each
- * file must therefore listen on free ports, or on a 127.x.y prefix that no other file uses.
- */
+const DIFFERENTIAL = 'test/interop/differential/*.test.ts'
+
+const SHARED = {
+  root: new URL('../..', import.meta.url).pathname,
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+}
+
 export default defineConfig({
   test: {
-    root: new URL('../..', import.meta.url).pathname,
-    include: ['test/interop/**/*.test.ts'],
+    root: SHARED.root,
     globalSetup: ['test/support/temporary-folder.ts', 'test/interop/needed-programs.ts'],
-    maxWorkers: 2,
-    // A run on real etcd takes as long as its scenario, but little CPU time.
-    maxConcurrency: 16,
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    projects: [
+      // Two files run at a time, because much of their duration is spent waiting for real timeouts.
+      // Each must therefore listen on free ports, or on a 127.x.y prefix that no other file uses.
+      {
+        test: {
+          ...SHARED,
+          name: 'clients',
+          include: ['test/interop/**/*.test.ts'],
+          exclude: [DIFFERENTIAL],
+          maxWorkers: 2,
+          sequence: { groupOrder: 1 },
+        },
+      },
+      // These tests run many real clusters at once, which would starve any file beside them.
+      {
+        test: {
+          ...SHARED,
+          name: 'differential',
+          include: [DIFFERENTIAL],
+          maxConcurrency: 16,
+          sequence: { groupOrder: 2 },
+        },
+      },
+    ],
   },
 })

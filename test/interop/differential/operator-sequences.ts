@@ -167,9 +167,7 @@ export function generateOperatorSequence(version: '3.4' | '3.5', seed: string): 
     'etcd-version': version,
     seed,
     machines: MACHINES.map((name) => ({ name, 'private-ipv4': addressOf(name), bare: true })),
-    steps: operator.steps.sort(
-      (a, b) => Number.parseFloat(a.at) - Number.parseFloat(b.at),
-    ),
+    steps: operator.steps.sort((a, b) => Number.parseFloat(a.at) - Number.parseFloat(b.at)),
     // A member that joins can spend 10 s on each peer that does not answer, before it starts or exits.
     duration: `${(OPERATIONS + 1) * INTERVAL + 20}s`,
   })

@@ -7,7 +7,7 @@ import { parse } from 'yaml'
 import { capabilitiesOf, type EtcdVersion } from '../../../src/base/version.ts'
 import { builtinPath, loadResolvedFile } from '../../../src/frontends/cli/scenario-files.ts'
 import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
-import { prepare } from '../../../src/frontends/confirm/confirm.ts'
+import { type Prepared, prepare } from '../../../src/frontends/confirm/confirm.ts'
 import { type Scenario, scenario } from '../../../src/index.ts'
 import { builtinScenarios } from '../../../src/package.ts'
 import { RUNBOOK_NAMES } from '../../support/runbooks.ts'
@@ -23,7 +23,7 @@ const isSimulated = ({ version, release }: (typeof RELEASES)[number]): boolean =
   release === capabilitiesOf(version).release
 const JUDGES = RELEASES.filter(isSimulated)
 
-function mustPrepare(own: Scenario) {
+function mustPrepare(own: Scenario): Prepared {
   const prepared = prepare(own, RELEASES)
   if ('reason' in prepared) throw new Error(`${own.name} cannot run: ${prepared.reason}`)
   return prepared
@@ -31,9 +31,10 @@ function mustPrepare(own: Scenario) {
 
 const outcomes: string[] = []
 
-async function expectNoDifference(own: Scenario): Promise<readonly Row[]> {
-  const { outcome, report, rows } = await check(mustPrepare(own))
+async function expectNoDifference(prepared: Prepared): Promise<readonly Row[]> {
+  const { outcome, report, rows } = await check(prepared)
   outcomes.push(outcome)
+  if (report !== '') console.log(`${outcome}: ${report}`)
   expect(outcome, report).not.toBe('differs')
   return rows
 }
@@ -57,11 +58,15 @@ async function loadBuiltin(name: string): Promise<Scenario> {
   return isNewer ? (await loadResolvedFile(file, '3.5')).scenario : own
 }
 
+// These are simulated in advance, because a simulation would delay the steps of the other runs.
 const BUILTINS = (await Promise.all(builtinScenarios().map(loadBuiltin)))
   // Which members apply the invalid URL before the leader panics is a race.
   .filter(({ name }) => name !== 'one-bad-url')
-  .filter((own) => !('reason' in prepare(own, JUDGES)))
   .sort((a, b) => b.endsAt - a.endsAt)
+  .flatMap((own) => {
+    const prepared = prepare(own, JUDGES)
+    return 'reason' in prepared ? [] : { name: own.name, prepared }
+  })
 
 describe.concurrent('the simulator and real etcd', () => {
   for (const installation of RELEASES) {
@@ -70,14 +75,16 @@ describe.concurrent('the simulator and real etcd', () => {
     test.runIf(isSimulated(installation)).for(SEQUENCE_SEEDS)(
       `agree on operator sequence %s, with etcd ${release}`,
       TIMEOUT,
-      async (seed) => { await expectNoDifference(generateOperatorSequence(version, seed)) },
+      async (seed) => {
+        await expectNoDifference(mustPrepare(generateOperatorSequence(version, seed)))
+      },
     )
 
     test.for(RUNBOOK_NAMES)(
       `agree on the runbook %s while a client writes, with etcd ${release}`,
       TIMEOUT,
       async (name) => {
-        const rows = await expectNoDifference(withWrites(name, version))
+        const rows = await expectNoDifference(mustPrepare(withWrites(name, version)))
 
         // Single writes race with the steps. The state in which the runbook ends does not.
         const probes = rows.filter(({ label }) => /^(member list|quorum) on/.test(label))
@@ -99,7 +106,9 @@ describe.concurrent('the simulator and real etcd', () => {
     )
   }
 
-  test.for(BUILTINS)('agree on the built-in scenario $name', TIMEOUT, async (own) => { await expectNoDifference(own) })
+  test.for(BUILTINS)('agree on the built-in scenario $name', TIMEOUT, async ({ prepared }) => {
+    await expectNoDifference(prepared)
+  })
 })
 
 test('most runs are conclusive', () => {
