@@ -34,7 +34,8 @@ const outcomes: string[] = []
 async function expectNoDifference(prepared: Prepared): Promise<readonly Row[]> {
   const { outcome, report, rows } = await check(prepared)
   outcomes.push(outcome)
-  if (report !== '') console.log(`${outcome}: ${report}`)
+  if (report !== '')
+    console.log(`${prepared.plan.scenario.title}, ${prepared.releases}: ${outcome}: ${report}`)
   expect(outcome, report).not.toBe('differs')
   return rows
 }
