@@ -186,11 +186,9 @@ function listViolationFailures(
 }
 
 /** Returns null if there are narration steps but the start of the trace was discarded. */
-export function matchNarration({
-  scenario: { narration },
-  trace,
-  isTraceComplete,
-}: Simulation): NarrationBindings | null {
+export function matchNarration(simulation: Simulation): NarrationBindings | null {
+  const { scenario, trace, isTraceComplete } = simulation
+  const { narration } = scenario
   if (!isTraceComplete) return narration.steps.length === 0 ? { bound: [], unbound: [] } : null
   return bindNarration(narration, trace.of(narratedEventKinds(narration)))
 }

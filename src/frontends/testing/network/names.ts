@@ -17,7 +17,8 @@ export class DeploymentNames {
   private readonly random: () => number
 
   /** @throws {SimError} TESTING_BAD_NAME, TESTING_UNKNOWN_MACHINE. */
-  constructor({ scenario, seed, network }: Simulation, names: NameTable, hosts: readonly string[]) {
+  constructor(simulation: Simulation, names: NameTable, hosts: readonly string[]) {
+    const { scenario, seed, network } = simulation
     this.appHosts = [...hosts, 'operator']
     this.clientPort = capabilitiesOf(scenario.etcdVersion).clientPort
     this.random = seedrandom(`${seed} names`)
