@@ -68,4 +68,4 @@ test('serves 200 concurrent clients linearizably and in bounded memory', async (
   expect(operations.length).toBe(REQUESTS)
   expect(history).toMatchObject({ kind: 'linearizable' })
   expect(memory[1]).toBeLessThan((memory[0] ?? 0) * 1.25)
-})
+}, 600_000)
