@@ -133,11 +133,15 @@ function formatEffects(effects: readonly Symptom[], since: SimTime): readonly st
 
 /**
  * If etcd had already exited for another reason, dates the symptom by its first exit after the
- * cause.
+ * cause. Without such an exit, the effect is that the etcd that has started since does not serve.
  */
 function dateFromCause(symptom: Symptom, since: SimTime): Symptom {
   if (symptom.kind !== 'exited' || symptom.at >= since) return symptom
-  return { ...symptom, at: symptom.exitTimes.find((at) => at >= since) ?? symptom.at }
+  const { exitTimes, running } = symptom
+  const exitAt = exitTimes.find((at) => at >= since)
+  if (exitAt === undefined && running !== undefined && running.at >= since)
+    return { ...running, kind: 'waiting', start: running }
+  return { ...symptom, at: exitAt ?? symptom.at }
 }
 
 /**

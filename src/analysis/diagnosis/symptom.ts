@@ -49,6 +49,8 @@ export type Symptom = Fact & { readonly machine: string } & (
         readonly start: EtcdStart
         /** The time of each exit. There are several if etcd was restarted. */
         readonly exitTimes: readonly SimTime[]
+        /** The etcd that has started since, if it is still running. It does not serve yet. */
+        readonly running: EtcdStart | undefined
       }
     /**
      * No etcd on the machine got as far as loading its configuration. `errorMessage` may be empty.
@@ -196,7 +198,9 @@ function detectExit(facts: RunFacts, machine: string): readonly SymptomOf<'exite
   // No symptom if the most recent etcd was stopped deliberately.
   if (start?.exit == null || own.at(-1)?.exit?.isExpected === true) return []
   const exitTimes = own.slice(served + 1).flatMap(({ exit }) => (exit === null ? [] : [exit.at]))
-  return [{ kind: 'exited', machine, start, exitTimes, at: start.exit.at, seq: start.exit.seq }]
+  const { at, seq } = start.exit
+  const running = runningEtcdOn(facts, machine)
+  return [{ kind: 'exited', machine, start, exitTimes, running, at, seq }]
 }
 
 /** Whether etcd has rejected its flags since it last ran on a machine. */

@@ -70,7 +70,7 @@ longTest('reports one cause for a partly applied fix, with only the effects that
 
   expect(summarize(world)).toEqual(['removed-member m3'])
   expect(runScenario(world).verifyFixes()[0]?.effects).toEqual([
-    expect.stringMatching(/^etcd on m3 exited at 24.1 s \("tocommit/),
+    'm3 has not served clients since starting at 24 s',
   ])
 })
 
