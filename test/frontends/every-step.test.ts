@@ -77,7 +77,10 @@ async function throughControlApi(example: Example): Promise<readonly string[]> {
     await post(served, 'advance', { by: remainingTime(served.simulation, example) })
     return eventsOf(served.simulation, example)
   } finally {
-    await served.close()
+    // The served scenario has no assertions, so nothing in it allows the example's violation.
+    const [violation] = listExpectedViolations(example.whole)
+    if (violation === undefined) await served.close()
+    else await expect(served.close()).rejects.toThrow(`Invariant ${violation} was violated`)
   }
 }
 

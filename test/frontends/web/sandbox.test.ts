@@ -71,7 +71,7 @@ test('the steps of a link give the same run when they are pasted into a scenario
 })
 
 longTest('shows why etcd refuses a new member', () => {
-  const spec = { scenarioName: 'sandbox', steps: session({ crash: 'm3' }, { join: 'm4' }) }
+  const spec = { scenarioName: 'sandbox', steps: session({ stop: 'm3' }, { join: 'm4' }) }
   const { commandResults } = playValid(spec)
 
   expect(commandResults).toMatchObject([
