@@ -15,7 +15,7 @@
 export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 export type { Message, MessageInit } from '../../etcd/api/schema.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
-export type { FuzzKind } from '../../harness/scenario/fuzz-options.ts'
+export { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
 export { type FaultOptions, faults } from '../faults/generate.ts'
 export type { FaultKind } from '../faults/kinds.ts'
 export type { RequestStep } from '../steps/step-runner.ts'
