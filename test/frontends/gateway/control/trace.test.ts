@@ -55,6 +55,8 @@ test.each(['?from=x', '?from=-1', '?only=raft.became-laeder', '?folow'])(
 longTest('reports dropped events and returns the retained ones', async () => {
   const control = await start()
   const { session } = control.gateway
+  // The run retains every step that had no effect, which a `heal` before the first fault would be.
+  session.apply({ kind: 'clock-skew', machine: 'm1', byUs: 1, driftPpm: 0 })
   for (let count = 0; count < 110_000; count += 1) session.apply({ kind: 'heal' })
   session.run.runUntil(session.run.now + 1)
 
