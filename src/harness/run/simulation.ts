@@ -665,7 +665,7 @@ export class Simulation {
   }
 
   /**
-   * Returns the result so far of a request that `apply` has sent.
+   * Returns the result so far of a request from the scenario or from `apply`.
    * @param name The step's `as`.
    * @throws {SimError} SIMULATION_UNKNOWN_REQUEST.
    * @example

@@ -26,7 +26,7 @@ import type { ExpectationResult } from './expectation-monitor.ts'
 import type { FailureFacts } from './failure.ts'
 import type { RunView } from './run-view.ts'
 
-interface CheckedRequest {
+interface MonitoredRequest {
   readonly step: ScenarioStep
   readonly outcome: RequestOutcome | null
 }
@@ -43,7 +43,7 @@ interface AppliedAction {
 export class StepMonitor implements WorldSink {
   private readonly scenario: Scenario
   private readonly view: RunView
-  private readonly requests: Map<string, CheckedRequest>
+  private readonly requests: Map<string, MonitoredRequest>
   /** The steps that were added during the run, in the order of the calls. */
   readonly added: ScenarioStep[]
   /** The `join` and `replace-member` steps that have failed so far. */
@@ -56,21 +56,21 @@ export class StepMonitor implements WorldSink {
   constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {
     this.scenario = scenario
     this.view = view
-    this.requests = new Map(from?.requests ?? listCheckedRequests(scenario))
+    this.requests = new Map(from?.requests ?? listRequests(scenario))
     this.added = [...(from?.added ?? [])]
     this.failedJoins = [...(from?.failedJoins ?? [])]
     this.joins = [...(from?.joins ?? [])]
     this.reported = new Set(from?.reported)
   }
 
-  /** Monitors a step that is not in the scenario. Its response is kept even without a `check`. */
+  /** Monitors a step that is not in the scenario. */
   add(step: ScenarioStep): void {
     this.added.push(step)
     const name = responseNameOf(step)
     if (name !== undefined) this.requests.set(name, { step, outcome: null })
   }
 
-  /** Returns null if the request has not been sent, and undefined if it is not monitored. */
+  /** Returns null if the request has not been sent, and undefined if no step has that name. */
   outcomeOf(name: string): RequestOutcome | null | undefined {
     return this.requests.get(name)?.outcome
   }
@@ -167,15 +167,13 @@ export class StepMonitor implements WorldSink {
 const isOn = (action: Action, machine: string | null): boolean =>
   'machine' in action && action.machine === machine
 
-const listCheckedRequests = ({ steps }: Scenario): readonly [string, CheckedRequest][] =>
-  steps
-    .filter(({ check }) => check !== undefined)
-    .flatMap((step) =>
-      step.actions
-        .map(withoutTrigger)
-        .filter(isRequestAction)
-        .map(({ id }): [string, CheckedRequest] => [id, { step, outcome: null }]),
-    )
+const listRequests = ({ steps }: Scenario): readonly [string, MonitoredRequest][] =>
+  steps.flatMap((step) =>
+    step.actions
+      .map(withoutTrigger)
+      .filter(isRequestAction)
+      .map(({ id }): [string, MonitoredRequest] => [id, { step, outcome: null }]),
+  )
 
 function isFailedOrStuck(outcome: RequestOutcome, view: RunView): boolean {
   if (outcome.isDisconnected || hasSucceeded(outcome)) return false

@@ -47,6 +47,17 @@ test('returns the result of a named request', () => {
   expect(() => run.result('read')).toThrow(/SIMULATION_UNKNOWN_REQUEST/)
 })
 
+test('returns the result of a scenario step that has allow-failure', () => {
+  const steps = [
+    { at: '10s', etcdctl: 'lease revoke 1', as: 'revoke', 'allow-failure': true },
+  ] satisfies Step[]
+  const run = Simulation.start(scenario({ cluster: 3, steps, duration: '1m' }))
+
+  run.runUntil('11s')
+
+  expect(run.result('revoke')).toMatchObject({ ok: false, exitCode: 1 })
+})
+
 test('applies no step of a list that has an invalid one', () => {
   const run = startCluster()
 

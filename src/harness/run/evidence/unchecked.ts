@@ -9,7 +9,7 @@ import { hasV3Api } from '../../../base/version.ts'
 import { isHarmful, isRequestAction } from '../../../world/runtime/action-properties.ts'
 import { isJoinAction } from '../../../world/runtime/joins.ts'
 import { withoutTrigger } from '../../../world/runtime/triggers.ts'
-import type { Assertion } from '../../scenario/scenario.ts'
+import type { Assertion, ScenarioStep } from '../../scenario/scenario.ts'
 import { isHistoryAssertion, isNegative } from '../../scenario/timing.ts'
 import type { Impossibility } from '../../scenario/vocabulary.ts'
 import { bindAlias } from '../assertions/bind-machines.ts'
@@ -83,12 +83,19 @@ function hasClientAfter(simulation: Simulation, time: SimTime): boolean {
     const outcome = simulation.outcomeOf(id)
     return outcome != null && (outcome.endedAt ?? outcome.sentAt) > time
   }
+  // The caller of `apply` sees the result of a request even if the step has `allow-failure`.
+  const isObserved = (step: ScenarioStep): boolean =>
+    step.check !== undefined || !simulation.scenario.steps.includes(step)
   return (
     simulation.workloads.some(({ endsAt }) => endsAt > time) ||
-    simulation.steps.some(({ at, actions }) =>
-      actions
+    simulation.steps.some((step) =>
+      step.actions
         .map(withoutTrigger)
-        .some((one) => (isRequestAction(one) ? isLater(one) : isJoinAction(one) && at >= time)),
+        .some((one) =>
+          isRequestAction(one)
+            ? isLater(one) && isObserved(step)
+            : isJoinAction(one) && step.at >= time,
+        ),
     )
   )
 }
