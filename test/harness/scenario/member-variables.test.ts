@@ -7,6 +7,8 @@ const parse = (text: string) => parseScenario(text, { file: 'member.yaml', read:
 
 describe('a machine in place of a member ID', () => {
   test.each(V3_VERSIONS)('removes, adds, updates and promotes on etcd %s', (version) => {
+    // Until 3.5, `member update` clears the learner flag.
+    const staysLearner = version !== '3.4' && version !== '3.5'
     const run = runScenario(
       parse(`
 etcd-version: "${version}"
@@ -21,7 +23,7 @@ steps:
 expect:
   - { at: 11s, response: add, output: { contains: 'ADVERTISE_PEER_URLS="http://10.10.10.' } }
   - { at: 12s, response: promote, exit-code: 1, output: { contains: in sync with leader } }
-  - { at: 14s, response: list, output: { contains: "unstarted, , http://10.0.0.9:2380, , true" } }
+  - { at: 14s, response: list, output: { contains: "unstarted, , http://10.0.0.9:2380, , ${staysLearner}" } }
 duration: 14s`),
     )
 
