@@ -43,7 +43,7 @@ steps:
   - { at: 56s, kill: { machine: m3, signal: SIGTERM } }
   - { at: 57s, start: { machine: m3, env: *cluster, flags: *m3 } }
   - { at: 65s, etcdctl: { run: member add m1 --peer-urls=http://10.10.10.1:2380, from: m3 }, as: add-m1 }
-  - { at: 66s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: one-of-two }
+  - { at: 65.3s, put: { key: /colour, value: red, from: m3, timeout: 10s, api: v2 }, as: one-of-two }
   - { at: 75s, boot: m1 }
   - at: 76s
     start:

@@ -15,4 +15,4 @@ steps:
   - { at: 6s, partition: [ [ m1 ], [ m2 ], [ m3 ] ], duration: 5s }
 bugs:
   - half-is-a-majority
-duration: 7.688289s
+duration: 16s

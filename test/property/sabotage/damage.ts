@@ -104,9 +104,11 @@ const cannotStart: Damage = {
   apply(subject, pick) {
     const isV04 = resolveDocument(subject.scenario).etcdVersion === '0.4'
     const flag = isV04 ? '-no-such-flag' : pick([...FATAL_FLAGS, undefined])
-    const isHealed =
-      subject.body !== undefined || subject.scenario.steps?.some((step) => 'heal' in step)
-    if (flag === undefined && isHealed) return undefined
+    // A full disk is no damage to a test that heals every fault, or that fills a disk itself.
+    const toleratesFullDisk =
+      subject.body !== undefined ||
+      subject.scenario.steps?.some((step) => 'heal' in step || 'full-disk' in step)
+    if (flag === undefined && toleratesFullDisk) return undefined
     const damaged =
       flag === undefined
         ? edit(subject, {
@@ -239,9 +241,11 @@ const faultAimedAtNothing: Damage = {
   apply(subject, pick, route) {
     const [type, values] = pick(Object.entries(FUTILE_FAULTS))
     const { machines = [] } = subject.scenario
-    // A workload would dial the idle machine too.
-    const hasWorkload = subject.scenario.steps?.some((step) => 'workload' in step)
-    if (hasWorkload || !machinesOf(subject).includes('m1')) return undefined
+    // A workload would dial the idle machine too, as would a client of all of `world.endpoints`.
+    const dialsEveryMachine =
+      subject.scenario.steps?.some((step) => 'workload' in step) ||
+      /endpoints(?!\[)/.test(String(subject.body))
+    if (dialsEveryMachine || !machinesOf(subject).includes('m1')) return undefined
     const intact = edit(subject, { machines: [...machines, IDLE] })
     const step = { ...(subject.body ? {} : { at: '4s' }), [type]: pick(values) }
     const damaged = subject.body
