@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { runInThisContext } from 'node:vm'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { loadWithAppHosts } from '../../../src/frontends/testing/cluster.ts'
 import { FAULT_KINDS } from '../../../src/frontends/faults/kinds.ts'
+import { loadWithAppHosts } from '../../../src/frontends/testing/cluster.ts'
 import {
   check,
   faults,
