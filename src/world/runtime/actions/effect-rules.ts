@@ -156,7 +156,8 @@ const RULES: {
     const members = listRunningMembers(core)
     const isListed = members.some((one) => findEntry(core.machineByName(machine), one))
     // Without a running member, the operator waits for the member list.
-    return now(isListed || members.length === 0, `${machine} was not a member`)
+    const mayBeListed = members.length === 0 && !isUnused(core, machine)
+    return now(isListed || mayBeListed, `${machine} was not a member`)
   },
 
   select: (_, { role, machines = [] }) =>
