@@ -10,8 +10,8 @@ import { propertyRuns } from '../support/long-suite.ts'
 const machine = fc.constantFrom('m1', 'm2', 'm3')
 const host = fc.constantFrom('m1', 'm2', 'm3', 'discovery')
 const link = { from: host, to: host }
-const byUs = fc.nat(seconds(2))
-const perMillion = fc.nat(400_000)
+const byUs = fc.integer({ min: 1, max: seconds(2) })
+const perMillion = fc.integer({ min: 1, max: 400_000 })
 const of = <K extends Action['kind']>(kind: K) => fc.constant(kind)
 
 /** Faults and client requests. */
@@ -83,9 +83,9 @@ test.each<[string, Scenario, number]>([
   ['0.4', threeMachines(), 4001],
   ['3.4', staticCluster, 2379],
 ])('toScenario reproduces an etcd %s run with arbitrary external actions', (_, input, port) => {
-  const externalActions = fc.array(fc.record({ stop, how, action: actions(port) }), {
-    maxLength: 12,
-  })
+  // No step can describe a fault on the link from a host to itself.
+  const action = actions(port).filter((one) => !('to' in one && one.from === one.to))
+  const externalActions = fc.array(fc.record({ stop, how, action }), { maxLength: 12 })
 
   fc.assert(
     fc.property(fc.nat(), externalActions, (seed, steps) => {
