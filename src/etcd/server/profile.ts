@@ -106,7 +106,7 @@ interface MembershipRules {
 interface VersionRules {
   /** Whether the leader lowers the cluster version once a downgrade is enabled. */
   readonly canDowngrade: boolean
-  /** Whether an enabled downgrade makes every binary exit whose version is not the target. */
+  /** Whether etcd exits at start-up if a downgrade is enabled and its version is not the target. */
   readonly runsOnlyDowngradeTarget: boolean
   /** Whether a member can join during a downgrade only if it is one version below the cluster. */
   readonly checksDowngradeOnJoin: boolean

@@ -73,7 +73,7 @@ export type Subject = PlannedRequest | PlannedProcess
 /** The simulated leader and the members that follow it, which are a majority. */
 export interface Leadership {
   readonly leader: number
-  /** The client URL of each of them, including the leader, by host. */
+  /** The client URLs of the leader and its followers, by host number. */
   readonly members: ReadonlyMap<number, string>
 }
 

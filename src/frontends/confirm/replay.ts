@@ -1,4 +1,4 @@
-// Carries out a plan on real etcd, in a sandbox.
+// Executes a plan on real etcd, in a sandbox.
 //
 // Steps at fixed wall-clock times would give false differences on a busy host. The replay therefore
 // keeps the order of the simulated run: it waits for every start, exit and response that came before
@@ -43,7 +43,7 @@ export interface ReplayOptions {
   readonly onProgress?: ((at: SimTime) => void) | undefined
 }
 
-/** The real outcome of each subject. That of a process has its log as the text. */
+/** The real outcome of each request and process. The text of a process is its log. */
 export type RealRun = ReadonlyMap<Subject, Response>
 
 /** @throws {SimError} CONFIRM_NO_SANDBOX. */
@@ -67,7 +67,7 @@ export async function replay(plan: Plan, options: ReplayOptions): Promise<RealRu
   }
 }
 
-/** What the log of a real member has said about its part in Raft. */
+/** The Raft state of a real member, as parsed from its log. */
 interface RaftState {
   readonly id: string
   readonly role: string

@@ -61,7 +61,7 @@ export function drawFaults(placement: Placement): Faults {
     .tuple(fc.oneof(...aims), fc.array(fault, { maxLength: max - 1, size: 'max' }))
     .map(([first, others]) => [...first, ...others].slice(0, max))
     .map((list) => list.map((one) => ({ ...one, duration: Math.min(one.duration, maxDurationMs) })))
-  // A search in real time has few runs, so more of them are aimed.
+  // A search in real time has few runs, so a larger share of its faults is targeted.
   const weight = placement.isRealTime ? 1 : 2
   return fc.oneof({ arbitrary: random, weight }, { arbitrary: aimed, weight: aims.length })
 }

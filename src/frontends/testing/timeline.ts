@@ -104,7 +104,7 @@ export class Timeline {
 const isStackFrame = ({ kind, text }: TimelineRow): boolean =>
   kind === 'log' && /^ {4}at /.test(text)
 
-/** Replaces the calls of a host that have the same request and response by the last of them. */
+/** Keeps only the last of a host's calls that have the same request and response. */
 function collapseRepeatedCalls(rows: readonly TimelineRow[]): readonly TimelineRow[] {
   const groups = new Map<string, TimelineRow[]>()
   const keyOf = ({ host, kind, text }: TimelineRow): string => `${host} ${kind} ${text}`

@@ -168,7 +168,7 @@ type Sought = Extract<Assertion, { readonly kind: 'event' | 'journal' }>
 
 /** How an event compares with an assertion. */
 interface Resemblance {
-  /** From 0 to 1, which is a match. */
+  /** The similarity, from 0 (nothing in common) to 1 (a match). */
   readonly score: number
   /** The event, or the fields in which it differs from the assertion. */
   readonly text: string

@@ -129,7 +129,7 @@ export type ConfigResult =
        * in other etcd versions. This version ignores them.
        */
       readonly ignoredFlags: readonly string[]
-      /** See `findNotSimulated`. */
+      /** The flags and feature gates that were set but are not simulated, such as `--cors`. */
       readonly notSimulated: readonly string[]
     }
   | { readonly kind: 'exits'; readonly code: number; readonly lines: readonly OutputLine[] }

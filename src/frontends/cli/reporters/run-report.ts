@@ -116,7 +116,7 @@ export async function createRunReport(
   const { knownBugs } = verdict
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const isExpected = verdict.kind === 'expected-failure'
-  // A diagnosis would describe the idle fault as if it had done harm.
+  // If the run failed only because a fault touched nothing, a diagnosis would wrongly blame that fault.
   const isOnlyIdle = run.failures.length > 0 && run.failures.every(isIdleFault)
   const diagnoses = reasons.length === 0 || isExpected || isOnlyIdle ? [] : await diagnose(run)
   return {

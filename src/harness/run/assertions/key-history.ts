@@ -1,4 +1,4 @@
-// Finds assertions about keys that the requests of a run gave no chance to fail. See vacuous.ts.
+// Finds assertions about keys that could not have failed, given the requests of a run. See vacuous.ts.
 
 import {
   collectOutcomes,
@@ -19,7 +19,7 @@ const listApplied = (view: RunView): readonly { readonly t: SimTime; readonly ac
   )
 
 /**
- * Explains why a key could not have existed by a time. A write that failed counts as a chance if
+ * Explains why a key could not have existed by a time. A write that failed still counts if
  * the scenario asserts its result, or if a fault may have caused the failure.
  */
 export function checkNeverWritten(

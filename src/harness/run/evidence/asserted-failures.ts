@@ -28,7 +28,7 @@ export interface EtcdExit {
 /** The kinds of event that report that a program or a machine does not work. */
 const FAILURE_KIND = /(exited|failed|refused|rejected|crashed|paused|powered-off)$/
 
-/** Returns the assertions that have to hold or, with `isNever`, those that must not. */
+/** Returns the assertions under `never` if `isNever` is true, and all other assertions if not. */
 const listAssertions = (results: readonly ExpectationResult[], isNever = false): Assertion[] =>
   results
     .filter(({ expectation }) => (expectation.timing.kind === 'never') === isNever)

@@ -14,7 +14,7 @@ import type { FailureFacts } from '../failure.ts'
 export interface FaultCounts {
   /** The faults that were injected. */
   readonly applied: number
-  /** Those of them that touched a packet, a connection, a process or a disk. */
+  /** The injected faults that touched a packet, a connection, a process or a disk. */
   readonly effective: number
 }
 

@@ -240,7 +240,7 @@ function onPower(core: Core, action: Of<'stop' | 'crash'>): InitialEffect {
   return prolong(earlier, `${machine} was already powered off`)
 }
 
-/** An outage that begins during others has an effect only if it outlasts one of them. */
+/** An outage that begins during earlier outages has an effect only if it outlasts one of them. */
 const prolong = (earlier: readonly { readonly action: Fault }[], reason: string): InitialEffect =>
   earlier.every(({ action }) => isPermanentFault(action)) ? impossible(reason) : later(reason)
 
