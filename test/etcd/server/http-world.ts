@@ -77,8 +77,7 @@ const sender: Program<SenderState> = {
     const identityHeaders = createIdentityHeaders(self, '3.4.23')
     const view: TransportView = {
       ...self,
-      dialTimeoutUs: seconds(2),
-      dialer: createPeerDialer(false, new Map()),
+      dialer: createPeerDialer({ timeoutUs: seconds(2), hasCertificate: false }, new Map()),
       removed,
       identityHeaders,
     }

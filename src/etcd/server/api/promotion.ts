@@ -1,4 +1,3 @@
-import { NEVER } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { Headers } from '../../../sim/network/http.ts'
@@ -201,9 +200,8 @@ function sendToLeader({ serving, config }: ApiMember, relay: PromotionRelay, sys
   const path = `${PROMOTION_PREFIX}${formatDecimalId(relay.id)}`
   const headers = promotionHeaders(relay.token, system)
   const request = { method: 'POST', path, headers, body: '' } as const
-  const limits = { dial: NEVER, header: NEVER, total }
   const leader = { url: relay.urls[relay.urlIndex] ?? '', dialer: config.peerDialer }
-  serving.relays.set(sendPeerRequest(leader, request, limits, system), relay)
+  serving.relays.set(sendPeerRequest(leader, request, { total }, system), relay)
 }
 
 /** Whether the input belongs to a promotion that was forwarded to the leader. */

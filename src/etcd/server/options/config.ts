@@ -8,7 +8,7 @@
 
 import { goQuote } from '../../../base/go/quote.ts'
 import { memoize } from '../../../base/memoize.ts'
-import { type Micros, ms } from '../../../base/time.ts'
+import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { V3DiscoverySettings } from '../../discovery/v3/connection.ts'
 import { createLogLine } from '../logger.ts'
@@ -220,7 +220,7 @@ export function parseEtcdConfig(sources: ConfigSources): ConfigResult {
 function withProxyVariables(result: ConfigResult, env: ConfigSources['env']): ConfigResult {
   if (result.kind === 'exits') return result
   const { config } = result
-  const peerDialer = createPeerDialer(config.peerDialer.hasCertificate, env)
+  const peerDialer = createPeerDialer(config.peerDialer, env)
   const hasProxy = peerDialer.httpProxy !== '' || peerDialer.httpsProxy !== ''
   return hasProxy ? { ...result, config: { ...config, peerDialer } } : result
 }
@@ -390,6 +390,7 @@ function buildConfig(
       .map(listenAddress)
   const advertisePeerUrls = urlsOf('initial-advertise-peer-urls')
   const heartbeatMs = Number(get('heartbeat-interval'))
+  const electionTicks = Math.floor(Number(get('election-timeout')) / heartbeatMs)
   const proxy = get('proxy')
   const dataDir = get('data-dir') || `${name}.etcd`
   const peerTls = getTlsSettings(settings, 'peer', dataDir)
@@ -401,7 +402,13 @@ function buildConfig(
       client: getTlsSettings(settings, 'client', dataDir),
       peer: peerTls,
     },
-    peerDialer: createPeerDialer(!isWithoutTls(peerTls), new Map()),
+    peerDialer: createPeerDialer(
+      {
+        timeoutUs: seconds(1) + electionTicks * ms(heartbeatMs),
+        hasCertificate: !isWithoutTls(peerTls),
+      },
+      new Map(),
+    ),
     cipherSuites: settings.get('cipher-suites')?.split(',') ?? [],
     compactionRetention: get('auto-compaction-retention'),
     compactionMode: get('auto-compaction-mode'),
@@ -421,7 +428,7 @@ function buildConfig(
     proxy: proxy === 'on' || proxy === 'readonly' ? proxy : 'off',
     proxyTimes: proxyTimesOf(settings),
     tickUs: ms(heartbeatMs),
-    electionTicks: Math.floor(Number(get('election-timeout')) / heartbeatMs),
+    electionTicks,
     snapshotCount: Number(get('snapshot-count')),
     catchUpEntries: Number(get('experimental-snapshot-catchup-entries')),
     maxLearners: Number(get('max-learners')),

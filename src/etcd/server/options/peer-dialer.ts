@@ -1,9 +1,12 @@
 import { isLoopbackAddress } from '../../../base/address.ts'
+import type { Micros } from '../../../base/time.ts'
 import type { Endpoint } from '../../../sim/network/http.ts'
 import { parseRequestTarget } from '../../../sim/network/request-url.ts'
 
 /** The settings of a member's HTTP client for its peers. */
 export interface PeerDialer {
+  /** Time to establish a connection. Source: etcd v3.4.23, etcdserver/config.go, peerDialTimeout. */
+  readonly timeoutUs: Micros
   readonly hasCertificate: boolean
   /** `HTTP_PROXY`, `HTTPS_PROXY` and the entries of `NO_PROXY`. Empty if not set. */
   readonly httpProxy: string
@@ -13,12 +16,13 @@ export interface PeerDialer {
 
 /** Source: golang.org/x/net/http/httpproxy, FromEnvironment. */
 export function createPeerDialer(
-  hasCertificate: boolean,
+  { timeoutUs, hasCertificate }: Pick<PeerDialer, 'timeoutUs' | 'hasCertificate'>,
   env: ReadonlyMap<string, string>,
 ): PeerDialer {
   const get = (name: string): string => env.get(name) || env.get(name.toLowerCase()) || ''
   const noProxy = get('NO_PROXY').toLowerCase().split(',')
   return {
+    timeoutUs,
     hasCertificate,
     httpProxy: get('HTTP_PROXY'),
     httpsProxy: get('HTTPS_PROXY'),

@@ -131,7 +131,7 @@ function refresh(proxy: V2Proxy, system: System): void {
     urls: proxy.peerUrls,
     timeoutUs: FETCH_MEMBERS_TIMEOUT_US,
     logsErrors: true,
-    dialer: proxy.config.peerDialer,
+    dialer: { ...proxy.config.peerDialer, timeoutUs: proxy.config.proxyTimes.dialUs },
   }
   proxy.fetch = startMembersFetch(options, system) ?? null
   if (proxy.fetch === null) {

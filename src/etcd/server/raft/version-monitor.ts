@@ -51,7 +51,7 @@ const INTERVAL_US = seconds(4)
  *
  * Source: etcd v3.4.23, etcdserver/server.go, peerRt.
  */
-const TIMEOUTS = { dial: seconds(2), header: NEVER, client: 1, hasKeepAlive: true } as const
+const HTTP_CLIENT = { client: 1, hasKeepAlive: true } as const
 
 /**
  * Delays the storage migration by one monitor interval. A member that joins a running cluster keeps
@@ -100,7 +100,7 @@ function requestVersion(
   const request = { method: 'GET', path: '/version', body: EMPTY_PEER_BODY } as const
   const peer = { url: member.peerUrls[position] ?? '', dialer: config.peerDialer }
   const total = profileOf(system).limitsVersionRequests ? requestTimeoutUs(server) : NEVER
-  const exchange = sendPeerRequest(peer, request, { ...TIMEOUTS, total }, system)
+  const exchange = sendPeerRequest(peer, request, { ...HTTP_CLIENT, total }, system)
   monitor.inFlight = { member, position, exchange, body: '' }
 }
 

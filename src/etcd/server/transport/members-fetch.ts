@@ -1,4 +1,4 @@
-import { type Micros, NEVER } from '../../../base/time.ts'
+import type { Micros } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { type ExchangeId, getHeader, type ResponseHead } from '../../../sim/network/http.ts'
@@ -62,12 +62,11 @@ export function startMembersFetch(
 }
 
 function sendRequest(fetch: MembersFetch, system: System): void {
-  const timeouts = { dial: NEVER, header: NEVER, total: fetch.timeoutUs }
   const request = { method: 'GET', path: '/members', body: '' } as const
   fetch.head = null
   fetch.body = ''
   const peer = { url: fetch.urls[fetch.position] ?? '', dialer: fetch.dialer }
-  fetch.exchange = sendPeerRequest(peer, request, timeouts, system)
+  fetch.exchange = sendPeerRequest(peer, request, { total: fetch.timeoutUs }, system)
 }
 
 /** Returns true if the input belongs to the fetch's current request. */

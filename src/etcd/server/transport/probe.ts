@@ -89,7 +89,7 @@ function probe(
   const timeouts =
     kind === 'stream'
       ? streamTimeouts(transport.view, system)
-      : { dial: transport.view.dialTimeoutUs, header: NEVER, total: NEVER, hasKeepAlive: true }
+      : { dial: transport.view.dialer.timeoutUs, header: NEVER, total: NEVER, hasKeepAlive: true }
   const request = { method: 'GET', path, headers, body: EMPTY_PEER_BODY } as const
   const exchange = system.request(
     routeToPeer(transport.view.dialer, target.endpoint),

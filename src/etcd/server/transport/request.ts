@@ -1,5 +1,5 @@
 import { memoize } from '../../../base/memoize.ts'
-import { seconds } from '../../../base/time.ts'
+import { NEVER } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import {
@@ -57,7 +57,6 @@ export function createTransportView({
       { localId: id, clusterId, peerUrls },
       profileOf(config).release,
     ),
-    dialTimeoutUs: seconds(1) + config.electionTicks * config.tickUs,
     dialer: config.peerDialer,
     removed: rules.member.disconnectsRemoved ? removed : new Set(),
   }
@@ -118,12 +117,13 @@ export function sendPeerRequest(
     body,
     headers: own = [],
   }: Omit<HttpRequest, 'headers'> & { readonly headers?: Headers },
-  timeouts: Timeouts,
+  limits: Omit<Timeouts, 'dial' | 'header'>,
   system: System,
 ): ExchangeId {
   const target = memberTarget(url)
   const endpoint = routeToPeer(dialer, target?.endpoint ?? { host: '', port: 0 })
   const headers: Headers = [['Host', target?.authority ?? ''], ...own]
+  const timeouts = { ...limits, dial: dialer.timeoutUs, header: NEVER }
   return system.request(endpoint, { method, path, headers, body }, timeouts)
 }
 

@@ -133,7 +133,7 @@ function post(transport: Transport, link: RemoteLink, message: Message, system: 
     ['Content-Type', type],
   ]
   const timeouts = {
-    dial: transport.view.dialTimeoutUs,
+    dial: transport.view.dialer.timeoutUs,
     header: NEVER,
     total: NEVER,
     hasKeepAlive: true,

@@ -13,8 +13,6 @@ export interface TransportView {
   readonly clusterId: HexId
   /** This member's advertised peer URLs. The first one's host appears in error messages. */
   readonly peerUrls: readonly string[]
-  /** Source: etcdserver/config.go, peerDialTimeout. */
-  readonly dialTimeoutUs: Micros
   readonly dialer: PeerDialer
   readonly removed: ReadonlySet<HexId>
   /** Headers that identify this member in every request to a peer. */

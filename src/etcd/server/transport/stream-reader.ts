@@ -55,7 +55,8 @@ const REDIAL_INTERVAL_US = ms(100)
 const STREAM_READ_TIMEOUT_US = seconds(5)
 
 /** Returns the timeouts of the HTTP client that dials streams. */
-export function streamTimeouts({ dialTimeoutUs: dial }: TransportView, system: System): Timeouts {
+export function streamTimeouts({ dialer }: TransportView, system: System): Timeouts {
+  const dial = dialer.timeoutUs
   return profileOf(system).hasStreamReadTimeout
     ? { dial, header: STREAM_READ_TIMEOUT_US, total: NEVER }
     : { dial, header: NEVER, total: NEVER, hasKeepAlive: true }

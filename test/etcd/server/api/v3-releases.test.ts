@@ -157,6 +157,14 @@ const CHANGES: Readonly<Record<string, Change>> = {
     observe: ({ call, enableAuth }) => call(PUT, { key: 'a' }, enableAuth(3).user).code,
     since: { '3.4': 7 },
   },
+  'a put under NOSPACE after an alarm of an unknown type was cleared': {
+    observe: ({ call }) => {
+      call('etcdserverpb.Maintenance/Alarm', { action: 1, alarm: 1 })
+      for (const action of [1, 2]) call('etcdserverpb.Maintenance/Alarm', { action, alarm: 3 })
+      return call(PUT, { key: 'a' }).code
+    },
+    since: { '3.4': 8 },
+  },
   'Alarm with an invalid token': {
     observe: ({ call, enableAuth }) => {
       enableAuth()

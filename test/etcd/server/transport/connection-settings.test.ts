@@ -25,6 +25,21 @@ const startWithTls = (name: string, args: readonly string[]) =>
     },
   })
 
+it('gives up dialling a silent peer after 1 s plus the election timeout, and joins through the next', () => {
+  const args = ['--initial-cluster-state=existing', '--election-timeout=1500']
+  const run = runOnBareMachines([...ALL, 'm4'], {
+    steps: [
+      ...ALL.map((name) => ({ at: '0s', ...start(name, ALL) })),
+      etcdctl('9s', `member add m4 --peer-urls=http://${addressOf('m4')}:2380`),
+      { at: '10s', crash: 'm1' },
+      { at: '11s', ...start('m4', [...ALL, 'm4'], { args }) },
+    ],
+    duration: '15s',
+  })
+  expect(journalOf(run, 'm4')).toMatch(/00:00:13\.50\d+ .*10\.10\.10\.1:2380: i\/o timeout/)
+  expect(journalOf(run, 'm4')).toContain('ready to serve client requests')
+})
+
 describe('peer TLS', () => {
   it('runs a cluster whose certificate files exist nowhere, and states the assumption', () => {
     const args = [...PEER_FILES, '--peer-trusted-ca-file=ca.pem', '--peer-client-cert-auth']
@@ -155,7 +170,8 @@ describe('HTTP_PROXY', () => {
     ['', 'localhost', false],
   ])('NO_PROXY=%s, host %s: proxied is %s', (noProxy, host, isProxied) => {
     const env = new Map(Object.entries({ http_proxy: 'proxy:3128', NO_PROXY: noProxy }))
-    const proxy = findHttpProxy(createPeerDialer(false, env), { host, port: 2380, tls: 'off' })
+    const dialer = createPeerDialer({ timeoutUs: 1, hasCertificate: false }, env)
+    const proxy = findHttpProxy(dialer, { host, port: 2380, tls: 'off' })
     expect(proxy?.host).toBe(isProxied ? 'proxy' : undefined)
   })
 })

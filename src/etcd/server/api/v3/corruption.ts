@@ -1,5 +1,4 @@
 import { formatGoDuration } from '../../../../base/go/duration.ts'
-import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { getHeader, type HttpRequest, peerMessageOf } from '../../../../sim/network/http.ts'
@@ -125,11 +124,10 @@ function requestHash(
   const body = { kind: 'peer-call', message: { revision } } as const
   const headers = profileOf(system).checksClusterOfHashRequest ? [clusterIdHeader(server)] : []
   const request = { method: 'GET', path: HASH_KV_PATH, headers, body } as const
-  const limits = { dial: NEVER, header: NEVER, total: requestTimeoutUs(server) }
   const exchange = sendPeerRequest(
     { url: current.member.peerUrls[current.position] ?? '', dialer: server.config.peerDialer },
     request,
-    limits,
+    { total: requestTimeoutUs(server) },
     system,
   )
   server.calls.corruptionCheck = { ...check, current, exchange }

@@ -1,4 +1,3 @@
-import { NEVER } from '../../../../base/time.ts'
 import type { ProgramInput } from '../../../../sim/host/program.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import { type ExchangeId, type HttpRequest, peerMessageOf } from '../../../../sim/network/http.ts'
@@ -107,12 +106,11 @@ function sendToLeader(server: ApiMember, forwarded: ForwardedRequest, system: Sy
   const total = Math.max(1, deadlineUs - system.monotonic())
   const headers = kind === 'promote' ? promotionHeaders(forwarded.call.token, system) : []
   const request = { method: 'POST', path, headers, body } as const
-  const limits = { dial: NEVER, header: NEVER, total }
   server.calls.forwarded.set(
     sendPeerRequest(
       { url: urls[urlIndex] ?? '', dialer: server.config.peerDialer },
       request,
-      limits,
+      { total },
       system,
     ),
     forwarded,

@@ -94,7 +94,7 @@ function changeAlarms(
   if (existing === undefined) return []
   backend.alarms = backend.alarms.filter((active) => active !== existing)
   if (alarmsOf(backend, alarm).length > 0) return [existing]
-  if (alarm === ALARM_TYPE.NONE) {
+  if (!GUARDS.has(alarm)) {
     const text = `unimplemented alarm deactivation (${formatAlarm(existing)})`
     if (isNew) logLine(system, 'E', 'etcdserver', text)
     return [existing]
