@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { discoverySizeRespected } from '../../../src/analysis/invariants/discovery-size-respected.ts'
 import type { DiscoveryRules } from '../../../src/etcd/discovery/bug-hooks.ts'
 import { type InjectedBug, runScenario, scenario } from '../../../src/index.ts'
+import { DISCOVERY_HOST } from '../../../src/world/runtime/host-roles.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 
@@ -47,6 +48,24 @@ test('reports a member missing from its own list, and two machines with one memb
   expect(
     messagesOf([1, 'm1', bootstrapped('a', both)], [2, 'm2', bootstrapped('a', both)]),
   ).toEqual(['m1 and m2 have the same member ID (token t).'])
+})
+
+test('reports a machine that bootstraps before the token is full', () => {
+  const member = { name: 'service', memberId: 's' }
+  const id = 'a'.repeat(16)
+  const registration = { operation: 'create', key: `/registry/t/${id}`, storeIndex: 1 } as const
+  const stored = { kind: 'discovery.token-stored', token: 't', size: 2 } as const
+  const records = [
+    { seq: 0, t: 0, machine: DISCOVERY_HOST, cause: 0, event: stored },
+    ...runOf(
+      [1, DISCOVERY_HOST, { kind: 'store.changed', ...member, ...registration }],
+      [2, 'm1', bootstrapped(id, [id, 'b'])],
+    ),
+  ]
+
+  expect(violationsOf(discoverySizeRespected, records)).toMatchObject([
+    { message: 'm1 bootstrapped after 1 of 2 registrations (token t).' },
+  ])
 })
 
 test('ignores clusters without a token', () => {

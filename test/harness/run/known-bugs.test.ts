@@ -1,15 +1,19 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { Checker } from '../../../src/analysis/invariants/checker.ts'
+import { type CheckerEvent, startGroup } from '../../../src/analysis/invariants/invariant.ts'
 import { KNOWN_BUGS, type KnownBugName } from '../../../src/analysis/invariants/known-bugs.ts'
+import { v3Api } from '../../../src/analysis/invariants/v3/v3-api.ts'
 import { ms } from '../../../src/base/time.ts'
 import { V3_VERSIONS } from '../../../src/base/version.ts'
+import type { ServerProfile } from '../../../src/etcd/server/profile.ts'
 import { createUserData } from '../../../src/harness/fuzz/cluster.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
 import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
-import type { WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
+import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))
@@ -122,6 +126,26 @@ describe('another cause with the same symptom is not excused', () => {
     expect(kinds).toEqual(['failed', 'failed', 'failed'])
   })
 
+  // The defect acts in 7 of the first 700 bootstrap runs.
+  test.each(['9', '80', '244'])(
+    'a defect that leaves few bootstrap runs stuck: seed %s',
+    (seed) => {
+      const { selectMembers } = CORRECT_HOOKS.discovery
+      const bug = defect('discovery', {
+        selectMembers: (all, size, ownId) =>
+          size === 4 && all.length === 6 && all[3]?.id === ownId
+            ? null
+            : selectMembers(all, size, ownId),
+      })
+      const options = { etcdVersion: '3.5', allowQuorumLoss: false, kinds: ['bootstrap'] } as const
+      const scenario = generateFuzzScenario(options, seed)
+      const { verdict } = runScenario(scenario, { bugs: [bug] })
+
+      expect(runScenario(scenario).verdict.kind).not.toBe('failed')
+      expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
+    },
+  )
+
   test('snapshot-from-deposed-leader: a later violation of another invariant', () => {
     const late: Invariant<null, TraceRecord> = {
       name: 'no-late-fault',
@@ -201,6 +225,140 @@ describe.each([
 
   test('which a later release does not have', () => {
     expect(runEdited(name, [NOT_EXPECTED, onVersion('3.6')]).verdict).toEqual({ kind: 'passed' })
+  })
+})
+
+type Event = CheckerEvent['event']
+
+/** Runs the scenario of a known bug, and gives the v3 invariants an altered copy of its events. */
+function checkAltered(name: string, alter: (event: Event) => Event, edits: readonly Edit[] = []) {
+  const checker = new Checker([startGroup(v3Api)])
+  const relay: Invariant<null> = {
+    name: 'relay',
+    description: 'Passes events to another checker.',
+    kinds: v3Api.kinds,
+    create: () => null,
+    clone: () => null,
+    onEvent: (_, record) => void checker.emitTransient({ ...record, event: alter(record.event) }),
+  }
+  runEdited(name, edits, { invariants: [relay] })
+  return checker
+}
+
+describe('a release that has fixed a bug is not excused for it', () => {
+  test.each<[KnownBugName, keyof ServerProfile]>([
+    ['watch-misses-compacted-deletion', 'keepsTombstoneAtCompaction'],
+    ['progress-overtakes-events', 'ignoresProgressUnlessSynced'],
+    ['progress-before-start-revision', 'ignoresProgressUnlessSynced'],
+    ['lock-without-lease', 'checksLockKey'],
+    ['nested-txn-unchecked', 'hasStrictAuth'],
+    ['alarm-disables-auth', 'keepsChecksUnderAlarm'],
+    ['open-watch-unchecked', 'checksOpenWatchRange'],
+    ['watch-restarts-after-snapshot', 'resumesWatchersAfterSnapshot'],
+    ['watch-forgets-start-revision', 'resumesWatchersAfterSnapshot'],
+    ['stalled-leader-keeps-leases', 'confirmsLeadershipForLeases'],
+    ['update-unlists-learner', 'keepsLearnerOnUpdate'],
+    ['read-index-retry', 'renewsReadIndexId'],
+  ])('%s', (name, fix) => {
+    const [symptom] = checkAltered(name, (event) => event).exemptions
+    const { violations, exemptions } = checkAltered(name, (event) =>
+      'profile' in event ? { ...event, profile: { ...event.profile, [fix]: true } } : event,
+    )
+
+    expect(violations.map(({ invariant }) => invariant)).toContain(symptom?.invariant)
+    expect(exemptions).toEqual([])
+  })
+})
+
+describe('an invariant does not exempt the symptom of a bug without its cause', () => {
+  /** Replaces text in the JSON form of the events. */
+  const replacing =
+    (...edits: readonly Edit[]) =>
+    (event: Event): Event => {
+      const text = JSON.stringify(event)
+      const edited = edits.reduce((result, [from, to]) => result.replace(from, to), text)
+      return edited === text ? event : JSON.parse(edited)
+    }
+
+  test.each<[KnownBugName, string, (event: Event) => Event, RegExp, Edit[]?]>([
+    [
+      'progress-before-start-revision',
+      'the revision is older than the watcher',
+      replacing([/^(?!.*"created")(.*"WatchResponse".*?"revision":)1/, '$10']),
+      /notified of progress to revision 0/,
+    ],
+    [
+      'progress-overtakes-events',
+      'the requested progress goes backwards',
+      replacing([/^(?=.*"watchId":"-1")(.*?"revision":)2/, '$10']),
+      /notified of progress to revision 0/,
+    ],
+    [
+      'lock-without-lease',
+      'the candidate did not wait',
+      replacing([/"k\/1"/g, '"j/1"']),
+      /succeeded, although k\/2 was deleted/,
+      [[/.*"aw==","lease":1.*/, '  - { at: 6s, etcdctl: put k/1 v --lease=1 }']],
+    ],
+    [
+      'nested-txn-unchecked',
+      'the forbidden key is not nested',
+      replacing([
+        /^(?=.*"kind":"txn")(?!.*"requestTxn":\{)(.*)"refusal":"permission-denied"/,
+        '$1"_":0',
+      ]),
+      /allowed a forbidden txn/,
+    ],
+    [
+      'alarm-disables-auth',
+      'no alarm is active',
+      replacing([/("kind":"alarm".*?"action":)1/, '$10']),
+      /allowed a forbidden/,
+    ],
+    [
+      'open-watch-unchecked',
+      'the first key is forbidden too',
+      replacing([/("createRequest".*?"key":)"a"/, '$1"b"']),
+      /allowed to watch b/,
+    ],
+    [
+      'watch-restarts-after-snapshot',
+      'the watcher gets an event from before its creation',
+      replacing([/("WatchResponse".*"modRevision":)6/, '$12']),
+      /unexpected event for k at revision 2/,
+      [
+        ['  - { at: 9s', '  - { at: 8.5s, etcdctl: put k 0 }\n  - { at: 9s'],
+        [/.*put k 1.*\n/, ''],
+        ['put other 3', 'put k 1'],
+      ],
+    ],
+    [
+      'watch-forgets-start-revision',
+      'the member has received no snapshot',
+      replacing(['"startRevision":0', '"startRevision":100']),
+      /unexpected event for k/,
+      [
+        ['--rev=100', ''],
+        [/.*pause: m3.*\n/, ''],
+      ],
+    ],
+    [
+      'stalled-leader-keeps-leases',
+      'the member has handled its step-down',
+      replacing([/("raft.ready".*"leaderTerm":)\d+/, '$10']),
+      /only its leader may expire it/,
+    ],
+    [
+      'update-unlists-learner',
+      'the learner was not updated',
+      replacing([/("api.sent".*"isLearner":)true/, '$1false']),
+      /a Member\w+ listed/,
+      [[/member update .* }/, 'member list }']],
+    ],
+  ])('%s: %s', (name, _, alter, message, edits) => {
+    const { violations } = checkAltered(name, alter, edits)
+
+    expect(violations.map((violation) => violation.message).join('\n')).toMatch(message)
   })
 })
 

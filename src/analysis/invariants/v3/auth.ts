@@ -73,12 +73,15 @@ function decideAccesses(
   return user === '' || all.some(isDenied) ? 'either' : 'allow'
 }
 
-function decideTxn(context: Context, user: string, txn: Message<'TxnRequest'>): Decision {
+/** @param checked The operations whose keys must be permitted. Default: all, at any depth. */
+function decideTxn(
+  context: Context,
+  user: string,
+  txn: Message<'TxnRequest'>,
+  checked = allOperations(txn),
+): Decision {
   const all = allOperations(txn)
   const compared = all.flatMap(({ requestTxn }) => requestTxn?.compare.map(read) ?? [])
-  // etcd 3.4 does not check nested transactions.
-  const { hasStrictAuth } = context.profile
-  const checked = hasStrictAuth ? all : [...txn.success, ...txn.failure]
   return decideAccesses(
     context,
     user,
@@ -88,12 +91,9 @@ function decideTxn(context: Context, user: string, txn: Message<'TxnRequest'>): 
 }
 
 function decide(context: Context, user: string, operation: V3Request): Decision {
-  const { auth, alarms } = context.history.model
+  const { auth } = context.history.model
   if (!auth.isEnabled || isAdmin(auth, user)) return 'allow'
-  // While an alarm is active, etcd applies entries without checking permissions.
-  if (alarms.length > 0 || !(user === '' || auth.users.has(user))) {
-    return alarms.length === 0 && operation.kind === 'range' ? 'deny' : 'either'
-  }
+  if (user !== '' && !auth.users.has(user)) return operation.kind === 'range' ? 'deny' : 'either'
   switch (operation.kind) {
     case 'range':
       return decideAccesses(context, user, [read(operation.request)])
@@ -124,43 +124,43 @@ export function decideRead(context: Context, { user }: Call, range: KeyRange): D
   return decideAccesses(context, user, [read(range)])
 }
 
-/** Checks a member's decision to execute or refuse a request. */
+/**
+ * Checks a member's decision to execute or refuse a request.
+ * @param isApplied False for a read that the member serves without a log entry.
+ */
 export function checkPermission(
   context: Context,
   user: string,
   operation: V3Request,
   refusal: unknown,
+  isApplied = true,
 ): void {
   const isDenied = refusal === 'permission-denied' || refusal === 'user-name-empty'
   const { isEnabled } = context.history.model.auth
   if (!isDenied && (refusal !== undefined || !isEnabled)) return
   context.state.checked['auth-enforced'] += 1
-  const decision = decide(context, user, operation)
   // A request that was proposed before authentication was enabled has no user, so `decide` may
   // return `either`, which is never a violation.
-  const knownBug =
-    isDenied || decision === 'deny' ? undefined : findSkippedCheck(context, user, operation)
-  if (decision !== (isDenied ? 'allow' : 'deny') && knownBug === undefined) return
+  if (decide(context, user, operation) !== (isDenied ? 'allow' : 'deny')) return
+  const knownBug = isDenied ? undefined : findSkippedCheck(context, user, operation, isApplied)
   const verb = isDenied ? 'denied a permitted' : 'allowed a forbidden'
   context.report('auth-enforced', `user "${user}" was ${verb} ${operation.kind}`, {}, knownBug)
 }
 
-/** Returns the known bug without which the member would have had to refuse a request. */
+/** Returns the known upstream bug through which a member executes a forbidden request. */
 function findSkippedCheck(
   context: Context,
   user: string,
   operation: V3Request,
+  isApplied: boolean,
 ): KnownBugName | undefined {
   const { profile, history } = context
-  const isDeniedIf = (change: Partial<Context>) =>
-    decide({ ...context, ...change }, user, operation) === 'deny'
-  if (!profile.hasStrictAuth && isDeniedIf({ profile: { ...profile, hasStrictAuth: true } })) {
-    return 'nested-txn-unchecked'
-  }
-  const withoutAlarms = { ...history, model: { ...history.model, alarms: [] } }
-  return !profile.keepsChecksUnderAlarm && isDeniedIf({ history: withoutAlarms })
-    ? 'alarm-disables-auth'
-    : undefined
+  if (isApplied && !profile.keepsChecksUnderAlarm && history.model.alarms.length > 0)
+    return 'alarm-disables-auth'
+  if (profile.hasStrictAuth || operation.kind !== 'txn') return undefined
+  const { request } = operation
+  const topLevel = decideTxn(context, user, request, [...request.success, ...request.failure])
+  return topLevel === 'deny' ? undefined : 'nested-txn-unchecked'
 }
 
 const ADMIN_CALL =
@@ -237,7 +237,8 @@ const LOGIN_ERRORS: readonly RpcErrorName[] = ['auth-failed', 'auth-not-enabled'
 export function checkAuthOutcome(context: Context, call: Call, outcome: Outcome): void {
   const error = 'error' in outcome ? outcome.error : undefined
   const operation = readOf(call)
-  if (operation && call.user !== undefined) checkPermission(context, call.user, operation, error)
+  if (operation && call.user !== undefined)
+    checkPermission(context, call.user, operation, error, false)
   if (call.isForbidden && error === undefined) {
     context.report('auth-enforced', `user "${call.user}" was allowed a forbidden ${nameOf(call)}`)
   }

@@ -108,9 +108,13 @@ function checkGrant(context: Context, call: Call, response: TypedMessage): strin
     return difference && `returned ${difference}`
   }
   if (responseOf(LOCK, response).key !== key) return `did not return ${key}`
-  if (getKey(context.history.model.kv, key, revisionOf(response)) !== undefined) return undefined
+  const { kv } = context.history.model
+  if (getKey(kv, key, revisionOf(response)) !== undefined) return undefined
   const problem = `succeeded, although ${key} was deleted`
-  if (context.profile.checksLockKey) return problem
+  // After a compaction, the model no longer knows whether the candidate had to wait.
+  const hasWaited =
+    createRevision < kv.compacted || findHolder(context, name, createRevision)?.key !== key
+  if (context.profile.checksLockKey || !hasWaited) return problem
   context.report('lock-exclusive', `a Lock ${problem}`, {}, 'lock-without-lease')
   return undefined
 }

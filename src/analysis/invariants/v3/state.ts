@@ -84,6 +84,11 @@ export interface Call {
 export interface Watcher {
   readonly request: Message<'WatchCreateRequest'>
   /**
+   * The earliest revision to which a known upstream bug can take the watcher back: its start
+   * revision, or the first one after its creation if that is earlier.
+   */
+  readonly earliest: number
+  /**
    * The revision after that of the last delivered event. Initially the watcher's start revision.
    */
   next: number

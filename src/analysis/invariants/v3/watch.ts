@@ -43,12 +43,7 @@ export function checkWatchResponse(
   if (response.created) {
     problem = createRequest && checkCreated(context, call, watchers, createRequest, response)
   } else if (watchId === ALL_WATCHERS && events.length === 0 && !response.canceled) {
-    const { ignoresProgressUnlessSynced } = context.shadow.settings.profile
-    const knownBug = ignoresProgressUnlessSynced ? undefined : 'progress-overtakes-events'
-    for (const each of watchers.values()) {
-      const early = checkProgress(context, each, response)
-      if (early !== undefined) report(context, each.request, early, knownBug)
-    }
+    for (const each of watchers.values()) checkProgress(context, each, response, true)
   } else if (
     watcher?.isCompacted &&
     context.history.model.kv.compacted === 0 &&
@@ -61,7 +56,7 @@ export function checkWatchResponse(
     if (response.compactRevision) problem = watcher && checkCompacted(context, watcher, response)
     else if (cancelRequest?.watchId !== watchId) problem = 'was cancelled without a reason'
   } else if (watcher === undefined) problem = 'got a response, but does not exist'
-  else if (events.length === 0) problem = checkProgress(context, watcher, response)
+  else if (events.length === 0) checkProgress(context, watcher, response, false)
   else problem = checkEvents(context, watcher, response)
   if (problem !== undefined) report(context, watcher?.request ?? createRequest, problem)
 }
@@ -118,7 +113,8 @@ function checkCreated(
   const next = isFromNow ? kv.revision + 1 : startRevision
   const isCompacted = next < kv.compacted
   const progress = { next, cursor: next, fragments: [], behindSince: undefined, skipped: undefined }
-  watchers.set(watchId, { request, isCompacted, mayRestart: false, ...progress })
+  const earliest = Math.min(next, kv.revision + 1)
+  watchers.set(watchId, { request, earliest, isCompacted, mayRestart: false, ...progress })
   return header?.revision === kv.revision
     ? undefined
     : `was created at revision ${header?.revision} instead of ${kv.revision}`
@@ -171,29 +167,39 @@ const COMPACTED = 'needs compacted revisions, but was not cancelled'
 /**
  * Checks etcd's "bookmarkable" guarantee: all events up to the revision of a progress notification
  * have been delivered.
+ *
+ * @param isRequested True for the response to a progress request, false for a periodic notification.
  */
-function checkProgress(context: Context, watcher: Watcher, response: Response): string | undefined {
-  if (watcher.isCompacted) return COMPACTED
+function checkProgress(
+  context: Context,
+  watcher: Watcher,
+  response: Response,
+  isRequested: boolean,
+): void {
+  const { request, next, earliest, isCompacted } = watcher
   const revision = response.header?.revision ?? 0
-  if (revision < watcher.next - 1) {
-    const problem = `was notified of progress to revision ${revision}, but is already at ${watcher.next - 1}`
-    const startsLater = watcher.next === watcher.request.startRevision
-    if (context.profile.ignoresProgressUnlessSynced || !startsLater) return problem
-    report(context, watcher.request, problem, 'progress-before-start-revision')
+  const notified = `was notified of progress to revision ${revision}`
+  const notifiesEarly = !context.profile.ignoresProgressUnlessSynced
+  if (revision < next - 1 && !isCompacted) {
+    const startsLater = next === request.startRevision && revision >= earliest - 1
+    const knownBug = notifiesEarly && startsLater ? 'progress-before-start-revision' : undefined
+    report(context, request, `${notified}, but is already at ${next - 1}`, knownBug)
   }
+  const knownBug = notifiesEarly && isRequested ? 'progress-overtakes-events' : undefined
   const missed = findMissed(context, watcher, revision)
-  return missed && `was notified of progress to revision ${revision}, but ${formatMissed(missed)}`
+  if (isCompacted) report(context, request, COMPACTED, knownBug)
+  else if (missed) report(context, request, `${notified}, but ${formatMissed(missed)}`, knownBug)
 }
 
 function checkCompacted(
   context: Context,
-  { request, next, mayRestart }: Watcher,
+  { request, next, earliest, mayRestart }: Watcher,
   { compactRevision }: Response,
 ): string | undefined {
   const { compacted } = context.history.model.kv
   if (next >= compacted) {
     const problem = `was cancelled, although revision ${next} is not compacted`
-    if (!mayRestart) return problem
+    if (!mayRestart || earliest >= compacted) return problem
     report(context, request, problem, 'watch-restarts-after-snapshot')
   }
   return compactRevision === compacted
@@ -207,7 +213,7 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   watcher.fragments = response.fragment ? events : []
   if (response.fragment) return undefined
   const first = events[0]?.kv?.modRevision ?? 0
-  if (watcher.mayRestart && first < watcher.next) {
+  if (watcher.mayRestart && first < watcher.next && first >= watcher.earliest) {
     const problem = `went back from revision ${watcher.next} to ${first}`
     const isEarly = first < watcher.request.startRevision
     const knownBug = isEarly ? 'watch-forgets-start-revision' : 'watch-restarts-after-snapshot'

@@ -3,7 +3,6 @@
 // recover, and unsafe.ts those for violations and panics.
 
 import { hostOf } from '../../../base/address.ts'
-import { capabilitiesOf } from '../../../base/version.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember } from '../../../sim/host/member-view.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
@@ -17,10 +16,10 @@ import { UNSAFE_RULES } from './unsafe.ts'
 function listRules({ scenario, isTraceComplete }: Simulation): readonly KnownBugRule[] {
   // A rule needs the whole chain of events, and often that some event is absent.
   if (!isTraceComplete) return []
-  const releases = [scenario, ...scenario.machines].map(({ etcdVersion }) =>
-    capabilitiesOf(etcdVersion ?? scenario.etcdVersion),
+  const versions = [scenario, ...scenario.machines].map(
+    ({ etcdVersion }) => etcdVersion ?? scenario.etcdVersion,
   )
-  return [...UNSAFE_RULES, ...STUCK_RULES].filter(({ affects }) => releases.some(affects))
+  return [...UNSAFE_RULES, ...STUCK_RULES].filter(({ affects }) => versions.some(affects))
 }
 
 /** Returns whether an assertion of a fuzz run is about recovering from the faults. */

@@ -1,5 +1,5 @@
 import type { KnownBugName } from '../../../analysis/invariants/known-bugs.ts'
-import type { EtcdCapabilities } from '../../../base/version.ts'
+import type { EtcdVersion } from '../../../base/version.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { FailureFacts } from '../failure.ts'
 import type { Simulation } from '../simulation.ts'
@@ -8,7 +8,7 @@ import type { Simulation } from '../simulation.ts'
 export interface KnownBugRule {
   readonly name: KnownBugName
   /** Whether a release has the bug. The rule applies if a machine of the run has such a release. */
-  readonly affects: (release: EtcdCapabilities) => boolean
+  readonly affects: (version: EtcdVersion) => boolean
   /**
    * Returns the machines that the bug keeps out of the cluster at the end of the run. The bug
    * explains a cluster that does not recover only if their absence does.

@@ -1,6 +1,7 @@
 // The known upstream bugs that keep a cluster from recovering. Each function returns the machines
 // to which the whole chain of events has happened. Every chain includes a fault.
 
+import { hasV3Api } from '../../../base/version.ts'
 import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
 import { isDisruptive } from '../../../world/runtime/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
@@ -12,37 +13,37 @@ import { between, type KnownBugRule, recordsOf } from './rule.ts'
 export const STUCK_RULES: readonly KnownBugRule[] = [
   {
     name: 'registered-but-never-started',
-    affects: ({ hasV2Discovery, hasV3Discovery }) => hasV2Discovery || hasV3Discovery,
+    affects: hasV3Api,
     findVictims: findRejectedMembers,
   },
   {
     name: 'wal-without-members',
-    affects: ({ hasV3Api }) => hasV3Api,
+    affects: hasV3Api,
     findVictims: findMembersWithoutLog,
   },
   {
     name: 'removed-before-commit-spread',
-    affects: ({ hasV3Api }) => hasV3Api,
+    affects: hasV3Api,
     findVictims: findRemovedButNeeded,
   },
   {
     name: 'told-it-was-removed',
-    affects: ({ hasV3Api }) => !hasV3Api,
+    affects: (version) => version === '0.4',
     findVictims: findMembersInRemovedTerm,
   },
   {
     name: 'token-state-without-cluster',
-    affects: ({ hasV3Api }) => !hasV3Api,
+    affects: (version) => version === '0.4',
     findVictims: findUsersOfSpentToken,
   },
   {
     name: 'added-but-never-joined',
-    affects: ({ hasV3Api }) => !hasV3Api,
+    affects: (version) => version === '0.4',
     findVictims: findMembersThatNeverJoined,
   },
   {
     name: 'stuck-snapshotting',
-    affects: ({ hasV3Api }) => !hasV3Api,
+    affects: (version) => version === '0.4',
     findVictims: findMembersStuckAfterSnapshot,
   },
 ]
@@ -141,7 +142,7 @@ function findMembersWithoutLog(run: Simulation): readonly string[] {
 }
 
 /**
- * A removal is committed, and the removed member stops for good. A fault has kept the commit index
+ * A removal is committed, and the removed member stops permanently. A fault has kept the commit index
  * from another member, or that member has lost it in a power failure, since the commit index is not
  * fsynced. It therefore still counts the removed member.
  *

@@ -1,5 +1,7 @@
 // The known upstream bugs that violate an invariant or make etcd panic.
 
+import { hasV3Api } from '../../../base/version.ts'
+import { profileOf } from '../../../etcd/server/profile.ts'
 import type { FailureFacts } from '../failure.ts'
 import type { Simulation } from '../simulation.ts'
 import { between, type KnownBugRule, type RecordOf, recordsOf } from './rule.ts'
@@ -7,12 +9,13 @@ import { between, type KnownBugRule, type RecordOf, recordsOf } from './rule.ts'
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
     name: 'txn-read-splits-members',
-    affects: ({ hasV3Api }) => hasV3Api,
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).appliesTxnReadsEverywhere,
     explains: isSplitByTxnRead,
   },
   {
     name: 'snapshot-from-deposed-leader',
-    affects: ({ hasV3Api }) => !hasV3Api,
+    affects: (version) => version === '0.4',
     explains: isDamageByOutdatedSnapshot,
     findVictims: (run) =>
       listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
@@ -25,8 +28,8 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
 const COMPARING_INVARIANTS = ['state-machine-safety', 'revisions-increase', 'kv-matches-model']
 
 /**
- * The stores first differ at an entry whose reads a member skipped, which only releases with the
- * bug do. Later comparisons between the members then fail too.
+ * The stores first differ at an entry whose reads a member skipped. Later comparisons between the
+ * members then fail too.
  */
 function isSplitByTxnRead(run: Simulation, { name, data, at }: FailureFacts): boolean {
   const split = run.violations().find(({ invariant }) => invariant === 'state-machine-safety')
