@@ -82,6 +82,13 @@ type ApiEventDetails =
     }
   /** A stream ended, or the client of a call disconnected. */
   | { readonly kind: 'api.closed'; readonly exchange: ExchangeId }
+  /** The client of a stream has stopped reading its responses, or has resumed. */
+  | { readonly kind: 'api.paused'; readonly exchange: ExchangeId; readonly isPaused: boolean }
+  /**
+   * A member with an open stream is about to handle an input, such as a heartbeat. An idle member
+   * emits no other event at which a watcher's deadline could be checked.
+   */
+  | { readonly kind: 'api.running' }
   /** Raft returned a `Ready` that contains more than just messages to send. */
   | { readonly kind: 'raft.ready'; readonly ready: Ready }
   /**

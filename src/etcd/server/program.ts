@@ -46,6 +46,7 @@ import {
   SYNC_WATCHERS_TIMER,
   WATCH_PROGRESS_TIMER,
 } from './api/v3/watchable-store.ts'
+import { emitApiEvent } from './api-event.ts'
 import { SHUTDOWN_TIMER } from './apply/conf-change.ts'
 import { VERSION_MONITOR_TIMER } from './apply/membership.ts'
 import { handleBootInput, startEtcd } from './boot/boot.ts'
@@ -177,6 +178,7 @@ function handleBooting(etcd: EtcdServer, boot: Boot, input: ProgramInput, system
 }
 
 function handleMember(server: Server, input: ProgramInput, system: System): void {
+  if (server.calls.streams.size > 0) emitApiEvent(server, { kind: 'api.running' }, system)
   switch (input.kind) {
     case 'chunk': {
       const streamed = readStreamChunk(server.transport, input, system)

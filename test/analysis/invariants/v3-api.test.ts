@@ -11,6 +11,7 @@ import type { MessageName } from '../../../src/etcd/api/schema.ts'
 import { typedMessage } from '../../../src/etcd/api/typed-message.ts'
 import type { Message } from '../../../src/etcd/raft/message.ts'
 import type { Ready } from '../../../src/etcd/raft/ready.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
 import { callRpc, startCall, startMembers } from '../../etcd/server/api/v3-world.ts'
 
 /** Uses every service of a cluster, and returns the events that the invariants received. */
@@ -478,6 +479,17 @@ test.each<readonly [string, string, Tamper, RegExp]>([
   expect(violations.map((violation) => violation.message).join('\n')).toMatch(message)
 })
 
+test('watch-reliable has no deadline while the client does not read', () => {
+  const withoutLastEvent = repeating('WatchResponse', '"modRevision":4', 0)
+  const checker = check((event) =>
+    event.kind === 'api.sent' && withoutLastEvent(event).length === 0
+      ? [{ kind: 'api.paused', exchange: event.exchange, source: event.source, isPaused: true }]
+      : [event],
+  )
+
+  expect(checker.violations).toEqual([])
+})
+
 test('the clients of two clusters have no linearizable history, though each cluster is correct', () => {
   const run = startMembers(1)
   const url = 'http://10.0.0.1:2379'
@@ -525,6 +537,23 @@ test('a lease that a new leader applies together with its first entry gets no ex
   const { messages } = callRpc(run, next, 'etcdserverpb.Lease/LeaseTimeToLive', { id: '1' })
   expect(messages).toMatchObject([{ ttl: 4 }])
   expect(run.violations()).toEqual([])
+})
+
+test.each([
+  [1, 'leader'],
+  [3, 'follower'],
+])('watch-reliable reports a lost deletion in an idle cluster of %i', (cluster, to) => {
+  const steps = [
+    { at: '8s', etcdctl: 'put k 1' },
+    { at: '9s', etcdctl: 'del k' },
+    { at: '10s', etcdctl: { run: 'watch k --rev=3', to } },
+  ]
+  const idle = scenario({ 'etcd-version': '3.6', cluster, steps, duration: '11s' })
+
+  expect(runScenario(idle).violations).toEqual([])
+  expect(runScenario(idle, { bugs: ['watch-skips-history'] }).violations).toMatchObject([
+    { message: expect.stringContaining('missed the deletion of k at revision 3') },
+  ])
 })
 
 test('a deletion that etcd 3.4 has compacted away may still be missing after an upgrade', () => {

@@ -61,6 +61,8 @@ export interface Call {
   readonly isTokenRevoked: boolean
   /** Whether the caller lacked a permission that the latest request needed on arrival. */
   isForbidden: boolean
+  /** Whether the client has stopped reading the responses of the stream. */
+  isPaused: boolean
   /**
    * The highest revision that any client had received when the call arrived: from this cluster
    * (`floor`), and from any cluster (`globalFloor`).

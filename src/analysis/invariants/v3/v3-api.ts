@@ -157,6 +157,8 @@ export const v3Api: InvariantGroup<V3State> = {
     'api.sent',
     'api.failed',
     'api.closed',
+    'api.paused',
+    'api.running',
     'lease.renewed',
     'lease.scanned',
     'lease.checkpointed',
@@ -305,6 +307,10 @@ const endsCall = ({ method }: Call, { kind }: ApiEvent): boolean =>
 
 function check(context: Context, call: Call | undefined, event: ApiEvent): void {
   const { shadow, now } = context
+  if (event.kind === 'api.running') {
+    if (now >= shadow.activeAt + DEADLINE_CHECK_INTERVAL_US) checkWatchDeadlines(context)
+    return
+  }
   trackLeadership(context)
   // Check deadlines only at the member's first event after virtual time has advanced, because the
   // member has then finished all work that was due earlier.
@@ -319,6 +325,7 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
   else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
   else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
   else if (event.kind === 'lease.scanned') checkExpirations(context, event.leases)
+  else if (call !== undefined && event.kind === 'api.paused') call.isPaused = event.isPaused
   else if (call !== undefined && event.kind === 'api.failed') checkOutcome(context, call, event)
   else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)
 }
@@ -413,6 +420,7 @@ function receive(
     user,
     isTokenRevoked,
     isForbidden: false,
+    isPaused: false,
     floor: state.floors.get(shadow.settings.clusterId),
     globalFloor: state.globalFloor,
     readsBefore: shadow.raft.lastRead.number,

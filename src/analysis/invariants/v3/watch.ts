@@ -297,9 +297,11 @@ export function checkWatchDeadlines(context: Context): void {
   const { history, shadow, now } = context
   const { kv } = history.model
   const watchers = watchersOf(shadow)
-  // etcd catches up a limited number of unsynced watchers at a time. If there are more watchers than
-  // that, one may wait indefinitely, so the deadline for delivering events is not checked.
-  const isTimed = watchers.length <= (shadow.settings.limits.watchersPerSync ?? WATCHERS_PER_SYNC)
+  // There is no deadline while a watcher may wait indefinitely: if a client has stopped reading, or
+  // if there are more watchers than etcd catches up at a time.
+  const isTimed =
+    watchers.length <= (shadow.settings.limits.watchersPerSync ?? WATCHERS_PER_SYNC) &&
+    ![...shadow.calls.values()].some(({ isPaused }) => isPaused)
   let needed = kv.compacted
   for (const watcher of watchers) {
     const missed = watcher.isCompacted ? undefined : advanceCursor(context, watcher)

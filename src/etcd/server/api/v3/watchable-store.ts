@@ -6,6 +6,7 @@ import { sizeOfMessage } from '../../../api/size.ts'
 import { typedMessage } from '../../../api/typed-message.ts'
 import type { Change } from '../../../mvcc/event.ts'
 import { findPrevKv, matchesWatchFilter, readChangeBatch } from '../../../mvcc/watch.ts'
+import { emitApiEvent } from '../../api-event.ts'
 import { maxMessageBytes } from '../../options/v3-config.ts'
 import { profileOf } from '../../profile.ts'
 import type { ApiMember } from '../state.ts'
@@ -67,6 +68,7 @@ export function setStreamPaused(
   system: System,
 ): void {
   updateStream(server, exchange, { isPaused })
+  emitApiEvent(server, { kind: 'api.paused', exchange, isPaused }, system)
   if (!isPaused && server.calls.unsynced.size > 0) system.setTimer(SYNC_WATCHERS_TIMER, 0, 0)
 }
 
