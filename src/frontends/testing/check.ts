@@ -218,9 +218,8 @@ export async function check(
       `etcdsim: the invariant "${name}" checked nothing: no run had ${kinds.join(' or ')}.`,
     )
   }
-  const counts = `${faults.effective} of ${formatCount(faults.applied, 'fault')} took effect`
   console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${counts} (seed ${seed}).\n  Reached: ${formatSituations(tally)}.`,
+    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${tally.formatFaults()} (seed ${seed}).\n  Reached: ${formatSituations(tally)}.`,
   )
   return { runs: result, seed, faults, situations, evidence }
 }

@@ -15,7 +15,7 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
 import { collectCoverage } from '../../harness/explore/coverage.ts'
 import type { Extensions } from '../../harness/explore/failure.ts'
-import { SearchTally } from '../../harness/explore/search.ts'
+import { DEFAULT_SHRINK_TIME_US, SearchTally } from '../../harness/explore/search.ts'
 import { shrinkToFiles } from '../../harness/explore/shrink.ts'
 import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
@@ -100,7 +100,9 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
     allowQuorumLoss,
     kinds: FUZZ_KINDS.filter((kind) => kinds.includes(kind)),
   }
-  const shrinkTimeUs = requireDuration(options.shrinkTime ?? '30s', 'shrinkTime')
+  const { shrinkTime } = options
+  const shrinkTimeUs =
+    shrinkTime === undefined ? DEFAULT_SHRINK_TIME_US : requireDuration(shrinkTime, 'shrinkTime')
   const extensions = { invariants, bugs, failOnKnownBugs, allowIdleInvariants: true }
   const test = identifyTest(undefined)
   const tally = new SearchTally(invariants.map(({ name }) => name))
@@ -126,10 +128,9 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
   const problems = tally.listProblems()
   if (problems.length > 0) throw new Error(problems.join('\n'))
   const { runs, faults, situations } = tally
-  const counts = `${faults.effective} of ${formatCount(faults.applied, 'fault')} took effect`
   const known = Object.keys(knownBugs).map((name) => ` It hit the known upstream bug ${name}.`)
   console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(runs, 'fuzz run')}: ${counts}.${known.join('')}`,
+    `etcdsim: "${test.name}" passed ${formatCount(runs, 'fuzz run')}: ${tally.formatFaults()}.${known.join('')}`,
   )
   return { runs, faults, situations, knownBugs }
 }

@@ -12,7 +12,6 @@ import type { FailureFacts } from '../run/failure.ts'
 import { explainStuckCluster } from '../run/known-bugs/explain.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
-import type { SimulationOptions } from '../run/simulation-options.ts'
 import { decideVerdict } from '../run/verdict.ts'
 import { parseSteps } from '../scenario/parse-steps.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
@@ -29,13 +28,13 @@ import {
   type StepFaultKind,
   type Trial,
 } from './enumerate.ts'
-import { findMainFailure } from './failure.ts'
+import { type Extensions, extensionsOf, findMainFailure } from './failure.ts'
 
 /** Options for `ScenarioSearch`. */
 export interface ScenarioSearchOptions
   extends Pick<EnumerationOptions, 'maxFaults'>,
     CompileOptions,
-    Pick<SimulationOptions, 'failOnKnownBugs'> {
+    Omit<Extensions, 'bugs'> {
   /** The kinds of fault to inject. Default: all. */
   readonly kinds?: readonly StepFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. Default: 10 s. */
@@ -135,6 +134,11 @@ export class ScenarioSearch {
     return this.subject.ownFailure !== undefined
   }
 
+  /** Returns true if an invariant had nothing to check in any run of the last `try`. */
+  isIdle(invariant: string): boolean {
+    return !this.subject.activeInvariants.has(invariant)
+  }
+
   /**
    * Injects the fault with this index. With `maxFaults: 2`, also tries each possible second fault
    * after it. Returns the first run that fails, or else the first run that is stuck, or else the
@@ -143,6 +147,7 @@ export class ScenarioSearch {
    */
   async try(index: number): Promise<FaultRun> {
     const { outcome } = this.baseline
+    this.subject.activeInvariants.clear()
     if (outcome.kind !== 'passed') return { faults: [], outcome }
     const faults = [assertDefined(this.faults[index], 'the fault exists')]
     let worst: FaultRun = { faults, outcome }
@@ -180,6 +185,8 @@ interface Prefix {
 class ScenarioSubject implements EnumerationSubject {
   /** The reason why `etcdsim run` fails the scenario, if it does. */
   readonly ownFailure: FailureFacts | undefined
+  /** The invariants that have checked something since `ScenarioSearch.try` began. */
+  readonly activeInvariants = new Set<string>()
   private readonly scenario: Scenario
   private readonly options: ScenarioSearchOptions
   /**
@@ -201,8 +208,8 @@ class ScenarioSubject implements EnumerationSubject {
   constructor(scenario: Scenario, options: ScenarioSearchOptions) {
     this.options = options
     this.durationUs = options.durationUs ?? DEFAULT_FAULT_DURATION_US
-    const { seed = scenario.seed, bugs = [], programs = [], failOnKnownBugs = false } = options
-    const startOptions = { seed, bugs, programs, failOnKnownBugs }
+    const { seed = scenario.seed, bugs = [], programs = [] } = options
+    const startOptions = { ...extensionsOf(options), seed, bugs, programs }
     const original = Simulation.start(scenario, startOptions)
     const { verdict, failures, evidence } = decideVerdict(original, { end: original.runToEnd() })
     this.ownFailure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
@@ -224,6 +231,9 @@ class ScenarioSubject implements EnumerationSubject {
     const { from = 0, to = NEVER } = this.options
     const needsSteps = faults.length < (this.options.maxFaults ?? 1)
     const { failures, evidence } = decideVerdict(run, { hasGeneratedFaults: true })
+    for (const { name, checked } of run.checks.results) {
+      if (checked > 0) this.activeInvariants.add(name)
+    }
     return {
       outcome: decideTrial(run, failures, { clusters, members }),
       counts: evidence.faults.generated,

@@ -14,6 +14,13 @@ export type Extensions = Pick<
   'invariants' | 'bugs' | 'failOnKnownBugs' | 'allowIdleInvariants'
 >
 
+/** Selects the extensions from options. Built-in bugs are left out, because a scenario lists them. */
+export function extensionsOf(options: Extensions): Extensions {
+  const { invariants = [], bugs = [], failOnKnownBugs = false } = options
+  const custom = bugs.filter((bug) => typeof bug !== 'string')
+  return { invariants, bugs: custom, failOnKnownBugs, allowIdleInvariants: true }
+}
+
 /** Runs a scenario to its end and decides its verdict. This is cheaper than `runScenario`. */
 export function attempt(
   scenario: Scenario,

@@ -1,6 +1,8 @@
-// What `etcdsim fuzz` and the library's `fuzz` conclude from their runs as a whole. The command
-// spreads its runs over worker processes, and the library runs them in the test's process.
+// Adds up the runs of `fuzz`, `exec` and `check`. The command `fuzz` spreads its runs over worker
+// processes. The library's `fuzz` loops over its seeds itself, because a worker cannot receive the
+// functions of a test.
 
+import { formatCount } from '../../base/text/format-count.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../run/evidence/faults.ts'
 import type { RunTotals } from '../run/totals.ts'
 import type { Evidence } from '../run/verdict.ts'
@@ -12,9 +14,14 @@ interface SearchedRun {
   readonly evidence: Evidence | null
   /** The faults that the search added to a scenario. Default: the generated faults in `evidence`. */
   readonly generatedFaults?: FaultCounts | undefined
+  /** The invariants that had nothing to check. Default: those in `totals`. */
+  readonly idleInvariants?: readonly string[]
   /** The result of `collectCoverage`. */
   readonly coverage?: readonly string[]
 }
+
+/** The real time in which a search shrinks its failures. It is enough for a typical fuzz run. */
+export const DEFAULT_SHRINK_TIME_US = 30_000_000
 
 /** A situation is rare if fewer than this share of the runs reach it. */
 const RARE_SHARE = 0.2
@@ -36,13 +43,24 @@ export class SearchTally {
     this.situations = Object.fromEntries(points.map((name) => [name, 0]))
   }
 
-  add({ totals, evidence, generatedFaults, coverage = [] }: SearchedRun): void {
+  add(run: SearchedRun): void {
+    const {
+      evidence,
+      generatedFaults,
+      coverage = [],
+      idleInvariants = run.totals?.idleInvariants,
+    } = run
     this.runs += 1
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
     for (const name of coverage) this.situations[name] = (this.situations[name] ?? 0) + 1
     this.idleInvariants = this.idleInvariants.filter(
-      (name) => totals?.idleInvariants.includes(name) ?? true,
+      (name) => idleInvariants?.includes(name) ?? true,
     )
+  }
+
+  /** Returns a phrase such as "12 of 14 faults took effect". */
+  formatFaults(): string {
+    return `${this.faults.effective} of ${formatCount(this.faults.applied, 'fault')} took effect`
   }
 
   /** Returns a sentence for each of the user's invariants that no run gave anything to check. */

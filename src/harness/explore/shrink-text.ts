@@ -11,9 +11,9 @@ import { findLastChange } from '../run/failure-events.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { formatFields } from '../scenario/serialize-assertions.ts'
-import { attempt, type Extensions, findMainFailure } from './failure.ts'
+import { attempt, type Extensions, extensionsOf, findMainFailure } from './failure.ts'
 import { withoutFaults } from './shrink-steps.ts'
-import { extensionsOf, type ShrinkerOptions } from './shrinker.ts'
+import type { ShrinkerOptions } from './shrinker.ts'
 
 /** The text of a scenario, and the function that parses it with its files. */
 export interface ScenarioText {

@@ -16,10 +16,10 @@ import { withoutChecks } from '../run/recording.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { serializeScenario } from '../scenario/serialize.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
-import { attempt, type Extensions, findMainFailure } from './failure.ts'
+import { attempt, type Extensions, extensionsOf, findMainFailure } from './failure.ts'
 import { formatScenarioSize, scenarioSize } from './scenario-size.ts'
 import { withFixedSteps } from './shrink-steps.ts'
-import { extensionsOf, Shrinker, type ShrinkerOptions } from './shrinker.ts'
+import { Shrinker, type ShrinkerOptions } from './shrinker.ts'
 
 export interface ShrinkOptions extends ShrinkerOptions {
   /** The failing seed. Default: the scenario's seed. */

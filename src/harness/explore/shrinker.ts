@@ -9,7 +9,7 @@ import { parseScenario } from '../scenario/parse.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { serializeScenario } from '../scenario/serialize.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { attempt, type Extensions, reproduceFailure } from './failure.ts'
+import { attempt, type Extensions, extensionsOf, reproduceFailure } from './failure.ts'
 import {
   hasDefaultNetwork,
   isBootstrapStep,
@@ -32,16 +32,6 @@ export interface ShrinkerOptions extends Extensions {
   readonly shouldStop?: () => boolean
   /** Called whenever a smaller failing scenario is found. */
   readonly onProgress?: (size: number, tries: number) => void
-}
-
-/**
- * Returns the extensions for the attempts of a shrinker. Built-in bugs are left out, because they
- * belong in the scenario.
- */
-export function extensionsOf(options: ShrinkerOptions): Extensions {
-  const { invariants = [], bugs = [], failOnKnownBugs = false } = options
-  const custom = bugs.filter((bug) => typeof bug !== 'string')
-  return { invariants, bugs: custom, failOnKnownBugs, allowIdleInvariants: true }
 }
 
 /**

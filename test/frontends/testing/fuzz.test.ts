@@ -149,6 +149,41 @@ describe('the command', () => {
     expect([code, err]).toEqual([1, expect.stringContaining('"own" received no event')])
   })
 
+  test('applies a module to the faults that it adds to a file', async () => {
+    writeFileSync('one.yaml', 'cluster: 1\nexpect: [{ at: 5s, healthy: true }]\nduration: 5s\n')
+    const searchFile = (name: string, kind: string, fault: string) =>
+      etcdsim(
+        'fuzz',
+        'one.yaml',
+        '--kind',
+        fault,
+        '--seeds',
+        '1..2',
+        '--module',
+        writeModule(name, kind),
+      )
+    const found = await searchFile('crash.mjs', 'machine.crashed', 'crash')
+    const command = /Reproduce: etcdsim (run .*)/.exec(found.err)?.[1]?.split(' ') ?? []
+    const idle = await searchFile('no-crash.mjs', 'machine.crashed', 'pause')
+    writeFileSync('holds.mjs', readFileSync('crash.mjs', 'utf8').replace('=> (', '=> void ('))
+
+    expect([found.code, found.out]).toEqual([1, expect.stringContaining('own: Seen.')])
+    expect((await etcdsim(...command)).out).toContain('Invariant own was violated')
+    expect([idle.code, idle.err]).toEqual([1, expect.stringContaining('"own" received no event')])
+    expect(
+      await etcdsim(
+        'fuzz',
+        'one.yaml',
+        '--kind',
+        'crash',
+        '--seeds',
+        '1..2',
+        '--module',
+        'holds.mjs',
+      ),
+    ).toMatchObject({ code: 0 })
+  }, 120_000)
+
   test.each([
     ['missing.ts', undefined, 'cannot be loaded'],
     ['empty.ts', 'export const invariant = 1', 'exports no invariant and no bug'],

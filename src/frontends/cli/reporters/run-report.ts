@@ -34,6 +34,8 @@ export interface RunReport {
   readonly injected?: string
   /** For `fuzz FILE`, the counts of those faults. Other runs have theirs in `evidence`. */
   readonly generatedFaults?: FaultCounts | undefined
+  /** For `fuzz FILE`, the invariants of `--module` that had nothing to check. */
+  readonly idleInvariants?: readonly string[]
   /** For `fuzz FILE`, the name of the check that failed, or of the cause of a stuck cluster. */
   readonly problem?: string
   /**

@@ -102,10 +102,11 @@ async function runOnce(
   terminal.err(formatWarnings(loaded.warnings))
   const { seed, seeds, shard, bail } = options
   const settings = createRunSettings(inputs, options)
-  const { invariants } = loadExtensions(settings.extensions)
+  const extensions = loadExtensions(settings.extensions, bugs)
+  const search = { ...options.addedFaults?.search, ...extensions }
   const requests =
     options.everyStep === true
-      ? await requestEveryStep(loaded.scenarios, { ...options.addedFaults?.search, bugs }, options)
+      ? await requestEveryStep(loaded.scenarios, search, options)
       : inputs.requests
   const plan = planRuns(requests, { seed, seeds, shard, inRounds: options.maxTime !== undefined })
   const limits = new JobLimits({
@@ -147,7 +148,7 @@ async function runOnce(
     reporter,
     limits,
     isSearch: options.isSearch === true,
-    tally: new SearchTally(invariants.map(({ name }) => name)),
+    tally: new SearchTally(extensions.invariants.map(({ name }) => name)),
     err: terminal.err,
     onRun: (finished) => shrinker?.add(finished),
   }).finally(pool.close)

@@ -9,6 +9,7 @@ import {
   ScenarioSearch,
   type ScenarioSearchOptions,
 } from '../../../harness/explore/enumerate-scenario.ts'
+import type { Extensions } from '../../../harness/explore/failure.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { formatFields } from '../../../harness/scenario/serialize-assertions.ts'
@@ -54,8 +55,8 @@ export class FaultRunner {
   private readonly options: ScenarioSearchOptions
   private latest: { readonly task: RunTask; readonly search: ScenarioSearch } | undefined
 
-  constructor({ search }: FaultSettings, bugs: readonly string[]) {
-    this.options = { ...search, bugs }
+  constructor({ search }: FaultSettings, extensions: Extensions) {
+    this.options = { ...search, ...extensions }
   }
 
   /**
@@ -67,13 +68,15 @@ export class FaultRunner {
     const { faults, outcome, counts: generatedFaults } = await this.run(scenario, task)
     if (this.latest?.search.failsAsWritten === true) return undefined
     const injected = faults.map(describeFault).join(', then ') || 'none'
-    if (outcome.kind === 'passed') return { injected, generatedFaults }
+    const names = this.options.invariants?.map(({ name }) => name) ?? []
+    const idleInvariants = names.filter((name) => this.latest?.search.isIdle(name))
+    const counted = { injected, generatedFaults, ...(names.length > 0 && { idleInvariants }) }
+    if (outcome.kind === 'passed') return counted
     const steps = faults
       .flatMap((fault) => fault.steps)
       .map((step) => `  - { ${formatFields(step)} }`)
     return {
-      injected,
-      generatedFaults,
+      ...counted,
       problem: outcome.name,
       verdict: outcome.kind === 'stuck' ? 'expected-failure' : 'failed',
       reasons: [`${outcome.name}: ${outcome.message}`],

@@ -21,13 +21,7 @@ export interface FuzzCommandOptions extends RunCommandOptions {
 type OptionNames = readonly (keyof FuzzCommandOptions)[]
 
 const NEED_FILE: OptionNames = ['everyStep', 'faults', 'duration', 'from', 'to']
-const NEED_NO_FILE: OptionNames = [
-  'allowQuorumLoss',
-  'checkDeterminism',
-  'trace',
-  'baseline',
-  'module',
-]
+const NEED_NO_FILE: OptionNames = ['allowQuorumLoss', 'checkDeterminism', 'trace', 'baseline']
 
 /**
  * Implements `etcdsim fuzz`, which is `etcdsim run --shrink` on a generated scenario such as
@@ -83,13 +77,12 @@ function parseKinds<K extends string>(
 }
 
 function toFaultSettings(options: FuzzCommandOptions): FaultSettings {
-  const { faults, kind, duration, from, to, failOnKnownBugs = false } = options
+  const { faults, kind, duration, from, to } = options
   const times = Object.entries({ duration, from, to }).flatMap(([name, time]) =>
     time === undefined ? [] : [`--${name}`, formatDuration(time)],
   )
   return {
     search: {
-      failOnKnownBugs,
       maxFaults: faults === '2' ? 2 : 1,
       kinds: kind && parseKinds(kind, STEP_FAULT_KINDS, 'with'),
       durationUs: duration,

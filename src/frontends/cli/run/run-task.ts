@@ -107,9 +107,9 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
   const { bugs, needsTraceHash, needsCoverage, traceOn } = settings
   const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
   const baseline = settings.baseline === undefined ? null : new BaselineTraces(settings.baseline)
-  const faults = settings.faults === undefined ? null : new FaultRunner(settings.faults, bugs)
-  const findScenario = createScenarioLookup(settings)
   const extensions = loadExtensions(settings.extensions, bugs)
+  const faults = settings.faults === undefined ? null : new FaultRunner(settings.faults, extensions)
+  const findScenario = createScenarioLookup(settings)
   return async (task) => {
     const scenario = await findScenario(task)
     const bare = createBareReport({ ...task, scenario }, settings)

@@ -6,6 +6,7 @@
 import { join } from 'node:path'
 import { SimError } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { DEFAULT_SHRINK_TIME_US } from '../../../harness/explore/search.ts'
 import { quotePath, toPortablePath } from '../../../platform.ts'
 import { failureKey, formatRunName } from '../reporters/run-report.ts'
 import type { Terminal } from '../terminal.ts'
@@ -25,9 +26,6 @@ export interface ShrinkOptions {
   readonly output?: string
   readonly jobs?: number
 }
-
-/** Long enough to shrink a typical fuzz run. */
-export const DEFAULT_SHRINK_TIME_US = 30_000_000
 
 /**
  * The maximum number of distinct failures to shrink. With more, each would get too small a share of

@@ -41,7 +41,7 @@ export async function shrinkToFile(
     shouldStop: () => Date.now() > deadline,
     onProgress: (size, tries) => onProgress(`size ${size} after ${tries} attempts`),
   }
-  const faulty = faults && (await new FaultRunner(faults, bugs).toScenario(original, task))
+  const faulty = faults && (await new FaultRunner(faults, loaded).toScenario(original, task))
   const scenario = faulty?.scenario ?? original
   const builtIn = loaded.bugs.filter((bug) => typeof bug === 'string')
   const run = { ...scenario, seed: task.seed, bugs: [...new Set([...scenario.bugs, ...builtIn])] }
