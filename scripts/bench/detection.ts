@@ -1,12 +1,8 @@
 import { assertDefined } from '../../src/base/assert.ts'
-import {
-  detectBug,
-  type SoughtBug,
-  shrinkDetectedBug,
-} from '../../src/harness/explore/bug-detection.ts'
 import { formatCheckName } from '../../src/harness/run/failure.ts'
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
 import { BUGS, findBugs } from '../../src/world/bugs/registry.ts'
+import { detectBug, type SoughtBug, shrinkDetectedBug } from './bug-detection.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds, medianOf } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'

@@ -4,10 +4,10 @@
 import { readFileSync } from 'node:fs'
 import { KNOWN_BUGS, type KnownBugName } from '../../src/analysis/invariants/known-bugs.ts'
 import { assertDefined } from '../../src/base/assert.ts'
-import type { SoughtBug } from '../../src/harness/explore/bug-detection.ts'
 import { parseFuzzName } from '../../src/harness/fuzz/names.ts'
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
 import { findBugs } from '../../src/world/bugs/registry.ts'
+import type { SoughtBug } from './bug-detection.ts'
 
 /** The page, relative to the root of the checkout. */
 export const TRACK_RECORD_PAGE = 'docs/track-record.md'

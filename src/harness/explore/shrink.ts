@@ -4,8 +4,7 @@
 // two runs fail in the same way. A scenario that someone wrote is shrunk as text instead, by
 // shrink-text.ts.
 //
-// bug-detection.ts and coverage.ts measure the fuzzer itself: which injected bugs it detects, and
-// which faults and events it reaches. search.ts adds up the runs of a search.
+// search.ts adds up the runs of a search, and coverage.ts lists the faults and events that it counts.
 
 import { throwIssue } from '../../base/errors.ts'
 import type { Action } from '../../world/runtime/action.ts'

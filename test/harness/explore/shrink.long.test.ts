@@ -1,6 +1,6 @@
 import { assert, expect, test } from 'vitest'
+import { detectBug, shrinkDetectedBug } from '../../../scripts/bench/bug-detection.ts'
 import { SimError } from '../../../src/base/errors.ts'
-import { detectBug, shrinkDetectedBug } from '../../../src/harness/explore/bug-detection.ts'
 import { attempt, reproduceFailure } from '../../../src/harness/explore/failure.ts'
 import {
   listOptionalFlags,

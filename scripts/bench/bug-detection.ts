@@ -1,14 +1,15 @@
-import type { KnownBugName } from '../../analysis/invariants/known-bugs.ts'
-import type { EtcdVersion } from '../../base/version.ts'
-import { BUG_NAMES } from '../../world/bugs/registry.ts'
-import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
-import { generateFuzzScenario } from '../fuzz/generate.ts'
-import { formatFuzzName } from '../fuzz/names.ts'
-import { describeViolation, type FailureFacts } from '../run/failure.ts'
-import type { FuzzOptions } from '../scenario/fuzz-options.ts'
-import { attempt, findMainFailure } from './failure.ts'
-import { type ShrinkResult, shrink } from './shrink.ts'
-import type { ShrinkerOptions } from './shrinker.ts'
+// Measures the fuzzer itself: how many runs it needs to detect an injected or a known upstream bug.
+
+import type { KnownBugName } from '../../src/analysis/invariants/known-bugs.ts'
+import { attempt, findMainFailure } from '../../src/harness/explore/failure.ts'
+import { type ShrinkResult, shrink } from '../../src/harness/explore/shrink.ts'
+import type { ShrinkerOptions } from '../../src/harness/explore/shrinker.ts'
+import { generateFuzzScenario } from '../../src/harness/fuzz/generate.ts'
+import { formatFuzzName } from '../../src/harness/fuzz/names.ts'
+import { describeViolation, type FailureFacts } from '../../src/harness/run/failure.ts'
+import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
+import { BUG_NAMES } from '../../src/world/bugs/registry.ts'
+import type { InjectedBug } from '../../src/world/runtime/bug-hooks.ts'
 
 /** An injected bug, or the name of a known upstream bug. */
 export type SoughtBug = InjectedBug | KnownBugName
@@ -31,7 +32,7 @@ export interface DetectionOptions {
   readonly maxRuns: number
   /** The first of the consecutive seeds to try. Default: 1. */
   readonly firstSeed?: number
-  /** The runs to generate. Default: all kinds, on a version that can show the bug. */
+  /** The runs to generate. Default: see `RUNS_BY_BUG`. */
   readonly fuzz?: FuzzOptions | undefined
   /** Called before each run. Returning true stops the search. */
   readonly shouldStop?: () => boolean
@@ -74,17 +75,20 @@ export function shrinkDetectedBug(
 }
 
 /**
- * The injected bugs that etcd 3.4 cannot show. It uses the hooks of all the others, including those
- * of the v2 API and v2 discovery.
+ * The injected bugs that etcd 3.4 cannot show, or that need one group of operations and many runs.
+ * The others are sought in all kinds of run on 3.4, which also has the v2 API and v2 discovery.
  */
-const VERSION_BY_BUG: Readonly<Record<string, EtcdVersion>> = {
-  'assume-dead-means-new': '0.4',
-  'restore-drops-tombstone': '3.6',
+const RUNS_BY_BUG: Readonly<Record<string, Partial<FuzzOptions>>> = {
+  'assume-dead-means-new': { etcdVersion: '0.4' },
+  'stale-permission-cache': { kinds: ['auth'] },
+  'restore-lowers-revision': { kinds: ['history'] },
+  'restore-drops-tombstone': { etcdVersion: '3.6', kinds: ['history'] },
 }
 
 const fuzzOptionsFor = (bug: SoughtBug): FuzzOptions => ({
-  etcdVersion: VERSION_BY_BUG[typeof bug === 'string' ? bug : bug.name] ?? '3.4',
+  etcdVersion: '3.4',
   allowQuorumLoss: false,
+  ...RUNS_BY_BUG[typeof bug === 'string' ? bug : bug.name],
 })
 
 function fuzzForKnownBug(

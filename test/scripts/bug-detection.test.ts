@@ -1,8 +1,8 @@
 import { expect } from 'vitest'
-import { detectBug } from '../../../src/harness/explore/bug-detection.ts'
-import type { InjectedBug } from '../../../src/index.ts'
-import { findBugs } from '../../../src/world/bugs/registry.ts'
-import { longTest } from '../../support/long-suite.ts'
+import { detectBug } from '../../scripts/bench/bug-detection.ts'
+import type { InjectedBug } from '../../src/index.ts'
+import { findBugs } from '../../src/world/bugs/registry.ts'
+import { longTest } from '../support/long-suite.ts'
 
 longTest('a seed that also fails without the bug is not a find', () => {
   const harmless: InjectedBug = {
