@@ -97,17 +97,12 @@ function onEvent(state: State, recorded: CheckerEvent): Violation | undefined {
 }
 
 function trackRegistries(registries: State['registries'], event: CheckerEvent['event']): void {
-  if (event.kind === 'discovery.token-stored')
-    registries.set(event.token, { size: event.size, ids: [] })
-  // A member that restarts applies its log without events.
-  else if (event.kind === 'process.exited' || event.kind === 'machine.crashed') registries.clear()
-  if (
-    event.kind !== 'store.changed' &&
-    event.kind !== 'store.expired' &&
-    event.kind !== 'kv.changed'
-  )
-    return
-  const isWrite = event.kind !== 'store.expired' && ['create', 'put'].includes(event.operation)
+  const { kind } = event
+  if (kind === 'discovery.token-stored') registries.set(event.token, { size: event.size, ids: [] })
+  // A restarted service applies its log without events, so registrations could be missed.
+  if (kind === 'process.exited' || kind === 'machine.crashed') registries.clear()
+  if (kind !== 'store.changed' && kind !== 'store.expired' && kind !== 'kv.changed') return
+  const isWrite = kind !== 'store.expired' && ['create', 'put'].includes(event.operation)
   const id = /\/([\da-f]{10,16})$/.exec(event.key)?.[1]
   for (const [token, { size, ids }] of registries) {
     if (!`${event.key}/`.includes(`/${token}/`)) continue

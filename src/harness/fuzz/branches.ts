@@ -1,9 +1,8 @@
 // A search for failures that need a fault within one round trip of a rare event.
 //
 // A run without faults, the trunk, shows when and where each kind of Raft message and event occurs.
-// The search forks the trunk at some of those moments, and injects a fault into each fork, or
+// The search forks the trunk at some of those points, and injects a fault into each fork, or
 // branch. A branch ends soon after its fault and has no audit, so it costs far less than a run.
-// The search needs no feedback and names no type of message.
 
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, type SimTime } from '../../base/time.ts'
@@ -20,7 +19,7 @@ const BRANCHES = 24
 /** The key that the probes write and read, in base64. */
 const KEY = btoa('k/a')
 
-/** The length of the trunk, and the most that a branch can add to it, in election timeouts. */
+/** The length of the trunk, and the maximum length of a branch, in election timeouts. */
 export const TRUNK_ELECTIONS = 10
 export const MAX_BRANCH_ELECTIONS = 12
 
@@ -30,8 +29,8 @@ export interface Branch {
   readonly endsAt: SimTime
 }
 
-/** The arrival of a Raft message at a machine, or an event on it. */
-interface Moment {
+/** A time at which the trunk can be forked: a Raft message or event occurs on the machine. */
+interface BranchPoint {
   readonly at: SimTime
   readonly machine: string
 }
@@ -45,29 +44,29 @@ interface Moment {
 export function searchBranches(random: Random, cluster: Cluster, trunk: Simulation): Branch {
   trunk.runUntil(cluster.formedAt)
   const preview = trunk.fork()
-  const kinds = listMoments(preview, cluster.formedAt + TRUNK_ELECTIONS * cluster.electionUs)
+  const kinds = listBranchPoints(preview, cluster.formedAt + TRUNK_ELECTIONS * cluster.electionUs)
   let best = { branch: { steps: [], endsAt: preview.now } as Branch, score: -1 }
-  if (kinds.length === 0 || scoreOf(preview) === FAILED) return best.branch
+  if (kinds.length === 0 || scoreRun(preview) === FAILED) return best.branch
   // Pick a kind first, so that a rare kind gets as many faults as heartbeats do.
-  const moments = Array.from({ length: BRANCHES }, () => random.pick(random.pick(kinds)))
-  for (const moment of moments.sort((a, b) => a.at - b.at)) {
-    trunk.runUntil(moment.at)
-    const branch = drawBranch(random, cluster, moment)
+  const points = Array.from({ length: BRANCHES }, () => random.pick(random.pick(kinds)))
+  for (const point of points.sort((a, b) => a.at - b.at)) {
+    trunk.runUntil(point.at)
+    const branch = drawBranch(random, cluster, point)
     const fork = trunk.fork()
     for (const { at, action } of branch.steps) fork.schedule(at, action)
     fork.runUntil(branch.endsAt)
-    const score = scoreOf(fork)
+    const score = scoreRun(fork)
     if (score === FAILED) return branch
     if (score > best.score) best = { branch, score }
   }
   return best.branch
 }
 
-/** Runs a simulation until a time, and returns its moments, grouped by kind of message or event. */
-function listMoments(run: Simulation, until: SimTime): readonly (readonly Moment[])[] {
-  const kinds = new Map<string, Moment[]>()
-  const add = (kind: string, moment: Moment) =>
-    kinds.set(kind, [...(kinds.get(kind) ?? []), moment])
+/** Runs a simulation until a time, and returns its branch points, grouped by kind of message or event. */
+function listBranchPoints(run: Simulation, until: SimTime): readonly (readonly BranchPoint[])[] {
+  const kinds = new Map<string, BranchPoint[]>()
+  const add = (kind: string, point: BranchPoint) =>
+    kinds.set(kind, [...(kinds.get(kind) ?? []), point])
   run.observeRaft()
   run.on('*', ({ t, machine, event: { kind } }) => {
     if (machine !== null && /^(raft|member|membership)\./.test(kind)) add(kind, { at: t, machine })
@@ -81,7 +80,7 @@ function listMoments(run: Simulation, until: SimTime): readonly (readonly Moment
 const FAILED = Number.POSITIVE_INFINITY
 
 /** Returns `FAILED` after a panic or an unexplained violation, or else counts known upstream bugs. */
-function scoreOf(run: Simulation): number {
+function scoreRun(run: Simulation): number {
   const found = [...run.violations(), ...run.checks.exemptions]
   const hasPanicked = [...run.eventsOfKind(new Set(['process.exited']))].some(
     ({ event }) => event.kind === 'process.exited' && event.code === 2,
@@ -90,7 +89,7 @@ function scoreOf(run: Simulation): number {
   return new Set(found.map(({ invariant, knownBug }) => `${invariant} ${knownBug}`)).size
 }
 
-function drawBranch(random: Random, cluster: Cluster, moment: Moment): Branch {
+function drawBranch(random: Random, cluster: Cluster, point: BranchPoint): Branch {
   const { electionUs, network } = cluster
   const machines = [...cluster.members, ...cluster.spares]
   const roundTripUs = 2 * network.latency.to
@@ -99,7 +98,7 @@ function drawBranch(random: Random, cluster: Cluster, moment: Moment): Branch {
     delayBy(at, drawFault(random, cluster, machine, replayUs))
   const first = drawFaultAt(
     random.chance(30) ? random.between(0, roundTripUs) : 0,
-    random.chance(80) ? moment.machine : random.pick(machines),
+    random.chance(80) ? point.machine : random.pick(machines),
   )
   const more = Array.from({ length: random.chance(25) ? random.between(1, 2) : 0 }, () =>
     drawFaultAt(random.between(0, endOf(first)), random.pick(machines)),
@@ -112,7 +111,7 @@ function drawBranch(random: Random, cluster: Cluster, moment: Moment): Branch {
     ...probeElections(machines, lengthUs),
   ]
   const steps = [...faults, ...probes].sort((a, b) => a.at - b.at)
-  return { steps: delayBy(moment.at + 1, steps), endsAt: moment.at + lengthUs }
+  return { steps: delayBy(point.at + 1, steps), endsAt: point.at + lengthUs }
 }
 
 function drawFault(

@@ -246,12 +246,12 @@ function generateUpgrade(random: Random, options: FuzzOptions): FuzzPlan {
   const upgraded = random.chance(70) ? names : names.slice(0, random.between(1, names.length))
   const formedAt = plan.steps.find(({ action }) => action.kind === 'workload')?.at ?? 0
   const intervalUs = Math.floor((plan.healedAt - formedAt) / (upgraded.length + 1))
-  const upgrades = upgraded.map((machine, index): ScheduledStep => {
-    return {
+  const upgrades = upgraded.map(
+    (machine, index): ScheduledStep => ({
       at: formedAt + (index + 1) * intervalUs,
       action: { kind: 'upgrade', machine, etcdVersion: options.etcdVersion },
-    }
-  })
+    }),
+  )
   const machines = plan.machines.map((machine) => ({ ...machine, etcdVersion: previous }))
   return { ...plan, machines, steps: [...plan.steps, ...upgrades] }
 }

@@ -7,7 +7,7 @@ import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../scenario/fuzz-op
 
 type Shares = readonly (readonly [weight: number, kind: FuzzKind])[]
 
-/** The default number of runs of each kind. A `branches` run costs several times as much CPU. */
+/** The default weight of each kind of run. A `branches` run costs several times as much CPU. */
 const V3_SHARES: Shares = [
   [110, 'bootstrap'],
   [55, 'traffic'],

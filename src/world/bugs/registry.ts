@@ -13,7 +13,19 @@ import type { Mvcc, SavedMvcc } from '../../etcd/mvcc/mvcc.ts'
 import { COMPARE_RESULT, COMPARE_TARGET, type TxnRequest } from '../../etcd/mvcc/request.ts'
 import { evaluateCompares } from '../../etcd/mvcc/transaction.ts'
 import type { VoteRequest } from '../../etcd/raft/bug-hooks.ts'
-import type { InjectedBug } from '../runtime/bug-hooks.ts'
+import type { InjectedBug, WorldHooks } from '../runtime/bug-hooks.ts'
+
+/** Returns the fields of a bug that replaces one hook. */
+function replaceHook<C extends keyof WorldHooks, H extends keyof WorldHooks[C] & string>(
+  component: C,
+  hook: H,
+  faulty: WorldHooks[C][H],
+): Pick<InjectedBug, 'replaces' | 'inject'> {
+  return {
+    replaces: `${component}.${hook}`,
+    inject: (hooks) => ({ ...hooks, [component]: { ...hooks[component], [hook]: faulty } }),
+  }
+}
 
 /**
  * All built-in injected bugs. Enable one by name with a scenario's `bugs` key, a `bug` step, or the
@@ -23,11 +35,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft paper, figure 2; nodedb issue 161.
   {
     name: 'vote-not-persisted',
-    replaces: 'member.restoreHardState',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, restoreHardState: (kept) => ({ ...kept, vote: 0 }) },
-    }),
+    ...replaceHook('member', 'restoreHardState', (kept) => ({ ...kept, vote: 0 })),
     description:
       'A restarted member forgets its vote. It can vote again in the same term, and the term then ' +
       'has two leaders.',
@@ -35,11 +43,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: hashicorp/raft issue 661: term and vote are stored by two writes.
   {
     name: 'torn-vote-record',
-    replaces: 'member.mustSync',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, mustSync: ({ hasEntries }) => hasEntries },
-    }),
+    ...replaceHook('member', 'mustSync', ({ hasEntries }) => hasEntries),
     description:
       'The term and vote are synced to disk only together with log entries. A member that is ' +
       'killed before the next sync can vote twice in one term.',
@@ -47,14 +51,11 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: PySyncObj pull request 202.
   {
     name: 'term-reset-on-restart',
-    replaces: 'member.restoreHardState',
-    inject: (hooks) => ({
-      ...hooks,
-      member: {
-        ...hooks.member,
-        restoreHardState: ({ commit }, lastTerm) => ({ term: lastTerm, vote: 0, commit }),
-      },
-    }),
+    ...replaceHook('member', 'restoreHardState', ({ commit }, lastTerm) => ({
+      term: lastTerm,
+      vote: 0,
+      commit,
+    })),
     description:
       'A restarted member resets its term to the term of its last log entry. A term can then be ' +
       'reused by a second leader.',
@@ -62,11 +63,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 14140; Raft paper, figure 2.
   {
     name: 'ack-before-fsync',
-    replaces: 'member.sendsBeforeSync',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, sendsBeforeSync: () => true },
-    }),
+    ...replaceHook('member', 'sendsBeforeSync', () => true),
     description:
       'A follower acknowledges entries before the WAL fsync completes. A power failure then loses ' +
       'entries that the leader has counted as replicated.',
@@ -74,11 +71,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 14370.
   {
     name: 'single-node-early-ack',
-    replaces: 'member.appliesBeforeSync',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, appliesBeforeSync: true },
-    }),
+    ...replaceHook('member', 'appliesBeforeSync', true),
     description:
       'A single-member cluster responds to a write before the WAL fsync completes. A power ' +
       'failure then loses an acknowledged write.',
@@ -99,11 +92,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 741.
   {
     name: 'local-leader-read',
-    replaces: 'member.readsThroughLog',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, readsThroughLog: false },
-    }),
+    ...replaceHook('member', 'readsThroughLog', false),
     description:
       'A v2 quorum read is served from the local store instead of going through Raft, so it can ' +
       'return stale data.',
@@ -111,14 +100,9 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 13766 and the postmortem of 3.5.
   {
     name: 'applied-index-ahead',
-    replaces: 'member.appliedIndexOnRestart',
-    inject: (hooks) => ({
-      ...hooks,
-      member: {
-        ...hooks.member,
-        appliedIndexOnRestart: (index, commit) => Math.min(index + 1, commit),
-      },
-    }),
+    ...replaceHook('member', 'appliedIndexOnRestart', (index, commit) =>
+      Math.min(index + 1, commit),
+    ),
     description:
       'The applied index is persisted before the data it covers. A member that restarts from a ' +
       'snapshot skips the first entry after the snapshot.',
@@ -126,11 +110,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issues 8243 and 8501.
   {
     name: 'stale-term-ignored',
-    replaces: 'raft.respondsToStaleTerms',
-    inject: (hooks) => ({
-      ...hooks,
-      raft: { ...hooks.raft, respondsToStaleTerms: false },
-    }),
+    ...replaceHook('raft', 'respondsToStaleTerms', false),
     description:
       'Messages with a stale term are dropped without a response. The leader never learns the ' +
       'higher term of a returning member, which therefore cannot rejoin.',
@@ -138,11 +118,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Not modelled on a known issue.
   {
     name: 'watch-gap',
-    replaces: 'member.v2WatchStartIndex',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, v2WatchStartIndex: () => 0 },
-    }),
+    ...replaceHook('member', 'v2WatchStartIndex', () => 0),
     description:
       'A v2 watch ignores waitIndex and reports only future changes. A client that resumes a ' +
       'watch misses the changes made in between.',
@@ -150,11 +126,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: rook issue 273; etcd pull request 3094.
   {
     name: 'discovery-over-admission',
-    replaces: 'discovery.selectMembers',
-    inject: (hooks) => ({
-      ...hooks,
-      discovery: { ...hooks.discovery, selectMembers: forceAdmission },
-    }),
+    ...replaceHook('discovery', 'selectMembers', forceAdmission),
     description:
       'A machine that registers after the token is full counts itself as the last initial member, ' +
       'and bootstraps a cluster that the other members do not know about.',
@@ -163,11 +135,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Raft.
   {
     name: 'ttl-uses-local-clock',
-    replaces: 'expiry.dueBy',
-    inject: (hooks) => ({
-      ...hooks,
-      expiry: { dueBy: ({ localUs }) => localUs },
-    }),
+    ...replaceHook('expiry', 'dueBy', ({ localUs }) => localUs),
     description:
       'Each member expires keys by its local clock instead of the time in the Raft log, so ' +
       'members with clock skew hold different keys.',
@@ -175,11 +143,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft paper, section 5.4.1.
   {
     name: 'short-log-elected',
-    replaces: 'raft.grantsVote',
-    inject: (hooks) => ({
-      ...hooks,
-      raft: { ...hooks.raft, grantsVote: grantsWithoutLogCheck },
-    }),
+    ...replaceHook('raft', 'grantsVote', grantsWithoutLogCheck),
     description:
       'Voters do not check that the log of a candidate is up to date. A candidate that lacks ' +
       'committed entries can win and overwrite them on every member.',
@@ -188,11 +152,7 @@ export const BUGS: readonly InjectedBug[] = [
   // change).
   {
     name: 'half-is-a-majority',
-    replaces: 'raft.majority',
-    inject: (hooks) => ({
-      ...hooks,
-      raft: { ...hooks.raft, majority: (voters) => Math.max(1, voters >> 1) },
-    }),
+    ...replaceHook('raft', 'majority', (voters) => Math.max(1, voters >> 1)),
     description:
       'The quorum is half of the voters instead of a majority, so both sides of a partition can ' +
       'elect a leader and commit entries.',
@@ -200,11 +160,7 @@ export const BUGS: readonly InjectedBug[] = [
   // This bug treats unreachable peers as dead, which can create a second cluster under one token.
   {
     name: 'assume-dead-means-new',
-    replaces: 'discovery.mayBootstrap',
-    inject: (hooks) => ({
-      ...hooks,
-      discovery: { ...hooks.discovery, mayBootstrap: mayBootstrapWhenUnreachable },
-    }),
+    ...replaceHook('discovery', 'mayBootstrap', mayBootstrapWhenUnreachable),
     description:
       'A machine that cannot reach any registered peer assumes that all are dead and bootstraps a ' +
       'new cluster. If they are only partitioned away, the result is a split brain.',
@@ -212,11 +168,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft thesis, section 6.4: a leader that serves a read locally may have been deposed.
   {
     name: 'read-without-index',
-    replaces: 'member.usesReadIndex',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, usesReadIndex: false },
-    }),
+    ...replaceHook('member', 'usesReadIndex', false),
     description:
       'A member serves linearizable v3 reads from its local state without a ReadIndex request, so ' +
       'it can return stale data.',
@@ -224,11 +176,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd pull request 4778.
   {
     name: 'lease-not-refreshed-on-promote',
-    replaces: 'member.refreshesLeasesOnPromote',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, refreshesLeasesOnPromote: false },
-    }),
+    ...replaceHook('member', 'refreshesLeasesOnPromote', false),
     description:
       'A new leader treats all leases as expired instead of refreshing their TTLs. Keys are ' +
       'deleted while their owners are still alive.',
@@ -236,11 +184,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Not modelled on a known issue.
   {
     name: 'watch-skips-history',
-    replaces: 'member.watchStartRevision',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, watchStartRevision: (next, now) => Math.max(next, now + 1) },
-    }),
+    ...replaceHook('member', 'watchStartRevision', (next, now) => Math.max(next, now + 1)),
     description:
       'A v3 watch ignores its start revision and reports only future changes. A client that ' +
       'resumes a watch misses the changes made in between.',
@@ -248,11 +192,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft paper, section 2: state machines execute commands in log order.
   {
     name: 'txn-compare-before-apply',
-    replaces: 'member.txnToPropose',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, txnToPropose: evaluateComparesEarly },
-    }),
+    ...replaceHook('member', 'txnToPropose', evaluateComparesEarly),
     description:
       'A txn evaluates its comparisons when it is proposed instead of when it is applied. Two ' +
       'concurrent clients can both acquire the same lock.',
@@ -260,11 +200,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd pull request 14685.
   {
     name: 'entry-applied-twice',
-    replaces: 'member.appliesAgain',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, appliesAgain: (index, lastBefore) => index === lastBefore },
-    }),
+    ...replaceHook('member', 'appliesAgain', (index, lastBefore) => index === lastBefore),
     description:
       'The applied index is persisted after the data it covers. A member that restarts applies ' +
       'its last entry a second time.',
@@ -272,11 +208,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 12651: leases are missing on one member after its restart.
   {
     name: 'snapshot-without-leases',
-    replaces: 'member.savesLeases',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, savesLeases: false },
-    }),
+    ...replaceHook('member', 'savesLeases', false),
     description:
       'Snapshots contain keys but no leases. A member that restores from a snapshot disagrees ' +
       'with the other members about which leases exist.',
@@ -284,11 +216,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 22376.
   {
     name: 'compaction-drops-latest',
-    replaces: 'member.keepsLatest',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, keepsLatest: false },
-    }),
+    ...replaceHook('member', 'keepsLatest', false),
     description:
       'Compaction removes the latest revision of a key along with the older ones, so a key that ' +
       'was never deleted disappears.',
@@ -296,11 +224,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd pull request 11640; Raft thesis, section 4.2.1.
   {
     name: 'learner-counts',
-    replaces: 'member.learnersVote',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, learnersVote: true },
-    }),
+    ...replaceHook('member', 'learnersVote', true),
     description:
       'A learner counts toward the quorum. If it never starts, the failure of one voter is enough ' +
       'to lose quorum.',
@@ -308,11 +232,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: Raft thesis, section 4.1; etcd v3.4.23, etcdserver/server.go, applyConfChange.
   {
     name: 'removed-member-counts',
-    replaces: 'member.appliesRemovalToRaft',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, appliesRemovalToRaft: false },
-    }),
+    ...replaceHook('member', 'appliesRemovalToRaft', false),
     description:
       'A removed member is deleted from the member list but not from the Raft configuration, so ' +
       'it still counts toward the quorum.',
@@ -320,11 +240,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 6102 (a key that was attached to several leases in turn).
   {
     name: 'key-keeps-old-lease',
-    replaces: 'member.detachesFromOldLease',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, detachesFromOldLease: false },
-    }),
+    ...replaceHook('member', 'detachesFromOldLease', false),
     description:
       'A key that is overwritten with a different lease stays attached to the old lease. It is ' +
       'deleted when the old lease ends, and survives the new one.',
@@ -349,11 +265,7 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 14571 and pull request 14574.
   {
     name: 'stale-permission-cache',
-    replaces: 'member.permissionsAfterSnapshot',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, permissionsAfterSnapshot: (_, previous) => previous },
-    }),
+    ...replaceHook('member', 'permissionsAfterSnapshot', (_, previous) => previous),
     description:
       'A member that installs a snapshot keeps its cache of permissions until users or roles next ' +
       'change. It refuses writes that the other members apply, or the reverse.',
@@ -361,14 +273,10 @@ export const BUGS: readonly InjectedBug[] = [
   // Source: etcd issue 17780. Real etcd also had to crash before the compaction had finished.
   {
     name: 'restore-lowers-revision',
-    replaces: 'member.restoreKeys',
-    inject: (hooks) => ({
-      ...hooks,
-      member: {
-        ...hooks.member,
-        restoreKeys: (saved) => ({ ...saved, revision: saved.changes.at(-1)?.modRevision ?? 1 }),
-      },
-    }),
+    ...replaceHook('member', 'restoreKeys', (saved) => ({
+      ...saved,
+      revision: saved.changes.at(-1)?.modRevision ?? 1,
+    })),
     description:
       'A member that loads its keys takes the revision from the newest stored change. If that was ' +
       'a deletion and compaction has removed it, the revision decreases.',
@@ -377,11 +285,7 @@ export const BUGS: readonly InjectedBug[] = [
   // index, and then removed by the compaction that a crash had interrupted.
   {
     name: 'restore-drops-tombstone',
-    replaces: 'member.restoreKeys',
-    inject: (hooks) => ({
-      ...hooks,
-      member: { ...hooks.member, restoreKeys: dropLeadingTombstones },
-    }),
+    ...replaceHook('member', 'restoreKeys', dropLeadingTombstones),
     description:
       'A member that loads its keys skips a deletion that is the oldest stored change of its key. ' +
       'From etcd 3.5 on, a watch that starts at the compacted revision then misses the deletion.',

@@ -105,12 +105,8 @@ export function checkRenewal(context: Context, id: string): void {
   const lease = history.model.leases.get(id)
   const knownBug = findStalledLeader(context)
   if (knownBug !== undefined) {
-    context.report(
-      'lease-never-early',
-      `lease ${id} was renewed, but not by its leader`,
-      {},
-      knownBug,
-    )
+    const problem = `lease ${id} was renewed by a member that no longer leads`
+    context.report('lease-never-early', problem, {}, knownBug)
   }
   if ((timer === undefined && knownBug === undefined) || lease === undefined) return
   const { ttlSeconds, checkpointSeconds } = lease

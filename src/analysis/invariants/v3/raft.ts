@@ -39,7 +39,7 @@ export function startRaftTrack(
     unsynced: [],
     lastRead: { number: 0, tokens: [] },
     confirmedRead: 0,
-    unsafeRounds: [],
+    unsafeReads: [],
     leaderTerm: 0,
     termStart: 0,
     commit: 0,

@@ -1,8 +1,8 @@
 // Checks the ReadIndex protocol, which makes reads linearizable without a log entry.
 //
-// A stale value needs a new leader, a write and a read in the right order. A broken rule needs much
-// less, so it is found much sooner. Real etcd breaks the rules in three ways, which `findCause`
-// recognizes.
+// A client sees a stale value only if an election, a write and a read follow in the right order, so
+// the fuzzer finds a violation of the protocol's rules much sooner. Real etcd violates them in three
+// ways, which `findCause` recognizes.
 //
 // Source: Raft thesis, section 6.4.
 
@@ -10,9 +10,9 @@ import type { KnownBugName } from '../known-bugs.ts'
 import { hasQuorum, updateSupport } from './raft.ts'
 import { type ApiEventOf, type Call, type Context, nameOf, type ReadRequest } from './state.ts'
 
-/** The number of recent ReadIndex requests, and of a member's unsafe rounds, that are retained. */
+/** The number of entries that `V3State.readRequests` and `RaftTrack.unsafeReads` retain. */
 const MAX_REQUESTS = 256
-const MAX_UNSAFE_ROUNDS = 8
+const MAX_UNSAFE_READS = 8
 
 export function trackReadRequest(
   { state, shadow, profile, now }: Context,
@@ -66,17 +66,17 @@ export function checkReads(context: Context, { ready }: ApiEventOf<'raft.ready'>
     raft.confirmedRead = number
     const knownBug = state.readRequests.get(token)?.knownBug
     if (knownBug === undefined) continue
-    raft.unsafeRounds = [...raft.unsafeRounds.slice(1 - MAX_UNSAFE_ROUNDS), { number, knownBug }]
+    raft.unsafeReads = [...raft.unsafeReads.slice(1 - MAX_UNSAFE_READS), { number, knownBug }]
   }
 }
 
-const BROKEN_RULES = {
+const VIOLATIONS = {
   early: 'served a read before it had committed an entry of its own',
   outdated: 'served a read at an index below its commit index when the read was requested',
   unconfirmed: 'served a read that no majority had confirmed after it was requested',
 } as const
 
-type BrokenRule = keyof typeof BROKEN_RULES
+type Rule = keyof typeof VIOLATIONS
 
 function checkRelease(
   context: Context,
@@ -94,23 +94,23 @@ function checkRelease(
     const request = readRequests.get(token)
     if (request === undefined) continue
     checked['raft-quorum'] += 1
-    for (const rule of listBrokenRules(context, request, index)) {
+    for (const rule of listViolatedRules(context, request, index)) {
       const knownBug = findCause(context, rule, repeated)
       if (knownBug !== undefined) readRequests.set(token, { ...request, knownBug })
-      const problem = `the leader of term ${term} ${BROKEN_RULES[rule]}`
+      const problem = `the leader of term ${term} ${VIOLATIONS[rule]}`
       context.report('raft-quorum', problem, { term }, knownBug)
     }
   }
 }
 
-function listBrokenRules(context: Context, request: ReadRequest, index: number): BrokenRule[] {
+function listViolatedRules(context: Context, request: ReadRequest, index: number): Rule[] {
   const { leaderTerm, termStart } = context.shadow.raft
-  const broken: BrokenRule[] = []
-  if (request.leaderTerm === leaderTerm && index < request.commit) broken.push('outdated')
-  if (index < termStart) broken.push('early')
+  const violated: Rule[] = []
+  if (request.leaderTerm === leaderTerm && index < request.commit) violated.push('outdated')
+  if (index < termStart) violated.push('early')
   if (!hasQuorum(context, ({ confirmedAt }) => confirmedAt >= request.at))
-    broken.push('unconfirmed')
-  return broken
+    violated.push('unconfirmed')
+  return violated
 }
 
 /**
@@ -122,7 +122,7 @@ function listBrokenRules(context: Context, request: ReadRequest, index: number):
  */
 function findCause(
   context: Context,
-  rule: BrokenRule,
+  rule: Rule,
   repeated: readonly string[],
 ): KnownBugName | undefined {
   const { shadow, history, profile } = context
@@ -152,5 +152,5 @@ export function checkReadIndex(context: Context, call: Call): void {
 /** Returns the known upstream bug through which a read got its read index, if there is one. */
 export function explainStaleRead({ shadow }: Context, call: Call): KnownBugName | undefined {
   if (call.entry !== undefined) return undefined
-  return shadow.raft.unsafeRounds.find(({ number }) => number === call.readsBefore + 1)?.knownBug
+  return shadow.raft.unsafeReads.find(({ number }) => number === call.readsBefore + 1)?.knownBug
 }

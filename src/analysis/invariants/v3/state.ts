@@ -205,7 +205,7 @@ export interface RaftTrack {
   /** The number (see `lastRead`) of the last ReadIndex request that the leader has confirmed. */
   confirmedRead: number
   /** The numbers of the latest requests that a leader confirmed through a known upstream bug. */
-  unsafeRounds: readonly { readonly number: number; readonly knownBug: KnownBugName }[]
+  unsafeReads: readonly { readonly number: number; readonly knownBug: KnownBugName }[]
   /** The term that the member leads (or 0), and the index of that term's first entry. */
   leaderTerm: number
   termStart: number
