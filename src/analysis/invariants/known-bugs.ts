@@ -34,7 +34,7 @@ export const KNOWN_BUGS = {
   'update-unlists-learner':
     'after `member update` a learner is listed as a voter and cannot be promoted, although Raft still gives it no vote (etcd PR 21736)',
   'nested-txn-unchecked': 'permissions are not checked inside a nested transaction',
-  'alarm-disables-auth': 'permissions are not checked once an alarm has been raised',
+  'alarm-disables-auth': 'the permissions of writes are not checked during an alarm',
   'open-watch-unchecked': 'a watch from a key onwards needs permission only for that key',
   'watch-restarts-after-snapshot':
     'when its member receives a snapshot, a watcher goes back to the revision at which it last caught up (etcd issue 15271)',

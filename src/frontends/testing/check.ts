@@ -19,7 +19,7 @@ import {
   enumerateFaults,
   type RunStep,
   STEP_FAULT_KINDS,
-  type Trial,
+  type SubjectResult,
 } from '../../harness/explore/enumerate.ts'
 import { listRunSteps } from '../../harness/explore/enumerate-scenario.ts'
 import { SearchTally } from '../../harness/explore/search.ts'
@@ -315,7 +315,7 @@ async function tryEveryStep(
   const faultsAt = new WeakMap<RunStep, TestStep['faults']>()
   const maxFaults = everyStep === 'pairs' ? 2 : 1
   let failed: Omit<Counterexample, 'runs'> | undefined
-  const toTrial = (outcome: Outcome<unknown>, faultCount: number): Trial => {
+  const toResult = (outcome: Outcome<unknown>, faultCount: number): SubjectResult => {
     const { failure } = outcome
     if (failure)
       return { outcome: { kind: 'failed', name: failure.signature, message: '' }, steps: [] }
@@ -330,7 +330,7 @@ async function tryEveryStep(
         const outcome = list.length === 0 ? baseline : await run(list, seed)
         if (outcome.failure)
           failed = { outcome, note: findDifference(outcome, await run(list, seed)) }
-        return toTrial(outcome, injected.length)
+        return toResult(outcome, injected.length)
       },
       faultsAt: (step) => (faultsAt.get(step) ?? []).map((steps) => ({ steps })),
     },

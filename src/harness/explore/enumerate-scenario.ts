@@ -26,7 +26,7 @@ import {
   runWithFaults,
   type StepFault,
   type StepFaultKind,
-  type Trial,
+  type SubjectResult,
 } from './enumerate.ts'
 import { type Extensions, extensionsOf, findMainFailure } from './failure.ts'
 
@@ -91,7 +91,7 @@ const BOOTSTRAP_KINDS: ReadonlySet<string> = new Set(['cluster.created', 'cluste
 export class ScenarioSearch {
   private readonly subject: ScenarioSubject
   private readonly maxFaults: number
-  private readonly baseline: Trial
+  private readonly baseline: SubjectResult
   private readonly faults: readonly InjectedFault[]
 
   /**
@@ -110,8 +110,9 @@ export class ScenarioSearch {
     this.maxFaults = maxFaults
     this.subject = new ScenarioSubject(scenario, options)
     const { ownFailure } = this.subject
-    const trial = this.subject.run([])
-    this.baseline = ownFailure === undefined ? trial : { ...trial, outcome: toOutcome(ownFailure) }
+    const result = this.subject.run([])
+    this.baseline =
+      ownFailure === undefined ? result : { ...result, outcome: toOutcome(ownFailure) }
     this.faults = listFaults(this.subject, this.baseline.steps)
     if (this.count > 0) return
     throwIssue({
@@ -226,7 +227,7 @@ class ScenarioSubject implements EnumerationSubject {
     return createStepFaults(step, { scenario, kinds: options.kinds, durationUs })
   }
 
-  run(faults: readonly InjectedFault[]): Trial {
+  run(faults: readonly InjectedFault[]): SubjectResult {
     const { run, clusters, members, healedAt } = this.runUntilRecovered(faults)
     const { from = 0, to = NEVER } = this.options
     const needsSteps = faults.length < (this.options.maxFaults ?? 1)
@@ -235,7 +236,7 @@ class ScenarioSubject implements EnumerationSubject {
       if (checked > 0) this.activeInvariants.add(name)
     }
     return {
-      outcome: decideTrial(run, failures, { clusters, members }),
+      outcome: decideOutcome(run, failures, { clusters, members }),
       counts: evidence.faults.generated,
       steps: needsSteps ? listRunSteps(run, from, Math.min(to, healedAt)) : [],
     }
@@ -314,11 +315,11 @@ const toOutcome = ({ name, message }: FailureFacts) => ({ kind: 'failed', name, 
  * Adds the conditions of the search to the verdict: no second cluster, a linearizable history, and
  * recovery.
  */
-function decideTrial(
+function decideOutcome(
   run: Simulation,
   failures: readonly FailureFacts[],
   { clusters, members }: { readonly clusters: number; readonly members: number },
-): Trial['outcome'] {
+): SubjectResult['outcome'] {
   const created = countClusters(run)
   if (created > Math.max(1, clusters)) {
     return {

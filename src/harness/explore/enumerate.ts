@@ -44,7 +44,7 @@ export type InjectedFault<F = StepFault> = F & {
 }
 
 /** Why a run did not pass: it `failed` a check, or it was `stuck` after the faults had ended. */
-export interface TrialProblem {
+export interface SubjectProblem {
   readonly kind: 'failed' | 'stuck'
   /**
    * The name of the violated invariant or known upstream bug. Runs with the same name are reported
@@ -56,9 +56,9 @@ export interface TrialProblem {
 }
 
 /** The result of one run. */
-export interface Trial {
+export interface SubjectResult {
   /** Whether the run passed, and the problem if it did not. */
-  readonly outcome: { readonly kind: 'passed' } | TrialProblem
+  readonly outcome: { readonly kind: 'passed' } | SubjectProblem
   /** The steps of the run, in order. */
   readonly steps: readonly RunStep[]
   /** The counts of the injected faults, if the subject reports them. */
@@ -74,7 +74,7 @@ export interface EnumerationSubject<F = StepFault> {
    * Runs the subject with the given faults, which are in time order. The first call has no faults.
    * Later calls go through the combinations depth first, in order of time.
    */
-  run(faults: readonly InjectedFault<F>[]): Trial | Promise<Trial>
+  run(faults: readonly InjectedFault<F>[]): SubjectResult | Promise<SubjectResult>
   /** Returns the faults to try at a step. */
   faultsAt(step: RunStep): readonly F[]
 }
@@ -93,7 +93,7 @@ export interface EnumerationOptions {
 /** The faults of one run and how it ended. */
 export interface FaultRun<F = StepFault> {
   readonly faults: readonly InjectedFault<F>[]
-  readonly outcome: Trial['outcome']
+  readonly outcome: SubjectResult['outcome']
   readonly counts?: FaultCounts | undefined
 }
 

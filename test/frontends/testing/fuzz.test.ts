@@ -167,7 +167,7 @@ describe('the command', () => {
     const idle = await searchFile('no-crash.mjs', 'machine.crashed', 'pause')
     writeFileSync('holds.mjs', readFileSync('crash.mjs', 'utf8').replace('=> (', '=> void ('))
 
-    expect([found.code, found.out]).toEqual([1, expect.stringContaining('own: Seen.')])
+    expect([found.code, found.out]).toEqual([1, expect.stringContaining('own was violated: Seen.')])
     expect((await etcdsim(...command)).out).toContain('Invariant own was violated')
     expect([idle.code, idle.err]).toEqual([1, expect.stringContaining('"own" received no event')])
     expect(

@@ -77,11 +77,11 @@ function wasKilled(run: Simulation, record: TraceRecord): boolean {
 /** Returns the requests of a machine that got no response, or one of a failing server. */
 function listLostRequests(run: Simulation, machine: string | null) {
   const responses = recordsOf(run, 'http.responded', machine)
-  const answered = new Set(
+  const completed = new Set(
     responses.flatMap(({ event }) => (event.status < 500 ? event.exchange : [])),
   )
   return recordsOf(run, 'http.requested', machine).filter(
-    ({ event }) => !answered.has(event.exchange),
+    ({ event }) => !completed.has(event.exchange),
   )
 }
 
@@ -174,16 +174,16 @@ function findRemovedButNeeded(run: Simulation): readonly string[] {
  * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest.
  */
 function findMembersInRemovedTerm(run: Simulation): readonly string[] {
-  const told = recordsOf(run, 'raft.term-started').filter(
+  const adoptions = recordsOf(run, 'raft.term-started').filter(
     ({ event }) => event.term === REMOVED_TERM,
   )
-  const [first] = told
+  const [first] = adoptions
   if (first === undefined) return []
   const isEarlier = between(0, first.seq)
   const isCandidate = ({ event }: { readonly event: { readonly peerName: string } }) =>
     event.peerName === first.event.name
   const knownPeers = recordsOf(run, 'member.added', first.machine).filter(isEarlier)
-  const hasIgnorantPeer = knownPeers.some(({ event: { peerMachine } }) => {
+  const hasUnawarePeer = knownPeers.some(({ event: { peerMachine } }) => {
     const start = recordsOf(run, 'etcd.configured', peerMachine).findLast(isEarlier)
     if (start === undefined || peerMachine === first.machine) return false
     // The reply was made after the candidacy began, so what the peer learned later does not count.
@@ -192,7 +192,9 @@ function findMembersInRemovedTerm(run: Simulation): readonly string[] {
     return !joins.some(between(start.seq, candidacy?.seq))
   })
   const wasRemoved = recordsOf(run, 'member.removed').filter(isEarlier).some(isCandidate)
-  return hasIgnorantPeer && !wasRemoved && listFaults(run).some(isEarlier) ? machinesOf(told) : []
+  return hasUnawarePeer && !wasRemoved && listFaults(run).some(isEarlier)
+    ? machinesOf(adoptions)
+    : []
 }
 
 /**
@@ -244,7 +246,7 @@ function findMembersThatNeverJoined(run: Simulation): readonly string[] {
 
 /**
  * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
- * it miss that snapshot or fall behind a later one, which it needs and refuses.
+ * it miss that snapshot or fall behind a later one, which it needs and rejects.
  *
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
