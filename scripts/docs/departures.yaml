@@ -14,6 +14,12 @@ Membership and bootstrap:
     etcd: Keeps the connection open, and the client reaches its own timeout
     simulator: Closes the connection, and the call fails at once
     evidence: measured
+  removed-while-partitioned:
+    releases: ["3.4", "3.5"]
+    when: A leader removes itself, and its peer's packets are then dropped
+    etcd: Logs that it was removed after one second, but the process was still running 15 s later
+    simulator: Exits after one second
+    evidence: measured
   exit-code-before-ready:
     releases: ["3.5"]
     when: A server stops before it was ready, such as a removed member that is started again
@@ -112,6 +118,11 @@ Peer transport:
     etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
     simulator: The peer stays active
     evidence: source
+  packets-to-paused-machine:
+    when: A link fails or heals while the receiving machine is paused
+    etcd: The kernel has kept the packets that arrived while the link worked, and only those
+    simulator: The state of the link when the machine resumes decides for all packets that are waiting
+    evidence: measured
   resume-after-partition:
     when: A partition heals
     etcd: >-
@@ -298,7 +309,7 @@ Maintenance and HTTP endpoints:
   database-size:
     when: "`dbSize`, and the write at which the quota is exceeded"
     etcd: Allocates pages, also for the copies that each commit makes
-    simulator: "Estimates it from keys and values: 1.18 times the real size for 1,500 values of 100 bytes, 0.56 for 300 of 2,100 bytes, and 0.99 for 300 of 10,000 bytes. Quotas below 1 MB fill later than in etcd"
+    simulator: "Estimates it from keys and values: 1.18 times the real size for 1,500 values of 100 bytes, 0.56 for 300 of 2,100 bytes, and 0.99 for 300 of 10,000 bytes. Quotas below 1 MB fill later than in etcd: `database-full` accepts nine writes, and 3.4.23 two or three, so its `compaction 11` names a future revision there"
     evidence: measured
 
 Flags:

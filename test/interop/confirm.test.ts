@@ -8,7 +8,7 @@ import { describe, expect, test, vi } from 'vitest'
 import { stringify } from 'yaml'
 import { Sandbox } from '../../src/frontends/confirm/sandbox.ts'
 import { run } from './child.ts'
-import { ETCD_34, ETCD_35 } from './releases.ts'
+import { ETCD_34, ETCD_35, RELEASES } from './releases.ts'
 import { startCli } from './served-world.ts'
 
 vi.setConfig({ testTimeout: 400_000 })
@@ -191,3 +191,19 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
     expect(code).toBe(0)
   })
 })
+
+// The read must arrive in the second for which a removed member keeps running. A busy host can miss
+// that, so the test asks for one confirmed run out of several.
+test.concurrent.for(RELEASES)(
+  'the stale read from a removed leader is confirmed on etcd $release',
+  async ({ version, directory }) => {
+    const file = 'scenarios/upstream/read-from-removed-leader.yaml'
+    const options = [`--etcd-version=${version}`, `--etcd=${directory}`, '--repeat=1']
+    let out = ''
+    for (let attempt = 0; attempt < 8 && !out.includes(': confirmed on'); attempt += 1)
+      out = (await startCli('confirm', file, ...options).ended).out
+
+    expect(out).toMatch(/same .* put k new on m2: OK\n +same .* get k on m1: k old\n/)
+    expect(out).toContain(': confirmed on')
+  },
+)
