@@ -25,12 +25,14 @@ async function searchOperators(count: number, seed: string): Promise<number> {
     for (let own = queue.shift(); own !== undefined; own = queue.shift()) {
       const prepared = prepare(own, RELEASES)
       if ('reason' in prepared) throw new Error(prepared.reason)
-      const { outcome, isConfirmedAtOnce, report } = await check(prepared)
-      const result =
-        outcome === 'confirmed' && !isConfirmedAtOnce ? 'confirmed when repeated' : outcome
+      const { answer, runCount, departures, report } = await check(prepared)
+      const result = [
+        answer === 'confirmed' && runCount > 1 ? 'confirmed when repeated' : answer,
+        ...departures.map((id) => `apart from ${id}`),
+      ].join(' ')
       totals.set(result, (totals.get(result) ?? 0) + 1)
       console.log(`${own.seed} on ${prepared.releases}: ${result} ${report}`)
-      if (outcome !== 'differs') continue
+      if (answer !== 'differs') continue
       const file = join(tmpdir(), `operators-${own.etcdVersion}-${own.seed}.yaml`)
       writeFileSync(file, serializeScenario(own).yaml)
       console.log(`  Saved as ${file}, for etcdsim confirm.`)

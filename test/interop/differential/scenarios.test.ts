@@ -29,14 +29,14 @@ function mustPrepare(own: Scenario): Prepared {
   return prepared
 }
 
-const outcomes: string[] = []
+const answers: string[] = []
 
 async function expectNoDifference(prepared: Prepared): Promise<readonly Row[]> {
-  const { outcome, report, rows } = await check(prepared)
-  outcomes.push(outcome)
+  const { answer, report, rows } = await check(prepared)
+  answers.push(answer)
   if (report !== '')
-    console.log(`${prepared.plan.scenario.title}, ${prepared.releases}: ${outcome}: ${report}`)
-  expect(outcome, report).not.toBe('differs')
+    console.log(`${prepared.plan.scenario.title}, ${prepared.releases}: ${answer}: ${report}`)
+  expect(answer, report).not.toBe('differs')
   return rows
 }
 
@@ -114,7 +114,7 @@ describe.concurrent('the simulator and real etcd', () => {
 
 test('most runs are conclusive', () => {
   expect(BUILTINS.length).toBeGreaterThan(JUDGES.length * 12)
-  expect(outcomes.filter((outcome) => outcome === 'inconclusive').length).toBeLessThan(
-    outcomes.length / 4,
+  expect(answers.filter((answer) => answer === 'inconclusive').length).toBeLessThan(
+    answers.length / 4,
   )
 })

@@ -1,0 +1,49 @@
+// Recognizes the rows of scripts/docs/departures.yaml that scenarios can reach.
+
+import { isKnownDeparture } from '../../../scripts/docs/departures.ts'
+import type { EtcdVersion } from '../../../src/base/version.ts'
+import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
+
+interface Departure {
+  /** Returns true if a row that differs shows the departure itself. */
+  readonly isShownBy: (row: Row) => boolean
+  /** Returns true if the departure can make a later row differ too. Default: no row. */
+  readonly affects?: (row: Row) => boolean
+}
+
+const DEPARTURES: Readonly<Record<string, Departure>> = {
+  'stop-with-pending-call': {
+    isShownBy: ({ simulated, real }) =>
+      simulated.includes('code = Unavailable') && real.includes('timed out'),
+  },
+  'database-size': {
+    isShownBy: ({ simulated, real }) =>
+      simulated.includes('database space exceeded') !== real.includes('database space exceeded'),
+    // A write that only one side has accepted changes the keys and every later revision.
+    affects: ({ label }) => /^keys on | etcdctl (get|del|compaction) /.test(label),
+  },
+}
+
+/**
+ * Excuses the differences of a real run that known departures explain.
+ *
+ * @returns The rows, in which the excused ones now agree, and the IDs of the departures.
+ */
+export function excuseDepartures(
+  rows: readonly Row[],
+  version: EtcdVersion,
+): { readonly rows: readonly Row[]; readonly departures: readonly string[] } {
+  const known = Object.entries(DEPARTURES).filter(([id]) => isKnownDeparture(id, version))
+  const shown = new Set<string>()
+  const excused = rows.map((row) => {
+    if (!differs(row)) return row
+    const [id] =
+      known.find(([, { isShownBy }]) => isShownBy(row)) ??
+      known.find(([earlier, { affects }]) => shown.has(earlier) && affects?.(row)) ??
+      []
+    if (id === undefined) return row
+    shown.add(id)
+    return { ...row, real: row.simulated }
+  })
+  return { rows: excused, departures: [...shown] }
+}
