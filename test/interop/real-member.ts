@@ -1,3 +1,7 @@
+// Real members on this host's loopback addresses, for the tests and benchmarks that need what the
+// sandbox of `etcdsim confirm` rules out: connections between a member and this process or `serve`,
+// and a data directory on a real disk. Write any other comparison as a scenario (differential/).
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -22,8 +22,8 @@ async function searchOperators(count: number, seed: string): Promise<number> {
   ).flat()
   const totals = new Map<string, number>()
   const work = async () => {
-    for (let own = queue.shift(); own !== undefined; own = queue.shift()) {
-      const prepared = prepare(own, RELEASES)
+    for (let sequence = queue.shift(); sequence !== undefined; sequence = queue.shift()) {
+      const prepared = prepare(sequence, RELEASES)
       if ('reason' in prepared) throw new Error(prepared.reason)
       const { answer, runCount, departures, report } = await check(prepared)
       const result = [
@@ -31,10 +31,10 @@ async function searchOperators(count: number, seed: string): Promise<number> {
         ...departures.map((id) => `apart from ${id}`),
       ].join(' ')
       totals.set(result, (totals.get(result) ?? 0) + 1)
-      console.log(`${own.seed} on ${prepared.releases}: ${result} ${report}`)
+      console.log(`${sequence.seed} on ${prepared.releases}: ${result} ${report}`)
       if (answer !== 'differs') continue
-      const file = join(tmpdir(), `operators-${own.etcdVersion}-${own.seed}.yaml`)
-      writeFileSync(file, serializeScenario(own).yaml)
+      const file = join(tmpdir(), `operators-${sequence.etcdVersion}-${sequence.seed}.yaml`)
+      writeFileSync(file, serializeScenario(sequence).yaml)
       console.log(`  Saved as ${file}, for etcdsim confirm.`)
     }
   }

@@ -1,10 +1,11 @@
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assertDefined } from '../../../src/base/assert.ts'
+import { findInstallations } from '../../../src/frontends/confirm/installations.ts'
 import { type RealMember, startRealCluster } from '../../../test/interop/real-member.ts'
 import { cpuSeconds, medianOf } from '../measure.ts'
 import { issueTwoTickets } from './application.ts'
@@ -19,8 +20,7 @@ const LIMIT_MS = 120_000
 
 /** Returns the version of the `etcd` on the PATH, or undefined if there is none. */
 export function installedEtcd(): string | undefined {
-  const { stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' })
-  return /^etcd Version: (\S+)/m.exec(stdout ?? '')?.[1]
+  return findInstallations(process.env.PATH ?? '')[0]?.release
 }
 
 /**

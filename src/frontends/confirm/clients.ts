@@ -13,7 +13,7 @@ import {
   parseMemberReference,
 } from '../../etcd/etcdctl/id-variables.ts'
 import type { Plan, PlannedRequest } from './plan.ts'
-import type { Command, Sandbox, SandboxProcess } from './sandbox.ts'
+import { type Command, ignoreFileError, type Sandbox, type SandboxProcess } from './sandbox.ts'
 
 /** What a client saw. */
 export interface Response {
@@ -39,7 +39,7 @@ const CURL_FAILURES: Readonly<Record<string, string>> = {
 /** Finds the ID of a new member or lease in a command's output. The key of a lock ends with one. */
 const GENERATED_ID = /(?<=^Member +|^lease )[0-9a-f]+(?= added| granted)|(?<=\/)[0-9a-f]{13,16}$/m
 
-type Of<K> = Extract<PlannedRequest['action'], { readonly kind: K }>
+type ActionOf<K> = Extract<PlannedRequest['action'], { readonly kind: K }>
 
 export interface ClientContext {
   readonly plan: Plan
@@ -73,6 +73,7 @@ export class Clients {
     return isExact ? limitUs : limitUs + EXTRA_TIME_US
   }
 
+  /** Runs a client to its end, and records the real ID of a member or lease that it creates. */
   private async run(request: PlannedRequest, command: Command): Promise<Response> {
     const onOutput = () => {
       const simulated = GENERATED_ID.exec(request.outcome.text)?.[0]
@@ -84,7 +85,7 @@ export class Clients {
     return { status: process.exit ?? '', text: process.output }
   }
 
-  private async sendHttp(request: PlannedRequest, action: Of<'request'>): Promise<Response> {
+  private async sendHttp(request: PlannedRequest, action: ActionOf<'request'>): Promise<Response> {
     const { method, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
     let url = action.url
     if (url !== replaceMemberVariable(url, () => '')) {
@@ -125,7 +126,10 @@ export class Clients {
     return { status: CURL_FAILURES[status] ?? status, text: '' }
   }
 
-  private async sendCommand(request: PlannedRequest, action: Of<'etcdctl'>): Promise<Response> {
+  private async sendCommand(
+    request: PlannedRequest,
+    action: ActionOf<'etcdctl'>,
+  ): Promise<Response> {
     if (action.keyRequest !== undefined) return this.sendKeyRequest(request, action)
     const expand = (text: string) =>
       this.withRealIds(
@@ -161,7 +165,10 @@ export class Clients {
     return response
   }
 
-  /** Simulated machines have every directory, and share the snapshots that any of them has saved. */
+  /**
+   * Creates the directory of a snapshot file, and copies the file to the host if any host has saved
+   * it. In the simulator, every directory exists and all machines share their snapshots.
+   */
   private async prepareSnapshot(host: number, file: string): Promise<void> {
     const { sandbox } = this.context
     if (/^\/.+\/./.test(file) && !file.endsWith('/member/snap/db'))
@@ -169,7 +176,11 @@ export class Clients {
     await sandbox.copy(this.storage, file, host, file).catch(ignoreFileError)
   }
 
-  private async sendKeyRequest(request: PlannedRequest, action: Of<'etcdctl'>): Promise<Response> {
+  /** Sends a `put`, `get`, `delete` or `watch` step, and formats the result as the simulator does. */
+  private async sendKeyRequest(
+    request: PlannedRequest,
+    action: ActionOf<'etcdctl'>,
+  ): Promise<Response> {
     const { ttl, operation } = action.keyRequest ?? {}
     if (ttl !== undefined) {
       const grant = await this.etcdctl(request, action, ['lease', 'grant', `${ttl}`])
@@ -185,7 +196,7 @@ export class Clients {
   }
 
   /** A `watch` step ends with its first event, which is three lines, or at its timeout. */
-  private async watchOnce(request: PlannedRequest, action: Of<'etcdctl'>): Promise<Response> {
+  private async watchOnce(request: PlannedRequest, action: ActionOf<'etcdctl'>): Promise<Response> {
     const findEvent = () => /^(PUT|DELETE)\n.*\n.*\n/m.exec(watch.output)?.[0]
     const stop = () => void watch.signal('SIGKILL')
     const onOutput = () => findEvent() !== undefined && stop()
@@ -207,7 +218,7 @@ export class Clients {
 
   private etcdctl(
     request: PlannedRequest,
-    action: Of<'etcdctl'>,
+    action: ActionOf<'etcdctl'>,
     args: readonly string[],
     input = '',
   ): Promise<Response> {
@@ -216,7 +227,7 @@ export class Clients {
 
   private toCommand(
     request: PlannedRequest,
-    action: Of<'etcdctl'>,
+    action: ActionOf<'etcdctl'>,
     args: readonly string[],
   ): Command {
     const { tool = 'etcdctl', endpoints, limitUs } = action
@@ -224,8 +235,8 @@ export class Clients {
     if (tool === 'etcdutl') return { program, args }
     const line = parseEtcdctlArgs(args)
     const flags = 'flags' in line ? line.flags : new Map<string, string>()
-    const ownUs = parseGoDuration(flags.get('command-timeout') ?? '')
-    const timeoutUs = this.timeoutOf(request, limitUs ?? ownUs ?? DEFAULT_TIMEOUT_US)
+    const givenUs = parseGoDuration(flags.get('command-timeout') ?? '')
+    const timeoutUs = this.timeoutOf(request, limitUs ?? givenUs ?? DEFAULT_TIMEOUT_US)
     const defaults = [
       ...(flags.has('endpoints')
         ? []
@@ -247,9 +258,4 @@ export class Clients {
   private withRealIds(text: string): string {
     return text.replace(/\b[0-9a-f]{13,16}\b/g, (id) => this.ids.get(id) ?? id)
   }
-}
-
-/** A path that a scenario names may be unusable. What etcd makes of that is then compared. */
-export function ignoreFileError(error: unknown): void {
-  if (!(error instanceof Error && 'code' in error)) throw error
 }

@@ -1,4 +1,5 @@
-// Compares the outcomes of a simulated and a real run, without what legitimately varies between runs.
+// Compares the outcomes of a simulated and a real run. IDs, times and other values that also vary
+// between two real runs are masked first.
 
 import { readOutput } from '../../analysis/requests/outcome.ts'
 import type { Response } from './clients.ts'
@@ -50,7 +51,7 @@ function describe(subject: Subject, { status, text }: Response): string {
 const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   // The client's own log, and notices about deprecated commands.
   [/^(\{"level":|\d{4}-\d\d-\d\d[T ]\d\d:|Deprecated: ).*\n?/gm, ''],
-  // Which timer fires first is a race.
+  // The client's and the server's timeouts race with each other.
   [
     /(rpc error: code = \w+ desc = )?(context deadline exceeded|etcdserver: request timed out[^"\n]*)/g,
     'timed out',
@@ -61,7 +62,7 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/remaining\(\d+s\)/g, 'remaining(TIME)'],
   [/"(expiration|startTime|uptime)":"[^"]*"/g, '"$1":TIME'],
   [/"(ttl|raft_term|raftTerm|raftIndex|raftAppliedIndex)":"?\d+"?/g, '"$1":N'],
-  // The patch release, which the verdict states.
+  // The patch release, which `confirm` prints separately.
   [/("etcdserver":"\d\.\d+)\.\d+/g, '$1'],
 ]
 

@@ -29,7 +29,10 @@ export function redirectDiscovery(
   }
 }
 
-/** Returns the settings of a backend. That of the public service of 2014 was an etcd 0.4. */
+/**
+ * Returns the settings of a backend of the discovery service. The public service of 2014 ran etcd
+ * 0.4, whose settings are replaced with those of a 3.x server with the v2 API.
+ */
 export function toBackendOptions(options: StartOptions, discovery: DiscoveryConfig): StartOptions {
   const service = discoveryServiceOf(discovery)
   if (service.kind !== 'public-2014') return options

@@ -1,4 +1,5 @@
-// What a real host cannot do as the simulator does. Each function returns the reason, or undefined.
+// Finds the settings and steps that `confirm` cannot repeat on real hosts. Each function returns the
+// reason, or undefined if there is none.
 
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'

@@ -7,7 +7,7 @@ const STATEMENTS: Readonly<Record<FirewallAction, string>> = {
   reject: 'reject with tcp reset',
 }
 
-const DIAL = 'tcp flags & (syn | ack) == syn'
+const IS_SYN = 'tcp flags & (syn | ack) == syn'
 
 /**
  * Returns the nftables rules with which a sandbox's router does what the simulated network does now.
@@ -26,10 +26,10 @@ export function toNetworkRules(network: Network): readonly string[] {
   // The last matching rule wins in the simulator, and the first in nftables.
   const dials = firewall.toReversed().map(({ from, to, port, action }) => {
     const ends = `${match('iifname', from)} ${match('oifname', to)}`
-    return `${ends} ${port === null ? '' : `tcp dport ${port}`} ${DIAL} ${STATEMENTS[action]}`
+    return `${ends} ${port === null ? '' : `tcp dport ${port}`} ${IS_SYN} ${STATEMENTS[action]}`
   })
   const refusals = hosts
     .filter(({ mode }) => mode === 'refusing')
-    .map(({ name }) => `${match('oifname', name)} ${DIAL} ${STATEMENTS.reject}`)
+    .map(({ name }) => `${match('oifname', name)} ${IS_SYN} ${STATEMENTS.reject}`)
   return [...drops, ...refusals, ...dials]
 }

@@ -54,6 +54,10 @@ export interface PlannedRequest {
   race?: string | undefined
 }
 
+/** Returns true if etcd rejected a join because the members had not been connected for long enough. */
+export const isEarlyJoinAttempt = (request: PlannedRequest, output: string): boolean =>
+  request.isPartOfJoin && output.includes('unhealthy cluster')
+
 /** An etcd process of the simulated run. */
 export interface PlannedProcess {
   readonly kind: 'process'
@@ -67,7 +71,7 @@ export interface PlannedProcess {
   race?: string | undefined
 }
 
-/** Something whose outcome is compared. */
+/** A request or process, whose simulated and real outcomes are compared. */
 export type Subject = PlannedRequest | PlannedProcess
 
 /** The simulated leader and the members that follow it, which are a majority. */
@@ -92,7 +96,7 @@ export type Operation =
       readonly from: string
       readonly to: string
     }
-  // The rest wait until the real run has come as far as the simulated one.
+  // The `await` operations block until the real run has caught up with the simulated one.
   | { readonly kind: 'await-ready' | 'await-output' | 'await-end'; readonly subject: Subject }
   | ({ readonly kind: 'await-leader' } & Leadership)
   | { readonly kind: 'await-time' }
@@ -147,9 +151,10 @@ const listFiniteRequests = (subjects: Iterable<Subject>): readonly PlannedReques
 class Planner {
   private readonly simulation: Simulation
   private readonly operations: Plan['operations'][number][] = []
-  /** The operations of the current event. They follow the change of the network that it causes. */
+  /** The operations of the event that the simulator is handling, until `flush`. */
   private pending: Operation[] = []
-  private rules = ''
+  /** The rules of the last `network` operation, joined for comparison. */
+  private lastRules = ''
   private readonly outcomes = new Map<string, RequestOutcome>()
   /** The subjects that have not ended, by request ID or process ID. */
   private readonly running = new Map<string | number, Subject>()
@@ -161,8 +166,8 @@ class Planner {
   private readonly interrupted = new Set<Subject>()
   /** Set once a fault has needed exact timing, on which every later outcome can depend. */
   private race: string | undefined
-  private limit: string | undefined
-  private hasEvents = false
+  private cannotRunReason: string | undefined
+  private mayHaveChangedNetwork = false
 
   constructor(simulation: Simulation) {
     this.simulation = simulation
@@ -180,7 +185,7 @@ class Planner {
     const { scenario, network } = this.simulation
     this.advance(scenario.endsAt, () => false)
     this.probe()
-    if (this.limit !== undefined) return { reason: this.limit }
+    if (this.cannotRunReason !== undefined) return { reason: this.cannotRunReason }
     for (const subject of this.running.values()) subject.race ??= this.race
     // The attempts of a join that came too early have no counterpart in the real run.
     const subjects = [...this.ended, ...this.running.values()]
@@ -200,21 +205,23 @@ class Planner {
     this.flush()
   }
 
+  /** Appends the pending operations to the plan, after any change that the event made to the network. */
   private flush(): void {
-    if (!this.hasEvents && this.pending.length === 0) return
+    if (!this.mayHaveChangedNetwork && this.pending.length === 0) return
     const { network, now: at } = this.simulation
     const rules = toNetworkRules(network)
     const [first] = this.pending
     // The leader has to be in place before the fault that is aimed at it.
     const position = first?.kind === 'await-leader' ? 1 : 0
-    if (rules.join() !== this.rules) this.pending.splice(position, 0, { kind: 'network', rules })
+    if (rules.join() !== this.lastRules)
+      this.pending.splice(position, 0, { kind: 'network', rules })
     this.operations.push(...this.pending.map((operation) => ({ ...operation, at })))
-    this.rules = rules.join()
+    this.lastRules = rules.join()
     this.pending = []
-    this.hasEvents = false
+    this.mayHaveChangedNetwork = false
   }
 
-  /** Asks every member for what an operator would look at. */
+  /** Requests the member list, the keys and a linearizable read from every running member. */
   private probe(): void {
     const { simulation } = this
     const hasV2Requests = [...this.outcomes.values()].some(
@@ -244,15 +251,16 @@ class Planner {
     if (!isDone()) this.advance(simulation.now + 4 * PROBE_TIMEOUT_US, isDone)
   }
 
-  private hostOf(name: string | null): number {
+  private hostNumberOf(name: string | null): number {
     return this.simulation.network.hosts.findIndex((host) => host.name === name)
   }
 
   private onStart({ id, program, etcdVersion }: Process, machine: string, options: unknown): void {
     if (!isEtcd(program)) return
     const label = `etcd on ${machine}, started at ${formatTime(this.simulation.now)}`
-    if (program !== 'etcd') this.limit ??= `${machine} runs ${program}, which is not supported`
-    const host = this.hostOf(machine)
+    if (program !== 'etcd')
+      this.cannotRunReason ??= `${machine} runs ${program}, which is not supported`
+    const host = this.hostNumberOf(machine)
     const start = { host, version: etcdVersion, options: options as StartOptions }
     this.begin(id, { kind: 'process', label, ...start })
   }
@@ -267,7 +275,7 @@ class Planner {
     if (subject === undefined) return
     this.running.delete(id)
     if (subject.kind === 'process') subject.exit = exit
-    else if (subject.isPartOfJoin && subject.outcome.text.includes('unhealthy cluster')) return
+    else if (isEarlyJoinAttempt(subject, subject.outcome.text)) return
     else if (this.interrupted.has(subject) && hasFailed(subject.outcome))
       this.race ??= `a fault follows "${subject.label}" within 100 ms`
     subject.race ??= this.race
@@ -285,8 +293,8 @@ class Planner {
       request.outcome = outcome
       if (outcome.endedAt !== null) this.end(outcome.action.id, 0)
     }
-    this.hasEvents ||= /^(action|fault|machine|process)\./.test(event.kind)
-    const host = this.hostOf(machine)
+    this.mayHaveChangedNetwork ||= /^(action|fault|machine|process)\./.test(event.kind)
+    const host = this.hostNumberOf(machine)
     switch (event.kind) {
       case 'action.applied':
         this.onAction(event.action)
@@ -320,7 +328,7 @@ class Planner {
 
   private onListening(machine: string, clientUrl: string): void {
     this.clientUrls.set(machine, clientUrl)
-    const host = this.hostOf(machine)
+    const host = this.hostNumberOf(machine)
     const subject = [...this.running.values()].findLast(
       (one) => one.kind === 'process' && one.host === host,
     )
@@ -345,17 +353,18 @@ class Planner {
       case 'copy-dir':
       case 'move-dir':
       case 'backup-disk':
-        this.pending.push({ ...action, host: this.hostOf(action.machine) })
+        this.pending.push({ ...action, host: this.hostNumberOf(action.machine) })
         return
       case 'restore-disk':
         this.pending.push({
           ...action,
-          host: this.hostOf(action.machine),
-          of: this.hostOf(action.of),
+          host: this.hostNumberOf(action.machine),
+          of: this.hostNumberOf(action.of),
         })
     }
   }
 
+  /** Marks the outcomes that depend on the exact time of a fault as races. */
   private onFault(action: Action): void {
     const { scenario, now } = this.simulation
     for (const request of listFiniteRequests(this.running.values())) {
@@ -376,7 +385,7 @@ class Planner {
       this.race ??= `"${formatAction(action)}" follows an internal event within 100 ms`
   }
 
-  /** Marks the requests that are in flight, or that have just failed. */
+  /** Marks the requests that are in flight, or that have just failed, as races with an election. */
   private onElection(): void {
     for (const request of listFiniteRequests([...this.ended, ...this.running.values()])) {
       const { endedAt } = request.outcome
@@ -397,10 +406,10 @@ class Planner {
     const isPublic = scenario.discovery?.service?.kind !== 'registry'
     const target = action.kind === 'request' ? simulation.network.names.get(hostOf(action.url)) : -1
     if (isPublic && isDiscoveryHost(simulation.network.hosts[target ?? -1]?.name ?? null))
-      this.limit ??= `${label}: the front end of the public discovery service is not run`
+      this.cannotRunReason ??= `${label}: the front end of the public discovery service is not run`
     // A machine that is off runs no client.
     if (simulation.machine(action.from)?.power === 'off') return
-    const host = this.hostOf(action.from)
+    const host = this.hostNumberOf(action.from)
     this.begin(action.id, {
       kind: 'request',
       action,
@@ -436,8 +445,8 @@ class Planner {
     const connected = following.filter(({ machine }) => !cutOff.includes(machine))
     if (2 * connected.length <= leader.view.members.length) return undefined
     const members = connected.map(
-      ({ machine }) => [this.hostOf(machine), this.clientUrls.get(machine) ?? ''] as const,
+      ({ machine }) => [this.hostNumberOf(machine), this.clientUrls.get(machine) ?? ''] as const,
     )
-    return { leader: this.hostOf(leader.machine), members: new Map(members) }
+    return { leader: this.hostNumberOf(leader.machine), members: new Map(members) }
   }
 }

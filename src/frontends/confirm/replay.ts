@@ -14,24 +14,25 @@ import { unreachable } from '../../base/unreachable.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { DiscoveryConfig } from '../../world/runtime/config.ts'
 import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
-import { Clients, ignoreFileError, type Response } from './clients.ts'
+import { Clients, type Response } from './clients.ts'
 import { listTokenCommands, redirectDiscovery, toBackendOptions } from './discovery.ts'
 import type { Installation } from './installations.ts'
-import type {
-  Leadership,
-  Operation,
-  Plan,
-  PlannedProcess,
-  PlannedRequest,
-  Subject,
+import {
+  isEarlyJoinAttempt,
+  type Leadership,
+  type Operation,
+  type Plan,
+  type PlannedProcess,
+  type PlannedRequest,
+  type Subject,
 } from './plan.ts'
-import { type Command, Sandbox, type SandboxProcess } from './sandbox.ts'
+import { type Command, ignoreFileError, Sandbox, type SandboxProcess } from './sandbox.ts'
 
 /** How long the replay waits for something that has already happened in the simulated run. */
-const PATIENCE_MS = 15_000
+const WAIT_TIMEOUT_MS = 15_000
 const POLL_INTERVAL_MS = 10
 
-const READY = 'ready to serve client requests'
+const READY_MESSAGE = 'ready to serve client requests'
 const ROLE_CHANGE = /([0-9a-f]+) became ([a-z-]+) at term (\d+)/g
 
 export interface ReplayOptions {
@@ -85,7 +86,8 @@ class Replay {
   private readonly raft = new Map<Subject, RaftState>()
   /** The last transfer of the leadership that failed, so that it is not tried before every step. */
   private failedTransfer = ''
-  private failure: unknown
+  /** The first error that a request has thrown. Requests run in the background. */
+  private clientError: unknown
 
   constructor(plan: Plan, sandbox: Sandbox, options: ReplayOptions) {
     this.plan = plan
@@ -107,7 +109,7 @@ class Replay {
       if (dueMs > performance.now()) await sleep(dueMs - performance.now())
       this.options.onProgress?.(operation.at)
       await this.perform(operation)
-      if (this.failure !== undefined) throw this.failure
+      if (this.clientError !== undefined) throw this.clientError
       originMs = Math.max(originMs, performance.now() - operation.at / 1000)
     }
     return new Map(this.plan.subjects.map((subject) => [subject, this.resultOf(subject)]))
@@ -118,7 +120,10 @@ class Replay {
     return this.results.get(subject) ?? { status: exit, text: output }
   }
 
-  /** Returns the number of a directory beside those of the hosts, which no program can reach. */
+  /**
+   * Returns the sandbox directory that holds the shared snapshots, or the backup of a host's disk.
+   * These directories are numbered after the root directories of the hosts, so no program sees them.
+   */
   private storageOf(owner: number | 'snapshots'): number {
     return this.plan.hosts.length + (owner === 'snapshots' ? 0 : 1 + owner)
   }
@@ -150,7 +155,7 @@ class Replay {
         return done.catch(ignoreFileError)
       }
       case 'await-ready':
-        return this.awaitOutput(operation.subject, READY)
+        return this.awaitOutput(operation.subject, READY_MESSAGE)
       case 'await-output':
         return this.awaitOutput(operation.subject, '\n')
       case 'await-end':
@@ -196,12 +201,12 @@ class Replay {
     return kind === 'process' && isDiscoveryHost(this.plan.hosts[host]?.name ?? null)
   }
 
-  /** Does nothing until all backends of the discovery service have been started. */
+  /** Creates the initial discovery tokens, once all backends of the service have been started. */
   private async createTokens(discovery: DiscoveryConfig): Promise<void> {
     const backends = this.plan.subjects.filter((subject) => this.isBackend(subject))
     const [first] = backends.toSorted((a, b) => a.host - b.host)
     if (first === undefined || !backends.every((backend) => this.processes.has(backend))) return
-    await this.awaitOutput(first, READY)
+    await this.awaitOutput(first, READY_MESSAGE)
     for (const command of listTokenCommands(discovery, first.version))
       await this.sandbox.start(first.host, command).ended
   }
@@ -221,18 +226,18 @@ class Replay {
     this.send(request).then(
       (response) => this.results.set(request, response),
       (error) => {
-        this.failure ??= error
+        this.clientError ??= error
       },
     )
   }
 
-  /** A join repeats its request until the members have been connected for long enough. */
+  /** Sends a request. A request of a join is repeated for as long as it is too early. */
   private async send(request: PlannedRequest): Promise<Response> {
-    const deadline = performance.now() + PATIENCE_MS / 2
+    const deadline = performance.now() + WAIT_TIMEOUT_MS / 2
     for (;;) {
       const response = await this.clients.send(request)
-      const isEarly = request.isPartOfJoin && response.text.includes('unhealthy cluster')
-      if (!isEarly || performance.now() > deadline) return response
+      if (!isEarlyJoinAttempt(request, response.text) || performance.now() > deadline)
+        return response
       await sleep(500)
     }
   }
@@ -249,7 +254,10 @@ class Replay {
     })
   }
 
-  /** A process that outlives its simulated counterpart is killed, so that a restart can proceed. */
+  /**
+   * Waits for a response or an exit. An etcd that outlives its simulated counterpart is recorded as
+   * running and then killed, so that a restart can proceed.
+   */
   private async awaitEnd(subject: Subject): Promise<void> {
     const hasEnded = () =>
       subject.kind === 'request'
@@ -262,6 +270,7 @@ class Replay {
     await process.ended
   }
 
+  /** Waits until the members have a leader, and moves the leadership to the simulated leader. */
   private async awaitLeader({ leader, members }: Leadership): Promise<void> {
     const listStates = () =>
       [...this.raft]
@@ -288,7 +297,7 @@ class Replay {
 
 /** Resolves to false if the condition does not hold in time. */
 async function waitFor(condition: () => boolean): Promise<boolean> {
-  const deadline = performance.now() + PATIENCE_MS
+  const deadline = performance.now() + WAIT_TIMEOUT_MS
   while (!condition()) {
     if (performance.now() > deadline) return false
     await sleep(POLL_INTERVAL_MS)

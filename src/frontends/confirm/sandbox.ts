@@ -18,7 +18,7 @@ import type { Readable } from 'node:stream'
 import { throwIssue } from '../../base/errors.ts'
 
 /** The mount point of the temporary directory. Every Linux has it, and no program is below it. */
-const TOP = '/sys'
+const TEMP_DIR = '/sys'
 
 /** The system's programs that a sandbox needs, each with its Debian package. */
 const TOOLS = {
@@ -41,7 +41,10 @@ const ROUTER = '169.254.0.1'
 /** Limits the memory that the output of a process takes, in characters. The end is kept. */
 const MAX_OUTPUT_LENGTH = 8_000_000
 
-/** Other variables, such as LD_PRELOAD, would affect the wrappers that run outside the root. */
+/**
+ * The environment variables that a scenario may set. Others, such as LD_PRELOAD, would affect
+ * `nsenter` and `chroot`, which run outside the host's root directory.
+ */
 const PASSED_VARIABLES = /^(ETCD_\w+|(https?|no)_proxy)$/i
 
 const findTool = (name: string): string | undefined =>
@@ -79,7 +82,10 @@ export class SandboxProcess {
   private readonly wrapper: ChildProcess
   private readonly pid: Promise<number>
 
-  /** @param wrapper A parent that mirrors the state of the process, and has its ID on descriptor 3. */
+  /**
+   * @param wrapper The `nsenter` that is the parent of the process, and stops and exits with it.
+   * Descriptor 3 delivers the ID of the process.
+   */
   constructor(wrapper: ChildProcess, input: string, onOutput: (text: string) => void) {
     this.wrapper = wrapper
     // A process may exit without reading its input.
@@ -136,13 +142,13 @@ export class Sandbox {
   /** The path on the real host of each mounted file, by its path in a root directory. */
   private readonly mounts: ReadonlyMap<string, string>
   /** A descriptor of the temporary directory, through which this process reaches its files. */
-  private top = -1
+  private tempDirFd = -1
 
   private constructor(mounts: ReadonlyMap<string, string>) {
     this.mounts = mounts
     // On ramfs, etcd's preallocated log files take no memory. With noexec, a file that a scenario
     // has written cannot be loaded as a library.
-    const script = `mount -n -t ramfs -o noexec,nosuid,nodev ramfs ${TOP} && echo && exec cat`
+    const script = `mount -n -t ramfs -o noexec,nosuid,nodev ramfs ${TEMP_DIR} && echo && exec cat`
     const namespaces = ['--map-root-user', '--net', '--mount', '--pid', '--fork']
     this.init = spawn('unshare', [...namespaces, 'sh', '-c', script], { env: { PATH }, cwd: '/' })
     this.ended = once(this.init, 'close')
@@ -167,19 +173,19 @@ export class Sandbox {
     await Promise.all(this.processes.map((running) => running.signal('SIGKILL')))
     this.init.stdin?.destroy()
     await Promise.all([this.ended, ...this.processes.map(({ ended }) => ended)])
-    if (this.top >= 0) closeSync(this.top)
+    if (this.tempDirFd >= 0) closeSync(this.tempDirFd)
   }
 
   start(host: number, { program, args, env, input = '', onOutput }: Command): SandboxProcess {
     const variables = [...(env ?? [])].filter(([name]) => PASSED_VARIABLES.test(name))
     // /proc is that of the real host, so it has the ID by which this process can send signals.
     const script = 'read -r pid _ </proc/self/stat; echo $pid >&3; exec chroot "$@" 2>&1 3>&-'
-    const network = `--net=/proc/${this.init.pid}/root${TOP}/${host}.net`
+    const network = `--net=/proc/${this.init.pid}/root${TEMP_DIR}/${host}.net`
     const pids = `--pid=/proc/${this.init.pid}/ns/pid_for_children`
-    const command = ['sh', '-c', script, 'sh', `${TOP}/${host}`, `/bin/${program}`, ...args]
+    const command = ['sh', '-c', script, 'sh', `${TEMP_DIR}/${host}`, `/bin/${program}`, ...args]
     const wrapper = spawn(
       'setpriv',
-      ['--pdeathsig=KILL', 'nsenter', ...this.entrance, network, pids, '--', ...command],
+      ['--pdeathsig=KILL', 'nsenter', ...this.nsenterArgs, network, pids, '--', ...command],
       {
         env: { ...Object.fromEntries(variables), PATH, GODEBUG: 'netdns=go' },
         stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
@@ -235,12 +241,15 @@ export class Sandbox {
       await this.remove(host, prefix + name)
   }
 
-  /** No program in the sandbox creates symbolic links, so the path stays below the host's root. */
+  /**
+   * Returns the path by which this process reaches a file of a host. No program in the sandbox
+   * creates symbolic links, so the path stays below the host's root.
+   */
   private locate(host: number, path: string): string {
-    return `/proc/self/fd/${this.top}/${host}${posix.resolve('/', path)}`
+    return `/proc/self/fd/${this.tempDirFd}/${host}${posix.resolve('/', path)}`
   }
 
-  private get entrance(): readonly string[] {
+  private get nsenterArgs(): readonly string[] {
     return [`--target=${this.init.pid}`, '--user', '--mount', '--preserve-credentials']
   }
 
@@ -251,7 +260,7 @@ export class Sandbox {
       this.ended.then(() => false),
     ])
     if (!isReady) failSetup((await errors).join('').trim(), RESTRICTED_HINT)
-    this.top = openSync(`/proc/${this.init.pid}/root${TOP}`, 'r')
+    this.tempDirFd = openSync(`/proc/${this.init.pid}/root${TEMP_DIR}`, 'r')
   }
 
   private async createRoots(count: number): Promise<void> {
@@ -261,20 +270,20 @@ export class Sandbox {
     for (let host = 0; host < count; host += 1) {
       await Promise.all([...this.mounts.keys()].map((path) => this.writeFile(host, path, '')))
       for (const [path, source] of this.mounts) {
-        const fields = [source, `${TOP}/${host}${path}`].map(escapeField)
+        const fields = [source, `${TEMP_DIR}/${host}${path}`].map(escapeField)
         table.push(`${fields.join(' ')} none bind,ro,nosuid,nodev\n`)
       }
     }
-    await this.run(`cat >${TOP}/fstab; mount -n -a -T ${TOP}/fstab`, table.join(''))
+    await this.run(`cat >${TEMP_DIR}/fstab; mount -n -a -T ${TEMP_DIR}/fstab`, table.join(''))
   }
 
   /** Connects each host to the router. Packets to other addresses go to a link without hosts. */
   private createNetwork(hosts: SandboxOptions['hosts']): Promise<void> {
     const batch = (lines: readonly string[]) => `ip -batch - <<END\n${lines.join('\n')}\nEND`
     const connect = (addresses: readonly string[], host: number) => [
-      `: >${host}.net; unshare --net mount -n -c --bind /proc/self/ns/net ${TOP}/${host}.net`,
+      `: >${host}.net; unshare --net mount -n -c --bind /proc/self/ns/net ${TEMP_DIR}/${host}.net`,
       batch([
-        `link add name host${host} up type veth peer name eth0 netns ${TOP}/${host}.net`,
+        `link add name host${host} up type veth peer name eth0 netns ${TEMP_DIR}/${host}.net`,
         ...addresses.map((address) => `route replace ${requireIpv4(address)} dev host${host}`),
       ]),
       `nsenter --net=${host}.net ${batch([
@@ -294,13 +303,13 @@ export class Sandbox {
     const forward = 'echo 1 >/proc/sys/net/ipv4/ip_forward'
     return this.run(
       'sh -e',
-      [`cd ${TOP}`, forward, router, ...hosts.flatMap(connect), ''].join('\n'),
+      [`cd ${TEMP_DIR}`, forward, router, ...hosts.flatMap(connect), ''].join('\n'),
     )
   }
 
   /** Runs a script on the router. It sees the real host's files, so it must contain no scenario text. */
   private async run(script: string, input: string): Promise<void> {
-    const child = spawn('nsenter', [...this.entrance, '--net', 'sh', '-ec', script], {
+    const child = spawn('nsenter', [...this.nsenterArgs, '--net', 'sh', '-ec', script], {
       env: { PATH },
       stdio: ['pipe', 'ignore', 'pipe'],
     })
@@ -308,6 +317,14 @@ export class Sandbox {
     const [errors, [code]] = await Promise.all([child.stderr.toArray(), once(child, 'close')])
     if (code !== 0) failSetup(errors.join('').trim(), RESTRICTED_HINT)
   }
+}
+
+/**
+ * Rethrows any error but one of the file system. A scenario may name an unusable path, and the
+ * reaction of etcd to the missing file is then compared like any other outcome.
+ */
+export function ignoreFileError(error: unknown): void {
+  if (!(error instanceof Error && 'code' in error)) throw error
 }
 
 const RESTRICTED_HINT =

@@ -12,19 +12,22 @@ const DATA_DIR = '/var/lib/etcd'
  * The seconds between two operations. The next one then does not race with an election, or with the
  * five seconds for which `--strict-reconfig-check` wants members to have been connected.
  */
-const INTERVAL = 11
+const INTERVAL_SECONDS = 11
 
 const addressOf = (machine: string): string => `10.0.0.${machine.slice(1)}`
 const peerUrl = (machine: string): string => `http://${addressOf(machine)}:2380`
-const listOf = (machines: readonly string[]): string =>
+const initialClusterFlag = (machines: readonly string[]): string =>
   `--initial-cluster=${machines.map((machine) => `${machine}=${peerUrl(machine)}`).join()}`
-const identityOf = (machine: string): readonly string[] => [
+const identityFlags = (machine: string): readonly string[] => [
   `--name=${machine}`,
   `--data-dir=${DATA_DIR}`,
   `--initial-advertise-peer-urls=${peerUrl(machine)}`,
 ]
 
-/** Tracks what the operator intends. If etcd refuses an operation, later ones are mistakes. */
+/**
+ * Generates the steps, assuming that each operation succeeds. If etcd rejects one, the later steps
+ * act on a membership that does not exist, as those of a careless operator would.
+ */
 class Operator {
   readonly steps: (Step & { readonly at: string })[] = []
   private readonly random: Random
@@ -32,6 +35,7 @@ class Operator {
   private members = MACHINES.slice(0, 3)
   private readonly running = new Set<string>()
   private readonly unused = MACHINES.slice(3)
+  /** The time of the current operation. This and every `after` are in seconds. */
   private now = 0
 
   constructor(seed: string) {
@@ -42,7 +46,7 @@ class Operator {
   }
 
   operate(number: number): void {
-    this.now = 1 + number * INTERVAL
+    this.now = 1 + number * INTERVAL_SECONDS
     const target = this.random.pick(this.members)
     const isUp = this.running.has(target)
     this.random.weighted<() => void>([
@@ -83,11 +87,11 @@ class Operator {
   private start(after: number, machine: string, ...extra: readonly string[]): void {
     const clientUrl = `http://${addressOf(machine)}:2379`
     const flags = [
-      ...identityOf(machine),
+      ...identityFlags(machine),
       `--listen-peer-urls=${peerUrl(machine)}`,
       `--listen-client-urls=${clientUrl}`,
       `--advertise-client-urls=${clientUrl}`,
-      listOf(this.members),
+      initialClusterFlag(this.members),
       `--initial-cluster-state=${this.now === 0 ? 'new' : 'existing'}`,
       ...this.flags,
       ...extra,
@@ -146,8 +150,8 @@ class Operator {
     for (const machine of MACHINES) this.stop(machine, 2.5, 'SIGKILL')
     for (const machine of this.members) {
       const flags = [
-        ...identityOf(machine),
-        listOf(this.members),
+        ...identityFlags(machine),
+        initialClusterFlag(this.members),
         `--initial-cluster-token=${file}`,
       ]
       const run = `snapshot restore ${file} ${flags.join(' ')}`
@@ -169,6 +173,6 @@ export function generateOperatorSequence(version: '3.4' | '3.5', seed: string): 
     machines: MACHINES.map((name) => ({ name, 'private-ipv4': addressOf(name), bare: true })),
     steps: operator.steps.sort((a, b) => Number.parseFloat(a.at) - Number.parseFloat(b.at)),
     // A member that joins can spend 10 s on each peer that does not answer, before it starts or exits.
-    duration: `${(OPERATIONS + 1) * INTERVAL + 20}s`,
+    duration: `${(OPERATIONS + 1) * INTERVAL_SECONDS + 20}s`,
   })
 }

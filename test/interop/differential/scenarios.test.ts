@@ -18,14 +18,14 @@ import { generateOperatorSequence } from './operator-sequences.ts'
 const TIMEOUT = { timeout: 900_000 }
 const SEQUENCE_SEEDS = ['1', '2', '3', '4', '5', '6']
 
-/** Another patch release has other bugs, so it is no judge of the simulated one. */
+/** Another patch release has other bugs, so most tests need exactly the simulated one. */
 const isSimulated = ({ version, release }: (typeof RELEASES)[number]): boolean =>
   release === capabilitiesOf(version).release
-const JUDGES = RELEASES.filter(isSimulated)
+const SIMULATED_RELEASES = RELEASES.filter(isSimulated)
 
-function mustPrepare(own: Scenario): Prepared {
-  const prepared = prepare(own, RELEASES)
-  if ('reason' in prepared) throw new Error(`${own.name} cannot run: ${prepared.reason}`)
+function mustPrepare(loaded: Scenario): Prepared {
+  const prepared = prepare(loaded, RELEASES)
+  if ('reason' in prepared) throw new Error(`${loaded.name} cannot run: ${prepared.reason}`)
   return prepared
 }
 
@@ -54,19 +54,19 @@ function withWrites(name: string, version: EtcdVersion): Scenario {
 /** A scenario for a version of which Debian has no build runs as 3.5. */
 async function loadBuiltin(name: string): Promise<Scenario> {
   const file = { path: builtinPath(name), displayName: name }
-  const { scenario: own } = await loadResolvedFile(file)
-  const isNewer = own.etcdVersion === '3.6' || own.etcdVersion === '3.7'
-  return isNewer ? (await loadResolvedFile(file, '3.5')).scenario : own
+  const { scenario: loaded } = await loadResolvedFile(file)
+  const isNewer = loaded.etcdVersion === '3.6' || loaded.etcdVersion === '3.7'
+  return isNewer ? (await loadResolvedFile(file, '3.5')).scenario : loaded
 }
 
-// These are simulated in advance, because a simulation would delay the steps of the other runs.
+// The built-in scenarios are simulated in advance, because a simulation would delay the steps of the other runs.
 const BUILTINS = (await Promise.all(builtinScenarios().map(loadBuiltin)))
   // Which members apply the invalid URL before the leader panics is a race.
   .filter(({ name }) => name !== 'one-bad-url')
   .sort((a, b) => b.endsAt - a.endsAt)
-  .flatMap((own) => {
-    const prepared = prepare(own, JUDGES)
-    return 'reason' in prepared ? [] : { name: own.name, prepared }
+  .flatMap((loaded) => {
+    const prepared = prepare(loaded, SIMULATED_RELEASES)
+    return 'reason' in prepared ? [] : { name: loaded.name, prepared }
   })
 
 describe.concurrent('the simulator and real etcd', () => {
@@ -113,7 +113,7 @@ describe.concurrent('the simulator and real etcd', () => {
 })
 
 test('most runs are conclusive', () => {
-  expect(BUILTINS.length).toBeGreaterThan(JUDGES.length * 12)
+  expect(BUILTINS.length).toBeGreaterThan(SIMULATED_RELEASES.length * 12)
   expect(answers.filter((answer) => answer === 'inconclusive').length).toBeLessThan(
     answers.length / 4,
   )

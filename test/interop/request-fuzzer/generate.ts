@@ -21,81 +21,89 @@ export type Request =
 
 export const ADDED_MEMBER = '$added'
 
-/** What a request may depend on. It is relative to this, so that deleting others keeps its meaning. */
-export interface Known {
+/**
+ * The state of a member, as its responses have shown it. Revisions and indexes are drawn relative to
+ * this state, so that a request keeps its meaning when shrinking deletes earlier requests.
+ */
+export interface ObservedState {
   readonly revision: number
   readonly v2Index: number
   readonly memberId: string
   readonly isAuthEnabled: boolean
 }
 
-interface Context extends Known {
+interface Context extends ObservedState {
   readonly random: Random
 }
 
-/** Creates a request when its turn has come. */
-export type Step = (known: Known) => Request
+/** Creates a request just before it is sent. */
+export type RequestFactory = (observed: ObservedState) => Request
 
-type Generator = (context: Context) => Request
+type RequestGenerator = (context: Context) => Request
 
 /** Returns one of the usual values, or sometimes one of the unusual ones. */
-function mostly<T>({ random }: Context, usual: readonly T[], unusual: readonly T[]): T {
+function pickUsually<T>({ random }: Context, usual: readonly T[], unusual: readonly T[]): T {
   return random.weighted((random.chance(6) ? unusual : usual).map((choice) => [1, choice]))
 }
 
 function grpc<M extends MethodName>(
   method: M,
   draw: (context: Context) => MessageInit<RequestOf<M>>,
-): Generator {
+): RequestGenerator {
   return (context) => {
     const users = context.isAuthEnabled ? ['root', 'root', 'root', 'u1', 'u1', 'u2'] : [undefined]
     const message = draw(context)
-    return { kind: 'grpc', method, message, user: mostly(context, users, [undefined, 'u1', 'x']) }
+    return {
+      kind: 'grpc',
+      method,
+      message,
+      user: pickUsually(context, users, [undefined, 'u1', 'x']),
+    }
   }
 }
 
 const LARGE = 2 ** 53 - 1
 
-const key = (c: Context) => mostly(c, ['a', 'a/1', 'b', 'c'], ['', '\0', '\xff', 'a\0'])
-const value = (c: Context) => mostly(c, ['1', '2', 'three'], ['', '\0\xff', 'x'.repeat(5000)])
+const key = (c: Context) => pickUsually(c, ['a', 'a/1', 'b', 'c'], ['', '\0', '\xff', 'a\0'])
+const value = (c: Context) => pickUsually(c, ['1', '2', 'three'], ['', '\0\xff', 'x'.repeat(5000)])
 const flag = ({ random }: Context, percent = 20) => random.chance(percent)
-const leaseId = (c: Context) => mostly(c, ['1', '2', '3'], ['-1', '9223372036854775807'])
+const leaseId = (c: Context) => pickUsually(c, ['1', '2', '3'], ['-1', '9223372036854775807'])
 const enumeration = (c: Context, count: number) =>
-  mostly(c, [c.random.between(0, count - 1)], [count, -1])
+  pickUsually(c, [c.random.between(0, count - 1)], [count, -1])
 const revision = (c: Context) =>
-  mostly(c, [Math.max(0, c.revision + c.random.between(-6, 1))], [-2, -1, 0, 1, LARGE])
-const rarely = <T>(c: Context, draw: (context: Context) => T, percent = 15) =>
+  pickUsually(c, [Math.max(0, c.revision + c.random.between(-6, 1))], [-2, -1, 0, 1, LARGE])
+const optional = <T>(c: Context, draw: (context: Context) => T, percent = 15) =>
   flag(c, percent) ? draw(c) : undefined
-const several = <T>(c: Context, most: number, draw: (context: Context) => T) =>
-  Array.from({ length: c.random.between(0, most) }, () => draw(c))
+const several = <T>(c: Context, max: number, draw: (context: Context) => T) =>
+  Array.from({ length: c.random.between(0, max) }, () => draw(c))
 
 const keyRange = (c: Context) => ({
   key: key(c),
-  rangeEnd: mostly(c, ['', '', '', 'b', 'd', '\0'], ['a', '\xff', '\0\0']),
+  rangeEnd: pickUsually(c, ['', '', '', 'b', 'd', '\0'], ['a', '\xff', '\0\0']),
 })
 
 const range = (c: Context): MessageInit<'RangeRequest'> => ({
   ...keyRange(c),
-  limit: rarely(c, () => mostly(c, [1, 2, 3], [-1, LARGE])),
-  revision: rarely(c, revision, 30),
-  sortOrder: rarely(c, () => enumeration(c, 3), 30),
+  limit: optional(c, () => pickUsually(c, [1, 2, 3], [-1, LARGE])),
+  revision: optional(c, revision, 30),
+  sortOrder: optional(c, () => enumeration(c, 3), 30),
   // An unknown target can crash the real member, which ends the sequence.
-  sortTarget: rarely(c, () => (flag(c, 5) ? enumeration(c, 5) : c.random.between(0, 4)), 30),
+  sortTarget: optional(c, () => (flag(c, 5) ? enumeration(c, 5) : c.random.between(0, 4)), 30),
   serializable: flag(c),
   keysOnly: flag(c),
   countOnly: flag(c, 10),
-  minModRevision: rarely(c, revision, 8),
-  maxModRevision: rarely(c, revision, 8),
-  minCreateRevision: rarely(c, revision, 8),
-  maxCreateRevision: rarely(c, revision, 8),
+  minModRevision: optional(c, revision, 8),
+  maxModRevision: optional(c, revision, 8),
+  minCreateRevision: optional(c, revision, 8),
+  maxCreateRevision: optional(c, revision, 8),
 })
 
 function put(c: Context): MessageInit<'PutRequest'> {
   const [ignoreValue, ignoreLease] = [flag(c, 6), flag(c, 6)]
   return {
     key: key(c),
-    value: ignoreValue ? rarely(c, value) : value(c),
-    lease: rarely(c, leaseId, 20),
+    value: ignoreValue ? optional(c, value) : value(c),
+    lease: optional(c, leaseId, 20),
     prevKv: flag(c),
     ignoreValue,
     ignoreLease,
@@ -113,7 +121,7 @@ function compare(c: Context): MessageInit<'Compare'> {
     { lease: leaseId(c) },
   ]
   const target = enumeration(c, operands.length)
-  const operand = mostly(c, [operands[target]], [...operands, undefined])
+  const operand = pickUsually(c, [operands[target]], [...operands, undefined])
   return { ...keyRange(c), result: enumeration(c, 4), target, ...operand }
 }
 
@@ -130,28 +138,32 @@ function txn(c: Context, depth = 2): MessageInit<'TxnRequest'> {
   return { compare: several(c, 2, compare), success: branch(), failure: branch() }
 }
 
-const watchId = (c: Context) => mostly(c, ['0', '1', '2', '3'], ['-1', '99'])
+const watchId = (c: Context) => pickUsually(c, ['0', '1', '2', '3'], ['-1', '99'])
 
 const watchCreation = (c: Context): MessageInit<'WatchCreateRequest'> => ({
   ...keyRange(c),
-  startRevision: rarely(c, revision, 30),
-  filters: rarely(c, () => several(c, 2, () => enumeration(c, 2))),
+  startRevision: optional(c, revision, 30),
+  filters: optional(c, () => several(c, 2, () => enumeration(c, 2))),
   prevKv: flag(c, 40),
-  watchId: rarely(c, watchId),
+  watchId: optional(c, watchId),
   fragment: flag(c),
 })
 
-const user = (c: Context) => mostly(c, ['u1', 'u1', 'u2', 'u3'], ['', 'root'])
-const role = (c: Context) => mostly(c, ['r1', 'r1', 'r2', 'r3'], ['', 'root'])
+const user = (c: Context) => pickUsually(c, ['u1', 'u1', 'u2', 'u3'], ['', 'root'])
+const role = (c: Context) => pickUsually(c, ['r1', 'r1', 'r2', 'r3'], ['', 'root'])
 const password = (c: Context) =>
-  mostly(c, ['p', 'p', 'p', 'q'], ['', 'p'.repeat(72), 'p'.repeat(73)])
+  pickUsually(c, ['p', 'p', 'p', 'q'], ['', 'p'.repeat(72), 'p'.repeat(73)])
 
-const memberId = (c: Context) => mostly(c, [ADDED_MEMBER], ['0', '7'])
+const memberId = (c: Context) => pickUsually(c, [ADDED_MEMBER], ['0', '7'])
 
 /** A new member's ID depends on its URLs and the current second, so no valid URL is used twice. */
 function peerUrls(c: Context): readonly string[] {
   const unique = `http://127.250.${c.random.between(0, 255)}.${c.random.between(1, 254)}:1`
-  return mostly(c, [[unique]], [[], [''], ['http://no-port'], ['ftp://a:1'], [`${unique}/path`]])
+  return pickUsually(
+    c,
+    [[unique]],
+    [[], [''], ['http://no-port'], ['ftp://a:1'], [`${unique}/path`]],
+  )
 }
 
 const http = (method: string, path: string, body = ''): Request => ({
@@ -162,24 +174,33 @@ const http = (method: string, path: string, body = ''): Request => ({
 })
 
 function v2Keys(c: Context): Request {
-  const method = mostly(c, ['GET', 'GET', 'PUT', 'PUT', 'PUT', 'POST', 'DELETE'], ['HEAD', 'PATCH'])
-  const path = mostly(c, ['a', 'b', 'd', 'd/x', 'd/y', 'd/e/z'], ['', '_h', 'd/_h', 'a/', '%C3%A9'])
-  const bool = () => mostly(c, ['true', 'true', 'false'], ['', '1', 'yes'])
-  const index = () => mostly(c, [String(c.v2Index - c.random.between(0, 3))], ['', '0', '-1', 'x'])
+  const method = pickUsually(
+    c,
+    ['GET', 'GET', 'PUT', 'PUT', 'PUT', 'POST', 'DELETE'],
+    ['HEAD', 'PATCH'],
+  )
+  const path = pickUsually(
+    c,
+    ['a', 'b', 'd', 'd/x', 'd/y', 'd/e/z'],
+    ['', '_h', 'd/_h', 'a/', '%C3%A9'],
+  )
+  const bool = () => pickUsually(c, ['true', 'true', 'false'], ['', '1', 'yes'])
+  const index = () =>
+    pickUsually(c, [String(c.v2Index - c.random.between(0, 3))], ['', '0', '-1', 'x'])
   const isWrite = method === 'PUT' || method === 'POST'
   const parameters = {
-    value: rarely(c, () => mostly(c, ['1', '2'], ['', '"<é>\n']), isWrite ? 65 : 3),
-    dir: rarely(c, bool, 25),
-    ttl: rarely(c, () => mostly(c, ['1050', '5050'], ['', '-1', '1.5']), 20),
-    refresh: rarely(c, bool, 6),
-    prevExist: rarely(c, bool),
-    prevValue: rarely(c, () => mostly(c, ['1', '2'], ['']), 10),
-    prevIndex: rarely(c, index, 10),
-    recursive: rarely(c, bool, 30),
-    sorted: rarely(c, bool),
-    quorum: rarely(c, bool, 10),
-    noValueOnSuccess: rarely(c, bool, 5),
-    ...rarely(c, () => ({ wait: 'true', waitIndex: index() }), 4),
+    value: optional(c, () => pickUsually(c, ['1', '2'], ['', '"<é>\n']), isWrite ? 65 : 3),
+    dir: optional(c, bool, 25),
+    ttl: optional(c, () => pickUsually(c, ['1050', '5050'], ['', '-1', '1.5']), 20),
+    refresh: optional(c, bool, 6),
+    prevExist: optional(c, bool),
+    prevValue: optional(c, () => pickUsually(c, ['1', '2'], ['']), 10),
+    prevIndex: optional(c, index, 10),
+    recursive: optional(c, bool, 30),
+    sorted: optional(c, bool),
+    quorum: optional(c, bool, 10),
+    noValueOnSuccess: optional(c, bool, 5),
+    ...optional(c, () => ({ wait: 'true', waitIndex: index() }), 4),
   }
   const given = Object.entries(parameters).flatMap(([name, text]): [string, string][] =>
     text === undefined ? [] : [[name, text]],
@@ -193,10 +214,10 @@ function v2Keys(c: Context): Request {
 /** Neither users nor roles are created: see the departure `v2-auth`. */
 function v2Auth(c: Context): Request {
   const path = c.random.pick(['enable', 'users', 'users/x', 'roles', 'roles/x', 'roles/root'])
-  return http(mostly(c, ['GET', 'GET', 'DELETE'], ['PUT', 'POST']), `/v2/auth/${path}`)
+  return http(pickUsually(c, ['GET', 'GET', 'DELETE'], ['PUT', 'POST']), `/v2/auth/${path}`)
 }
 
-type Mix = readonly (readonly [weight: number, generator: Generator])[]
+type Mix = readonly (readonly [weight: number, generator: RequestGenerator])[]
 
 const KV: Mix = [
   [10, grpc('etcdserverpb.KV/Put', put)],
@@ -211,7 +232,7 @@ const LEASE: Mix = [
     6,
     grpc('etcdserverpb.Lease/LeaseGrant', (c) => ({
       id: leaseId(c),
-      ttl: mostly(c, [1050, 5050], [9_000_000_001, LARGE]),
+      ttl: pickUsually(c, [1050, 5050], [9_000_000_001, LARGE]),
     })),
   ],
   [2, grpc('etcdserverpb.Lease/LeaseRevoke', (c) => ({ id: leaseId(c) }))],
@@ -239,7 +260,7 @@ const AUTH: Mix = [
     grpc('etcdserverpb.Auth/UserAdd', (c) => ({
       name: user(c),
       password: password(c),
-      options: rarely(c, () => ({ noPassword: flag(c, 70) }), 30),
+      options: optional(c, () => ({ noPassword: flag(c, 70) }), 30),
     })),
   ],
   [1, grpc('etcdserverpb.Auth/UserGet', (c) => ({ name: user(c) }))],
@@ -256,7 +277,7 @@ const AUTH: Mix = [
     8,
     grpc('etcdserverpb.Auth/RoleGrantPermission', (c) => ({
       name: role(c),
-      perm: rarely(c, permission, 99),
+      perm: optional(c, permission, 99),
     })),
   ],
   [2, grpc('etcdserverpb.Auth/RoleRevokePermission', (c) => ({ role: role(c), ...keyRange(c) }))],
@@ -267,8 +288,8 @@ const MAINTENANCE: Mix = [
     5,
     grpc('etcdserverpb.Maintenance/Alarm', (c) => ({
       action: c.random.pick([0, 1, 2, 2, 2]),
-      memberId: mostly(c, [c.memberId], ['0', '7']),
-      alarm: mostly(c, [1, 1, 2], [0, 3]),
+      memberId: pickUsually(c, [c.memberId], ['0', '7']),
+      alarm: pickUsually(c, [1, 1, 2], [0, 3]),
     })),
   ],
   [2, grpc('etcdserverpb.Maintenance/Status', () => ({}))],
@@ -304,7 +325,7 @@ const V2: Mix = [
 ]
 
 const asRoot =
-  <M extends MethodName>(method: M, message: MessageInit<RequestOf<M>>): Step =>
+  <M extends MethodName>(method: M, message: MessageInit<RequestOf<M>>): RequestFactory =>
   ({ isAuthEnabled }) => ({
     kind: 'grpc',
     method,
@@ -314,8 +335,8 @@ const asRoot =
 
 const USERS = ['root', 'u1', 'u2']
 
-/** Random requests would rarely get as far as enabling authentication. */
-const ENABLE_AUTH: readonly Step[] = [
+/** Random requests would optional get as far as enabling authentication. */
+const ENABLE_AUTH: readonly RequestFactory[] = [
   ...USERS.map((name) => asRoot('etcdserverpb.Auth/UserAdd', { name, password: 'p' })),
   asRoot('etcdserverpb.Auth/RoleAdd', { name: 'r1' }),
   asRoot('etcdserverpb.Auth/RoleGrantPermission', {
@@ -329,16 +350,19 @@ const ENABLE_AUTH: readonly Step[] = [
 ]
 
 /** Returns a sequence of requests to a random subset of the services. */
-export function generateSequence(seed: string, length: number): readonly Step[] {
+export function generateSequence(seed: string, length: number): readonly RequestFactory[] {
   const random = new Random(seed)
   const mixes = [
     KV,
     ...[LEASE, WATCH, AUTH, MAINTENANCE, MEMBERSHIP, V2].filter(() => random.chance(45)),
   ]
   const prelude = mixes.includes(AUTH) ? ENABLE_AUTH : []
-  const steps = Array.from({ length: length - prelude.length }, (_, position): Step => {
-    const generate = random.weighted(mixes.flat())
-    return (known) => generate({ ...known, random: new Random(`${seed} ${position}`) })
-  })
-  return [...prelude, ...steps]
+  const requests = Array.from(
+    { length: length - prelude.length },
+    (_, position): RequestFactory => {
+      const generate = random.weighted(mixes.flat())
+      return (observed) => generate({ ...observed, random: new Random(`${seed} ${position}`) })
+    },
+  )
+  return [...prelude, ...requests]
 }

@@ -7,7 +7,7 @@ const OPTIONS = { seed: 'ci', requests: 2000, ip: '127.78.1.1', maxDifferences: 
 const TIMEOUT_MS = 600_000
 
 test.for(RELEASES)(
-  'a served member answers random requests like etcd $release',
+  'a served member responds to random requests like etcd $release',
   { timeout: TIMEOUT_MS },
   async (release) => {
     expect((await searchRequests(release, OPTIONS)).differences).toEqual([])

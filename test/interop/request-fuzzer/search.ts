@@ -8,17 +8,17 @@ import { isKnownDeparture } from '../../../scripts/docs/departures.ts'
 import { type ServedCluster, serve } from '../../../src/node.ts'
 import { RealMember } from '../real-member.ts'
 import type { Release } from '../releases.ts'
-import { generateSequence, type Request, type Step } from './generate.ts'
+import { generateSequence, type Request, type RequestFactory } from './generate.ts'
 import { NO_RESPONSE, Session } from './session.ts'
 
 /** How long one member's watchers may lag behind the other's. */
 const WATCH_LAG_MS = 3000
-/** A difference counts only if this many further runs have it too. */
+/** A difference counts only if this many additional runs have it too. */
 const REPEATS = 2
 
 const PEER_URL = 'http://10.10.10.1:2380'
 
-/** The same peer URL gives both members the same IDs. The rest shortens a run. */
+/** The same peer URL gives both members the same IDs. The timeouts, the bcrypt cost and fsync shorten a run. */
 const FLAGS = [
   `--initial-advertise-peer-urls=${PEER_URL}`,
   `--initial-cluster=m1=${PEER_URL}`,
@@ -30,7 +30,7 @@ const FLAGS = [
   '--unsafe-no-fsync',
 ]
 
-/** The members' responses to the last of some requests. */
+/** The members' responses to the last of `requests`. */
 export interface Difference {
   readonly requests: readonly Request[]
   readonly real: unknown
@@ -61,7 +61,7 @@ function hasEmptyRange(request: string): boolean {
     .some(({ key, rangeEnd }) => rangeEnd !== '\0' && rangeEnd <= key)
 }
 
-interface Outcome {
+interface SequenceResult {
   /** The number of requests that both members received. */
   readonly count: number
   readonly difference?: Difference
@@ -73,11 +73,11 @@ export interface SearchOptions {
   readonly seed: string
   /** The number of requests to compare, without repetitions and shrinking. */
   readonly requests: number
-  /** The number of requests after which both members start afresh. Default: 200. */
+  /** The number of requests after which both members are replaced with new ones. Default: 200. */
   readonly sequenceLength?: number
   /** A loopback address for the real member. */
   readonly ip: string
-  /** The deliberate defects of the simulated member. */
+  /** The bugs to inject into the simulated member. */
   readonly bugs?: readonly string[]
   /** The search ends after this many differences. Default: 5. */
   readonly maxDifferences?: number
@@ -102,18 +102,19 @@ export async function searchRequests(
     cluster: { size: 1, flags: FLAGS },
     bugs: [...bugs],
   })
-  const run = (steps: readonly Step[]) => runSequence(steps, { release, ip, served })
+  const run = (sequence: readonly RequestFactory[]) =>
+    runSequence(sequence, { release, ip, served })
   const result: SearchResult = { count: 0, differences: [], unrepeated: [], departures: {} }
   try {
     for (let number = 1; result.count < options.requests; number += 1) {
       const seed = `${options.seed}-${number}`
-      const steps = generateSequence(seed, sequenceLength)
-      const { count, difference, departure } = await run(steps)
+      const sequence = generateSequence(seed, sequenceLength)
+      const { count, difference, departure } = await run(sequence)
       result.count += count
       if (departure !== undefined)
         result.departures[departure] = (result.departures[departure] ?? 0) + 1
       if (difference === undefined) continue
-      const shrunk = await shrink(steps.slice(0, count), run)
+      const shrunk = await shrink(sequence.slice(0, count), run)
       if (shrunk === undefined)
         result.unrepeated.push({ ...difference, requests: difference.requests.slice(-1) })
       else if (result.differences.push({ seed, ...shrunk }) >= maxDifferences) break
@@ -128,30 +129,30 @@ export async function searchRequests(
 
 /** Deletes ever smaller runs of requests. Returns undefined if the difference does not repeat. */
 async function shrink(
-  original: readonly Step[],
-  run: (steps: readonly Step[]) => Promise<Outcome>,
+  original: readonly RequestFactory[],
+  run: (sequence: readonly RequestFactory[]) => Promise<SequenceResult>,
 ): Promise<Difference | undefined> {
   let smallest: Difference | undefined
   for (let repeat = 0; repeat < REPEATS; repeat += 1) {
     smallest = (await run(original)).difference
     if (smallest === undefined) return undefined
   }
-  let steps = original
-  for (let size = steps.length - 1; size >= 1; size = Math.floor(size / 2)) {
-    for (let end = steps.length - 1; end > 0; end = Math.min(end - size, steps.length - 1)) {
-      const candidate = [...steps.slice(0, Math.max(0, end - size)), ...steps.slice(end)]
+  let sequence = original
+  for (let size = sequence.length - 1; size >= 1; size = Math.floor(size / 2)) {
+    for (let end = sequence.length - 1; end > 0; end = Math.min(end - size, sequence.length - 1)) {
+      const candidate = [...sequence.slice(0, Math.max(0, end - size)), ...sequence.slice(end)]
       const { count, difference } = await run(candidate)
-      if (difference !== undefined) [steps, smallest] = [candidate.slice(0, count), difference]
+      if (difference !== undefined) [sequence, smallest] = [candidate.slice(0, count), difference]
     }
   }
   return smallest
 }
 
-/** Runs the steps on two new members, until they differ or one of them exits. */
+/** Sends a sequence to two new members, until they differ or one of them exits. */
 async function runSequence(
-  steps: readonly Step[],
+  sequence: readonly RequestFactory[],
   { release, ip, served }: { release: Release; ip: string; served: ServedCluster },
-): Promise<Outcome> {
+): Promise<SequenceResult> {
   const binary = join(release.directory, 'etcd')
   const member = new RealMember({ name: 'm1', ip, flags: FLAGS, binary })
   await Promise.all([member.ready(), served.reset()])
@@ -159,10 +160,10 @@ async function runSequence(
   const requests: Request[] = []
   try {
     await awaitClusterVersion(member)
-    for (const step of steps) {
-      const request = step(sessions[0].known)
+    for (const createRequest of sequence) {
+      const request = createRequest(sessions[0].observed)
       const count = requests.push(request)
-      // 3.5 also reads the membership when it starts.
+      // Reads of the membership count in the v2 statistics. 3.5 makes one when it starts.
       const readsMembers =
         release.version === '3.5' ||
         (request.kind === 'grpc' && request.method.includes('Cluster/'))

@@ -3,17 +3,17 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessageInit } from '../../../src/etcd/api/schema.ts'
 import { GrpcCall } from '../../support/grpc-client.ts'
 import { WireCall } from '../wire-call.ts'
-import { ADDED_MEMBER, type Known, type Request } from './generate.ts'
+import { ADDED_MEMBER, type ObservedState, type Request } from './generate.ts'
 
 const WATCH = 'etcdserverpb.Watch/Watch'
 
-/** The response of a member that has exited, or that has not answered in time. */
+/** The response of a member that has exited, or that has not responded in time. */
 export const NO_RESPONSE = 'no response'
 const RESPONSE_TIMEOUT_MS = 30_000
 /** Longer than the 100 ms after which a member serves the watchers that start in the past. */
 const CATCH_UP_MS = 160
 
-/** An empty range is always refused, which shows that the stream's earlier requests were handled. */
+/** An empty range is always rejected, and that response shows that the stream's earlier requests were handled. */
 const WATCH_BARRIER = { createRequest: { key: 'z', rangeEnd: 'y' } }
 
 /** The fields that depend on the binary, the port, the clock or the layout of the database file. */
@@ -24,8 +24,8 @@ const UNORDERED = /^(alarms|errors|keys|leases|members)$/
 
 /** A client of one member. It returns responses in a form that can be compared between members. */
 export class Session {
-  known: Known = { revision: 1, v2Index: 0, memberId: '0', isAuthEnabled: false }
-  /** Further fields to leave out of the comparison. */
+  observed: ObservedState = { revision: 1, v2Index: 0, memberId: '0', isAuthEnabled: false }
+  /** Additional fields to leave out of the comparison. */
   masked: readonly string[] = []
   private readonly url: string
   private readonly connection: ClientHttp2Session
@@ -58,8 +58,8 @@ export class Session {
   watched(): Readonly<Record<string, unknown[]>> {
     for (const [user, { messages }] of this.streams) {
       for (const { watchId = '0', events = [], header, ...rest } of messages.splice(0)) {
-        // A response for a watcher can overtake the refusal of another, whose ID is also -1.
-        const name = `${user} ${rest.cancelReason ? 'refused' : watchId}`
+        // A response for a watcher can overtake the rejection of another, whose ID is also -1.
+        const name = `${user} ${rest.cancelReason ? 'rejected' : watchId}`
         const items = events.length > 0 ? events : [{ ...rest, revision: header?.revision }]
         this.received[name] = [...(this.received[name] ?? []), ...items]
       }
@@ -86,7 +86,7 @@ export class Session {
     if (call.status !== '0')
       return { code: Number(call.status), text: decodeURIComponent(call.text) }
     const [response = {}] = call.messages
-    this.learn(method, message, response)
+    this.recordResponse(method, message, response)
     return this.normalize(response)
   }
 
@@ -105,10 +105,10 @@ export class Session {
       return NO_RESPONSE
     }
     if (message.createRequest?.startRevision) await sleep(CATCH_UP_MS)
-    return 'see the watchers'
+    return 'compared through watched()'
   }
 
-  private learn(
+  private recordResponse(
     method: string,
     { name = '' }: MessageInit<'AuthNameRequest'>,
     {
@@ -117,10 +117,10 @@ export class Session {
       member,
     }: MessageInit<'AuthenticateResponse'> & MessageInit<'MemberAddResponse'>,
   ): void {
-    const { revision = this.known.revision, memberId = this.known.memberId } = header ?? {}
+    const { revision = this.observed.revision, memberId = this.observed.memberId } = header ?? {}
     const isSwitch = /Auth(En|Dis)able$/.test(method)
-    const isAuthEnabled = isSwitch ? method.endsWith('Enable') : this.known.isAuthEnabled
-    this.known = { ...this.known, revision, memberId, isAuthEnabled }
+    const isAuthEnabled = isSwitch ? method.endsWith('Enable') : this.observed.isAuthEnabled
+    this.observed = { ...this.observed, revision, memberId, isAuthEnabled }
     if (token !== undefined) this.tokens.set(name, token)
     if (member?.id !== undefined) this.addedMembers.push(member.id)
   }
@@ -135,7 +135,10 @@ export class Session {
     if (call.head === null) return NO_RESPONSE
     const header = (name: string) => call.head?.headers.find(([key]) => key === name)?.[1]
     const [type, index] = [header('Content-Type'), header('X-Etcd-Index')]
-    this.known = { ...this.known, v2Index: Math.max(this.known.v2Index, Number(index ?? 0)) }
+    this.observed = {
+      ...this.observed,
+      v2Index: Math.max(this.observed.v2Index, Number(index ?? 0)),
+    }
     const isJson = call.body.startsWith('{')
     // The probes of /livez and /readyz are listed in random order.
     const content = isJson ? JSON.parse(call.body) : call.body.split('\n').sort()
