@@ -33,6 +33,17 @@ test.each([
   expect(`${out}${err}`.split(WARNING)).toHaveLength(2)
 })
 
+test.each(['run', 'validate', 'diagnose'])('%s names a flag of etcd 0.4', async (command) => {
+  const text = `etcd-version: "0.4"
+cluster: { size: 1, flags: [-http-read-timeout=1, -cors=, -v] }
+duration: 5s
+`
+
+  const { out, err } = await etcdsim(command, writeTempFile('a.yaml', text))
+
+  expect(out + err).toContain('because etcdsim does not simulate -http-read-timeout.')
+})
+
 test('the library names the flag that is not simulated', async () => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
   onTestFinished(() => printed.mockRestore())

@@ -12,7 +12,7 @@ import type { StartOptions } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { type DiscoveryOutcome, startDiscovery } from '../../discovery/v04/client.ts'
 import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
-import { emitEvent } from '../../shared/emit.ts'
+import { emitEvent, emitTransientEvent } from '../../shared/emit.ts'
 import type { EtcdConfigured } from '../../shared/event.ts'
 import { unsortedMemberNames } from '../api/client-api.ts'
 import type { Etcd04Rules } from '../bug-hooks.ts'
@@ -60,6 +60,8 @@ export function startEtcd(rules: Etcd04Rules, system: System, options: StartOpti
 }
 
 function bootServer(config: Config, rules: Etcd04Rules, system: System): Server {
+  const { notSimulated: settings } = config
+  if (settings.length > 0) emitTransientEvent(system, { kind: 'etcd.not-simulated', settings })
   const { server, loaded } = createServer(config, rules, system)
   const boot: BootKind = loaded.isRestart ? 'restart' : 'first'
   emitEvent(system, toConfiguredEvent(config, loaded.isRestart))

@@ -11,6 +11,7 @@ import { ms } from '../../../base/time.ts'
 import type { StartOptions } from '../../../sim/host/program.ts'
 import { type ClusterConfig, DEFAULT_CLUSTER_CONFIG } from '../apply/cluster-config.ts'
 import { readConfigFiles, readPeersFile, type TextFiles } from './config-file.ts'
+import { NOT_SIMULATED_FLAGS } from './flag-table.ts'
 import {
   findConfigFlag,
   readEnvironment,
@@ -53,6 +54,8 @@ export interface Config {
   readonly cluster: ClusterConfig
   /** `-force`: delete the existing data before starting. */
   readonly force: boolean
+  /** The flags that are set but not simulated, such as `-cors`. */
+  readonly notSimulated: readonly string[]
 }
 
 /** The configuration, or the output with which the process exits instead. */
@@ -159,6 +162,9 @@ function buildConfig(
       syncInterval: number('cluster-sync-interval', DEFAULT_CLUSTER_CONFIG.syncInterval),
     },
     force: isOn(settings, 'f') || isOn(settings, 'force'),
+    notSimulated: NOT_SIMULATED_FLAGS.filter((name) => settings.get(name)).map(
+      (name) => `-${name}`,
+    ),
   }
 }
 

@@ -57,6 +57,22 @@ export const FLAGS: ReadonlyMap<string, FlagSpec> = new Map([
   ...FLOAT_FLAGS.map((name) => specOf(name, 'float')),
 ])
 
+/**
+ * The flags that could change what a client or peer sees, but that the simulator ignores. The other
+ * flags that it does not read concern only logging, profiling, metrics and a buffer size.
+ */
+export const NOT_SIMULATED_FLAGS = [
+  'ca-file',
+  'cert-file',
+  'cors',
+  'http-read-timeout',
+  'http-write-timeout',
+  'key-file',
+  'peer-ca-file',
+  'peer-cert-file',
+  'peer-key-file',
+] as const
+
 /** Maps each deprecated flag to its replacement. */
 export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
   ['C', 'peers'],

@@ -2,6 +2,7 @@ import type { Issue } from '../../../base/errors.ts'
 import { formatIssue, SimError } from '../../../base/errors.ts'
 import { minutes } from '../../../base/time.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
+import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
 import { diagnoseFiles } from '../../../harness/deployment/diagnose.ts'
 import { detectFormat, type FileFormat } from '../../../harness/deployment/formats.ts'
 import { Simulation } from '../../../harness/run/simulation.ts'
@@ -150,14 +151,14 @@ const BOOT_TIME_US = minutes(2)
 function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
   try {
     if (detectDocumentKind(raw) !== 'scenario') {
-      if (!mentionsNotSimulated(raw)) return []
+      if (!mayHaveNotSimulated(raw)) return []
       const options = { readRelative, readOriginal: readDocument }
       return toIssues(file, diagnoseFiles([readSource(file)], options).warnings)
     }
     const scenario = parseScenario(raw, { file, read: new IncludedFiles(file).read })
     const { machines, steps, endsAt } = scenario
-    const launches = steps.filter(({ actions }) => mentionsNotSimulated(JSON.stringify(actions)))
-    if (launches.length === 0 && !mentionsNotSimulated(JSON.stringify(machines))) return []
+    const launches = steps.filter(({ actions }) => mayHaveNotSimulated(JSON.stringify(actions)))
+    if (launches.length === 0 && !mayHaveNotSimulated(JSON.stringify(machines))) return []
     const lastAt = Math.max(
       ...steps.map(({ at }) => at),
       ...machines.map(({ bootAt }) => bootAt ?? 0),
@@ -171,6 +172,12 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
     throw thrown
   }
 }
+
+/** Matches the flags of etcd 0.4 that are not simulated, also as variables and keys. */
+const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll('-', '[-_]'), 'i')
+
+const mayHaveNotSimulated = (text: string): boolean =>
+  mentionsNotSimulated(text) || NOT_SIMULATED_ON_04.test(text)
 
 const toIssues = (file: string, warnings: readonly string[]): readonly Issue[] =>
   warnings.map((message) => ({
