@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
+import type { EtcdVersion } from '../../../src/base/version.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { startMembers } from '../server/api/v3-world.ts'
 
@@ -29,8 +30,8 @@ test.each([
 })
 
 /** Starts a command against m3, then partitions m3 from the other members. */
-function startThenPartition(...args: readonly string[]) {
-  const run = startMembers(3)
+function startThenPartition(args: readonly string[], etcdVersion: EtcdVersion = '3.4') {
+  const run = startMembers(3, [], [], { etcdVersion })
   const etcdctl = (id: string, member: string, ...argv: readonly string[]): void => {
     const at = { from: 'operator', endpoints: [`${member}:2379`], input: '', limitUs: null }
     run.applyAction({ kind: 'etcdctl', id, args: argv, ...at })
@@ -49,7 +50,7 @@ function startThenPartition(...args: readonly string[]) {
 }
 
 test('a watch on a partitioned member violates no invariant', () => {
-  const { run, ended } = startThenPartition('watch', 'k')
+  const { run, ended } = startThenPartition(['watch', 'k'])
   run.applyAction({ kind: 'heal' })
   run.runUntil(run.now + seconds(30))
 
@@ -57,17 +58,25 @@ test('a watch on a partitioned member violates no invariant', () => {
   expect(run.violations()).toEqual([])
 })
 
-longTest('a lock waiter notices its expired session only when its turn comes', () => {
-  const { run, ended } = startThenPartition('lock', 'l')
-  run.runUntil(run.now + seconds(90))
-  expect(ended).toEqual(['put 0 OK'])
-  run.applyAction({ kind: 'disconnect', id: 'holder' })
-  run.applyAction({ kind: 'heal' })
-  run.runUntil(run.now + seconds(30))
+for (const [version, error] of [
+  ['3.4', 'lock lost on init'],
+  ['3.5', 'mutex: session is expired'],
+] as const) {
+  longTest(
+    `a lock waiter of ${version} notices its expired session only when its turn comes`,
+    () => {
+      const { run, ended } = startThenPartition(['lock', 'l'], version)
+      run.runUntil(run.now + seconds(90))
+      expect(ended).toEqual(['put 0 OK'])
+      run.applyAction({ kind: 'disconnect', id: 'holder' })
+      run.applyAction({ kind: 'heal' })
+      run.runUntil(run.now + seconds(30))
 
-  expect(ended.at(-1)).toBe('cut 1 Error: lock lost on init')
-  expect(run.violations()).toEqual([])
-})
+      expect(ended.at(-1)).toBe(`cut 1 Error: ${error}`)
+      expect(run.violations()).toEqual([])
+    },
+  )
+}
 
 /** Recorded with etcdctl 3.4.23. */
 test.each([['lock'], ['elect']])(

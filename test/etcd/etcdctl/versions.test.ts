@@ -57,6 +57,12 @@ const CASES: readonly [readonly string[], Partial<Record<EtcdVersion, RegExp>>][
     ['downgrade cancel'],
     { '3.4': /^1 (Error: unknown command "downgrade".*){2}/s, '3.6': /^0 Downgrade/ },
   ],
+  [['snapshot save'], { '3.4': /one argument\n$/, '3.6': /one argument <filename>\n$/ }],
+  // The output is stdout followed by stderr, so the order shows the stream of the healthy line.
+  [
+    ['endpoint health --endpoints=10.10.10.1:1,10.10.10.1:2379'],
+    { '3.4': /is unhealthy.*is healthy/s, '3.5': /is healthy.*is unhealthy/s },
+  ],
   [['snapshot status a'], { '3.4': /^1 Error: stat/, '3.5': /^1 Deprecated/, '3.6': USAGE }],
   [
     ['del a z'],

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { createMessage } from '../../../src/etcd/raft/message.ts'
 import { campaign, readIndex, step } from '../../../src/etcd/raft/node.ts'
 import { RAFT_3_4 } from '../../../src/etcd/raft/version.ts'
+import { profileOf } from '../../../src/etcd/server/profile.ts'
 import { Cluster } from './cluster.ts'
 import { confStateOf, type Member } from './member.ts'
 import { acknowledge, createLeader, createMember, formatMessages, receive } from './single-node.ts'
@@ -291,4 +292,14 @@ describe('a safe read in etcd 3.4, identified by its token', () => {
     expect(member.reads).toEqual([{ index: 3, token: 'r1' }])
     expect(member.raft.reads.pending).toHaveLength(1)
   })
+})
+
+// Source: etcd-io/raft v3.6.0 and v3.7.0, read_only.go.
+test.each([
+  ['3.6', 'r1'],
+  ['3.7', '\x01\0\0\0\0\0\0\0'],
+] as const)('the heartbeats of etcd %s identify a read as %j', (etcdVersion, context) => {
+  const member = settledLeader({ version: profileOf({ etcdVersion }).raft })
+
+  expect(requestRead(member, 'r1')[0]?.context).toBe(context)
 })

@@ -120,6 +120,29 @@ describe('upgrades', () => {
     expect(refusals).toEqual([`m1 ${reason}`])
   })
 
+  test.each([
+    ['3.5', '3.6', 1],
+    ['3.6', '3.7', 2],
+  ] as const)('%s exits on applying the cluster version %s, with code %i', (older, newer, code) => {
+    const { run, refusals, upgrade } = startCluster(older)
+    const codes = new Map<string | null, unknown>()
+    run.on('process.exited', ({ machine, event }) => codes.set(machine, event.code))
+    let leader: string | null = null
+    run.on('cluster.version-changed', ({ machine }) => {
+      leader ??= machine
+    })
+    for (const machine of ['m1', 'm2']) upgrade(machine, newer)
+    run.applyAction({ kind: 'upgrade', machine: 'm3', etcdVersion: newer })
+    // The leader applies the new version first, so the data of a follower are still of the old one.
+    run.runUntil(() => leader !== null, { by: run.now + seconds(20) })
+    const follower = leader === 'm1' ? 'm2' : 'm1'
+    run.apply({ crash: follower, duration: '1s' })
+
+    upgrade(follower, older)
+
+    expect([refusals, codes.get(follower)]).toEqual([[`${follower} cluster-newer`], code])
+  })
+
   test('a cancelled downgrade raises the cluster version again', () => {
     const { refusals, etcdctl, wait, upgrade } = startCluster('3.6')
     expect(etcdctl('downgrade enable 3.5')).toBe('Downgrade enable success, cluster version 3.6')
@@ -297,6 +320,23 @@ test.each(['3.5', '3.6'] as const)('%s logs both commit indexes of a forced rest
   expect(lines.join('\n')).toMatch(
     /"forcing restart member".*"wal-commit-index":\d+,"commit-index"/,
   )
+})
+
+test.each([
+  ['3.5', '--client-listen-urls and --client-listen-http-urls'],
+  ['3.6', '--listen-client-urls and --listen-client-http-urls'],
+] as const)('%s rejects one URL for gRPC and HTTP, and names %s', (version, names) => {
+  const url = 'http://10.10.10.1:2379'
+  const flags = [`--listen-client-urls=${url}`, `--listen-client-http-urls=${url}`]
+  const run = Simulation.start(
+    scenario({ 'etcd-version': version, cluster: { size: 1, flags }, duration: '1h' }),
+  )
+  const lines: string[] = []
+  run.on('journal.line', ({ event }) => lines.push(event.text))
+
+  run.runUntil('5s')
+
+  expect(lines.join()).toContain(`cannot bind both ${names} on the same url ${url}`)
 })
 
 test('auth status needs no user on 3.7', () => {

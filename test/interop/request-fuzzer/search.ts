@@ -18,7 +18,7 @@ const REPEATS = 2
 
 const PEER_URL = 'http://10.10.10.1:2380'
 
-/** The same peer URL gives both members the same IDs. The timeouts, the bcrypt cost and fsync shorten a run. */
+/** The same peer URL gives both members the same IDs. The last four flags shorten a run. */
 const FLAGS = [
   `--initial-advertise-peer-urls=${PEER_URL}`,
   `--initial-cluster=m1=${PEER_URL}`,
