@@ -39,7 +39,7 @@ test.each([
   if (member === undefined) throw new Error('the cluster has no members')
   const differences: unknown[] = []
 
-  for (const [path, body] of fc.sample(requests, 400)) {
+  for (const [path, body] of fc.sample(requests, { numRuns: 400, seed: 1 })) {
     if (mayPanic(path, body)) continue
     const realResponse = await fetch(`${real.client}/v3${path}`, { method: 'POST', body })
     const recorded = { status: realResponse.status, body: maskUnstable(await realResponse.text()) }

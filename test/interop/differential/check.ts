@@ -38,7 +38,7 @@ export async function check(prepared: Prepared): Promise<CheckResult> {
     nextStart = turn.then(() => sleep(START_INTERVAL_MS))
     await turn
     const [rows = []] = (await confirm(prepared, { repeat: 1 })).runs
-    const excused = excuseDepartures(rows, prepared.plan.scenario.etcdVersion)
+    const excused = excuseDepartures(rows, prepared.plan.scenario)
     const runCount = runs.push(excused.rows)
     const confirmation = conclude(runs)
     const report = formatReport(confirmation)

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
+import { scenario } from '../../../src/index.ts'
 import { excuseDepartures } from './departures.ts'
 
 const row = (label: string, simulated: string, real: string): Row => ({
@@ -8,6 +9,14 @@ const row = (label: string, simulated: string, real: string): Row => ({
   real,
   race: undefined,
 })
+
+const startWith = (version: '3.4' | '3.5', flags: string[]) =>
+  scenario({
+    'etcd-version': version,
+    machines: [{ name: 'm1', 'private-ipv4': '10.0.0.1', bare: true }],
+    steps: [{ at: '0s', start: { machine: 'm1', flags } }],
+    duration: '1s',
+  })
 
 const STOP = row('1.0s etcdctl put a 1 on m1', 'code = Unavailable', 'Error: timed out')
 const FULL = row('2.0s etcdctl put a 2 on m1', 'OK', 'Error: database space exceeded')
@@ -21,7 +30,17 @@ test.for<[string, Row[], Row[], string[]]>([
   ['does not hide an unrelated exit', [FULL, EXIT], [EXIT], ['database-size']],
   ['does not hide unrelated keys', [STOP, KEYS], [KEYS], ['stop-with-pending-call']],
 ])('a known departure %s', ([, given, remaining, ids]) => {
-  const { rows, departures } = excuseDepartures(given, '3.5')
+  const { rows, departures } = excuseDepartures(given, startWith('3.5', []))
 
   expect([rows.filter(differs), departures]).toEqual([remaining, ids])
+})
+
+test('missing keys are excused only on 3.4, after --force-new-cluster', () => {
+  const missing = row('keys on m4', 'a\n1\nb\n2', 'b\n2')
+  const remaining = (version: '3.4' | '3.5', flags: string[]) =>
+    excuseDepartures([missing, KEYS], startWith(version, flags)).rows.filter(differs)
+
+  expect(remaining('3.4', ['--force-new-cluster'])).toEqual([KEYS])
+  expect(remaining('3.5', ['--force-new-cluster'])).toEqual([missing, KEYS])
+  expect(remaining('3.4', [])).toEqual([missing, KEYS])
 })

@@ -1,20 +1,33 @@
 // Recognizes the rows of scripts/docs/departures.yaml that scenarios can reach.
 
 import { isKnownDeparture } from '../../../scripts/docs/departures.ts'
-import type { EtcdVersion } from '../../../src/base/version.ts'
 import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
+import type { Scenario } from '../../../src/index.ts'
 
 interface Departure {
   /** Returns true if a row that differs shows the departure itself. */
-  readonly isShownBy: (row: Row) => boolean
+  readonly isShownBy: (row: Row, scenario: Scenario) => boolean
   /** Returns true if the departure can make a later row differ too. Default: no row. */
   readonly affects?: (row: Row) => boolean
 }
+
+const forcesNewCluster = ({ steps }: Scenario): boolean =>
+  steps
+    .flatMap(({ actions }) => actions)
+    .some((action) => action.kind === 'start' && action.args.includes('--force-new-cluster'))
+
+/** Returns true if the real member listed only keys and values that the simulated one has too. */
+const lacksKeys = ({ label, simulated, real }: Row): boolean =>
+  /^keys on | etcdctl get /.test(label) &&
+  real.split('\n').every((line) => line === '' || simulated.split('\n').includes(line))
 
 const DEPARTURES: Readonly<Record<string, Departure>> = {
   'stop-with-pending-call': {
     isShownBy: ({ simulated, real }) =>
       simulated.includes('code = Unavailable') && real.includes('timed out'),
+  },
+  'force-new-cluster-after-crash': {
+    isShownBy: (row, scenario) => forcesNewCluster(scenario) && lacksKeys(row),
   },
   'database-size': {
     isShownBy: ({ simulated, real }) =>
@@ -31,14 +44,16 @@ const DEPARTURES: Readonly<Record<string, Departure>> = {
  */
 export function excuseDepartures(
   rows: readonly Row[],
-  version: EtcdVersion,
+  scenario: Scenario,
 ): { readonly rows: readonly Row[]; readonly departures: readonly string[] } {
-  const known = Object.entries(DEPARTURES).filter(([id]) => isKnownDeparture(id, version))
+  const known = Object.entries(DEPARTURES).filter(([id]) =>
+    isKnownDeparture(id, scenario.etcdVersion),
+  )
   const shown = new Set<string>()
   const excused = rows.map((row) => {
     if (!differs(row)) return row
     const [id] =
-      known.find(([, { isShownBy }]) => isShownBy(row)) ??
+      known.find(([, { isShownBy }]) => isShownBy(row, scenario)) ??
       known.find(([earlier, { affects }]) => shown.has(earlier) && affects?.(row)) ??
       []
     if (id === undefined) return row

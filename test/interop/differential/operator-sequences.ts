@@ -158,7 +158,7 @@ class Operator {
       this.add(2.8, { boot: machine, 'allow-failure': true })
       this.add(3, { wipe: machine })
       this.add(3.2, { etcdutl: { run, from: machine }, 'allow-failure': true })
-      this.start(4, machine)
+      this.start(4, machine, '--initial-cluster-state=new')
     }
   }
 }
