@@ -277,6 +277,12 @@ Maintenance and HTTP endpoints:
     etcd: Every member panics, `unimplemented alarm activation`
     simulator: Stores the alarm
     evidence: measured
+  alarm-order:
+    releases: ["3.5", "3.6", "3.7"]
+    when: "`/health` with alarms of two types"
+    etcd: Names either one as the reason, because it iterates over a Go map
+    simulator: Names the one that was raised first
+    evidence: measured
   v2-read-statistics:
     releases: ["3.4", "3.5"]
     when: "`getsSuccess` and `getsFail` in `/v2/stats/store`"

@@ -43,6 +43,9 @@ const DEPARTURES: Readonly<Record<string, (seen: Observation) => boolean>> = {
     /"sortTarget":(5|-1)/.test(request) && realLog.includes('nil pointer dereference'),
   'unknown-alarm-type': ({ request, realLog }) =>
     request.includes('"alarm":3') && realLog.includes('panic: unimplemented alarm activation'),
+  'alarm-order': ({ responses, realLog }) =>
+    responses.every((text) => text.includes('"reason":"ALARM ')) &&
+    ['NOSPACE', 'CORRUPT'].every((type) => realLog.includes(`"alarm":"${type}"`)),
   'empty-range-permission': ({ request, responses }) =>
     hasEmptyRange(request) &&
     responses.filter((text) => text.includes('permission denied')).length === 1,
