@@ -28,6 +28,8 @@ export function tuneV8(): void {
 /** Tunes V8 for a server that has finished starting. */
 export function tuneV8ForServer(): void {
   setFlagsFromString(`--heap-growing-percent=${MAX_GARBAGE_PERCENT}`)
+  // Few young objects survive a request, so collecting them on several threads only adds CPU time.
+  setFlagsFromString('--no-parallel-scavenge')
   // Restore the default budget. With the larger one, much of the request-handling code is still
   // unoptimized after 20,000 requests.
   if (IS_NODE_20) setFlagsFromString(`--interrupt-budget=${DEFAULT_INTERRUPT_BUDGET}`)

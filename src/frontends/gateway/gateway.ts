@@ -4,9 +4,9 @@
 // `Controller` for faults, which the control API (control.ts) offers over HTTP. The gateway listens
 // (listeners.ts) on the real ports that a `Router` assigns to simulated ones, terminates TLS
 // (tls.ts), and turns the requests that ../wire/ decodes into actions (external-request.ts) on a
-// `Session`, which owns the simulation. clients.ts decides from which host a request comes. Since every input becomes an action, a session can be saved
-// as a scenario and replayed (recording.ts). Virtual time follows real time at a configurable
-// speed, or advances only on demand (speed.ts).
+// `Session`, which owns the simulation. clients.ts decides from which host a request comes. Since
+// every input becomes an action, a session can be saved as a scenario and replayed (recording.ts).
+// Virtual time follows real time at a configurable speed, or advances only on demand (speed.ts).
 
 import type { Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -177,7 +177,7 @@ export class Gateway {
   async advance(toUs: SimTime): Promise<void> {
     const { run } = this.session
     while (run.now < toUs && this.session.run === run) {
-      this.session.runGuarded(() => run.runUntil(toUs, { maxEvents: MAX_EVENTS_PER_TURN }))
+      this.session.runTo(toUs, { maxEvents: MAX_EVENTS_PER_TURN })
       this.ticker.anchor()
       await this.syncListeners()
       await nextTurn()
@@ -228,7 +228,7 @@ export class Gateway {
     return (socket) => this.createServer(route, clients.accept(socket, route.to.host))(socket)
   }
 
-  /** @param connection The server's only connection, if clients are told apart. */
+  /** @param connection The server's only connection, if clients have their own hosts. */
   private createServer(
     { to, tls }: Route,
     connection?: ClientConnection,
@@ -266,7 +266,7 @@ export class Gateway {
     const { now } = session.run
     const present = ticker.presentUs
     // Advance at least 1 µs, so that the request has started before its next chunk is sent.
-    session.runGuarded(() => session.run.runUntil(Math.max(present, now + 1)))
+    session.runTo(Math.max(present, now + 1))
   }
 
   private handleScheduled(request: ExternalRequest): void {
@@ -290,9 +290,7 @@ export class Gateway {
   }
 
   private advanceBy(us: number): void {
-    const { run } = this.session
-    const until = run.now + us
-    this.session.runGuarded(() => run.runUntil(until))
+    this.session.runTo(this.session.run.now + us)
     void this.syncListeners()
   }
 

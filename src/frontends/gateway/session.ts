@@ -3,13 +3,18 @@ import type { SimTime } from '../../base/time.ts'
 import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { SimulationLimits } from '../../harness/run/simulation-options.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecordOf } from '../../world/trace/emitter.ts'
 import { listClientHosts } from './clients.ts'
 
+const RESPONSE_KINDS = ['client.head', 'client.chunk', 'client.responded', 'client.failed'] as const
+
+type ResponseRecord = TraceRecordOf<(typeof RESPONSE_KINDS)[number]>
+
 /** Receives the `client.*` events of one external request, in order. */
-export type ResponseListener = (record: TraceRecord) => void
+export type ResponseListener = (record: ResponseRecord) => void
 
 export interface SessionOptions {
   /**
@@ -21,7 +26,7 @@ export interface SessionOptions {
   readonly isRecording: boolean
   /** Called when the simulation throws. The session continues. */
   readonly onError: (error: Error) => void
-  /** Called just before a `reset-connections` action takes effect, if clients are told apart. */
+  /** Called just before a `reset-connections` action takes effect, if clients have their own hosts. */
   readonly onResetConnections?: (action: Extract<Action, { kind: 'reset-connections' }>) => void
 }
 
@@ -50,6 +55,8 @@ export class Session {
   private current: Simulation
   private requestCount = 0
   private readonly listeners = new Map<string, ResponseListener>()
+  /** The response events that `runTo` has yet to deliver. Undefined outside that method. */
+  private heldResponses: ResponseRecord[] | undefined
   private start: SavedFork
   private readonly forks: SavedFork[] = []
 
@@ -81,6 +88,21 @@ export class Session {
       }
     }
     return { kind: 'max-events', at: this.current.now, events: this.current.eventCount }
+  }
+
+  /**
+   * Advances the simulation to a time as `runGuarded` does, and only then delivers the responses.
+   * Alternating between the simulation and Node's HTTP code for every response would evict both from
+   * the CPU cache.
+   */
+  runTo(time: SimTime, limits: SimulationLimits = {}): StopReason {
+    this.heldResponses = []
+    try {
+      return this.runGuarded(() => this.current.runUntil(time, limits))
+    } finally {
+      this.deliverHeldResponses()
+      this.heldResponses = undefined
+    }
   }
 
   /**
@@ -159,17 +181,26 @@ export class Session {
   }
 
   private attachListeners(run: Simulation): Simulation {
-    const notify = (record: TraceRecord): void => {
-      const { event } = record
-      if ('id' in event) this.listeners.get(String(event.id))?.(record)
+    const handleResponse = (record: ResponseRecord): void => {
+      if (this.heldResponses === undefined) this.deliver(record)
+      else this.heldResponses.push(record)
     }
-    const kinds = ['client.head', 'client.chunk', 'client.responded', 'client.failed'] as const
-    for (const kind of kinds) run.on(kind, notify)
+    for (const kind of RESPONSE_KINDS) run.on(kind, handleResponse)
     const { onResetConnections } = this.options
     if (onResetConnections === undefined || listClientHosts(this.scenario).length === 0) return run
     run.listeners.on('action.applied', ({ event: { action } }) => {
-      if (action.kind === 'reset-connections') onResetConnections(action)
+      if (action.kind !== 'reset-connections') return
+      this.deliverHeldResponses()
+      onResetConnections(action)
     })
     return run
+  }
+
+  private deliverHeldResponses(): void {
+    for (const record of this.heldResponses?.splice(0) ?? []) this.deliver(record)
+  }
+
+  private deliver(record: ResponseRecord): void {
+    this.listeners.get(record.event.id)?.(record)
   }
 }

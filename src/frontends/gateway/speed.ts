@@ -97,9 +97,7 @@ export class Ticker {
     this.isTickScheduled = false
     if (this.isStopped || this.factor === 0) return
     const { run } = this.session
-    const end = this.session.runGuarded(() => {
-      return run.runUntil(this.presentUs, { maxEvents: MAX_EVENTS_PER_TICK })
-    })
+    const end = this.session.runTo(this.presentUs, { maxEvents: MAX_EVENTS_PER_TICK })
     this.onTick()
     if (end.kind === 'max-events') {
       if (this.presentUs - run.now > MAX_LAG_US) this.anchor()
