@@ -1,7 +1,7 @@
 // Applications with production time scales, each with one bug and its correction.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Etcd3, type IOptions } from 'etcd3'
+import { Etcd3, type IOptions, type Lock } from 'etcd3'
 import { expect } from 'vitest'
 import { CANDIDATES, oneLeaderRemains } from '../../../docs/examples/etcd3-bugs/test/property.ts'
 import { passes, type World } from '../../../src/frontends/testing/testing.ts'
@@ -139,6 +139,35 @@ const authenticatedWatch: Application = {
   },
 }
 
+/** Bug: a counter is incremented under a lock with a TTL of 60 s, but without fencing. */
+const lockedCounter: Application = {
+  hosts: ['a', 'b'],
+  failure: 'issued twice',
+  async test(world, isCorrected) {
+    const issued: number[] = []
+    const issue = async (etcd: Etcd3, lock: Lock) => {
+      const lease = (await lock.leaseId()) ?? ''
+      const next = ((await etcd.get('counter').number()) ?? 0) + 1
+      await sleep(200)
+      const write = etcd.put('counter').value(next)
+      const fence = () => etcd.if('lock', 'Lease', '==', lease).then(write).commit()
+      if (isCorrected ? (await fence()).succeeded : await write.exec()) issued.push(next)
+    }
+    const work = async () => {
+      const etcd = connect(world)
+      for (; ; await sleep(4000 + 4000 * Math.random())) {
+        const lock = etcd.lock('lock').ttl(60)
+        await lock.do(() => issue(etcd, lock)).catch(ignore)
+      }
+    }
+    for (const host of ['a', 'b']) world.start(host, work, { restartsOnExit: true })
+    await world.advance('100s')
+    await world.apply({ heal: true })
+    await world.advance('10s')
+    expect(issued.length - new Set(issued).size, 'issued twice').toBe(0)
+  },
+}
+
 /** Bug: a compare-and-swap is repeated after an error, although it may have succeeded. */
 const deposits: Application = {
   hosts: ['a'],
@@ -174,5 +203,6 @@ export const APPLICATIONS = {
   'an election ends with two leaders': election,
   'a cache does not list again after a compaction': cache,
   'a watcher reconnects with an expired token': authenticatedWatch,
+  'a lock has no fencing': lockedCounter,
   'a compare-and-swap is repeated': deposits,
 }
