@@ -3,7 +3,7 @@
 //
 // A search first runs without faults, and profile.ts reads from that run what the clients do.
 // placement.ts draws faults of the kinds in kinds.ts to fit the profile, this file turns them into
-// steps, and arbitrary.ts shrinks them. situations.ts tells what each run has reached.
+// steps, and arbitrary.ts shrinks them. situations.ts lists the situations that a run reached.
 
 import fc from 'fast-check'
 import {
@@ -212,7 +212,7 @@ export function createFaultArbitrary(
 }
 
 /**
- * The gateway answers the keepalive pings of a real client itself, so even a correct client would
+ * The gateway responds to a real client's keepalive pings itself, so even a correct client would
  * never notice a silent connection. Replacing a member takes longer than most commands run.
  */
 const UNFAIR_IN_REAL_TIME: readonly FaultKind[] = ['half-open', 'idle-drop', 'replace-member']
@@ -374,7 +374,7 @@ function toPattern({ trigger, call }: EncodedFault, isRealTime: boolean) {
     return { kind: 'client.requested', ...from, ...url } as const
   }
   if (trigger === ON_STREAM) return { kind: 'app.responded', type: 'stream' } as const
-  // The event has the query of the path too.
+  // The path in the event includes the query.
   const path = call && call.path !== '' && { path: { contains: call.path } }
   return {
     kind: trigger === ON_REQUEST ? 'app.requested' : 'app.responded',

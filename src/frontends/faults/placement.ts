@@ -228,7 +228,7 @@ function expireTokens({ profile, choices }: Placement): Faults | undefined {
   )
 }
 
-/** Drops the response to a write, so that its client cannot tell whether it has happened. */
+/** Drops the response to a write, so that its client does not know whether it was applied. */
 const loseWriteResponse = (placement: Placement) => interruptWrite(placement, 'drop-response')
 
 /** Closes a connection silently during a write, for which a client without a deadline waits for ever. */
@@ -255,7 +255,7 @@ function interruptRecovery(placement: Placement): Faults | undefined {
   ])
 }
 
-/** Each returns undefined if the profile or the allowed kinds of fault rule its situation out. */
+/** Each function returns undefined if the profile or the allowed faults rule out its situation. */
 const AIMS: readonly ((placement: Placement) => Faults | undefined)[] = [
   outlastLease,
   outlastTwoLeases,

@@ -1,4 +1,4 @@
-// What a run without faults shows about its clients. The generator places and sizes faults by it.
+// Derives a profile of the clients from a run without faults, by which faults are placed and sized.
 
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
@@ -57,7 +57,7 @@ export interface Profile {
   readonly revisionsMs: readonly number[]
 }
 
-/** What a search knows about the clients for which it generates faults. */
+/** The clients for which a search generates faults. */
 export interface Clients {
   readonly profile: Profile
   /**

@@ -1,5 +1,5 @@
 // The situations that break clients. A search counts the runs that reach each, with `SearchTally`,
-// so that its user can tell a property that holds from one that was never put to the test.
+// so that its user can distinguish a property that holds from one that was never tested.
 
 import { formatCount } from '../../base/text/format-count.ts'
 import type { SearchTally } from '../../harness/explore/search.ts'

@@ -8,7 +8,7 @@ const KEEP_ALIVE_PATH = '/etcdserverpb.Lease/LeaseKeepAlive'
 
 /**
  * Creates the `Upstream` of one connection, which submits each request from the host of its client.
- * It shows `clients` the leases in gRPC calls.
+ * The leases that gRPC calls grant and use are reported to `clients`, which identifies clients by them.
  */
 export function createClientUpstream(
   clients: Clients,

@@ -1,4 +1,4 @@
-// Tells real clients apart, so that a step can cut off one client and not its rival.
+// Distinguishes real clients, so that a step can cut off one client and not its rival.
 //
 // The requests of each client come from a simulated host of its own: client-1, client-2 and so on.
 // An unmodified client does not identify itself, so its connections are grouped by how they behave:

@@ -1,7 +1,7 @@
 // `etcdsim exec`: searches for faults under which a command fails, as `check` does for a test.
 //
 // The command first runs without faults, which gives the profile for the generator in ../../faults/.
-// Each seed then gives one list of faults and one run (trial.ts) of real processes
+// Each seed then gives one list of faults and one run (execution.ts) of real processes
 // (process-tree.ts), which report.ts describes. The first failure is shrunk (shrink.ts), saved as a
 // scenario and replayed.
 
@@ -35,9 +35,9 @@ import type { ShrinkOptions } from '../run/shrink-failures.ts'
 import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeWithDirectory } from '../write-file.ts'
+import { type Execution, execute, hasFailed, overlap, type Pool } from './execution.ts'
 import { createReport, formatOutput, formatSteps } from './report.ts'
 import { drawFaults, type Faults, shrinkFaults } from './shrink.ts'
-import { hasFailed, overlap, type Pool, runTrial, type Trial } from './trial.ts'
 
 export interface ExecCommandOptions extends ShrinkOptions {
   /** The scenario to which faults are added. */
@@ -57,7 +57,7 @@ export interface ExecCommandOptions extends ShrinkOptions {
 const DEFAULT_SEEDS: SeedRange = { from: 1, to: 30, step: 1 }
 const DEFAULT_JOBS = 10
 const REPLAYS = 10
-/** The requests of further clients come from `operator`. */
+/** The number of clients with a host of their own. The requests of any others come from `operator`. */
 const CLIENTS = 8
 /** The time limit if the length of a run without faults is not known. */
 const DEFAULT_TIMEOUT_US = minutes(5)
@@ -138,10 +138,10 @@ class ExecJob {
     const runs = overlap(listSeeds(), pool, async (seed, signal, abortOthers) => {
       const faults = drawFaults(arbitrary, Number(seed))
       const scenario = addFaults(base, seed, faults.value)
-      const trial = await this.run(scenario, signal)
-      if (trial !== undefined && hasFailed(trial)) limits.countFailure()
+      const execution = await this.run(scenario, signal)
+      if (execution !== undefined && hasFailed(execution)) limits.countFailure()
       if (limits.hasBailed) abortOthers()
-      return trial && { trial, faults }
+      return execution && { execution, faults }
     })
     const tally = new SearchTally([], listSituations(profile))
     const group = {
@@ -152,16 +152,16 @@ class ExecJob {
       count,
       note: null,
     } as const
-    let failure: { trial: Trial; faults: Faults } | undefined
+    let failure: { execution: Execution; faults: Faults } | undefined
     reporter.begin?.(group)
     for await (const finished of runs) {
-      const { trial, faults } = finished
-      const { seed } = trial.run
+      const { execution, faults } = finished
+      const { seed } = execution.run
       const repro = this.formatCommand(['--seeds', `${seed}..${seed}`, ...this.clusterArgs()])
-      const report = createReport(trial, repro, formatSteps(faults.value))
+      const report = createReport(execution, repro, formatSteps(faults.value))
       reporter.add(report)
-      tally.add({ ...report, coverage: collectSituations(trial.simulation, profile) })
-      if (hasFailed(trial)) failure ??= finished
+      tally.add({ ...report, coverage: collectSituations(execution.simulation, profile) })
+      if (hasFailed(execution)) failure ??= finished
     }
     reporter.close?.(group)
     reporter.end({
@@ -172,7 +172,7 @@ class ExecJob {
     })
 
     if (pool.signal.aborted) return false
-    if (failure !== undefined) await this.shrink(failure.trial, failure.faults)
+    if (failure !== undefined) await this.shrink(failure.execution, failure.faults)
     else if (tally.faults.effective === 0)
       terminal.err('The search failed, because none of its faults had an effect. Run more seeds.\n')
     return failure === undefined && tally.faults.effective > 0
@@ -181,11 +181,11 @@ class ExecJob {
   /** Reports the first replay that fails. Returns true if none does, and the faults had an effect. */
   async replay(file: string): Promise<boolean> {
     const reporter = this.openReporter(1)
-    const trials = await this.repeat(this.base)
-    const shown = trials.find(hasFailed) ?? trials[0]
+    const executions = await this.repeat(this.base)
+    const shown = executions.find(hasFailed) ?? executions[0]
     if (shown === undefined) return false
-    if (trials.every(({ calls }) => calls.length === 0)) requirePassWithoutFaults(shown)
-    const summary = formatReplays(trials)
+    if (executions.every(({ calls }) => calls.length === 0)) requirePassWithoutFaults(shown)
+    const summary = formatReplays(executions)
     const group = {
       name: 'exec',
       file,
@@ -199,24 +199,24 @@ class ExecJob {
     reporter.close?.(group)
     reporter.end({ completed: 1, stoppedEarly: false })
     if (hasFailed(shown)) return false
-    if (trials.some(({ run }) => (run.evidence?.faults.effective ?? 0) > 0)) return true
+    if (executions.some(({ run }) => (run.evidence?.faults.effective ?? 0) > 0)) return true
     this.terminal.err('The replay tested nothing, because none of its faults had an effect.\n')
     return false
   }
 
-  private async shrink({ run: { seed, failures } }: Trial, faults: Faults): Promise<void> {
+  private async shrink({ run: { seed, failures } }: Execution, faults: Faults): Promise<void> {
     const { base, terminal, pool } = this
     const { shrinkTime = DEFAULT_SHRINK_TIME_US, output = '.etcdsim' } = this.options
     if (shrinkTime > 0)
       terminal.err(`Shrinking the failure for up to ${formatDuration(shrinkTime)}.\n`)
     const limits = new JobLimits({ maxTimeMs: shrinkTime / 1000 })
     const steps = await shrinkFaults(faults, pool, {
-      isLate: () => limits.shouldStop,
+      isOutOfTime: () => limits.shouldStop,
       fails: async (candidate, signal) => {
-        const trial = await this.run(addFaults(base, seed, candidate), signal)
-        if (trial === undefined) return false
-        if (candidate.length === 0) requirePassWithoutFaults(trial, OVERLAP_HINT)
-        return trial.run.failures.some(({ signature }) => signature === failures[0]?.signature)
+        const execution = await this.run(addFaults(base, seed, candidate), signal)
+        if (execution === undefined) return false
+        if (candidate.length === 0) requirePassWithoutFaults(execution, OVERLAP_HINT)
+        return execution.run.failures.some(({ signature }) => signature === failures[0]?.signature)
       },
     })
     const scenario = addFaults(base, seed, steps)
@@ -229,24 +229,24 @@ class ExecJob {
     terminal.err(
       `  Replay: ${withProgramName(this.formatCommand(['--replay', path]), terminal.name)}\n`,
     )
-    const trials = await this.repeat(scenario)
-    if (trials.length > 0) terminal.err(`  ${formatReplays(trials)}.\n`)
+    const executions = await this.repeat(scenario)
+    if (executions.length > 0) terminal.err(`  ${formatReplays(executions)}.\n`)
   }
 
-  private async repeat(scenario: Scenario): Promise<readonly Trial[]> {
-    const trials: Trial[] = []
+  private async repeat(scenario: Scenario): Promise<readonly Execution[]> {
+    const executions: Execution[] = []
     const replays = overlap(Array(REPLAYS).keys(), this.pool, (_, signal) =>
       this.run(scenario, signal),
     )
-    for await (const trial of replays) trials.push(trial)
-    return trials
+    for await (const execution of replays) executions.push(execution)
+    return executions
   }
 
-  private run(scenario: Scenario, signal: AbortSignal): Promise<Trial | undefined> {
+  private run(scenario: Scenario, signal: AbortSignal): Promise<Execution | undefined> {
     const { command, terminal, timeoutUs, options } = this
     const hasGeneratedFaults =
       options.replay !== undefined || scenario.steps.some(({ isGenerated }) => isGenerated)
-    return runTrial(scenario, { command, env: terminal.env, timeoutUs, hasGeneratedFaults }, signal)
+    return execute(scenario, { command, env: terminal.env, timeoutUs, hasGeneratedFaults }, signal)
   }
 
   private openReporter(count: number) {
@@ -273,11 +273,14 @@ const OVERLAP_HINT =
   'It passed alone. If its runs share a port or a file, pass --jobs 1. Otherwise it is flaky.'
 
 /** @throws {SimError} EXEC_NO_REQUEST, EXEC_FAILS_WITHOUT_FAULTS. */
-function requirePassWithoutFaults(trial: Trial, hint = 'Make it pass against a healthy cluster.') {
-  const { verdict } = trial.run
+function requirePassWithoutFaults(
+  execution: Execution,
+  hint = 'Make it pass against a healthy cluster.',
+) {
+  const { verdict } = execution.run
   if (verdict.kind !== 'failed') return
-  const lines = [...verdict.reasons, ...formatOutput(trial)].join('\n')
-  if (trial.calls.length > 0)
+  const lines = [...verdict.reasons, ...formatOutput(execution)].join('\n')
+  if (execution.calls.length > 0)
     throwIssue({
       code: 'EXEC_FAILS_WITHOUT_FAULTS',
       message: `The command fails without any fault. ${lines}`,
@@ -290,8 +293,11 @@ function requirePassWithoutFaults(trial: Trial, hint = 'Make it pass against a h
   })
 }
 
-/** A lease that a fault has orphaned can block a correct program, and an election renews it. */
-function chooseTimeout(baseline: Trial, { leases }: Profile): Micros {
+/**
+ * Returns the time limit of a run with faults. It includes twice the longest TTL, because a lease
+ * that a fault has orphaned can block a correct program, and a new leader restarts the lease's TTL.
+ */
+function chooseTimeout(baseline: Execution, { leases }: Profile): Micros {
   const ttlMs = leases.reduce((longest, lease) => Math.max(longest, lease.ttlMs), 0)
   return seconds(Math.ceil(3 * baseline.seconds)) + RECOVERY_US + 2 * ms(ttlMs)
 }
@@ -307,5 +313,5 @@ function addFaults(base: Scenario, seed: string, faults: readonly Step[]): Scena
   return { ...base, seed, steps, endsAt: Math.max(base.endsAt, ...added.map(({ at }) => at)) }
 }
 
-const formatReplays = (trials: readonly Trial[]): string =>
-  `${trials.filter(hasFailed).length} of ${formatCount(trials.length, 'replay')} failed`
+const formatReplays = (executions: readonly Execution[]): string =>
+  `${executions.filter(hasFailed).length} of ${formatCount(executions.length, 'replay')} failed`

@@ -114,7 +114,10 @@ function killTree(pid: number, marker: string, startTime: number): void {
   }
 }
 
-/** Returns the processes since `startTime` that have a variable. Empty on systems without /proc. */
+/**
+ * Returns the processes that started at `startTime` or later and have `marker` in their environment.
+ * Empty on systems without /proc.
+ */
 function listMarkedProcesses(marker: string, startTime: number): readonly number[] {
   return (attempt(() => readdirSync('/proc')) ?? [])
     .map(Number)

@@ -1,7 +1,7 @@
 import { formatLiteral } from '../../../base/text/format-literal.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import type { RunReport } from '../reporters/run-report.ts'
-import { hasFailed, type Trial } from './trial.ts'
+import { type Execution, hasFailed } from './execution.ts'
 
 const OUTPUT_LINES = 20
 
@@ -15,7 +15,7 @@ export const formatSteps = (steps: readonly Step[]): readonly string[] =>
   )
 
 /** Formats the last lines that the command printed. */
-export function formatOutput({ output }: Trial): readonly string[] {
+export function formatOutput({ output }: Execution): readonly string[] {
   const lines = output.split(/\r?\n/).filter((line) => line !== '')
   const title =
     lines.length > OUTPUT_LINES ? `The last ${OUTPUT_LINES} lines of output:` : 'Output:'
@@ -24,11 +24,11 @@ export function formatOutput({ output }: Trial): readonly string[] {
 
 /** @param details Lines to show if the run has failed. */
 export function createReport(
-  trial: Trial,
+  execution: Execution,
   reproCommand: string,
   details: readonly string[],
 ): RunReport {
-  const { scenario, seed, verdict, failures, totals, evidence, end, fingerprint } = trial.run
+  const { scenario, seed, verdict, failures, totals, evidence, end, fingerprint } = execution.run
   const { at: endedAt, events } = end
   return {
     name: 'exec',
@@ -37,14 +37,14 @@ export function createReport(
     bugs: [],
     verdict: verdict.kind,
     ...(verdict.knownBugs === undefined ? {} : { knownBugs: verdict.knownBugs }),
-    stats: { endedAt, events, fingerprint, traceHash: null, seconds: trial.seconds },
+    stats: { endedAt, events, fingerprint, traceHash: null, seconds: execution.seconds },
     reasons: verdict.kind === 'passed' ? [] : verdict.reasons,
     failures,
     // The exit status of the command is an assertion too.
     totals: { ...totals, assertions: totals.assertions + 1 },
     evidence,
     warnings: [],
-    details: hasFailed(trial) ? [...details, ...formatOutput(trial)] : [],
+    details: hasFailed(execution) ? [...details, ...formatOutput(execution)] : [],
     diagnoses: [],
     comparison: null,
     reproCommand,

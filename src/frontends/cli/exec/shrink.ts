@@ -4,7 +4,7 @@
 import fc from 'fast-check'
 import { assertDefined } from '../../../base/assert.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
-import { overlap, type Pool } from './trial.ts'
+import { overlap, type Pool } from './execution.ts'
 
 /** A generated list of faults. */
 export interface Faults {
@@ -13,7 +13,10 @@ export interface Faults {
   readonly listShorter: () => Iterable<Faults>
 }
 
-/** Generates `Faults`. fast-check would shrink them itself only with one try at a time. */
+/**
+ * Exposes the shrinking candidates of a generated list, so that they can run concurrently and
+ * repeatedly. fast-check's own runner tries one candidate at a time, and each only once.
+ */
 class FaultsArbitrary extends fc.Arbitrary<Faults> {
   private readonly steps: fc.Arbitrary<readonly Step[]>
 
@@ -51,7 +54,7 @@ interface ShrinkHooks {
   /** Runs the command, and returns whether it failed in the same way. */
   readonly fails: (faults: readonly Step[], signal: AbortSignal) => Promise<boolean>
   /** Returns true once no new run may start. */
-  readonly isLate: () => boolean
+  readonly isOutOfTime: () => boolean
 }
 
 const TRIES = 3
@@ -69,7 +72,7 @@ export async function shrinkFaults(
 ): Promise<readonly Step[]> {
   function* listTries() {
     for (const candidate of faults.listShorter())
-      for (let count = 0; count < TRIES && !hooks.isLate(); count += 1) yield candidate
+      for (let count = 0; count < TRIES && !hooks.isOutOfTime(); count += 1) yield candidate
   }
   const failed = overlap(listTries(), pool, async (candidate, signal) =>
     (await hooks.fails(candidate.value, signal)) ? candidate : undefined,

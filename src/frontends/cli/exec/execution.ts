@@ -15,7 +15,7 @@ import { Gateway } from '../../gateway/gateway.ts'
 import { bootstrapTimeOf, describeEndpoints } from '../../gateway/server.ts'
 import { type ProcessEnd, runProcessTree } from './process-tree.ts'
 
-export interface TrialSettings {
+export interface ExecutionSettings {
   readonly command: readonly string[]
   readonly env: Readonly<Record<string, string | undefined>>
   /** The limit on the real time of the command. */
@@ -24,7 +24,7 @@ export interface TrialSettings {
   readonly hasGeneratedFaults: boolean
 }
 
-export interface Trial extends ProcessEnd {
+export interface Execution extends ProcessEnd {
   readonly run: Run
   readonly simulation: Simulation
   readonly calls: readonly ClientCall[]
@@ -36,7 +36,7 @@ export interface Trial extends ProcessEnd {
 
 const LOOPBACK = '127.0.0.1'
 
-export const hasFailed = ({ run }: Trial): boolean => run.verdict.kind === 'failed'
+export const hasFailed = ({ run }: Execution): boolean => run.verdict.kind === 'failed'
 
 /**
  * Runs the command once. Virtual time stands still until its first request, so the time that it
@@ -44,11 +44,11 @@ export const hasFailed = ({ run }: Trial): boolean => run.verdict.kind === 'fail
  * @returns Undefined if `signal` has aborted the run.
  * @throws {SimError} EXEC_CANNOT_START, or the codes of `Gateway.open`.
  */
-export async function runTrial(
+export async function execute(
   scenario: Scenario,
-  { command, env, timeoutUs, hasGeneratedFaults }: TrialSettings,
+  { command, env, timeoutUs, hasGeneratedFaults }: ExecutionSettings,
   signal: AbortSignal,
-): Promise<Trial | undefined> {
+): Promise<Execution | undefined> {
   const calls: ClientCall[] = []
   const errors: Error[] = []
   const gateway: Gateway = await Gateway.open(scenario, {
