@@ -228,12 +228,13 @@ function listDefaultKinds({ profile, isRealTime }: Clients): readonly FaultKind[
 function limitProfile(profile: Profile, lengthMs: number): Profile {
   const limit = <C extends { readonly atMs: number }>(calls: readonly C[]) =>
     calls.filter(({ atMs }) => atMs <= lengthMs)
-  const { calls, writes, leases, watches, logins } = profile
+  const { calls, writes, localReads, leases, watches, logins } = profile
   return {
     ...profile,
     lengthMs,
     calls: limit(calls),
     writes: limit(writes),
+    localReads: limit(localReads),
     leases: limit(leases),
     watches: limit(watches),
     logins: limit(logins),

@@ -53,14 +53,21 @@ export function drawFaults(placement: Placement): Faults {
   const { max, choices, maxDurationMs = Infinity } = placement
   const fault = drawFault(choices, drawStart(placement.profile), drawDuration(placement))
   // Long lists find more bugs, and shrinking removes the irrelevant faults cheaply.
-  const random = fc.array(fault, { minLength: Math.ceil(max / 2), maxLength: max, size: 'max' })
+  const unaimed = fc.array(fault, { minLength: Math.ceil(max / 2), maxLength: max, size: 'max' })
+  const limit = (lists: readonly (readonly EncodedFault[])[]) =>
+    lists
+      .flat()
+      .slice(0, max)
+      .map((one) => ({ ...one, duration: Math.min(one.duration, maxDurationMs) }))
+  // Few watchers rely on timely events, so this fault only fills a list that has room for it.
+  const lag = lagBehindWatcher(placement)
+  const random = lag === undefined ? unaimed : fc.tuple(unaimed, lag).map(limit)
   const aims = AIMS.flatMap((aim) => aim(placement) ?? [])
   if (aims.length === 0) return random
   // Other faults can hide the aimed one, for example by restarting its client, so they are fewer.
   const aimed = fc
     .tuple(fc.oneof(...aims), fc.array(fault, { maxLength: max - 1, size: 'max' }))
-    .map(([first, others]) => [...first, ...others].slice(0, max))
-    .map((list) => list.map((one) => ({ ...one, duration: Math.min(one.duration, maxDurationMs) })))
+    .map(limit)
   // A search in real time has few runs, so a larger share of its faults is targeted.
   const weight = placement.isRealTime ? 1 : 2
   return fc.oneof({ arbitrary: random, weight }, { arbitrary: aimed, weight: aims.length })
@@ -219,6 +226,42 @@ function compactBehindWatcher({ profile, choices }: Placement): Faults | undefin
   })
 }
 
+/**
+ * Separates a member from its peers before a change, until after one of the times at which a client
+ * looks for that change. The member still serves its clients. Any member may be the one, because a
+ * client can choose another endpoint in each run.
+ */
+function lagMember(placement: Placement, timesMs: readonly number[]): Faults | undefined {
+  const { profile, choices, isRealTime } = placement
+  const partitions = choices.filter(({ spec }) => spec.kind === 'partition')
+  if (partitions.length === 0 || timesMs.length === 0) return undefined
+  const changesMs = [...profile.revisionsMs, ...profile.writes.map(({ atMs }) => atMs)]
+  // The partition itself delays the client, by an election or by a write to the separated member.
+  const scaleMs = isRealTime ? REAL_TIME_SCALE_MS : TIMEOUT_SCALE_MS
+  return drawFrom(timesMs).chain((timeMs) => {
+    const changeMs = changesMs.reduce((last, at) => (at <= timeMs ? Math.max(last, at) : last), 0)
+    const start = fc.oneof(atTime(Math.max(0, changeMs - 1000), changeMs), atTime(0, changeMs))
+    return drawFault(partitions, start, between(scaleMs, 2 * scaleMs)).map((fault) => [
+      { ...fault, duration: fault.duration + timeMs - fault.at },
+    ])
+  })
+}
+
+const lagBehindReader = (placement: Placement) =>
+  lagMember(
+    placement,
+    placement.profile.localReads.map(({ atMs }) => atMs),
+  )
+
+function lagBehindWatcher(placement: Placement): Faults | undefined {
+  const { watches, revisionsMs, lengthMs } = placement.profile
+  const sinceMs = watches[0]?.atMs ?? Infinity
+  return lagMember(
+    placement,
+    revisionsMs.filter((time) => time > sinceMs && time <= lengthMs),
+  )
+}
+
 function expireTokens({ profile, choices }: Placement): Faults | undefined {
   const { logins, calls, lengthMs } = profile
   return aimAt(
@@ -264,6 +307,9 @@ const AIMS: readonly ((placement: Placement) => Faults | undefined)[] = [
   revokeLeaseBeforeWrite,
   revokeLeaseBeforeWrite,
   compactBehindWatcher,
+  // Listed twice, because a read may go to a member that is up to date.
+  lagBehindReader,
+  lagBehindReader,
   expireTokens,
   loseWriteResponse,
   abandonWrite,

@@ -45,6 +45,8 @@ export interface Profile {
   readonly calls: readonly ProfiledCall[]
   /** The calls that may change something, so that repeating one may be wrong. */
   readonly writes: readonly ProfiledCall[]
+  /** The reads that a member answers from its own state, which may be behind that of its peers. */
+  readonly localReads: readonly ProfiledCall[]
   /** The calls that grant a v3 lease or give a v2 key a TTL. */
   readonly leases: readonly (ProfiledCall & { readonly ttlMs: number })[]
   /** The keys with a lease, each up to its last slash. */
@@ -73,6 +75,7 @@ export const UNKNOWN_CLIENTS: Clients = {
     lengthMs: 30_000,
     calls: [],
     writes: [],
+    localReads: [],
     leases: [],
     leasedPrefixes: [],
     watches: [],
@@ -120,6 +123,7 @@ export function createProfile(run: {
     lengthMs: Math.min(toMs(run.end), Math.max(lastCallMs ?? Infinity, MIN_LENGTH_MS)),
     calls: select(() => true),
     writes: select(isWrite),
+    localReads: select(isLocalRead),
     leases,
     leasedPrefixes: [...new Set(prefixes)],
     watches: select((raw) => rpcOf(raw) === 'etcdserverpb.Watch/Watch'),
@@ -153,6 +157,16 @@ function requestOf<M extends MethodName>(
 function isWrite(call: ClientCall): boolean {
   const rpc = rpcOf(call)
   return rpc === undefined ? call.method !== 'GET' && call.path !== '' : WRITING_RPC.test(rpc)
+}
+
+/** Returns true for a serializable v3 read, and for a v2 read without `quorum`. */
+function isLocalRead(call: ClientCall): boolean {
+  const { method, path } = call
+  if (path.startsWith('/v2/keys')) return method === 'GET' && !/[?&](quorum|wait)=true/.test(path)
+  const { success = [], failure = [] } = requestOf(call, 'etcdserverpb.KV/Txn') ?? {}
+  const inTxn = [...success, ...failure].map(({ requestRange }) => requestRange)
+  const ranges = inTxn.length > 0 ? inTxn : [requestOf(call, 'etcdserverpb.KV/Range')]
+  return ranges.every((range) => range?.serializable === true)
 }
 
 /** Returns 0 if the call requests no TTL. */

@@ -197,6 +197,33 @@ const deposits: Application = {
   },
 }
 
+/** Bug: a permission is checked with a serializable read, 10 s after it was revoked. */
+const permission: Application = {
+  hosts: ['a'],
+  failure: 'stale permission',
+  async test(world, isCorrected) {
+    let seen: string | undefined
+    const retry = async <T>(call: (etcd: ReturnType<World['v3']>) => Promise<T>, first: number) => {
+      for (let index = first; ; index += 1, await sleep(300)) {
+        const etcd = world.v3(`m${(index % 3) + 1}`)
+        const result = await Promise.race([call(etcd).catch(ignore), sleep(3000)])
+        if (result) return result
+      }
+    }
+    const work = async () => {
+      // Each value has its own key, because a put that has timed out may still be applied later.
+      for (const key of ['granted', 'revoked']) {
+        await retry((etcd) => etcd.put(key, 'yes'), 0)
+        await sleep(10_000)
+      }
+      const { kvs } = await retry((etcd) => etcd.get('revoked', { serializable: !isCorrected }), 1)
+      seen = kvs[0]?.value
+    }
+    await world.runApp(work, { on: ['a'], duration: '10m' })
+    expect(seen, 'stale permission').toBe('yes')
+  },
+}
+
 export const APPLICATIONS = {
   'a service with a TTL of 30 s does not register again': registration(30),
   'a service with a TTL of 60 s does not register again': registration(60),
@@ -205,4 +232,5 @@ export const APPLICATIONS = {
   'a watcher reconnects with an expired token': authenticatedWatch,
   'a lock has no fencing': lockedCounter,
   'a compare-and-swap is repeated': deposits,
+  'a serializable read is stale': permission,
 }

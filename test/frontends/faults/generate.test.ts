@@ -99,3 +99,35 @@ test('a watch that resumes behind a compaction counts as that situation', () => 
   simulation.runUntil('12s')
   expect(collectSituations(simulation, profile)).toEqual(['a watch fell behind a compaction'])
 })
+
+test.each([
+  ['gRPC', '/etcdserverpb.KV/Range', { key: 'a', serializable: true }],
+  ['JSON', '/v3/kv/range', '{"key": "YQ==", "serializable": true}'],
+])('a serializable %s read gets a partition that lasts until the read', (_, path, body) => {
+  const steps = sample([call(20, '/v3/kv/put'), call(30, path, body)], true)
+  const spansRead = (step: Step) =>
+    'partition' in step &&
+    latest([step], 'at') <= seconds(20) &&
+    latest([step], 'duration') > seconds(10)
+
+  expect(steps.filter(spansRead).length).toBeGreaterThan(30)
+})
+
+test('a serializable read counts as stale only if its member is behind', () => {
+  const simulation = Simulation.start(CLUSTER)
+  const body = '{"key": "YQ==", "serializable": true}'
+  const profile = profileOf([call(1, '/v3/kv/range', body)])
+  const read = { to: '10.10.10.1:2379', path: '/v3/kv/range', method: 'POST', body } as const
+  simulation.apply([
+    { at: '8s', etcdctl: 'put a 1' },
+    { at: '9s', partition: [['m1'], ['m2', 'm3']] },
+    { at: '10s', 'raw-request': read },
+    { at: '15s', etcdctl: { run: 'put a 2', from: 'm2' } },
+    { at: '17s', 'raw-request': read },
+  ])
+
+  simulation.runUntil('16s')
+  expect(collectSituations(simulation, profile)).not.toContain('a read was stale')
+  simulation.runUntil('18s')
+  expect(collectSituations(simulation, profile)).toContain('a read was stale')
+})
