@@ -14,11 +14,10 @@ Membership and bootstrap:
     etcd: Keeps the connection open, and the client reaches its own timeout
     simulator: Closes the connection, and the call fails at once
     evidence: measured
-  removed-while-partitioned:
-    releases: ["3.4", "3.5"]
-    when: A leader removes itself, and its peer's packets are then dropped
-    etcd: Logs that it was removed after one second, but the process was still running 15 s later
-    simulator: Exits after one second
+  stop-with-silent-peer:
+    when: SIGTERM to a member that, as the leader, has asked a silent peer for its version
+    etcd: Exits only when that request has ended. It has no timeout on 3.4 and 3.5, where the process was still running 28 s later
+    simulator: Exits without waiting. Only a removed member waits
     evidence: measured
   exit-code-before-ready:
     releases: ["3.5"]

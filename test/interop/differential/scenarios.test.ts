@@ -51,6 +51,20 @@ function withWrites(name: string, version: EtcdVersion): Scenario {
   return scenario({ ...runbook, 'etcd-version': version, steps: [...runbook.steps, ...writes] })
 }
 
+/** From 3.5 on, the silent m3 still counts as active, so the removal costs the quorum. */
+const removalAfterPowerLoss = (version: EtcdVersion): Scenario =>
+  scenario({
+    'etcd-version': version,
+    cluster: 3,
+    steps: [
+      { at: '8s', etcdctl: { run: 'move-leader $m2', to: 'leader' } },
+      { at: '12s', crash: 'm3' },
+      { at: '27s', etcdctl: { run: 'member remove $m2', to: 'm1' }, 'allow-failure': true },
+      { at: '30s', etcdctl: { run: 'put a 1', to: 'm1', timeout: '2s' }, 'allow-failure': true },
+    ],
+    duration: '34s',
+  })
+
 /** A scenario for a version of which Debian has no build runs as 3.5. */
 async function loadBuiltin(name: string): Promise<Scenario> {
   const file = { path: builtinPath(name), displayName: name }
@@ -78,6 +92,17 @@ describe.concurrent('the simulator and real etcd', () => {
       TIMEOUT,
       async (seed) => {
         await expectNoDifference(mustPrepare(generateOperatorSequence(version, seed)))
+      },
+    )
+
+    test(
+      `agree on removing the leader after a power loss, with etcd ${release}`,
+      TIMEOUT,
+      async () => {
+        const rows = await expectNoDifference(mustPrepare(removalAfterPowerLoss(version)))
+
+        const removal = rows.find(({ label }) => label.includes('member remove'))
+        expect(removal?.real).toContain(version === '3.4' ? 'unhealthy cluster' : 'removed from')
       },
     )
 

@@ -10,6 +10,7 @@ import { logTransferFinished } from '../raft/events.ts'
 import { requestTimeoutUs } from '../raft/propose.ts'
 import { runRaftAction } from '../raft/raft-node.ts'
 import { flushWal } from '../raft/storage.ts'
+import type { Server } from '../state.ts'
 import { activeSince, stopTransport } from '../transport/transport.ts'
 import { logServerClosed } from './exit.ts'
 
@@ -21,9 +22,16 @@ const TRANSFER_POLL_US = ms(100)
  */
 const SHUTDOWN_DELAY_US = ms(5)
 
-/** Starts the shutdown after a peer has reported that this member was removed from the cluster. */
-export function handleRemovalByPeer(server: ApiMember, system: System): void {
+/**
+ * Starts the shutdown after a peer has reported that this member was removed from the cluster, or
+ * resumes a shutdown that has waited for the version monitor.
+ */
+export function continueRemoval(server: Server, system: System): void {
   const { leaving } = server
+  if (leaving?.kind === 'lingering' && server.monitor.inFlight === null) {
+    server.leaving = { kind: 'removed-by-peer', isLogged: true }
+    system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)
+  }
   if (leaving?.kind !== 'removed-by-peer' || leaving.isLogged) return
   server.leaving = { kind: 'removed-by-peer', isLogged: true }
   reportRemoval(server, system)
@@ -86,7 +94,7 @@ export function onSignal(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system
   }
   logInterrupt(signal, system)
   const voters = [...server.membership.members.values()].filter(({ isLearner }) => !isLearner)
-  if (!server.leadership.isLeader) {
+  if (!server.leadership.isLeader || server.leaving?.kind === 'lingering') {
     const message = 'skipped leadership transfer for stopping non-leader member'
     logLine(system, 'I', 'etcdserver', message)
   } else if (voters.length <= 1) {
@@ -130,12 +138,24 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
   return longest?.id
 }
 
-/** Continues a shutdown: exits after a removal, or polls for the end of a leadership transfer. */
-export function onShutdownTimer(server: ApiMember, system: System): void {
+/**
+ * Continues a shutdown: exits after a removal, or polls for the end of a leadership transfer.
+ *
+ * A removed member exits only when its background tasks have ended. If it has led, one of them may
+ * be waiting for the version of a silent peer, without a timeout before 3.6. Until then, the member
+ * serves serializable reads, and requests that need Raft time out.
+ *
+ * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
+ */
+export function onShutdownTimer(server: Server, system: System): void {
   const { leaving } = server
   if (leaving === null) return
   if (leaving.kind !== 'transferring') {
     if (leaving.kind === 'removed') reportRemoval(server, system)
+    if (server.monitor.inFlight !== null) {
+      server.leaving = { kind: 'lingering' }
+      return
+    }
     if (rejectPendingRequests(server, system) && leaving.kind === 'removed') {
       server.leaving = { kind: 'removed-by-peer', isLogged: true }
       system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)

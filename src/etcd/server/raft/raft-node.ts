@@ -87,8 +87,12 @@ function catchUpTicks(server: RaftMember, system: System): void {
   deliverTicks(server, elapsed > ticksUntilDue(raft) ? 1 : elapsed, system)
 }
 
+/** Returns true if Raft gets no more input, because the process has exited or is shutting down. */
+const isRaftStopped = ({ driver, leaving }: RaftMember): boolean =>
+  driver.isStopped || leaving?.kind === 'lingering'
+
 function deliverTicks(server: RaftMember, count: number, system: System): void {
-  if (server.driver.isStopped) return
+  if (isRaftStopped(server)) return
   try {
     tick(server.raft, count)
   } catch (error) {
@@ -135,7 +139,7 @@ export function handleRaftMessage(server: RaftMember, message: Message, system: 
   if (message.kind === 'app') recordAppendReceived(server, system)
   if (message.snapshot !== undefined) recordSnapshotMemberIds(server, message.snapshot)
   prepareRaft(server, system)
-  if (server.driver.isStopped) return
+  if (isRaftStopped(server)) return
   if (message.kind === 'heartbeat-resp' && message.context !== '')
     emitApiEvent(server, { kind: 'raft.confirmation-received', message }, system)
   try {
@@ -183,7 +187,7 @@ export function handleTransportReports(
         runRaftAction(server, () => reportSnapshot(server.raft, report.peer, report.result), system)
         break
       case 'removed':
-        if (server.leaving?.kind !== 'removed-by-peer') {
+        if (server.leaving?.kind !== 'removed-by-peer' && server.leaving?.kind !== 'lingering') {
           server.leaving = { kind: 'removed-by-peer', isLogged: false }
         }
         break
@@ -193,6 +197,7 @@ export function handleTransportReports(
 
 /** Runs an operation on the Raft node, then processes the resulting `Ready`. */
 export function runRaftAction(server: RaftMember, action: () => void, system: System): void {
+  if (server.leaving?.kind === 'lingering') return
   prepareRaft(server, system)
   action()
   driveRaft(server, system)
@@ -228,14 +233,14 @@ function proposeToRaft({ raft, rules }: RaftMember, proposal: Proposal): void {
  * requested while an entry is being applied is picked up by the running loop.
  */
 export function driveRaft(server: RaftMember, system: System): void {
-  if (server.driver.isDriving || server.driver.isStopped) return
+  if (server.driver.isDriving || isRaftStopped(server)) return
   prepareRaft(server, system)
   runReadyLoop(server, system)
 }
 
 /** The `Ready` loop itself. The caller must already have called `prepareRaft`. */
 function runReadyLoop(server: RaftMember, system: System): void {
-  if (server.driver.isDriving || server.driver.isStopped) return
+  if (server.driver.isDriving || isRaftStopped(server)) return
   server.driver.isDriving = true
   do {
     flushRaftEvents(server, system)

@@ -73,6 +73,29 @@ describe('a member that loses power', () => {
     })
   })
 
+  test.each([
+    ['3.5', '0 a\n1'],
+    ['3.6', '1 '],
+  ] as const)('on %s, decides when a removed leader exits', (version, read) => {
+    const get = (at: string, flags: string) => ({
+      at,
+      etcdctl: { run: `get a ${flags}`, to: 'm1', timeout: '1s' },
+    })
+    const steps: Steps = [
+      { at: '10s', etcdctl: { run: 'put a 1', to: 'm1' } },
+      crash,
+      { at: '27s', etcdctl: { run: 'member remove $m1', to: 'm2' } },
+      { ...get('45s', '--consistency=s'), as: 'serializable' },
+      { ...get('45s', '--consistency=l'), as: 'linearizable' },
+      { ...get('200s', '--consistency=s'), as: 'later' },
+    ]
+    expect(resultsOf(runScenario(withLeaderM1(version, steps, '205s')))).toMatchObject({
+      serializable: expect.stringContaining(read),
+      linearizable: expect.stringMatching(/^1 /),
+      later: expect.stringMatching(/^1 /),
+    })
+  })
+
   test('rejoins at once after a reboot, and resets the old streams at the next probe', () => {
     const steps: Steps = [
       { ...crash, duration: '10s' },
