@@ -142,9 +142,10 @@ function findMembersWithoutLog(run: Simulation): readonly string[] {
 }
 
 /**
- * A removal is committed, and the removed member stops permanently. A fault has kept the commit index
+ * A removal is committed, and the removed member stops. A fault has kept the commit index
  * from another member, or that member has lost it in a power failure, since the commit index is not
- * fsynced. It therefore still counts the removed member.
+ * fsynced. It therefore still counts the removed member. Restarting the removed member does not help
+ * if its log is longer: it refuses its vote, and as it knows of its removal, it never campaigns.
  *
  * Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member from a cluster of two.
  */
@@ -154,14 +155,18 @@ function findRemovedButNeeded(run: Simulation): readonly string[] {
   return removals.flatMap(({ machine, seq, event: { peerId, peerMachine } }) => {
     const index = recordsOf(run, 'membership.applied', machine).find(between(seq))?.event.index ?? 0
     const exit = findEnd(run, { machine: peerMachine, seq })
-    if (exit === undefined || members.some((member) => member.machine === peerMachine)) return []
+    if (exit === undefined) return []
+    const restarted = members.find((member) => member.machine === peerMachine)?.view
     const isUnaware = ({ machine: survivor, view }: (typeof members)[number]): boolean => {
       const own = removals.find((one) => one.machine === survivor && one.event.peerId === peerId)
       const hasFault =
         own === undefined
           ? listFaults(run).some(between(0, exit.seq))
           : recordsOf(run, 'machine.crashed', survivor).some(between(own.seq))
-      return hasFault && view.commitIndex < index
+      const getsNoVote =
+        restarted === undefined ||
+        (restarted.appliedIndex >= index && restarted.lastIndex > view.lastIndex)
+      return hasFault && view.commitIndex < index && getsNoVote
     }
     return members.some(isUnaware) ? [peerMachine] : []
   })
