@@ -13,11 +13,15 @@ import { send } from './send.ts'
  * Source: Raft thesis, section 6.4.
  */
 export function handleReadIndex(raft: Raft, request: Message): void {
-  const { incoming, outgoing } = raft.members
-  const isSingleVoter = incoming.length === 1 && outgoing.length === 0
-  if (isSingleVoter) respond(raft, request, raft.log.committed)
+  if (hasSingleVoter(raft)) respond(raft, request, raft.log.committed)
   else if (knowsCommitIndex(raft)) startRead(raft, request)
   else raft.reads.deferred.push(request)
+}
+
+/** Returns true if the configuration has one voter, which need not be this member. */
+export function hasSingleVoter(raft: Raft): boolean {
+  const { incoming, outgoing } = raft.members
+  return incoming.length === 1 && outgoing.length === 0
 }
 
 /** A new leader's commit index may lag until it has committed an entry of its own term. */

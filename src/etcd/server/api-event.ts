@@ -11,6 +11,7 @@ import type { MethodName } from '../api/methods.ts'
 import type { TypedMessage } from '../api/typed-message.ts'
 import type { Message } from '../raft/message.ts'
 import type { Raft } from '../raft/raft.ts'
+import { hasSingleVoter } from '../raft/read-index.ts'
 import type { Ready } from '../raft/ready.ts'
 import type { InternalLimits } from '../shared/limits.ts'
 import type { EntryCommand } from './apply/entry.ts'
@@ -121,6 +122,8 @@ interface Source {
   readonly leaderTerm: number
   /** Whether the member is transferring leadership, during which it drops all proposals. */
   readonly isTransferring: boolean
+  /** Whether Raft's configuration has one voter, so that a leader asks nobody about a read. */
+  readonly hasSingleVoter: boolean
   /** The machine's monotonic clock. */
   readonly clockUs: Micros
 }
@@ -134,6 +137,12 @@ export function emitApiEvent(
 ): void {
   const leaderTerm = raft.role === 'leader' ? raft.term : 0
   const isTransferring = raft.transferTarget !== 0
-  const source = { member: id, leaderTerm, isTransferring, clockUs: system.monotonic() }
+  const source = {
+    member: id,
+    leaderTerm,
+    isTransferring,
+    hasSingleVoter: hasSingleVoter(raft),
+    clockUs: system.monotonic(),
+  }
   system.emitTransient(Object.assign(details, { source }))
 }

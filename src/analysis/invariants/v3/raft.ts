@@ -34,6 +34,7 @@ export function startRaftTrack(
     id,
     promised,
     voterSets: [],
+    hadSingleVoter: source.hasSingleVoter,
     term: raft.term,
     vote: raft.vote,
     unsynced: [],
@@ -265,6 +266,7 @@ export function checkReady(context: Context, event: ApiEventOf<'raft.ready'>): v
     updateSupport(context, source.leaderTerm, raft.id, () => ({ isLeader: true }))
   raft.leaderTerm = source.leaderTerm
   raft.isTransferring = source.isTransferring
+  raft.hadSingleVoter = source.hasSingleVoter
   raft.commit = hardState?.commit ?? raft.commit
   if (raft.voterSets.length > 1) raft.voterSets = raft.voterSets.slice(-1)
 }

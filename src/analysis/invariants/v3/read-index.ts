@@ -126,8 +126,10 @@ function findCause(
   repeated: readonly string[],
 ): KnownBugName | undefined {
   const { shadow, history, profile } = context
-  const { id, voterSets } = shadow.raft
-  const soleVoter = voterSets.findLast(({ length }) => length === 1)?.[0]
+  const { id, voterSets, hadSingleVoter } = shadow.raft
+  const soleVoter = hadSingleVoter
+    ? voterSets.findLast(({ length }) => length === 1)?.[0]
+    : undefined
   if (rule === 'early' && soleVoter === id && !profile.raft.countsSelfImmediately)
     return 'read-before-first-commit'
   if (rule !== 'unconfirmed') return undefined

@@ -196,6 +196,8 @@ export interface RaftTrack {
   promised: { readonly term: number; readonly vote: number; readonly index: number }
   /** The voter IDs of each configuration that has been in effect since the last `Ready`. */
   voterSets: readonly (readonly string[])[]
+  /** Whether Raft itself, and not only the model, has had a single voter since the last `Ready`. */
+  hadSingleVoter: boolean
   term: number
   vote: number
   /** The messages of the last `Ready` that must wait for its fsync. */

@@ -254,6 +254,7 @@ function onApiEvent(
   const shadow = state.shadows.get(key)
   if (shadow === undefined) return undefined
   shadow.raft.isTransferring &&= source.isTransferring
+  shadow.raft.hadSingleVoter ||= source.hasSingleVoter
   const call = 'exchange' in event ? shadow.calls.get(event.exchange) : undefined
   let violation: Violation | undefined
   const report: Context['report'] = (invariant, problem, data, knownBug) => {
