@@ -80,7 +80,10 @@ export class Checker implements WorldSink {
     return this.retained
   }
 
-  /** The violations that an invariant attributes to a known upstream bug. They fail no run. */
+  /**
+   * The violations that an invariant attributes to a known upstream bug. They are among `violations`
+   * only with `failOnKnownBugs`.
+   */
   get exemptions(): readonly Violation[] {
     this.flush()
     return this.exempted
@@ -153,8 +156,9 @@ export class Checker implements WorldSink {
     // A client has seen a stale read, so it remains a violation even if its cause is known.
     const isExempt =
       violation.knownBug !== undefined && violation.invariant !== 'revisions-increase'
-    if (isExempt && !this.failOnKnownBugs) this.exempted.push(violation)
-    else if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
+    if (isExempt) this.exempted.push(violation)
+    if (isExempt && !this.failOnKnownBugs) return
+    if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
     else this.dropped += 1
   }
 }

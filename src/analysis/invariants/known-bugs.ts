@@ -60,6 +60,9 @@ export type KnownBugName = keyof typeof KNOWN_BUGS
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = KNOWN_BUGS
 
-/** Returns a full sentence that names and describes a known upstream bug. */
-export const describeKnownBug = (name: string): string =>
-  `This is the known upstream bug ${name}: ${DESCRIPTIONS[name]}.`
+/**
+ * Returns a full sentence that names and describes a known upstream bug.
+ * @param opening The words before the name. Default: those for a bug that explains the outcome.
+ */
+export const describeKnownBug = (name: string, opening = 'This is'): string =>
+  `${opening} the known upstream bug ${name}: ${DESCRIPTIONS[name]}.`

@@ -126,7 +126,7 @@ export function toVerdict(
 ): Verdict {
   const exemptions = simulation?.checks.exemptions ?? []
   const knownBugs = [...new Set([...failures, ...exemptions].flatMap((one) => one.knownBug ?? []))]
-  const reasons = [...failures.map(formatReason), ...knownBugs.map(describeKnownBug)]
+  const reasons = [...failures.map(formatReason), ...describeKnownBugs(knownBugs, failures)]
   const known = knownBugs.length === 0 ? {} : { knownBugs }
   if (scenario.expectedFailure !== null) {
     const mismatch = findMismatch(scenario.expectedFailure, failures, knownBugs)
@@ -141,6 +141,18 @@ export function toVerdict(
     simulation?.options.failOnKnownBugs !== true &&
     failures.every(({ knownBug }) => knownBug !== undefined)
   return { kind: isExcused ? 'expected-failure' : 'failed', reasons, ...known }
+}
+
+/** Describes the known bugs of a run, so that a reader cannot blame them for other failures. */
+function describeKnownBugs(names: readonly string[], failures: readonly FailureFacts[]): string[] {
+  const unexplained = failures.filter(({ knownBug }) => knownBug === undefined)
+  if (unexplained.length === 0 || names.length === 0)
+    return names.map((name) => describeKnownBug(name))
+  const checks = [...new Set(unexplained.map(formatCheckName))].join(', ')
+  return [
+    `No known upstream bug explains the failure of: ${checks}.`,
+    ...names.map((name) => describeKnownBug(name, 'Apart from that, the run hit')),
+  ]
 }
 
 /** Describes how the failures differ from those in `expected-failure`. Undefined if they do not. */

@@ -60,6 +60,57 @@ test('registered-but-never-started: a member may also give up because the servic
   expect(runEdited('registered-but-never-started', [edit]).verdict.kind).toBe('expected-failure')
 })
 
+test('removed-before-commit-spread: the removed member may restart, and refuse its vote', () => {
+  const options = { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['membership'] } as const
+
+  expect(runScenario(generateFuzzScenario(options, '4509')).verdict).toMatchObject({
+    kind: 'expected-failure',
+    knownBugs: expect.arrayContaining(['removed-before-commit-spread']),
+  })
+})
+
+test('read-from-removed-leader: a read is not excused if Raft still has several voters', () => {
+  const text = `cluster: 3
+steps:
+  - { at: 8s, etcdctl: move-leader $m1 }
+  - { at: 9s, etcdctl: { run: put k old, to: m1 } }
+  - { at: 12s, etcdctl: { run: member remove $m3, to: m1 } }
+  - { at: 13s, etcdctl: { run: member remove $m1, to: m1 } }
+  - { at: 13.2s, isolate: m2 }
+  - { at: 13.3s, etcdctl: { run: get k, to: m1 }, allow-failure: true }
+duration: 14s`
+  const bugs = [defect('member', { appliesRemovalToRaft: false, disconnectsRemoved: false })]
+  const run = runScenario(parseScenario(text, { file: 'c.yaml', read: () => undefined }), { bugs })
+
+  expect(run.violations).toMatchObject([
+    { message: expect.stringMatching(/read that no majority/) },
+  ])
+  expect(run.verdict.knownBugs).toBeUndefined()
+})
+
+test('a known bug is not presented as the cause of a failure that it does not explain', () => {
+  const edit = addStep('{ at: 1s, etcdctl: lease revoke 99 }')
+  const { verdict } = runEdited('lock-without-lease', [NOT_EXPECTED, edit])
+
+  expect(verdict.kind === 'failed' && verdict.reasons.slice(-2)).toEqual([
+    expect.stringMatching(/^No known upstream bug explains the failure of: \S/),
+    expect.stringMatching(
+      /^Apart from that, the run hit the known upstream bug lock-without-lease/,
+    ),
+  ])
+})
+
+test('failing on known bugs names all of them, even if they violate the same invariant', () => {
+  const scenario = generateFuzzScenario(
+    { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['traffic'] },
+    '38',
+  )
+
+  expect(runScenario(scenario, { failOnKnownBugs: true }).verdict.knownBugs).toEqual(
+    expect.arrayContaining(['progress-overtakes-events', 'progress-before-start-revision']),
+  )
+})
+
 describe('another cause with the same symptom is not excused', () => {
   const cases: readonly [KnownBugName, string, readonly Edit[], RunOptions['bugs']?][] = [
     [
