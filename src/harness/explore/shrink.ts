@@ -8,9 +8,7 @@
 
 import { throwIssue } from '../../base/errors.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { isRequestAction } from '../../world/runtime/action-properties.ts'
-import { withoutTrigger } from '../../world/runtime/triggers.ts'
-import { type FailureFacts, signatureOf } from '../run/failure.ts'
+import { type FailureFacts, failureNameOf, signatureOf } from '../run/failure.ts'
 import { withoutChecks } from '../run/recording.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { serializeScenario } from '../scenario/serialize.ts'
@@ -120,10 +118,9 @@ function withChecks(scenario: Scenario, failure: FailureFacts, extensions: Exten
       .filter((other) => signatureOf(other) !== signatureOf(failure))
   const checked = scenario.steps.map((step) => ({ ...step, check: { location: null } }))
   const failing = listOthers(checked).flatMap(({ kind, name }) => (kind === 'step' ? name : []))
-  const fails = (action: Action) =>
-    failing.includes(isRequestAction(action) ? action.id : action.kind)
+  const fails = (action: Action) => failing.includes(failureNameOf(action))
   const steps = checked.map(({ check, ...step }) =>
-    step.actions.map(withoutTrigger).some(fails) ? step : { ...step, check },
+    step.actions.some(fails) ? step : { ...step, check },
   )
   const allowsEtcdFailure = listOthers(steps).some(({ kind }) => kind === 'system')
   return { ...scenario, steps, allowsEtcdFailure }

@@ -5,6 +5,9 @@ import {
   type TimelineEvent,
 } from '../../analysis/render/violation-timeline.ts'
 import type { SimTime } from '../../base/time.ts'
+import type { Action } from '../../world/runtime/action.ts'
+import { isRequestAction } from '../../world/runtime/action-properties.ts'
+import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { SourceLocation } from '../scenario/issues.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
@@ -68,6 +71,12 @@ export const signatureOf = ({ kind, name, signature }: FailureFacts): string =>
 /** Returns the name of the invariant, the kind of assertion, or the name of the step that failed. */
 export const formatCheckName = (failure: FailureFacts): string =>
   signatureOf(failure).split(' ')[1] ?? ''
+
+/** Returns the `name` of the failure of a step: the ID of its request, or else its kind. */
+export function failureNameOf(step: Action): string {
+  const action = withoutTrigger(step)
+  return isRequestAction(action) ? action.id : action.kind
+}
 
 const MAX_TIMELINES = 20
 

@@ -59,3 +59,14 @@ duration: 7s
     { received: expect.stringContaining('requested lease not found') },
   ])
 })
+
+test('allows a request that is still waiting for its event to remain pending', () => {
+  const text = `cluster: 1
+steps: [{ at: 1s, when: { kind: raft.snapshot-taken }, etcdctl: get k, allow-failure: true }]
+expect: [{ at: 5s, leader: none }]
+duration: 5s`
+  const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
+  const shrunk = shrink(scenario, { shouldStop: () => true }).scenario
+
+  expect(runScenario(shrunk).failures.map(({ kind }) => kind)).toEqual(['expectation'])
+})

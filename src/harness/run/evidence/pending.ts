@@ -3,9 +3,8 @@
 
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'
-import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
-import type { FailureFacts } from '../failure.ts'
+import { type FailureFacts, failureNameOf } from '../failure.ts'
 import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
 
@@ -26,7 +25,7 @@ export function examinePending(input: EvidenceInput): Finding<PendingEvidence> {
     return [
       {
         kind: 'step',
-        name: withoutTrigger(actions.at(-1) ?? { kind: 'heal' }).kind,
+        name: failureNameOf(actions.at(-1) ?? { kind: 'heal' }),
         signature: 'step pending',
         message: `A step at ${formatDuration(at)} never ran: ${reason}.`,
         hint: 'Change the step, or add `allow-failure: true` to it.',
