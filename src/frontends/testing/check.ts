@@ -188,7 +188,7 @@ export async function check(
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
   const { timeline, faultsEndAt } = baseline
   const profile = createProfile({ ...baseline, origin: timeline.origin, end: faultsEndAt })
-  const createTally = () => new SearchTally([], listSituations(profile))
+  const createTally = () => new SearchTally({}, listSituations(profile))
   let tally = createTally()
   const run: Run = async (list, worldSeed) => {
     const outcome = await runOnce(list, worldSeed)

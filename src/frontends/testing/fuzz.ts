@@ -15,7 +15,7 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
 import { collectCoverage } from '../../harness/explore/coverage.ts'
 import type { Extensions } from '../../harness/explore/failure.ts'
-import { DEFAULT_SHRINK_TIME_US, SearchTally } from '../../harness/explore/search.ts'
+import { DEFAULT_SHRINK_TIME_US, SearchTally, watchBugs } from '../../harness/explore/search.ts'
 import { shrinkToFiles } from '../../harness/explore/shrink.ts'
 import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
@@ -58,6 +58,7 @@ export interface FuzzResult {
   readonly knownBugs: Readonly<Record<string, readonly number[]>>
 }
 
+const KINDS = listOf(oneOf(...FUZZ_KINDS))
 const RANGE = objectWith({ from: integer(0), to: integer(0) })
 
 const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
@@ -66,7 +67,10 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
     expected: 'a range of integers that is not empty, such as { from: 1, to: 100 }',
     accepts: (seeds) => RANGE.accepts(seeds) && Object(seeds).from <= Object(seeds).to,
   },
-  kinds: listOf(oneOf(...FUZZ_KINDS)),
+  kinds: {
+    expected: `${KINDS.expected}, with at least one item`,
+    accepts: (kinds) => KINDS.accepts(kinds) && Object(kinds).length > 0,
+  },
   allowQuorumLoss: BOOLEAN,
   invariants: SIMULATION_OPTIONS.invariants,
   bugs: SIMULATION_OPTIONS.bugs,
@@ -78,8 +82,8 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
 /**
  * Runs the fuzzer of `etcdsim fuzz`, with your own invariants and injected bugs. Each seed generates
  * a cluster, its clients and its faults. The search ends at the first run that fails, which is shrunk
- * to a scenario file in `.etcdsim/`. It also fails if no fault had an effect, or if one of the
- * `invariants` received no event.
+ * to a scenario file in `.etcdsim/`. It also fails if no fault had an effect, if one of the
+ * `invariants` received no event, or if a custom bug changed no decision.
  *
  * @throws An error with the failure of the shrunk scenario, its last events, and a command that
  *   reruns the test on it. A `SimError` for an invalid option.
@@ -94,7 +98,8 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
 export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult> {
   validateOptions('fuzz', options, FUZZ_OPTIONS)
   const { seeds = { from: 1, to: 100 }, kinds = [], allowQuorumLoss = false } = options
-  const { invariants = [], bugs = [], failOnKnownBugs = false } = options
+  const { invariants = [], failOnKnownBugs = false } = options
+  const { bugs, listIdleBugs } = watchBugs(options.bugs)
   const fuzzOptions = {
     etcdVersion: requireEtcdVersion(options.etcdVersion ?? DEFAULT_ETCD_VERSION),
     allowQuorumLoss,
@@ -105,7 +110,7 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
     shrinkTime === undefined ? DEFAULT_SHRINK_TIME_US : requireDuration(shrinkTime, 'shrinkTime')
   const extensions = { invariants, bugs, failOnKnownBugs, allowIdleInvariants: true }
   const test = identifyTest(undefined)
-  const tally = new SearchTally(invariants.map(({ name }) => name))
+  const tally = new SearchTally(extensions)
   const knownBugs: Record<string, number[]> = {}
   const { scenarioFile } = findReplay(test) ?? {}
   if (scenarioFile !== undefined) {
@@ -120,7 +125,8 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
     const scenario = generateFuzzScenario(fuzzOptions, String(seed), extensions)
     const run = runScenario(scenario, extensions)
     options.onRun?.(run)
-    tally.add({ totals: run.totals, evidence: run.evidence, coverage: collectCoverage(run) })
+    const { totals, evidence } = run
+    tally.add({ totals, evidence, coverage: collectCoverage(run), idleBugs: listIdleBugs() })
     for (const name of run.verdict.knownBugs ?? [])
       knownBugs[name] = [...(knownBugs[name] ?? []), seed]
     if (run.verdict.kind === 'failed') throw shrinkFailure(run, extensions, { test, shrinkTimeUs })

@@ -3,10 +3,12 @@
 // functions of a test.
 
 import { formatCount } from '../../base/text/format-count.ts'
+import { wrapHooks } from '../../world/runtime/bug-hooks.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../run/evidence/faults.ts'
 import type { RunTotals } from '../run/totals.ts'
 import type { Evidence } from '../run/verdict.ts'
 import { COVERAGE_POINTS } from './coverage.ts'
+import type { Extensions } from './failure.ts'
 
 /** The parts of a run, or of its report, that a search adds up. */
 interface SearchedRun {
@@ -16,6 +18,8 @@ interface SearchedRun {
   readonly generatedFaults?: FaultCounts | undefined
   /** The invariants that had nothing to check. Default: those in `totals`. */
   readonly idleInvariants?: readonly string[]
+  /** See `watchBugs`. */
+  readonly idleBugs?: readonly string[]
   /** The result of `collectCoverage`. */
   readonly coverage?: readonly string[]
 }
@@ -26,6 +30,31 @@ export const DEFAULT_SHRINK_TIME_US = 30_000_000
 /** A situation is rare if fewer than this share of the runs reach it. */
 const RARE_SHARE = 0.2
 
+const listCustomBugs = (bugs: Extensions['bugs'] = []): readonly string[] =>
+  bugs.flatMap((bug) => (typeof bug === 'string' ? [] : bug.name))
+
+/**
+ * Returns bugs that behave like the given ones, and a function that lists the custom bugs that have
+ * changed no decision so far. Reading a constant cannot be observed, so changing one always counts.
+ */
+export function watchBugs(given: Extensions['bugs'] = []) {
+  const idle = new Set(listCustomBugs(given))
+  const bugs = given.map((bug) => {
+    if (typeof bug === 'string') return bug
+    return wrapHooks(
+      bug,
+      (faulty, correct) =>
+        (...args) => {
+          const decision = faulty(...args)
+          if (idle.has(bug.name) && decision !== correct(...args)) idle.delete(bug.name)
+          return decision
+        },
+      () => idle.delete(bug.name),
+    )
+  })
+  return { bugs, listIdleBugs: (): readonly string[] => [...idle] }
+}
+
 /** Adds up the runs of a search, and decides whether it has tested anything. */
 export class SearchTally {
   runs = 0
@@ -33,13 +62,15 @@ export class SearchTally {
   /** For each coverage point, the number of runs that reached it. */
   readonly situations: Record<string, number>
   private idleInvariants: readonly string[]
+  private idleBugs: readonly string[]
 
   /**
-   * @param invariants The names of the user's invariants, each of which must check something.
+   * @param extensions The user's invariants must each check something, and the bugs must each act.
    * @param points The situations to count. Default: those of the fuzzer.
    */
-  constructor(invariants: readonly string[] = [], points = COVERAGE_POINTS) {
-    this.idleInvariants = invariants
+  constructor({ invariants = [], bugs }: Extensions = {}, points = COVERAGE_POINTS) {
+    this.idleInvariants = invariants.map(({ name }) => name)
+    this.idleBugs = listCustomBugs(bugs)
     this.situations = Object.fromEntries(points.map((name) => [name, 0]))
   }
 
@@ -51,6 +82,7 @@ export class SearchTally {
       idleInvariants = run.totals?.idleInvariants,
     } = run
     this.runs += 1
+    this.idleBugs = this.idleBugs.filter((name) => run.idleBugs?.includes(name) ?? true)
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
     for (const name of coverage) this.situations[name] = (this.situations[name] ?? 0) + 1
     this.idleInvariants = this.idleInvariants.filter(
@@ -63,12 +95,17 @@ export class SearchTally {
     return `${this.faults.effective} of ${formatCount(this.faults.applied, 'fault')} took effect`
   }
 
-  /** Returns a sentence for each of the user's invariants that no run gave anything to check. */
-  describeIdleInvariants(): readonly string[] {
-    return this.idleInvariants.map(
+  /** Returns a sentence for each of the user's invariants and bugs that no run has used. */
+  describeIdleExtensions(): readonly string[] {
+    const bugs = this.idleBugs.map(
+      (name) =>
+        `The bug "${name}" changed no decision in any run. Check that this etcd version uses its hook, or choose runs that reach it.`,
+    )
+    const invariants = this.idleInvariants.map(
       (name) =>
         `The invariant "${name}" received no event in any run. Check its "kinds", or choose runs that have those events.`,
     )
+    return [...invariants, ...bugs]
   }
 
   /** Returns the reasons why the search fails although no run has failed, as full sentences. */
@@ -76,7 +113,7 @@ export class SearchTally {
     const { applied, effective } = this.faults
     // Some seeds of the fuzzer plan no fault on purpose, and such a seed can be run alone.
     const isIdle = effective === 0 && (applied > 0 || this.runs > 1)
-    return [...(isIdle ? [IDLE_FAULTS] : []), ...this.describeIdleInvariants()]
+    return [...(isIdle ? [IDLE_FAULTS] : []), ...this.describeIdleExtensions()]
   }
 
   /** Returns lines that say how many runs reached each rare situation. Empty without fuzz runs. */

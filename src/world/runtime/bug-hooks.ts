@@ -1,4 +1,5 @@
 import { throwIssue } from '../../base/errors.ts'
+import { findClosestName } from '../../base/text/suggest.ts'
 import { type DiscoveryRules, REAL_DISCOVERY_RULES } from '../../etcd/discovery/bug-hooks.ts'
 import { type GoRaftRules, REAL_GORAFT_RULES } from '../../etcd/goraft/bug-hooks.ts'
 import { CORRECT_RAFT_HOOKS, type RaftHooks } from '../../etcd/raft/bug-hooks.ts'
@@ -62,9 +63,70 @@ export interface InjectedBug {
   readonly description: string
 }
 
-/** Returns the correct hooks with the given bugs injected, in order. */
+/**
+ * Returns the correct hooks with the given bugs injected, in order.
+ *
+ * @throws {SimError} BUG_INVALID.
+ */
 export function injectBugs(bugs: readonly InjectedBug[], limits: InternalLimits = {}): WorldHooks {
-  return bugs.reduce((hooks, bug) => bug.inject(hooks), { ...CORRECT_HOOKS, limits })
+  return bugs.reduce((hooks, bug) => injectBug(bug, hooks), { ...CORRECT_HOOKS, limits })
+}
+
+/** Returns the hooks by their names, such as `raft.majority`. Limits are optional, and left out. */
+const flatten = ({ limits: _, ...components }: WorldHooks): ReadonlyMap<string, unknown> =>
+  new Map(
+    Object.entries(components).flatMap(([component, hooks]) =>
+      Object.entries(hooks ?? {}).map(([name, hook]) => [`${component}.${name}`, hook] as const),
+    ),
+  )
+
+/** Injects a bug and checks the result, since the types of a custom bug may not have been checked. */
+function injectBug(bug: InjectedBug, hooks: WorldHooks): WorldHooks {
+  const result = bug.inject(hooks)
+  const [before, after] = [flatten(hooks), flatten(Object(result))]
+  const reject = (problem: string, hint: string): never =>
+    throwIssue({ code: 'BUG_INVALID', message: `The bug "${bug.name}" ${problem}.`, hint })
+  for (const name of after.keys()) {
+    if (before.has(name)) continue
+    const closest = findClosestName(name, [...before.keys()])
+    const hint = closest ? `Did you mean "${closest}"?` : 'The type WorldHooks lists the hooks.'
+    reject(`sets the unknown hook "${name}"`, hint)
+  }
+  const copyHint =
+    'Return a copy of all hooks, such as { ...hooks, raft: { ...hooks.raft, majority } }.'
+  for (const [name, hook] of before) {
+    if (typeof after.get(name) !== typeof hook)
+      reject(`returns no ${typeof hook} for the hook "${name}"`, copyHint)
+  }
+  return result.limits === undefined ? reject('returns no "limits"', copyHint) : result
+}
+
+type Hook = (...args: unknown[]) => unknown
+
+/**
+ * Returns a copy of a bug in which each function that the bug replaces has gone through `wrap`.
+ * @param onConstant Called if the bug changes a hook that is not a function.
+ */
+export function wrapHooks(
+  bug: InjectedBug,
+  wrap: (faulty: Hook, correct: Hook) => Hook,
+  onConstant?: () => void,
+): InjectedBug {
+  const inject = (hooks: WorldHooks): WorldHooks => {
+    const injected = injectBug(bug, hooks)
+    const components = Object.entries(injected).map(([component, own]) => {
+      const wrapped = Object.entries<unknown>(own).map(([name, faulty]) => {
+        const correct = Object(hooks)[component]?.[name]
+        if (faulty === correct) return [name, faulty]
+        if (typeof faulty === 'function') return [name, wrap(faulty.bind(own), correct)]
+        onConstant?.()
+        return [name, faulty]
+      })
+      return [component, Object.fromEntries(wrapped)]
+    })
+    return Object.fromEntries(components)
+  }
+  return { ...bug, inject }
 }
 
 /**

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { loadExtensions } from '../../../src/frontends/cli/run/extensions.ts'
 import { type FuzzSearchOptions, fuzz } from '../../../src/frontends/testing/testing.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
-import { type Invariant, runScenario } from '../../../src/index.ts'
+import { type InjectedBug, type Invariant, runScenario } from '../../../src/index.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const tutorial = readFileSync('docs/tutorials/properties.md', 'utf8')
@@ -113,7 +113,22 @@ test('fails if an invariant received no event', async () => {
   await expect(search).rejects.toThrow('The invariant "forbidden" received no event in any run.')
 })
 
+test('fails if a bug changed no decision', async () => {
+  const majority = (voters: number) => Math.floor(voters / 2) + 1
+  const same: InjectedBug = {
+    name: 'same',
+    replaces: 'raft.majority',
+    description: 'Decides as the correct hook does.',
+    inject: (hooks) => ({ ...hooks, raft: { ...hooks.raft, majority } }),
+  }
+
+  await expect(fuzz({ ...BOOTSTRAPS, bugs: [same] })).rejects.toThrow(
+    'The bug "same" changed no decision in any run.',
+  )
+})
+
 test.each([
+  [{ kinds: [] }, 'at least one item'],
   [{ seed: 1 }, 'Unknown option "seed"'],
   [{ seeds: { from: 2, to: 1 } }, 'seeds'],
   [{ kinds: ['members'] }, 'kinds'],
@@ -147,6 +162,18 @@ describe('the command', () => {
     const { code, err } = await search(writeModule('idle.ts', 'member.removed'))
 
     expect([code, err]).toEqual([1, expect.stringContaining('"own" received no event')])
+  })
+
+  test('fails if a bug of the module changed no decision, and only then', async () => {
+    const acts = `{ name: 'acts', inject: (h) => ({ ...h, raft: { ...h.raft, mayCampaign: (hasChange) => Number(!hasChange) } }) }`
+    const idle = `{ name: 'idle', inject: (h) => ({ ...h, goraft: { ...h.goraft, quorum: () => 1 } }) }`
+    writeFileSync('two.mjs', `export const bugs = [${acts}, ${idle}]`)
+    const { code, err } = await search('two.mjs')
+
+    expect([code, err.match(/"\w+" changed no decision/g)]).toEqual([
+      1,
+      ['"idle" changed no decision'],
+    ])
   })
 
   test('applies a module to the faults that it adds to a file', async () => {
@@ -184,10 +211,18 @@ describe('the command', () => {
     ).toMatchObject({ code: 0 })
   }, 120_000)
 
+  const withBug = (hooks: string) =>
+    `export const bugs = [{ name: 'b', inject: (h) => (${hooks}) }]`
+
   test.each([
     ['missing.ts', undefined, 'cannot be loaded'],
     ['empty.ts', 'export const invariant = 1', 'exports no invariant and no bug'],
     ['shape.ts', 'export const bugs = [{}]', 'must export as "bugs"'],
+    ['singular.ts', `${withBug('h')}; export const invariant = 1`, 'instead of "invariants"'],
+    ['typo.ts', withBug('{ ...h, raft: { ...h.raft, majorty() {} } }'), 'mean "raft.majority"'],
+    ['partial.ts', withBug('{ ...h, raft: {} }'), '"b" returns no boolean for the hook "raft.'],
+    ['nothing.ts', withBug('undefined'), '"b" returns no function'],
+    ['throws.ts', withBug('{ ...h, raft: { ...h.raft, majority: (n) => n.a.b } }'), 'error in "b"'],
   ])('rejects the module %s', async (name, text, message) => {
     if (text !== undefined) writeFileSync(name, text)
     const { code, err } = await search(name)

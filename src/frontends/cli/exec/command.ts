@@ -143,7 +143,7 @@ class ExecJob {
       if (limits.hasBailed) abortOthers()
       return execution && { execution, faults }
     })
-    const tally = new SearchTally([], listSituations(profile))
+    const tally = new SearchTally({}, listSituations(profile))
     const group = {
       name: 'exec',
       file: 'exec',

@@ -36,6 +36,8 @@ export interface RunReport {
   readonly generatedFaults?: FaultCounts | undefined
   /** For `fuzz FILE`, the invariants of `--module` that had nothing to check. */
   readonly idleInvariants?: readonly string[]
+  /** The bugs of `--module` that had changed no decision in this run's process. Absent without such bugs. */
+  readonly idleBugs?: readonly string[]
   /** For `fuzz FILE`, the name of the check that failed, or of the cause of a stuck cluster. */
   readonly problem?: string
   /**

@@ -148,7 +148,7 @@ async function runOnce(
     reporter,
     limits,
     isSearch: options.isSearch === true,
-    tally: new SearchTally(extensions.invariants.map(({ name }) => name)),
+    tally: new SearchTally(extensions),
     err: terminal.err,
     onRun: (finished) => shrinker?.add(finished),
   }).finally(pool.close)

@@ -6,11 +6,12 @@ import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import type * as Sucrase from 'sucrase'
 import { startChecks } from '../../../analysis/invariants/registry.ts'
-import { throwIssue } from '../../../base/errors.ts'
+import { SimError, throwIssue } from '../../../base/errors.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import type { Extensions } from '../../../harness/explore/failure.ts'
 import { createWorldExtensions } from '../../../harness/run/compile.ts'
 import { SIMULATION_OPTIONS } from '../../../harness/run/simulation-options.ts'
+import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/runtime/bug-hooks.ts'
 
 /** The options that change how every run of a job is checked. Plain JSON data. */
 export interface ExtensionOptions {
@@ -53,6 +54,10 @@ function readExports(path: string): Extensions {
     if (!accepts(value)) throwBadModule(path, `must export as "${name}" ${expected}`)
   }
   if (invariants.length + bugs.length === 0) throwBadModule(path, 'exports no invariant and no bug')
+  for (const name of ['invariant', 'bug']) {
+    if (name in Object(exported) && !(`${name}s` in Object(exported)))
+      throwBadModule(path, `exports "${name}" instead of "${name}s"`)
+  }
   // An error in the user's code must not be reported as a defect in etcdsim.
   const guarded = invariants.map((invariant): typeof invariant =>
     Object.assign(Object.create(invariant), {
@@ -62,7 +67,21 @@ function readExports(path: string): Extensions {
         ),
     }),
   )
-  return { invariants: guarded, bugs }
+  return {
+    invariants: guarded,
+    bugs: bugs.map((bug) => (typeof bug === 'string' ? bug : guardBug(path, bug))),
+  }
+}
+
+function guardBug(path: string, bug: InjectedBug): InjectedBug {
+  blameModule(path, `cannot inject "${bug.name}"`, () => injectBugs([bug]))
+  const problem = `threw an error in "${bug.name}"`
+  return wrapHooks(
+    bug,
+    (hook) =>
+      (...args) =>
+        blameModule(path, problem, () => hook(...args)),
+  )
 }
 
 /** Loads a CommonJS, ES or TypeScript module. Node 20 cannot load TypeScript by itself. */
@@ -83,6 +102,8 @@ function blameModule<T>(path: string, problem: string, call: () => T): T {
   try {
     return call()
   } catch (thrown) {
+    const [issue] = thrown instanceof SimError ? thrown.issues : []
+    if (issue?.code === 'BUG_INVALID') throwIssue({ ...issue, code: 'CLI_BAD_MODULE', file: path })
     const [reason] = String(Object(thrown).message ?? thrown).split('\n')
     return throwBadModule(path, `${problem}: ${reason?.replace(/\.$/, '')}`)
   }

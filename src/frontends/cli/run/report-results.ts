@@ -58,7 +58,7 @@ export async function reportRuns(
   })
   if (!succeeded || completed === 0) return succeeded && count === 0
   const problems = isSearch ? tally.listProblems() : []
-  const warnings = isSearch ? [] : tally.describeIdleInvariants().map((text) => `warning: ${text}`)
+  const warnings = isSearch ? [] : tally.describeIdleExtensions().map((text) => `warning: ${text}`)
   for (const line of [...problems, ...warnings]) err(`${line}\n`)
   return problems.length === 0
 }

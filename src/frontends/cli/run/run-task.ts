@@ -1,6 +1,7 @@
 import { assertDefined } from '../../../base/assert.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { collectCoverage } from '../../../harness/explore/coverage.ts'
+import { watchBugs } from '../../../harness/explore/search.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { formatReproCommand, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -107,10 +108,12 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
   const { bugs, needsTraceHash, needsCoverage, traceOn } = settings
   const traces = settings.trace === undefined ? null : new TraceFolder(settings.trace)
   const baseline = settings.baseline === undefined ? null : new BaselineTraces(settings.baseline)
-  const extensions = loadExtensions(settings.extensions, bugs)
+  const loaded = loadExtensions(settings.extensions, bugs)
+  const watched = watchBugs(loaded.bugs)
+  const extensions = { ...loaded, bugs: watched.bugs }
   const faults = settings.faults === undefined ? null : new FaultRunner(settings.faults, extensions)
   const findScenario = createScenarioLookup(settings)
-  return async (task) => {
+  const runTask = async (task: RunTask): Promise<RunReport> => {
     const scenario = await findScenario(task)
     const bare = createBareReport({ ...task, scenario }, settings)
     const withFaults = await faults?.report(scenario, task)
@@ -129,4 +132,6 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
     const details = faults === null ? report.details : [...report.details, NO_FAULT_INJECTED]
     return { ...report, details, ...(needsCoverage ? { coverage: collectCoverage(run) } : {}) }
   }
+  if (loaded.bugs.every((bug) => typeof bug === 'string')) return runTask
+  return async (task) => ({ ...(await runTask(task)), idleBugs: watched.listIdleBugs() })
 }
