@@ -52,8 +52,10 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
     ...new Set([...scenario.bugs, ...extraBugs.filter((bug) => typeof bug === 'string')]),
   ]
   const extensions = extensionsOf(options)
-  const { fuzz: _, ...original } = { ...withoutImpossibleSteps(scenario), seed, bugs }
-  const { run, failures } = attempt(original, extensions)
+  const { fuzz, ...original } = { ...withoutImpossibleSteps(scenario), seed, bugs }
+  // Without `fuzz`, a generated expectation that could not have failed would count as a failure.
+  const isFuzzRun = fuzz !== undefined && seed === scenario.seed
+  const { run, failures } = attempt(isFuzzRun ? { ...original, fuzz } : original, extensions)
   // A violation of the user's own invariant is what the user was looking for.
   const isOwn = ({ name }: FailureFacts) => options.invariants?.some((own) => own.name === name)
   const first = failures.find(isOwn) ?? findMainFailure(failures)
