@@ -143,7 +143,8 @@ export function toGroup<S>(
     kinds: kinds as readonly CheckerEventKind[],
     create: () => ({ inner: invariant.create(), events: 0 }),
     clone: ({ inner, events }) => ({ inner: invariant.clone(inner), events }),
-    countChecked: ({ inner, events }) => invariant.countChecked?.(inner) ?? events,
+    countChecked: ({ inner, events }) =>
+      events === 0 ? 0 : (invariant.countChecked?.(inner) ?? events),
     onEvent(state, record, isTransient) {
       state.events += 1
       const result = invariant.onEvent(state.inner, record, isTransient)

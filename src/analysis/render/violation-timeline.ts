@@ -91,11 +91,13 @@ export const toTimelineEvent = (recorded: TraceRecord): TimelineEvent => ({
 })
 
 /**
- * Returns true for actions that the timeline omits: routine ones, and those that undo a fault. An
- * etcdctl command is kept, because it may change the cluster.
+ * Returns true for actions that the timeline omits: routine ones, those that undo a fault, and
+ * triggers, whose actions appear when they fire. An etcdctl command is kept, because it may change
+ * the cluster.
  */
 const isIgnored = (action: Action): boolean =>
   action.kind === 'select' ||
+  action.kind === 'trigger' ||
   hasProperty(action, 'recovery') ||
   (hasProperty(action, 'traffic') && action.kind !== 'etcdctl')
 

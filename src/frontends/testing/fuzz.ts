@@ -3,10 +3,10 @@ import {
   BOOLEAN,
   FUNCTION,
   integer,
-  listOf,
   type OptionRules,
   objectWith,
   oneOf,
+  requireArgument,
   STRING,
   validateOptions,
 } from '../../base/arguments.ts'
@@ -58,7 +58,6 @@ export interface FuzzResult {
   readonly knownBugs: Readonly<Record<string, readonly number[]>>
 }
 
-const KINDS = listOf(oneOf(...FUZZ_KINDS))
 const RANGE = objectWith({ from: integer(0), to: integer(0) })
 
 const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
@@ -68,8 +67,8 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
     accepts: (seeds) => RANGE.accepts(seeds) && Object(seeds).from <= Object(seeds).to,
   },
   kinds: {
-    expected: `${KINDS.expected}, with at least one item`,
-    accepts: (kinds) => KINDS.accepts(kinds) && Object(kinds).length > 0,
+    expected: 'an array with at least one item',
+    accepts: (kinds) => Array.isArray(kinds) && kinds.length > 0,
   },
   allowQuorumLoss: BOOLEAN,
   invariants: SIMULATION_OPTIONS.invariants,
@@ -98,6 +97,8 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
 export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult> {
   validateOptions('fuzz', options, FUZZ_OPTIONS)
   const { seeds = { from: 1, to: 100 }, kinds = [], allowQuorumLoss = false } = options
+  for (const kind of kinds)
+    requireArgument('item in option "kinds" of fuzz', kind, oneOf(...FUZZ_KINDS))
   const { invariants = [], failOnKnownBugs = false } = options
   const { bugs, listIdleBugs } = watchBugs(options.bugs)
   const fuzzOptions = {

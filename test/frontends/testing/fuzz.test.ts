@@ -113,6 +113,19 @@ test('fails if an invariant received no event', async () => {
   await expect(search).rejects.toThrow('The invariant "forbidden" received no event in any run.')
 })
 
+test('fails if an invariant received no event, whatever it claims to have checked', async () => {
+  const invariants = [{ ...forbid('member.removed'), countChecked: () => 1 }]
+
+  await expect(fuzz({ ...BOOTSTRAPS, invariants })).rejects.toThrow('received no event')
+})
+
+test('shrinks the failure of the fuzz run, and not an expectation that was vacuous in it', async () => {
+  const seeds = { from: 4508, to: 4508 }
+  const search = fuzz({ kinds: ['bootstrap'], seeds, failOnKnownBugs: true, shrinkTime: '1m' })
+
+  await expect(search).rejects.toThrow(/^There was no workload.finished/)
+})
+
 test('fails if a bug changed no decision', async () => {
   const majority = (voters: number) => Math.floor(voters / 2) + 1
   const same: InjectedBug = {
@@ -131,7 +144,7 @@ test.each([
   [{ kinds: [] }, 'at least one item'],
   [{ seed: 1 }, 'Unknown option "seed"'],
   [{ seeds: { from: 2, to: 1 } }, 'seeds'],
-  [{ kinds: ['members'] }, 'kinds'],
+  [{ kinds: ['members'] }, '"kinds" of fuzz: "members"'],
   [{ etcdVersion: '3.3' }, 'Unsupported etcd version'],
   [{ bugs: ['no-such-bug'] }, 'Unknown bug'],
   [{ invariants: [{}] }, 'invariants'],

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import {
   type InjectedBug,
   type Invariant,
@@ -156,4 +157,26 @@ test.each([
   })
 
   expect(elected).toEqual(expected)
+})
+
+test('the events of a violation leave out a trigger that has not fired', () => {
+  const text = `cluster: 1
+steps:
+  - { at: 1s, when: { kind: raft.snapshot-taken }, pause: m1, allow-failure: true }
+  - { at: 5s, crash: m1 }
+duration: 6s`
+  const noCrash: Invariant<null> = {
+    name: 'no-crash',
+    description: 'No machine crashes.',
+    kinds: ['machine.crashed'],
+    create: () => null,
+    clone: () => null,
+    onEvent: (_, { t, seq }) => ({ invariant: 'no-crash', message: '', at: t, seq, causes: [seq] }),
+  }
+  const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
+  const { failures } = runScenario(scenario, { invariants: [noCrash] })
+  const events = JSON.stringify(failures.find(({ name }) => name === 'no-crash')?.events)
+
+  expect(events).toContain('becomes leader')
+  expect(events).not.toContain('pause')
 })
