@@ -19,6 +19,12 @@ Membership and bootstrap:
     etcd: Exits only when that request has ended. It has no timeout on 3.4 and 3.5, where the process was still running 28 s later
     simulator: Exits without waiting. Only a removed member waits
     evidence: measured
+  version-request-to-silent-peer:
+    releases: ["3.4", "3.5"]
+    when: The leader asks a peer that stays silent for its version
+    etcd: Waits until TCP gives up retransmitting. A removed leader was still running 178 s after the peer had lost power
+    simulator: Gives up after 165 s, as TCP keep-alive would, and a removed leader then exits
+    evidence: measured
   exit-code-before-ready:
     releases: ["3.5"]
     when: A server stops before it was ready, such as a removed member that is started again
@@ -329,12 +335,6 @@ Flags:
     etcd: Listens on the socket, and accepts such URLs in `--initial-cluster`, `--cors` and MemberAdd
     simulator: Accepts listen and advertise URLs as etcd does, with a warning, but opens no socket. Rejects them elsewhere, as 3.4 does
     evidence: measured
-  config-file-keys:
-    releases: ["3.5", "3.6", "3.7"]
-    when: A configuration file has a value of the wrong type for a key that is newer than 3.4 and not simulated, or, from 3.6 on, a `discovery-fallback` or `experimental-snapshot-catch-up-entries`
-    etcd: Rejects the value, ignores the second key, and on 3.6 applies the third
-    simulator: Accepts the value, validates the second key and ignores the third
-    evidence: source
 
 Log:
   json-log:

@@ -37,7 +37,7 @@ events:
   etcd.configured: etcd parsed its configuration and inspected its data directory.
   server.listening: etcd opened its ports.
   etcd.failed: etcd reported the error with which it exits.
-  etcd.setting-ignored: A variable or a key in the configuration file sets a flag that only other etcd versions have.
+  etcd.setting-ignored: A variable sets a flag that only other etcd versions have, or a configuration file has a key that is named after a flag but that this version does not read.
   etcd.version-refused: etcd refused data or a cluster of another version.
   cluster.version-changed: A member applied a new cluster version.
   cluster.created: A member bootstrapped a cluster with a new ID.

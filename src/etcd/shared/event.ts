@@ -43,7 +43,8 @@ export type EtcdEvent =
    */
   | { readonly kind: 'etcd.failed'; readonly error: string }
   /**
-   * An environment variable or a configuration key sets a flag that only other etcd versions have.
+   * A variable sets a flag that only other etcd versions have, or a configuration file has the name of
+   * a flag as a key that this version does not read.
    */
   | { readonly kind: 'etcd.setting-ignored'; readonly flag: string; readonly etcdVersion: string }
   /** etcd 3.x: this process started as a proxy, which forwards requests and is not a member. */

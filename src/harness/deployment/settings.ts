@@ -8,6 +8,7 @@ import {
 } from '../../analysis/diagnosis/facts/flags.ts'
 import { variableOf } from '../../base/text/flag-variable.ts'
 import { ALL_FLAGS } from '../../etcd/server/options/flag-table.ts'
+import { findDiscoveryConfig } from '../scenario/discovery-address.ts'
 import type { Member, Word } from './deployment.ts'
 import { findLine } from './importers/environment.ts'
 
@@ -46,6 +47,13 @@ export const findConfigPath = (launch: Launch): Setting | undefined =>
 export function getSetting(member: Member, flag: string): Setting | undefined {
   if (member.configFile === null) return findFlag(member, flag) ?? findVariable(member, flag)
   const { source } = member.configFile
+  const isDiscovery = flag === 'discovery-token' || flag === 'discovery-endpoints'
+  const discovery = isDiscovery ? findDiscoveryConfig(source.text) : undefined
+  const sectionAt = discovery && findLine(source, (line) => line.includes('discovery-config'))
+  if (discovery && sectionAt) {
+    const text = flag === 'discovery-token' ? discovery.token : discovery.endpoint
+    return { text, at: sectionAt, spelling: 'discovery-config' }
+  }
   const { section, key } = fileKeyOf(flag)
   if (section !== null) {
     const settings = listFileSettings(source.text.split('\n'))

@@ -36,11 +36,22 @@ function findValues(text: string, setting: string): readonly string[] {
 export const findDiscoveryUrls = (text: string): readonly string[] =>
   findValues(text, 'discovery').filter((value) => /^https?:\/\/[\w.-]/.test(value))
 
+/** Returns the token and the first endpoint in the `discovery-config` of a configuration file. */
+export function findDiscoveryConfig(text: string): { token: string; endpoint: string } | undefined {
+  const section = /discovery-config["']?:(.*)/s.exec(text.replace(/(^| )#.*/gm, ''))?.[1] ?? ''
+  const find = (key: string) =>
+    new RegExp(`(?<![\\w-])${key}["']?:[\\s["'-]*([^\\s"',\\]}]+)`).exec(section)?.[1]
+  const [token, endpoint] = [find('token'), find('endpoints')]
+  return token === undefined || endpoint === undefined ? undefined : { token, endpoint }
+}
+
 /** Returns the first discovery URL in a text, or else its first token for v3 discovery. */
 export function findDiscoveryAddress(text: string): DiscoveryAddress | undefined {
   const [url] = findDiscoveryUrls(text)
   if (url !== undefined) return { url }
   const [token] = findValues(text, 'discovery-token')
   const [endpoint] = findValues(text, 'discovery-endpoints')
-  return token === undefined || endpoint === undefined ? undefined : { token, endpoint }
+  return token === undefined || endpoint === undefined
+    ? findDiscoveryConfig(text)
+    : { token, endpoint }
 }

@@ -40,7 +40,8 @@ export function fileKeyOf(flag: string): { readonly section: string | null; read
 export function listFileSettings(lines: readonly string[]) {
   let prefix = ''
   return lines.map((line) => {
-    if (/^\w/.test(line)) prefix = line.startsWith('peer-transport-security') ? 'peer-' : ''
+    if (/^\w/.test(line))
+      prefix = /^(peer-(?=transport-security)|discovery-(?=config))/.exec(line)?.[0] ?? ''
     const [, key, value = ''] = FILE_SETTING.exec(line) ?? []
     return key === undefined ? undefined : { flag: prefix + key, value }
   })

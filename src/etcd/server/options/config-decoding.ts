@@ -1,146 +1,19 @@
 import type { YamlValue } from '../../../base/go/yaml-v1-scalar.ts'
 import { compareBytes } from '../../v2store/path.ts'
-
-/** The Go type of a configuration file field. */
-type GoType =
-  | 'string'
-  | '[]string'
-  | 'bool'
-  | 'int'
-  | 'int64'
-  | 'uint'
-  | 'uint32'
-  | 'uint64'
-  | 'time.Duration'
-  | 'embed.securityConfig'
-
-const STRINGS = [
-  'advertise-client-urls',
-  'auth-token',
-  'auto-compaction-mode',
-  'auto-compaction-retention',
-  'cors',
-  'data-dir',
-  'discovery',
-  'discovery-proxy',
-  'discovery-srv',
-  'discovery-srv-name',
-  'experimental-backend-bbolt-freelist-type',
-  'experimental-enable-v2v3',
-  'host-whitelist',
-  'initial-advertise-peer-urls',
-  'initial-cluster',
-  'initial-cluster-state',
-  'initial-cluster-token',
-  'listen-client-urls',
-  'listen-metrics-urls',
-  'listen-peer-urls',
-  'log-level',
-  'log-package-levels',
-  'logger',
-  'metrics',
-  'name',
-  'wal-dir',
-]
-
-const BOOLEANS = [
-  'debug',
-  'enable-grpc-gateway',
-  'enable-pprof',
-  'enable-v2',
-  'force-new-cluster',
-  'experimental-enable-lease-checkpoint',
-  'experimental-enable-lease-checkpoint-persist',
-  'experimental-initial-corrupt-check',
-  'initial-election-tick-advance',
-  'pre-vote',
-  'strict-reconfig-check',
-  'unsafe-no-fsync',
-]
-
-const UNSIGNED = [
-  'auth-token-ttl',
-  'bcrypt-cost',
-  'election-timeout',
-  'heartbeat-interval',
-  'max-request-bytes',
-  'max-snapshots',
-  'max-txn-ops',
-  'max-wals',
-]
-
-const DURATIONS = [
-  'backend-batch-interval',
-  'experimental-corrupt-check-time',
-  'grpc-keepalive-interval',
-  'experimental-warning-apply-duration',
-  'experimental-watch-progress-notify-interval',
-  'grpc-keepalive-min-time',
-  'grpc-keepalive-timeout',
-]
-
-function fieldsOf(type: GoType, names: readonly string[]): readonly [string, GoType][] {
-  return names.map((name) => [name, type])
-}
-
-/**
- * The server's configuration file keys. They do not match the flags exactly: TLS settings are in
- * nested sections.
- *
- * Source: etcd v3.4.23, embed/config.go, Config and configJSON; verified by giving each flag an
- * invalid value.
- */
-export const SERVER_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
-  ...fieldsOf('string', STRINGS),
-  ...fieldsOf('[]string', ['cipher-suites', 'log-output', 'log-outputs']),
-  ...fieldsOf('bool', BOOLEANS),
-  ...fieldsOf('uint', UNSIGNED),
-  ...fieldsOf('time.Duration', DURATIONS),
-  ...fieldsOf('int', ['backend-batch-limit', 'experimental-compaction-batch-limit']),
-  ...fieldsOf('int64', ['quota-backend-bytes']),
-  ...fieldsOf('uint32', ['max-concurrent-streams']),
-  ...fieldsOf('uint64', ['snapshot-count']),
-  // Simulated settings that were added after etcd 3.4.
-  ...fieldsOf('string', ['feature-gates', 'log-format', 'v2-deprecation']),
-  ...fieldsOf('string', ['listen-client-http-urls', 'tls-min-version', 'tls-max-version']),
-  ...fieldsOf('string', ['discovery-token', 'discovery-endpoints']),
-  ...fieldsOf('int', ['max-learners']),
-  ...fieldsOf('uint64', ['experimental-snapshot-catchup-entries', 'snapshot-catchup-entries']),
-  ...fieldsOf('time.Duration', ['corrupt-check-time', 'watch-progress-notify-interval']),
-  ...fieldsOf('embed.securityConfig', ['client-transport-security', 'peer-transport-security']),
-])
-
-/**
- * The keys of a TLS section.
- *
- * Source: embed/config.go, securityConfig.
- */
-const SECURITY_FIELDS: ReadonlyMap<string, GoType> = new Map([
-  ...fieldsOf('string', ['cert-file', 'key-file', 'trusted-ca-file']),
-  ...fieldsOf('bool', ['auto-tls', 'client-cert-auth']),
-])
-
-/**
- * The proxy's keys, which are decoded after the server's.
- *
- * Source: etcdmain/config.go, configProxy.
- */
-export const PROXY_CONFIG_FIELDS: ReadonlyMap<string, GoType> = new Map([
-  ...fieldsOf('string', ['discovery-fallback', 'proxy']),
-  ...fieldsOf('uint', ['proxy-dial-timeout', 'proxy-failure-wait', 'proxy-read-timeout']),
-  ...fieldsOf('uint', ['proxy-refresh-interval', 'proxy-write-timeout']),
-])
+import type { ConfigFields, GoType } from './config-keys.ts'
 
 /** The decoded fields as flag values, and Go's message for the first decoding error. */
 export interface DecodedFields {
   readonly settings: ReadonlyMap<string, string>
+  /** The paths of the keys that were given, but are not simulated and have no flag. */
+  readonly notSimulated: readonly string[]
   readonly error: string | undefined
 }
 
 /** The Go struct that a document is decoded into. */
 export interface GoStruct {
   readonly name: string
-  readonly fields: ReadonlyMap<string, GoType>
+  readonly fields: ConfigFields
   /** Whether any scalar is accepted for a string field. */
   readonly isLenient: boolean
   /**
@@ -152,7 +25,7 @@ export interface GoStruct {
 
 /** The keys of `embed.configJSON`. The server's other keys belong to `embed.Config`. */
 const CONFIG_JSON_KEY =
-  /^(?:(?:listen-(?:peer|client|client-http)|initial-advertise-peer|advertise-client)-urls|cors|host-whitelist|.*-transport-security)$/
+  /^(?:(?:listen-(?:peer|client|client-http)|initial-advertise-peer|advertise-client)-urls|cors|host-whitelist|feature-gates|.*-transport-security)$/
 
 type Entries = ReadonlyMap<string, YamlValue>
 
@@ -163,32 +36,36 @@ type Entries = ReadonlyMap<string, YamlValue>
  *
  * Source: Go 1.19, encoding/json/decode.go, object and literalStore; sigs.k8s.io/yaml, Unmarshal.
  */
-export function decodeFields(entries: Entries, struct: GoStruct): DecodedFields {
+export function decodeFields(entries: Entries, root: GoStruct): DecodedFields {
   const settings = new Map<string, string>()
+  const notSimulated: string[] = []
   let error: string | undefined
-  for (const [key, value] of inByteOrder(entries)) {
-    const name = key.toLowerCase()
-    const type = struct.fields.get(name)
-    if (type === undefined || value.kind === 'null') continue
-    const embedded = CONFIG_JSON_KEY.test(name) ? 'configJSON' : 'Config'
-    const path = struct.namesEmbeddedStructs ? `${embedded}.${name}` : name
-    if (type === 'embed.securityConfig' && value.kind === 'map') {
-      const inner = decodeFields(value.entries, {
-        name: `securityConfig.${path}`,
-        fields: SECURITY_FIELDS,
-        isLenient: false,
-        namesEmbeddedStructs: false,
-      })
-      error ??= inner.error
-      const prefix = name.startsWith('peer') ? 'peer-' : ''
-      for (const [field, text] of inner.settings) settings.set(`${prefix}${field}`, text)
-      continue
+  const visit = (
+    own: Entries,
+    { name, fields }: Pick<GoStruct, 'name' | 'fields'>,
+    parents: readonly string[],
+  ) => {
+    for (const [key, value] of inByteOrder(own)) {
+      const field = fields.get(key.toLowerCase())
+      if (field === undefined || value.kind === 'null') continue
+      const path = [...parents, key.toLowerCase()]
+      const fail = (mismatch: Omit<Mismatch, 'kind'>) => {
+        const embedded = CONFIG_JSON_KEY.test(path[0] ?? '') ? 'configJSON' : 'Config'
+        const where = [name, ...(root.namesEmbeddedStructs ? [embedded] : []), ...path]
+        error ??= formatUnmarshalError(mismatch, `struct field ${where.join('.')}`)
+      }
+      if (field.kind === 'not-simulated') notSimulated.push([...parents, key].join('.'))
+      else if (field.kind === 'flag') {
+        const decoded = decode(value, field.type, root.isLenient)
+        if (decoded.kind === 'text') settings.set(field.flag, decoded.text)
+        else fail(decoded)
+      } else if (value.kind === 'map')
+        visit(value.entries, { name: field.type.replace(/.*\./, ''), fields: field.fields }, path)
+      else fail({ found: jsonTypeName(value), type: field.type })
     }
-    const decoded = decode(value, type, struct.isLenient)
-    if (decoded.kind === 'text') settings.set(name, decoded.text)
-    else error ??= formatUnmarshalError(decoded, `struct field ${struct.name}.${path}`)
   }
-  return { settings, error }
+  visit(entries, root, [])
+  return { settings, notSimulated, error }
 }
 
 function inByteOrder(entries: Entries): readonly [string, YamlValue][] {
@@ -243,8 +120,6 @@ function decode(value: YamlValue, type: GoType, isLenient: boolean): DecodedValu
     }
     case 'bool':
       return value.kind === 'bool' ? { kind: 'text', text: String(value.value) } : typeError
-    case 'embed.securityConfig':
-      return typeError
     default:
       if (value.kind !== 'int' && value.kind !== 'float') return typeError
       if (!fits(value.value, type)) return { ...typeError, found: `number ${value.value}` }

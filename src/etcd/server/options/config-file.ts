@@ -3,14 +3,8 @@ import { parseGoYaml } from '../../../base/go/yaml-parse.ts'
 import type { YamlValue } from '../../../base/go/yaml-v1-scalar.ts'
 import { decodeYamlDocument } from '../../../base/go/yaml-value.ts'
 import type { ServerProfile } from '../profile.ts'
-import {
-  decodeFields,
-  formatUnmarshalError,
-  type GoStruct,
-  jsonTypeName,
-  PROXY_CONFIG_FIELDS,
-  SERVER_CONFIG_FIELDS,
-} from './config-decoding.ts'
+import { decodeFields, formatUnmarshalError, jsonTypeName } from './config-decoding.ts'
+import { type ConfigFields, configFieldsOf } from './config-keys.ts'
 import { validateFeatureGates } from './feature-gates.ts'
 import { ALL_FLAGS, type FlagTable, flagsOf, gatesOf } from './flag-table.ts'
 import type { Settings } from './flags.ts'
@@ -29,8 +23,10 @@ export type ConfigFileResult =
   | {
       readonly kind: 'settings'
       readonly settings: Settings
-      /** The text of every key, including unknown ones. TLS keys have the names of their flags. */
-      readonly values: Settings
+      /** The top-level keys that this version does not read. */
+      readonly ignoredKeys: readonly string[]
+      /** The paths of the keys that are not simulated and have no flag. */
+      readonly notSimulatedKeys: readonly string[]
       /**
        * An error in the proxy settings. It is reported only after the server settings have been
        * validated.
@@ -40,7 +36,7 @@ export type ConfigFileResult =
   | ConfigFileError
 
 /**
- * Parses a configuration file. Its keys are flag names, except in the TLS sections.
+ * Parses a configuration file. The settings have the names of the flags that its keys stand for.
  *
  * @param text - The file's contents, or undefined if it does not exist.
  *
@@ -66,9 +62,10 @@ export function parseConfigFile(
       formatUnmarshalError({ found: jsonTypeName(value), type: 'embed.configYAML' }, 'value'),
     )
   }
+  const fields = configFieldsOf(version)
   const server = {
     name: 'configYAML',
-    fields: omitUnsupportedFields(SERVER_CONFIG_FIELDS, flags),
+    fields: fields.server,
     isLenient: false,
     namesEmbeddedStructs,
   }
@@ -77,39 +74,18 @@ export function parseConfigFile(
   const settings = new Map([...Object.entries(configFileDefaults), ...decoded.settings])
   const error = parseUrlLists(settings, flags) ?? validateGates(settings, flags)
   if (error !== undefined) return error
-  const proxyError = decodeProxySettings(entries, settings, flags)
-  return { kind: 'settings', settings, values: new Map(listValues(entries)), proxyError }
-}
-
-function listValues(entries: ReadonlyMap<string, YamlValue>): readonly [string, string][] {
-  return [...entries].flatMap(([key, value]) => {
-    const side = /^(peer|client)-transport-security$/.exec(key)?.[1]
-    if (side === undefined || value.kind !== 'map') return [[key, textOf(value)]]
-    return listValues(value.entries).map(([name, text]): [string, string] => {
-      const isPrefixed = side === 'peer' || name.startsWith('allowed-')
-      const flag = name.replace(/^allowed-/, 'cert-allowed-')
-      return [isPrefixed ? `${side}-${flag}` : flag, text]
-    })
-  })
-}
-
-function textOf(value: YamlValue): string {
-  if (value.kind === 'list') return value.items.map(textOf).join(',')
-  return 'value' in value ? String(value.value) : ''
+  const proxyError = decodeProxySettings(entries, settings, fields.proxy)
+  const ignoredKeys = [...entries.keys()].filter(
+    (key) => !fields.server.has(key.toLowerCase()) && !fields.proxy.has(key.toLowerCase()),
+  )
+  const notSimulatedKeys = decoded.notSimulated
+  return { kind: 'settings', settings, ignoredKeys, notSimulatedKeys, proxyError }
 }
 
 /** Source: etcd v3.6.14, embed/config.go, configFromFile. */
 function validateGates(settings: Settings, flags: FlagTable): ConfigFileError | undefined {
   const reason = validateFeatureGates(settings.get('feature-gates') ?? '', gatesOf(flags))
   return reason === undefined ? undefined : failed(reason)
-}
-
-/**
- * Removes the configuration keys that only other etcd versions have, so that they are ignored like
- * any unknown key.
- */
-function omitUnsupportedFields(fields: GoStruct['fields'], flags: FlagTable): GoStruct['fields'] {
-  return new Map([...fields].filter(([name]) => flags.has(name) || !ALL_FLAGS.has(name)))
 }
 
 const failed = (reason: string): ConfigFileError => ({ kind: 'failed', reason })
@@ -170,11 +146,11 @@ function parseUrlLists(
 function decodeProxySettings(
   entries: ReadonlyMap<string, YamlValue>,
   settings: Map<string, string>,
-  flags: FlagTable,
+  fields: ConfigFields,
 ): ConfigFileError | undefined {
   const proxy = {
     name: 'configProxy',
-    fields: omitUnsupportedFields(PROXY_CONFIG_FIELDS, flags),
+    fields,
     isLenient: true,
     namesEmbeddedStructs: false,
   }

@@ -1,7 +1,7 @@
 // Parses the server's flags, `ETCD_*` variables and configuration file into a validated `Config`.
 // Upstream: etcdmain/config.go, embed/config.go and pkg/flags.
 //
-// `flags.ts` (with `flag-table.ts`) and `config-file.ts` (with `config-decoding.ts`) produce
+// `flags.ts` (with `flag-table.ts`) and `config-file.ts` (with its keys and decoding) produce
 // `Settings`, a map of flag values. `config-check.ts` validates them, and this file builds the
 // `Config`. Parsing has no side effects: the lines that etcd would print, including its exact error
 // messages, are returned as `OutputLine`s.
@@ -125,8 +125,8 @@ export type ConfigResult =
       readonly config: Config
       readonly lines: readonly OutputLine[]
       /**
-       * Flags that are set through environment variables or the configuration file, but exist only
-       * in other etcd versions. This version ignores them.
+       * Flags that are set, but that this version ignores: variables of other versions, and keys that
+       * its configuration file does not have.
        */
       readonly ignoredFlags: readonly string[]
       /** The flags and feature gates that were set but are not simulated, such as `--cors`. */
@@ -241,7 +241,7 @@ const fromCommandLine = memoize(
         return withIgnoredFlags(
           withLines(lines, validateAndBuild(result.settings, 'command-line', [], profile)),
           result.settings,
-          ({ variable }) => Boolean(env.get(variable)),
+          ({ name, variable }) => Boolean(env.get(variable)) && !flagsOf(profile.version).has(name),
         )
     }
   },
@@ -259,15 +259,18 @@ const versionVariableWarning = (value: string): OutputLine => ({
 function withIgnoredFlags(
   result: ConfigResult,
   given: Settings,
-  isSet: (flag: FlagSpec) => boolean,
+  isIgnored: (flag: FlagSpec) => boolean,
+  notSimulatedKeys: readonly string[] = [],
 ): ConfigResult {
   if (result.kind === 'exits') return result
   const own = flagsOf(result.config.etcdVersion)
-  const ignored = [...ALL_FLAGS.values()].filter((flag) => !own.has(flag.name) && isSet(flag))
   return {
     ...result,
-    ignoredFlags: ignored.map(({ name }) => name),
-    notSimulated: findNotSimulated(given, own),
+    ignoredFlags: [...ALL_FLAGS.values()].filter(isIgnored).map(({ name }) => name),
+    notSimulated: [
+      ...findNotSimulated(given, own),
+      ...notSimulatedKeys.map((key) => `the key ${key}`),
+    ],
   }
 }
 
@@ -288,8 +291,9 @@ function fromFile(path: string, text: string | undefined, profile: ServerProfile
           file.proxyError,
           lines,
         ),
-        file.values,
-        ({ name }) => file.values.has(name),
+        file.settings,
+        ({ name }) => file.ignoredKeys.includes(name),
+        file.notSimulatedKeys,
       )
   }
 }

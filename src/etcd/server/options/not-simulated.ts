@@ -1,6 +1,7 @@
 // Finds the settings that could change what a client or peer sees, but that the simulator ignores.
 
 import { parseGoDuration } from '../../../base/go/duration.ts'
+import { KEYS_UNLIKE_FLAGS } from './config-keys.ts'
 import { resolveGates } from './feature-gates.ts'
 import { ALL_FLAGS, ALL_GATES, type FlagSpec, type FlagTable, gatesOf } from './flag-table.ts'
 import type { Settings } from './flags.ts'
@@ -28,9 +29,7 @@ export function findNotSimulated(given: Settings, flags: FlagTable): readonly st
 
 function isDefault({ type, defaultValue }: FlagSpec, value: string): boolean {
   if (value === '' || value === defaultValue) return true
-  // A configuration file gives a duration in nanoseconds.
-  const duration = parseGoDuration(value) ?? parseGoDuration(`${value}ns`)
-  return type.kind === 'duration' && duration === parseGoDuration(defaultValue)
+  return type.kind === 'duration' && parseGoDuration(value) === parseGoDuration(defaultValue)
 }
 
 /**
@@ -43,5 +42,8 @@ export function mentionsNotSimulated(text: string): boolean {
     .map(({ name }) =>
       name.replace(/^(peer|client)-(cert-(?=allowed))?/, '').replaceAll('-', '[-_]'),
     )
-  return new RegExp([...names, 'AllAlpha', 'AllBeta', 'unixs?:'].join('|'), 'i').test(text)
+  return new RegExp(
+    [...names, ...KEYS_UNLIKE_FLAGS, 'AllAlpha', 'AllBeta', 'unixs?:'].join('|'),
+    'i',
+  ).test(text)
 }

@@ -104,6 +104,20 @@ test.each<[EtcdVersion, string, readonly string[]]>([
     ['--experimental-compaction-sleep-interval'],
   ],
   ['3.6', 'peer-transport-security: { allowed-cn: [a] }', ['--peer-cert-allowed-cn']],
+  ['3.4', 'peer-transport-security: { allowed-cn: [a] }\nsocket-options: { reuse-port: true }', []],
+  ['3.5', 'socket-options: { reuse-port: true }', ['--socket-reuse-port']],
+  ['3.5', 'socket-reuse-port: true\nraft-read-timeout: 9', []],
+  ['3.5', 'ClientTLSInfo: { CRLFile: a }', ['the key ClientTLSInfo']],
+  [
+    '3.5',
+    'client-transport-security: { allowed-cn: [a] }',
+    ['the key client-transport-security.allowed-cn'],
+  ],
+  [
+    '3.7',
+    'discovery-config: { client: { keepalive-time: 9, max-recv-bytes: 9 } }',
+    ['--discovery-keepalive-time', 'the key discovery-config.client.max-recv-bytes'],
+  ],
   ['3.6', '--compaction-batch-limit=1', ['--compaction-batch-limit']],
   [
     '3.6',
@@ -115,6 +129,46 @@ test.each<[EtcdVersion, string, readonly string[]]>([
 ])('%s reports what is not simulated in %s', (version, input, notSimulated) => {
   expect(parse(version, input)).toMatchObject({ notSimulated })
   if (notSimulated.length > 0) expect(mentionsNotSimulated(input)).toBe(true)
+})
+
+describe('a configuration file', () => {
+  const section = 'discovery-config: { token: t, client: { endpoints: [a:1], dial-timeout: 3000 } }'
+
+  test.each(['3.6', '3.7'] as const)('of %s has a section for v3 discovery', (version) => {
+    expect(configOf(version, section)).toMatchObject({
+      initialCluster: '',
+      v3Discovery: { token: 't', endpoints: ['a:1'], dialTimeoutUs: 3 },
+    })
+  })
+
+  test.each(['3.5', '3.6'] as const)('of %s spells "catch-up" with a hyphen', (version) => {
+    expect(configOf(version, 'experimental-snapshot-catch-up-entries: 7').catchUpEntries).toBe(7)
+  })
+
+  test.each<[EtcdVersion, string, string]>([
+    ['3.4', 'cert-file', 'a'],
+    ['3.5', 'experimental-snapshot-catchup-entries', '7'],
+    ['3.5', 'socket-reuse-port', 'true'],
+    ['3.5', 'max-learners', '3'],
+    ['3.6', 'discovery-token', 't'],
+    ['3.6', 'discovery-fallback', 'invalid'],
+    ['3.7', 'discovery-endpoints', 'a:1'],
+  ])('of %s ignores the key %s', (version, key, value) => {
+    expect(parse(version, `name: a\n${key}: ${value}`)).toMatchObject({
+      config: configOf(version, 'name: a'),
+      ignoredFlags: [key],
+    })
+  })
+
+  test.each([
+    ['compaction-batch-limit: a', 'configYAML.Config.compaction-batch-limit of type int'],
+    [
+      'discovery-config: { client: { endpoints: a } }',
+      'ConfigSpec.Config.discovery-config.client.endpoints of type []string',
+    ],
+  ])('is rejected with %s', (input, text) => {
+    expect(JSON.stringify(parse('3.6', input).lines)).toContain(text)
+  })
 })
 
 describe.each(V3_VERSIONS)('what %s lists as simulated changes the configuration', (version) => {

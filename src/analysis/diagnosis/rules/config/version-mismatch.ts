@@ -86,14 +86,20 @@ function findIgnoredDiscovery(facts: RunFacts, symptoms: readonly Symptom[]): re
     const isAlone = discovery === '' && cluster !== '' && !cluster.includes(',')
     if (!isAlone || runningEtcdOn(facts, machine)?.clusterId !== start.clusterId) return []
     if (membersOf(facts, start.clusterId).length > 1) return []
+    // A version that has the flag ignores it only as a key of the configuration file.
+    const isMisplaced = flag === 'discovery-token' && etcdVersion >= '3.6'
     return [
       {
         name: 'discovery-ignored',
         machine,
         at,
         seq,
-        causeText: `${machine} sets ${variableOf(flag)}, which etcd ${etcdVersion} does not have and ignores, so it bootstrapped a cluster of its own.`,
-        fix: advice(`Use --initial-cluster or ${replacement}.`),
+        causeText: `${machine} sets ${isMisplaced ? `the key ${flag}` : variableOf(flag)}, which etcd ${etcdVersion} does not have and ignores, so it bootstrapped a cluster of its own.`,
+        fix: advice(
+          isMisplaced
+            ? 'In a configuration file, write `discovery-config: { token: TOKEN, client: { endpoints: [URL] } }`.'
+            : `Use --initial-cluster or ${replacement}.`,
+        ),
         explains: symptomsOn(symptoms, machine).filter(isMemberSymptom),
         isProven: true,
         isNote: true,
