@@ -41,7 +41,7 @@ export interface Issue {
   readonly hint: string
   /** An edit of the input that resolves the issue, if the intent can be guessed. */
   readonly fix?: TextEdit
-  /** A printable code frame: the offending line, the line before it and a caret. */
+  /** A printable code frame: the offending line, the line before it and a caret. Or a command's output. */
   readonly excerpt?: string
 }
 

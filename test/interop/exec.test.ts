@@ -61,6 +61,42 @@ test.runIf(requireInput(PYTHON_INPUT))(
     expectBugAndFix(['/usr/bin/python3', example('exec-python/counter.py')], 'after 10 increments'),
 )
 
+const FAILS_AFTER_FIRST_RUN = ['sh', '-c', 'etcdctl --command-timeout 1m get a; mkdir $0']
+
+test('saves the failures of two commands in different folders', async () => {
+  const options = ['--seeds', '1..1', '--shrink-time', '0s', '--output', newFolder()]
+  const save = async () => {
+    const command = [...FAILS_AFTER_FIRST_RUN, join(newFolder(), 'marker')]
+    const { err } = await startCli('exec', ...options, '--', ...command).ended
+    return /--replay (\S+)/.exec(err)?.[1]
+  }
+
+  const paths = await Promise.all([save(), save()])
+
+  expect(paths.map((path = '') => existsSync(path))).toEqual([true, true])
+  expect(paths[0]).not.toBe(paths[1])
+}, 300_000)
+
+test.each([
+  ['the run without faults', 'touch $0/waiting; sleep 600'],
+  [
+    'the first seed',
+    'etcdctl --command-timeout 1m get a; mkdir $0/once || { touch $0/waiting; sleep 600; }',
+  ],
+])('completes its report, and claims no pass, if it is interrupted in %s', async (_, script) => {
+  const folder = newFolder()
+  const report = join(folder, 'report.xml')
+  const cli = startCli('exec', '--reporter', `junit=${report}`, '--', 'sh', '-c', script, folder)
+  await expect.poll(() => existsSync(join(folder, 'waiting')), { timeout: 100_000 }).toBe(true)
+
+  cli.kill('SIGTERM')
+  const { code, out } = await cli.ended
+
+  expect([code, out]).toEqual([1, expect.stringContaining('stopped after 0 of 30 runs')])
+  expect(out).not.toMatch(/^ok/m)
+  expect(readFileSync(report, 'utf8')).toContain('</testsuites>')
+})
+
 /** A zombie has ended, although its new parent may never collect it. */
 function isRunning(pid: string): boolean {
   try {
@@ -72,6 +108,13 @@ function isRunning(pid: string): boolean {
 
 test.each([
   { end: 'its exit', escapes: 'setsid', last: 'true' },
+  { end: 'its exit, in a new session and environment', escapes: 'setsid env -i', last: 'true' },
+  {
+    end: 'its exit, in a new group and environment',
+    escapes: 'set -m; >&- 2>&- env -i',
+    last: 'true',
+  },
+  { end: 'SIGQUIT', escapes: 'setsid', last: 'sleep 600', signal: 'SIGQUIT' },
   { end: 'a timeout', escapes: 'setsid', last: 'sleep 600', args: ['--timeout', '10s'] },
   { end: 'SIGINT', escapes: 'setsid', last: 'sleep 600', signal: 'SIGINT' },
   { end: 'SIGKILL', escapes: '', last: 'sleep 600', signal: 'SIGKILL' },
@@ -79,7 +122,7 @@ test.each([
   const file = join(newFolder(), 'pids')
   // The request returns only once etcdsim has finished starting the command.
   const script = `etcdctl --command-timeout 1m get a; trap '' INT TERM; (sleep 600 & echo $! > $0.new; ${row.escapes} sleep 600 & echo $! $$ >> $0.new); mv $0.new $0; ${row.last}`
-  const cli = startCli('exec', ...('args' in row ? row.args : []), '--', 'sh', '-c', script, file)
+  const cli = startCli('exec', ...('args' in row ? row.args : []), '--', 'bash', '-c', script, file)
   await expect.poll(() => existsSync(file), { timeout: 100_000 }).toBe(true)
   const pids = readFileSync(file, 'utf8').trim().split(/\s+/)
 

@@ -7,14 +7,22 @@ import { detectProgramName } from './program-name.ts'
 import { tuneV8 } from './v8-flags.ts'
 import { createTtyKeyboard } from './walk/keyboard.ts'
 
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  // EPIPE means that the reader closed the pipe, as in `etcdsim | head`. That is not an error.
-  if (error.code === 'EPIPE') process.exit(0)
-  process.stderr.write(`Cannot write to standard output: ${error.message}. [CLI_CANNOT_WRITE]\n`)
-  process.exit(2)
-})
-// If stderr fails, there is nowhere left to report the error.
-process.stderr.on('error', () => process.exit(2))
+// A command runs to its end even if its output is lost, so that its exit code and its files are right.
+let hasLostOutput = false
+for (const stream of [process.stdout, process.stderr]) {
+  stream.on('error', (error: NodeJS.ErrnoException) => {
+    // EPIPE means that the reader closed the pipe, as in `etcdsim | head`. That is not an error.
+    if (error.code === 'EPIPE' || hasLostOutput) return
+    hasLostOutput = true
+    if (stream === process.stdout)
+      process.stderr.write(
+        `Cannot write to standard output: ${error.message}. [CLI_CANNOT_WRITE]\n`,
+      )
+    process.on('exit', () => {
+      process.exitCode = 2
+    })
+  })
+}
 
 tuneV8()
 
@@ -38,9 +46,10 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
     return stdout.rows
   },
   keyboard: isInteractive ? createTtyKeyboard(stdin, stdout) : undefined,
-  interrupted: () =>
+  interrupted: (others = []) =>
     new Promise((resolve) => {
-      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => resolve())
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', ...others])
+        process.once(signal, () => resolve())
     }),
   cores: availableParallelism(),
   forkWorker: () => fork(workerUrl, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] }),

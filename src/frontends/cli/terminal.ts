@@ -26,10 +26,10 @@ export interface ProcessIo {
   /** Undefined if the session is not interactive. */
   readonly keyboard?: Keyboard | undefined
   /**
-   * Resolves on SIGINT, SIGTERM or SIGHUP. Only long-running commands call it, because it installs
-   * signal handlers.
+   * Resolves on SIGINT, SIGTERM, SIGHUP or one of the other signals. Only long-running commands call
+   * it, because it installs signal handlers.
    */
-  readonly interrupted?: (() => Promise<void>) | undefined
+  readonly interrupted?: ((others?: readonly NodeJS.Signals[]) => Promise<void>) | undefined
   /** Number of CPU cores available to worker processes. Default: 1. */
   readonly cores?: number
   /**

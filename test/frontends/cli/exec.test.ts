@@ -30,6 +30,12 @@ test.each([
   })
 })
 
+test("prints a command's output after the hint", async () => {
+  const { err } = await etcdsim('exec', ...node("console.log('boom')"))
+
+  expect(err).toMatch(/ETCD_ENDPOINTS\..*\nOutput:\n {2}boom\n$/)
+})
+
 longTest('rejects a command whose failure needs no fault', async () => {
   const marker = JSON.stringify(join(mkdtempSync(join(tmpdir(), 'exec-')), 'marker'))
   const passesOnce = `${PUT}; (await import('node:fs')).mkdirSync(${marker})`

@@ -2,7 +2,7 @@ import { type ChildProcess, type ForkOptions, fork, spawn, spawnSync } from 'nod
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import type { ProcessIo } from '../../../src/frontends/cli/terminal.ts'
@@ -135,6 +135,25 @@ test('workers start from the sources too', () => {
 
   expect(stdout).toMatch(/^ok /)
 })
+
+test.each([
+  ['passes', good, 0],
+  ['fails', bad, 1],
+])(
+  'a run that %s keeps its exit code and its report if nobody reads its output',
+  async (_, file, code) => {
+    const report = join(mkdtempSync(join(tmpdir(), 'report-')), 'report.xml')
+    const args = ['run', file, '--seeds', '1..4', '--jobs', '2', '--reporter', `junit=${report}`]
+    const child = spawn(process.execPath, [join(dist, 'etcdsim.js'), ...args], {
+      cwd: dirname(report),
+    })
+    child.stdout.destroy()
+    child.stderr.destroy()
+
+    expect(await once(child, 'exit')).toEqual([code, null])
+    expect(readFileSync(report, 'utf8')).toMatch(/tests="4".*<\/testsuites>/s)
+  },
+)
 
 // Windows has no signals.
 describe.skipIf(IS_WINDOWS)('a killed worker', () => {

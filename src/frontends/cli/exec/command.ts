@@ -8,6 +8,7 @@
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
+import { hashToHexId } from '../../../base/hash.ts'
 import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
@@ -30,12 +31,14 @@ import { bootstrapTimeOf } from '../../gateway/server.ts'
 import { openServedScenario } from '../commands/serve.ts'
 import { withProgramName } from '../program-name.ts'
 import { openReporters, type ReporterSpec } from '../reporters/open-reporter.ts'
+import type { Reporter } from '../reporters/reporter.ts'
 import { JobLimits } from '../run/limits.ts'
 import type { ShrinkOptions } from '../run/shrink-failures.ts'
 import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeWithDirectory } from '../write-file.ts'
 import { type Execution, execute, hasFailed, overlap, type Pool } from './execution.ts'
+import { OTHER_FATAL_SIGNALS } from './process-tree.ts'
 import { createReport, formatOutput, formatSteps } from './report.ts'
 import { drawFaults, type Faults, shrinkFaults } from './shrink.ts'
 
@@ -75,7 +78,7 @@ export async function execCommand(
 ): Promise<ExitCode> {
   const opened = await openServedScenario(options.replay ?? options.scenario, options, terminal)
   const interruption = new AbortController()
-  void terminal.interrupted?.().then(() => {
+  void terminal.interrupted?.(OTHER_FATAL_SIGNALS).then(() => {
     // One Ctrl-C can arrive twice, because npm forwards it.
     void terminal.interrupted?.()
     interruption.abort()
@@ -118,7 +121,7 @@ class ExecJob {
     const reporter = this.openReporter(count)
     const limits = new JobLimits({ maxTimeMs: (options.maxTime ?? Infinity) / 1000, bail })
     const baseline = await this.run(base, pool.signal)
-    if (baseline === undefined) return false
+    if (baseline === undefined) return endWithoutRuns(reporter)
     requirePassWithoutFaults(baseline)
     const profile = createProfile({
       ...baseline,
@@ -168,7 +171,7 @@ class ExecJob {
       completed: tally.runs,
       stoppedEarly: tally.runs < count,
       generatedFaults: tally.faults,
-      situations: [`Reached: ${formatSituations(tally)}.`],
+      situations: tally.runs === 0 ? [] : [`Reached: ${formatSituations(tally)}.`],
     })
 
     if (pool.signal.aborted) return false
@@ -183,7 +186,7 @@ class ExecJob {
     const reporter = this.openReporter(1)
     const executions = await this.repeat(this.base)
     const shown = executions.find(hasFailed) ?? executions[0]
-    if (shown === undefined) return false
+    if (shown === undefined) return endWithoutRuns(reporter)
     if (executions.every(({ calls }) => calls.length === 0)) requirePassWithoutFaults(shown)
     const summary = formatReplays(executions)
     const group = {
@@ -220,7 +223,9 @@ class ExecJob {
       },
     })
     const scenario = addFaults(base, seed, steps)
-    const path = toPortablePath(join(output, `exec-${seed}`, 'shrunk.yaml'))
+    // The hash keeps the failures of different commands and clusters apart.
+    const hash = hashToHexId(JSON.stringify([this.clusterArgs(), this.command])).slice(0, 8)
+    const path = toPortablePath(join(output, `exec-${hash}-${seed}`, 'shrunk.yaml'))
     const { yaml, files } = serializeScenario(scenario)
     writeWithDirectory({ path, example: '--output out' }, yaml)
     for (const [name, bytes] of files) writeFileSync(join(dirname(path), name), bytes, 'latin1')
@@ -269,6 +274,12 @@ class ExecJob {
   }
 }
 
+/** Completes the reports of a job that was interrupted before any run had ended. */
+function endWithoutRuns(reporter: Reporter): false {
+  reporter.end({ completed: 0, stoppedEarly: true })
+  return false
+}
+
 const OVERLAP_HINT =
   'It passed alone. If its runs share a port or a file, pass --jobs 1. Otherwise it is flaky.'
 
@@ -279,17 +290,21 @@ function requirePassWithoutFaults(
 ) {
   const { verdict } = execution.run
   if (verdict.kind !== 'failed') return
-  const lines = [...verdict.reasons, ...formatOutput(execution)].join('\n')
+  const reasons = verdict.reasons.join('\n')
+  const output = formatOutput(execution)
+  const excerpt = output.length === 0 ? {} : { excerpt: output.join('\n') }
   if (execution.calls.length > 0)
     throwIssue({
       code: 'EXEC_FAILS_WITHOUT_FAULTS',
-      message: `The command fails without any fault. ${lines}`,
+      message: `The command fails without any fault. ${reasons}`,
       hint,
+      ...excerpt,
     })
   throwIssue({
     code: 'EXEC_NO_REQUEST',
-    message: `The command never reached the cluster. ${lines}`,
+    message: `The command never reached the cluster. ${reasons}`,
     hint: 'Connect to the comma-separated URLs in ETCD_ENDPOINTS.',
+    ...excerpt,
   })
 }
 

@@ -3,7 +3,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { throwIssue } from '../../../base/errors.ts'
 
@@ -28,6 +28,36 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1
 const OUTPUT_TIMEOUT_MS = 2000
 /** Descendants inherit this variable, which identifies them even after they leave the process group. */
 const MARKER_VARIABLE = 'ETCDSIM_RUN_ID'
+
+/**
+ * The signals beside SIGINT, SIGTERM and SIGHUP that would end etcdsim before it has killed the
+ * commands. Omits those of a crash, and SIGPROF, which V8's profiler uses.
+ */
+export const OTHER_FATAL_SIGNALS: readonly NodeJS.Signals[] = [
+  'SIGQUIT',
+  'SIGABRT',
+  'SIGUSR2',
+  'SIGALRM',
+  'SIGVTALRM',
+  'SIGXCPU',
+  'SIGIO',
+  'SIGPWR',
+  'SIGSTKFLT',
+]
+
+/** A command, with the traits by which its descendants are recognized after it has ended. */
+interface Ancestor {
+  /** Also the ID of its process group and of its session. */
+  readonly pid: number
+  readonly startTime: number
+  /** An entry of its environment. */
+  readonly marker: string
+  /** The sockets that are its standard output and standard error, as /proc names them. */
+  readonly outputs: readonly string[]
+}
+
+/** The numbers of fields in proc_pid_stat(5). */
+const STAT_FIELDS = { session: 6, startTime: 22 }
 
 const IS_WINDOWS = process.platform === 'win32'
 
@@ -57,14 +87,19 @@ export async function runProcessTree(
     })
   }
   watchdog?.stdin.on('error', () => undefined).write(`${pid}\n`)
-  const startTime = readStartTime(pid)
+  const ancestor = {
+    pid,
+    startTime: readStat(pid, 'startTime'),
+    marker: `${MARKER_VARIABLE}=${id}`,
+    outputs: listOutputSockets(pid),
+  }
   let output = ''
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => {
       output = (output + text).slice(-MAX_OUTPUT_LENGTH)
     })
   }
-  const kill = (): void => killTree(pid, `${MARKER_VARIABLE}=${id}`, startTime)
+  const kill = (): void => killTree(ancestor)
   let hasTimedOut = false
   const timer = setTimeout(
     () => {
@@ -98,7 +133,8 @@ function startWatchdog() {
   }).on('error', () => undefined)
 }
 
-function killTree(pid: number, marker: string, startTime: number): void {
+function killTree(ancestor: Ancestor): void {
+  const { pid } = ancestor
   if (IS_WINDOWS) {
     spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
     return
@@ -110,25 +146,38 @@ function killTree(pid: number, marker: string, startTime: number): void {
       killed.add(target)
       attempt(() => process.kill(target, 'SIGKILL'))
     }
-    found = listMarkedProcesses(marker, startTime).filter((one) => !killed.has(one))
+    found = listDescendants(ancestor).filter((one) => !killed.has(one))
   }
 }
 
-/**
- * Returns the processes that started at `startTime` or later and have `marker` in their environment.
- * Empty on systems without /proc.
- */
-function listMarkedProcesses(marker: string, startTime: number): readonly number[] {
+/** Returns the processes that have inherited a trait of a command. Empty on systems without /proc. */
+function listDescendants({
+  pid: session,
+  startTime,
+  marker,
+  outputs,
+}: Ancestor): readonly number[] {
   return (attempt(() => readdirSync('/proc')) ?? [])
     .map(Number)
-    .filter((pid) => pid > 0 && readStartTime(pid) >= startTime)
-    .filter((pid) => attempt(() => readFileSync(`/proc/${pid}/environ`).includes(marker)))
+    .filter((pid) => pid > 0 && readStat(pid, 'startTime') >= startTime)
+    .filter(
+      (pid) =>
+        readStat(pid, 'session') === session ||
+        attempt(() => readFileSync(`/proc/${pid}/environ`).includes(marker)) ||
+        listOutputSockets(pid).some((socket) => outputs.includes(socket)),
+    )
 }
 
-/** Returns field 22 of proc_pid_stat(5), or NaN. The name in field 2 can contain any character. */
-function readStartTime(pid: number): number {
+/** Only sockets identify a command, because any process can open a file such as /dev/null. */
+const listOutputSockets = (pid: number): readonly string[] =>
+  [1, 2]
+    .map((descriptor) => attempt(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`)) ?? '')
+    .filter((target) => target.startsWith('socket:'))
+
+/** Returns NaN if the process has ended. Its name, in field 2, can contain any character. */
+function readStat(pid: number, field: keyof typeof STAT_FIELDS): number {
   const stat = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1')) ?? ''
-  return Number(stat.slice(stat.lastIndexOf(') ')).split(' ')[20])
+  return Number(stat.slice(stat.lastIndexOf(') ')).split(' ')[STAT_FIELDS[field] - 2])
 }
 
 /** Returns undefined if a call fails, as it does for a process that has exited or is another user's. */

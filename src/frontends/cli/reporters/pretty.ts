@@ -79,7 +79,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
     },
     close({ name, range, unit, note }) {
       progress?.clear()
-      if (range === null) return
+      if (range === null || done === 0) return
       const total = `${done} ${unit}s`
       for (const line of formatKnownCauses(known)) out(`${line}\n`)
       if (failed.length > 0) {
