@@ -8,7 +8,7 @@ export interface TimelineRow {
   readonly at: SimTime
   /** Empty if the row concerns no single host. */
   readonly host: string
-  readonly kind: 'fault' | 'cluster' | 'process' | 'log' | 'call' | 'failed'
+  readonly kind: 'fault' | 'cluster' | 'expiry' | 'process' | 'log' | 'call' | 'failed'
   readonly text: string
 }
 
@@ -16,6 +16,7 @@ export interface TimelineRow {
 const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   fault: Number.POSITIVE_INFINITY,
   cluster: 3,
+  expiry: 3,
   process: 6,
   log: 15,
   call: 6,

@@ -96,6 +96,31 @@ describe('a failed test saves', () => {
     expect(message).toContain("expected '/hello' to be '/bye'")
     expect(readFileSync('.etcdsim/custom-program.ndjson', 'utf8')).toContain('/hello')
   })
+
+  test('a timeline shows what expires, and JSON responses without their header', async () => {
+    const message = await failure(
+      simulate(V2_CLUSTER, { name: 'assertion' }, async (world) => {
+        const send = (method: string, path: string, body: string | null = null) =>
+          fetch(world.url('m1') + path, { method, body })
+        await world.runApp(
+          async () => {
+            await send('POST', '/v3/lease/grant', '{"ID": 26, "TTL": 5}')
+            await send('POST', '/v3/kv/put', '{"key": "YQ==", "lease": 26}')
+            await send('PUT', '/v2/keys/b?value=1&ttl=5')
+          },
+          { on: ['m1'] },
+        )
+        await world.advance('10s')
+        throw new Error('The end.')
+      }),
+    )
+
+    expect(message).toContain(': 200 {"ID":"26","TTL":"5"}')
+    expect(message.match(/(?<=expiry +)\S.*/g)?.sort()).toEqual([
+      'key "/b" expires',
+      'lease 26 expires, with the keys ["a"]',
+    ])
+  })
 })
 
 const echo: Program<null> = {

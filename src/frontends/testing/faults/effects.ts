@@ -45,6 +45,22 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
   scheduler.on('raft.became-leader', ({ machine }) => {
     if (!isDiscoveryHost(machine)) timeline.add('cluster', machine ?? '', "becomes etcd's leader")
   })
+  scheduler.on('lease.expired', ({ machine, event }) => {
+    timeline.add('expiry', machine ?? '', formatExpiredLease(event.lease, event.keys))
+  })
+  // Every member reports the expiry of a v2 key.
+  let expiredIndex = 0
+  scheduler.on('store.expired', ({ machine, event: { key, storeIndex } }) => {
+    if (isDiscoveryHost(machine) || storeIndex <= expiredIndex) return
+    expiredIndex = storeIndex
+    timeline.add('expiry', machine ?? '', `key ${JSON.stringify(key)} expires`)
+  })
+}
+
+/** Shows the ID in decimal, as the rows of calls do. */
+function formatExpiredLease(hexId: string, keys: readonly string[]): string {
+  const id = hexId.replace(/[\da-f]+/, (digits) => String(BigInt(`0x${digits}`)))
+  return `lease ${id} expires${keys.length === 0 ? '' : `, with the keys ${JSON.stringify(keys)}`}`
 }
 
 function isShownInTimeline(action: Action): boolean {

@@ -7,6 +7,8 @@ import type { AnswerKind } from './contacts.ts'
 const MAX_BODY_LENGTH = 200
 const MAX_REQUEST_LENGTH = 60
 const OMITTED_FIELDS: ReadonlySet<string> = new Set(['header', 'password', 'token'])
+/** The header of a response of the JSON gateway, which would fill the whole row. */
+const JSON_HEADER = /"header":\s*\{[^{}]*\},?/g
 
 function rpcOf({ path }: Call): MethodName | undefined {
   const name = path.slice(1)
@@ -17,7 +19,7 @@ function rpcOf({ path }: Call): MethodName | undefined {
 export function describeCall(call: Call, body: string | GrpcBody): string {
   const rpc = rpcOf(call)
   if (rpc === undefined || typeof body === 'string')
-    return `${call.callee} ${call.method} ${call.path} ${shorten(body)}`.trimEnd()
+    return `${call.callee} ${call.method} ${call.path} ${clip(shorten(body), MAX_REQUEST_LENGTH)}`.trimEnd()
   const messages = body.messages.map((message) => clip(formatFields(message), MAX_REQUEST_LENGTH))
   return [call.callee, rpc.replace(/^\w+\./, ''), ...messages].join(' ')
 }
@@ -30,7 +32,7 @@ export function describeResponse(
 ) {
   const rpc = rpcOf(call)
   if (rpc === undefined || status >= 400)
-    return { text: `${status} ${shorten(body)}`, isFailure: status >= 400 }
+    return { text: `${status} ${shorten(body.replace(JSON_HEADER, ''))}`, isFailure: status >= 400 }
   const { messages, failure } = parseV3Response(rpc, grpc)
   if (failure !== undefined)
     return { text: `${failure.text} (code ${failure.code})`, isFailure: true }
