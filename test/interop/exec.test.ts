@@ -108,11 +108,17 @@ function isRunning(pid: string): boolean {
 
 test.each([
   { end: 'its exit', escapes: 'setsid', last: 'true' },
-  { end: 'its exit, in a new session and environment', escapes: 'setsid env -i', last: 'true' },
+  {
+    end: 'its exit, in a new session and environment',
+    escapes: 'setsid env -i',
+    last: 'true',
+    args: ['--seeds', '1..1'],
+  },
   {
     end: 'its exit, in a new group and environment',
     escapes: 'set -m; >&- 2>&- env -i',
     last: 'true',
+    args: ['--seeds', '1..1'],
   },
   { end: 'SIGQUIT', escapes: 'setsid', last: 'sleep 600', signal: 'SIGQUIT' },
   { end: 'a timeout', escapes: 'setsid', last: 'sleep 600', args: ['--timeout', '10s'] },

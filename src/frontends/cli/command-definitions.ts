@@ -441,7 +441,7 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
     .option('--control-host <ADDRESS>', 'address of the /_sim API (default: 127.0.0.1)')
     .option(
       '--clients <N>',
-      'tell up to N clients apart, as the hosts client-1, client-2 and so on',
+      'give N clients their own endpoints, as the hosts client-1, client-2 and so on',
       parsePositiveInteger,
     )
     .option('--cert-file <FILE>', 'serve TLS with this certificate')

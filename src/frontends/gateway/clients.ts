@@ -1,7 +1,8 @@
 // Distinguishes real clients, so that a step can cut off one client and not its rival.
 //
 // The requests of each client come from a simulated host of its own: client-1, client-2 and so on.
-// An unmodified client does not identify itself, so its connections are grouped by how they behave:
+// Under `serve`, each client has its own ports, which identify it. The clients of a command under
+// `exec` share their ports, so their connections are grouped by a guess, which only aims faults:
 //
 // - A connection is a client of its own, and takes the first host that has no open connection.
 // - Go's and Java's gRPC dial every endpoint at once, so such a set of connections is one client.
@@ -30,7 +31,7 @@ export interface ClientConnection {
   readonly socket: Socket
   /** The machine to which the connection leads. */
   readonly server: string
-  /** The client's host. Undefined until the client's first request. */
+  /** The client's host. If it has to be guessed, undefined until the client's first request. */
   host: string | undefined
 }
 
@@ -54,8 +55,8 @@ export class Clients {
     this.listServers = listServers
   }
 
-  accept(socket: Socket, server: string): ClientConnection {
-    const connection = { socket, server, host: undefined }
+  accept(socket: Socket, server: string, host: string | undefined): ClientConnection {
+    const connection = { socket, server, host }
     this.connections.add(connection)
     socket.on('close', () => this.connections.delete(connection))
     return connection

@@ -36,12 +36,16 @@ export interface GatewayOptions {
     | { readonly kind: 'ports'; readonly first: RealPort; readonly advertiseHost: string }
     | { readonly kind: 'loopback'; readonly ipPrefix: string }
   readonly tls: TlsOptions | undefined
+  /** Whether all clients use the same ports, so that their hosts are guessed. See clients.ts. */
+  readonly sharesPorts?: boolean
   /** Called for non-fatal errors, such as a port that cannot be opened after startup. */
   readonly onError: (error: Error) => void
   readonly onCall?: BridgeContext['onCall']
 }
 
 const PEER_PORT = 2380
+/** Where clients have their own ports if the hosts have loopback addresses. */
+const FREE_PORTS = { first: { address: '127.0.0.1', port: 0 }, advertiseHost: '127.0.0.1' }
 /**
  * The difference between the real ports of consecutive hosts. The gap leaves etcd's peer port,
  * 2380, free.
@@ -81,6 +85,8 @@ export class Gateway {
   readonly session: Session
   readonly clients: Clients
   readonly router: Router
+  /** The router of each client that has its own ports, by the client's host. */
+  readonly clientRouters = new Map<string, Router>()
   readonly tls: TlsTerminator
   private readonly options: GatewayOptions
   private readonly ticker: Ticker
@@ -207,33 +213,52 @@ export class Gateway {
   }
 
   private async openPorts(): Promise<void> {
-    const { binding } = this.options
+    const { binding, tls, sharesPorts = false } = this.options
     if (binding.kind === 'loopback') {
       const address = `${binding.ipPrefix}.${PREFIX_LOCK.octet}`
       await this.listeners.reserve({ address, port: PREFIX_LOCK.port })
-    } else {
-      const { address, port: first } = binding.first
-      for (const [index, host] of listHosts(this.session.scenario).entries()) {
-        const port = first === 0 ? 0 : first + PORT_STEP * index
-        this.ports.set(host, await this.listeners.reserve({ address, port }))
-      }
+    } else await this.reservePorts(this.ports, binding.first, 0)
+    const { first, advertiseHost } = binding.kind === 'ports' ? binding : FREE_PORTS
+    for (const [index, client] of sharesPorts ? [] : this.clients.hosts.entries()) {
+      const ports = new Map<string, RealPort>()
+      await this.reservePorts(ports, first, index + 1)
+      const router = new Router({ kind: 'ports', ports, advertiseHost }, tls !== undefined)
+      this.clientRouters.set(client, router)
     }
     await this.syncListeners()
     this.ticker.setSpeed(this.speed)
   }
 
-  private createHandler(route: Route): (socket: Socket) => void {
-    const { clients } = this
-    if (clients.hosts.length === 0) return this.createServer(route)
-    return (socket) => this.createServer(route, clients.accept(socket, route.to.host))(socket)
+  /** Reserves a port for each host, after `block` earlier sets of such ports. */
+  private async reservePorts(ports: Map<string, RealPort>, first: RealPort, block: number) {
+    const hosts = listHosts(this.session.scenario)
+    for (const [index, host] of hosts.entries()) {
+      const port = first.port === 0 ? 0 : first.port + PORT_STEP * (block * hosts.length + index)
+      ports.set(host, await this.listeners.reserve({ address: first.address, port }))
+    }
   }
 
-  /** @param connection The server's only connection, if clients have their own hosts. */
+  private createHandler(route: Route): (socket: Socket) => void {
+    const { clients } = this
+    const { to, client } = route
+    if (this.options.sharesPorts === true)
+      return (socket) =>
+        this.createServer(route, clients.accept(socket, to.host, undefined))(socket)
+    const serve = this.createServer(route)
+    if (client === undefined) return serve
+    return (socket) => {
+      clients.accept(socket, to.host, client)
+      serve(socket)
+    }
+  }
+
+  /** @param connection The server's only connection, if the host of its client has to be guessed. */
   private createServer(
-    { to, tls }: Route,
+    { to, tls, client = 'operator' }: Route,
     connection?: ClientConnection,
   ): (socket: Socket) => void {
-    const { session, router, clients } = this
+    const { session, clients } = this
+    const router = this.clientRouters.get(client) ?? this.router
     const context: BridgeContext = {
       session,
       onCall: this.options.onCall,
@@ -246,7 +271,7 @@ export class Gateway {
     const server = createWireServer({
       upstream:
         connection === undefined
-          ? upstreamFrom('operator')
+          ? upstreamFrom(client)
           : createClientUpstream(clients, connection, upstreamFrom),
       servesGrpc:
         hasV3Api(session.scenario.etcdVersion) &&
@@ -296,6 +321,10 @@ export class Gateway {
 
   private syncListeners(): Promise<void> {
     this.lastSyncMs = performance.now()
-    return this.listeners.sync(this.router.routes(this.session.run))
+    const { run } = this.session
+    const ofClients = [...this.clientRouters].flatMap(([client, router]) =>
+      router.routes(run).map((route) => ({ ...route, client })),
+    )
+    return this.listeners.sync([...this.router.routes(run), ...ofClients])
   }
 }

@@ -22,6 +22,8 @@ export interface Route {
   readonly to: SimulatedPort
   /** With `mutual`, clients must present a certificate. */
   readonly tls: 'off' | 'on' | 'mutual'
+  /** The host of the only client that uses the real port, if there is one. */
+  readonly client?: string
 }
 
 export interface ListenersOptions {

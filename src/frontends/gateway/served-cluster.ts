@@ -47,8 +47,8 @@ export interface ServeOptions {
    */
   readonly tls?: TlsOptions | undefined
   /**
-   * Tells up to this many clients apart. Their requests come from the hosts `client-1`, `client-2`
-   * and so on, in the order of their first requests. Default: 0, so all come from `operator`.
+   * Gives this many clients their own endpoints, in {@link ServedCluster.clients}. Requests to those
+   * come from the hosts `client-1`, `client-2` and so on, instead of `operator`. Default: 0.
    */
   readonly clients?: number | undefined
   /** Retains every request and step for {@link ServedCluster.recording}. Default: false. */
@@ -86,6 +86,8 @@ export interface ServedMachine {
 export interface ServedCluster extends AsyncDisposable {
   /** The client URLs of the machines that were listening when serving started. */
   readonly endpoints: string[]
+  /** The hosts of {@link ServeOptions.clients}, each with its own URLs of the same machines. */
+  readonly clients: readonly { readonly host: string; readonly endpoints: string[] }[]
   /** All machines, in scenario order. */
   readonly machines: readonly ServedMachine[]
   /** The base URL of the control API, through which other processes can inject faults. */

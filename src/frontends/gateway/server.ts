@@ -187,7 +187,7 @@ function throwBadOption(message: string, hint: string): never {
   throwIssue({ code: 'GATEWAY_BAD_OPTION', message, hint })
 }
 
-export function describeEndpoints({ session, router, tls }: Gateway) {
+export function describeEndpoints({ session, router, clientRouters, tls }: Gateway) {
   const { run } = session
   const { discovery, token } = run.scenario
   const machines = run
@@ -203,8 +203,13 @@ export function describeEndpoints({ session, router, tls }: Gateway) {
     })
   const path =
     discovery?.service?.kind === 'registry' ? `/v2/keys${discovery.service.directory}` : ''
+  const listening = machines.filter(({ isListening }) => isListening)
   return {
-    endpoints: machines.filter(({ isListening }) => isListening).map(({ client }) => client),
+    endpoints: listening.map(({ client }) => client),
+    clients: [...clientRouters].map(([host, own]) => ({
+      host,
+      endpoints: listening.map(({ name }) => own.clientUrl(run, name)),
+    })),
     machines,
     discovery:
       discovery === null || token === null

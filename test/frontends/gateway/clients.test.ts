@@ -1,24 +1,53 @@
 import { once } from 'node:events'
 import { type ClientHttp2Session, connect } from 'node:http2'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
+import { seconds } from '../../../src/base/time.ts'
 import { METHODS, type MethodName } from '../../../src/etcd/api/methods.ts'
+import { addClientHosts } from '../../../src/frontends/gateway/clients.ts'
+import { Gateway } from '../../../src/frontends/gateway/gateway.ts'
+import { describeEndpoints } from '../../../src/frontends/gateway/server.ts'
 import { encodeGrpcFrames } from '../../../src/frontends/wire/grpc/framing.ts'
 import { encodeMessage } from '../../../src/frontends/wire/grpc/protobuf.ts'
-import { type ServedCluster, serve } from '../../../src/node.ts'
+import { type Simulation, scenario } from '../../../src/index.ts'
+import { serve } from '../../../src/node.ts'
 
-let etcd: ServedCluster
+/** The cluster of the current test. */
+let served: { readonly simulation: Simulation; close(): Promise<void> }
 const sessions: ClientHttp2Session[] = []
-beforeEach(async () => {
-  etcd = await serve(3, { speed: 'manual', clients: 2 })
-})
 afterEach(async () => {
   for (const session of sessions.splice(0)) session.destroy()
-  await etcd.close()
+  await served.close()
 })
 
+async function serveTwoClients() {
+  const etcd = await serve(3, { speed: 'manual', clients: 2 })
+  served = etcd
+  const [first = [], second = []] = etcd.clients.map(({ endpoints }) => endpoints)
+  return { etcd, first, second }
+}
+
+/** Serves two clients on the same ports, as `exec` does, and returns the endpoints. */
+async function serveSharedPorts(): Promise<readonly string[]> {
+  const gateway = await Gateway.open(addClientHosts(scenario({ cluster: 3, duration: '1m' }), 2), {
+    speed: { kind: 'manual' },
+    from: seconds(15),
+    isRecording: false,
+    binding: {
+      kind: 'ports',
+      first: { address: '127.0.0.1', port: 0 },
+      advertiseHost: '127.0.0.1',
+    },
+    tls: undefined,
+    sharesPorts: true,
+    onError: (error) => expect.unreachable(error.message),
+  })
+  served = { simulation: gateway.session.run, close: () => gateway.close() }
+  return describeEndpoints(gateway).endpoints
+}
+
 /** Connects to a member. `call` resolves with the host from which the simulation saw it come. */
-async function dial(member: number, userAgent = 'grpc-python/1.51') {
-  const session = connect(etcd.endpoints[member] ?? '').on('error', () => {})
+async function dial(url = '', userAgent = 'grpc-python/1.51') {
+  const session = connect(url).on('error', () => {})
   sessions.push(session)
   await once(session, 'remoteSettings')
   const call = async (
@@ -26,7 +55,7 @@ async function dial(member: number, userAgent = 'grpc-python/1.51') {
     message: object = { key: 'a' },
   ) => {
     const requested = new Promise((resolve) =>
-      etcd.simulation.once('client.requested', ({ machine }) => resolve(machine)),
+      served.simulation.once('client.requested', ({ machine }) => resolve(machine)),
     )
     const headers = { 'content-type': 'application/grpc', 'user-agent': userAgent }
     const stream = session.request({ ':method': 'POST', ':path': `/${method}`, ...headers })
@@ -36,39 +65,68 @@ async function dial(member: number, userAgent = 'grpc-python/1.51') {
   return { session, call }
 }
 
-const dialGo = (member: number) => dial(member, 'grpc-go/1.33.3')
-
-async function countWrites(): Promise<number | undefined> {
-  await etcd.advance('1s')
-  return etcd.simulation.members()[0]?.view.keys().v3?.revision
-}
-
 test('isolates one client and not its rival', async () => {
-  const [first, second] = [await dial(0), await dial(1)]
-  expect([await first.call(), await second.call()]).toEqual(['client-1', 'client-2'])
+  const { etcd, first, second } = await serveTwoClients()
+  const countWrites = async () => {
+    await etcd.advance('1s')
+    return etcd.simulation.members()[0]?.view.keys().v3?.revision ?? 0
+  }
   await etcd.apply({ isolate: 'client-1' })
-  const before = (await countWrites()) ?? 0
+  const before = await countWrites()
 
-  await first.call()
+  await (await dial(first[0])).call()
   expect(await countWrites()).toBe(before)
-  await second.call()
+  await (await dial(second[0])).call()
   expect(await countWrites()).toBe(before + 1)
 })
 
-test('resets an idle client, which gets its host back, and uses operator when all are taken', async () => {
-  const [first, second, third] = [await dial(0), await dial(0), await dial(0)]
-  await first.call()
-  await second.call()
-  expect(await third.call()).toBe('operator')
+test('keeps the host of a client with several connections and a lease', async () => {
+  const { etcd, first, second } = await serveTwoClients()
+  const [kv, lease, rival] = [await dial(second[0]), await dial(second[0]), await dial(first[0])]
 
-  const closed = new Promise((resolve) => first.session.once('close', resolve))
+  expect([
+    await kv.call(),
+    await lease.call('etcdserverpb.Lease/LeaseGrant', { id: '7', ttl: 60 }),
+    await rival.call('etcdserverpb.KV/Put', { key: 'a', lease: '7' }),
+    await (await dial(etcd.endpoints[0])).call(),
+  ]).toEqual(['client-2', 'client-2', 'client-1', 'operator'])
+})
+
+test("advertises a client's own endpoints to it", async () => {
+  const { second } = await serveTwoClients()
+
+  const response = await fetch(`${second[0]}/v3/cluster/member/list`, {
+    method: 'POST',
+    body: '{}',
+  })
+
+  const { members } = (await response.json()) as { members: { clientURLs: string[] }[] }
+  expect(members.flatMap(({ clientURLs }) => clientURLs).sort()).toEqual(second.toSorted())
+})
+
+test('resets an idle client and not its rival', async () => {
+  const { etcd, first, second } = await serveTwoClients()
+  const [idle, rival] = [await dial(first[0]), await dial(second[0])]
+
+  const closed = new Promise((resolve) => idle.session.once('close', resolve))
   await etcd.apply({ 'reset-connections': 'client-1' })
   await closed
 
-  expect([second.session.destroyed, await (await dial(2)).call()]).toEqual([false, 'client-1'])
+  expect(await rival.call()).toBe('client-2')
 })
 
-test('groups the connections of Go clients, and corrects a mix-up by their leases', async () => {
+test('on shared ports, takes a connection for a client, and uses operator when all hosts are taken', async () => {
+  const [url] = await serveSharedPorts()
+  const [first, second, third] = [await dial(url), await dial(url), await dial(url)]
+
+  const hosts = [await first.call(), await second.call(), await third.call()]
+
+  expect(hosts).toEqual(['client-1', 'client-2', 'operator'])
+})
+
+test('on shared ports, groups the connections of Go clients, and corrects a mix-up by their leases', async () => {
+  const endpoints = await serveSharedPorts()
+  const dialGo = (member: number) => dial(endpoints[member], 'grpc-go/1.33.3')
   const [a1, b1] = [await dialGo(0), await dialGo(0)]
   const [b2, a2] = [await dialGo(1), await dialGo(1)]
   const [a3, b3] = [await dialGo(2), await dialGo(2)]
@@ -84,7 +142,8 @@ test('groups the connections of Go clients, and corrects a mix-up by their lease
 })
 
 test('injects a fault at the nth call', async () => {
-  const client = await dial(1)
+  const { etcd, first } = await serveTwoClients()
+  const client = await dial(first[1])
   const when = { kind: 'client.requested', url: { contains: 'Put' } } as const
   await etcd.apply({ when, nth: 2, crash: 'm3' })
 

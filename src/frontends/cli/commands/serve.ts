@@ -142,12 +142,13 @@ function saveRecording(cluster: ServedCluster, path: string, terminal: Terminal)
 
 function formatJson({
   endpoints,
+  clients,
   control,
   discovery,
   machines,
   certificate,
 }: ServedCluster): string {
-  return `${JSON.stringify({ ready: true, endpoints, control, discovery, machines, certificate })}\n`
+  return `${JSON.stringify({ ready: true, endpoints, control, discovery, machines, clients, certificate })}\n`
 }
 
 function formatBanner(cluster: ServedCluster, { speed }: ServeCommandOptions): string {
@@ -157,6 +158,7 @@ function formatBanner(cluster: ServedCluster, { speed }: ServeCommandOptions): s
     ...machines.map(({ name: machine, client, isListening }) => {
       return [machine, isListening ? client : `${client} (not listening)`] as const
     }),
+    ...cluster.clients.map(({ host, endpoints }) => [host, endpoints.join(',')] as const),
     ...(discovery === null ? [] : [['discovery', discovery] as const]),
     ['control', `${control}/_sim/`] as const,
   ]

@@ -57,6 +57,7 @@ export async function execute(
     isRecording: false,
     binding: { kind: 'ports', first: { address: LOOPBACK, port: 0 }, advertiseHost: LOOPBACK },
     tls: undefined,
+    sharesPorts: true,
     onError: (error) => errors.push(error),
     onCall(caller, { request: { method, path, body }, isWatch }) {
       if (calls.length === 0) gateway.speed = { kind: 'scaled', factor: 1 }
