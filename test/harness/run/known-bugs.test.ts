@@ -69,6 +69,15 @@ test('removed-before-commit-spread: the removed member may restart, and refuse i
   })
 })
 
+test('stuck-snapshotting: the leader may take the next snapshot before its next heartbeat', () => {
+  const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8101996')
+
+  expect(runScenario(scenario).verdict).toMatchObject({
+    kind: 'expected-failure',
+    knownBugs: ['stuck-snapshotting'],
+  })
+})
+
 test('read-from-removed-leader: a read is not excused if Raft still has several voters', () => {
   const text = `cluster: 3
 steps:
@@ -135,6 +144,18 @@ describe('another cause with the same symptom is not excused', () => {
       'the survivor knows of the removal, but Raft still counts the member',
       [[/.*partition-oneway.*\n/, '']],
       ['removed-member-counts'],
+    ],
+    [
+      'stuck-snapshotting',
+      'the member rejects the entries after its snapshot',
+      [[/.*isolate: m3.*\n/, '']],
+      [
+        defect('goraft', {
+          logMatches: (at) =>
+            CORRECT_HOOKS.goraft.logMatches(at) &&
+            (at.startIndex === 0 || at.lastIndex > at.startIndex),
+        }),
+      ],
     ],
     [
       'stuck-snapshotting',

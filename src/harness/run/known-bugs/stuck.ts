@@ -1,6 +1,7 @@
 // The known upstream bugs that keep a cluster from recovering. Each function returns the machines
-// to which the whole chain of events has happened. Every chain includes a fault.
+// to which the whole chain of events has happened.
 
+import type { SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
 import { isDisruptive } from '../../../world/runtime/action-properties.ts'
@@ -251,7 +252,8 @@ function findMembersThatNeverJoined(run: Simulation): readonly string[] {
 
 /**
  * A member accepts the offer of a snapshot, and stays in the snapshotting state. A fault then makes
- * it miss that snapshot or fall behind a later one, which it needs and rejects.
+ * it miss that snapshot or fall behind a later one, which it needs and rejects. It also falls behind
+ * if the leader compacts its log before a heartbeat has carried the next entries.
  *
  * Source: etcd v0.4.9, goraft, server.go, snapshotLoop. Not compared with a run of real etcd.
  */
@@ -262,6 +264,31 @@ function findMembersStuckAfterSnapshot(run: Simulation): readonly string[] {
   return run.members().flatMap(({ machine, view }) => {
     const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
     if (accepted === undefined || view.role !== 'snapshotting') return []
-    return view.lastIndex < newest && faults.some(between(accepted.seq)) ? [machine] : []
+    const isOvertaken = () =>
+      wasCompactedBeforeHeartbeat(run, leader, view.lastIndex + 1, accepted.t)
+    return view.lastIndex < newest && (faults.some(between(accepted.seq)) || isOvertaken())
+      ? [machine]
+      : []
   })
+}
+
+/**
+ * Returns true if the leader took a snapshot that includes an entry almost as soon as it could have
+ * sent that entry: within two heartbeat intervals, of which one allows for latency.
+ * @param since The time from which the follower could receive the entry.
+ */
+function wasCompactedBeforeHeartbeat(
+  run: Simulation,
+  leader: string | null | undefined,
+  index: number,
+  since: SimTime,
+): boolean {
+  const includesEntry = ({ event }: { readonly event: { readonly index: number } }) =>
+    event.index >= index
+  const applied = recordsOf(run, 'raft.applied', leader).find(includesEntry)
+  const heartbeatUs = recordsOf(run, 'etcd.configured', leader).at(-1)?.event.heartbeatUs ?? 0
+  const deadline = Math.max(since, applied?.t ?? 0) + 2 * heartbeatUs
+  return recordsOf(run, 'raft.snapshot-taken', leader).some(
+    (snapshot) => includesEntry(snapshot) && snapshot.t >= since && snapshot.t <= deadline,
+  )
 }
