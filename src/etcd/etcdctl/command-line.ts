@@ -48,6 +48,8 @@ export type CommandLineError =
   | { readonly kind: 'flag-without-value'; readonly name: string }
   /** Only `--write-out=simple` is simulated. */
   | { readonly kind: 'other-format'; readonly name: string }
+  /** `watch KEY -- PROGRAM`, which runs a program for each event, is not simulated. */
+  | { readonly kind: 'watch-program'; readonly name: '--' }
 
 /** Moves the global flags that precede the command name to just after it. */
 export function withCommandFirst(args: readonly string[]): readonly string[] {
@@ -85,6 +87,7 @@ export function parseEtcdctlArgs(
     const known = Object.keys(table).map((flagName) => `--${flagName}`)
     return { kind: 'unknown-flag', name: flag, command: name, known }
   }
+  if (name === 'watch' && args.includes('--')) return { kind: 'watch-program', name: '--' }
   const format = parsed.flags.get('write-out') ?? 'simple'
   if (format !== 'simple') return { kind: 'other-format', name: format }
   return { ...parsed, name, command }

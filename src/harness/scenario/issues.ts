@@ -255,6 +255,11 @@ const ISSUES = {
     message: (d) => `Unsupported etcdctl output format "${d.name}".`,
     hint: () => 'Remove -w to use the simple format.',
   }),
+  SCENARIO_WATCH_PROGRAM: defineIssue<object>({
+    message: () =>
+      '"etcdctl watch" runs the words after "--" as a program, which is not simulated.',
+    hint: () => 'Remove "--" and the program.',
+  }),
   SCENARIO_UNKNOWN_ID: defineIssue<UnknownName>({
     message: (d) => `"$${d.name}" refers to neither a machine nor an etcdctl step.`,
     hint: (d) =>

@@ -37,6 +37,7 @@ test('reports each invalid command with its location and a hint', () => {
     "put /a 'b",
     'put /a 1 --lease=$worker',
     'get /a --limit',
+    'watch /a -- echo',
   ].map((line) => `  - { at: 1s, etcdctl: ${JSON.stringify(line)} }`)
 
   expect(collectIssues(scenarioText(steps.join('\n')))).toMatchInlineSnapshot(`
@@ -48,6 +49,7 @@ test('reports each invalid command with its location and a hint', () => {
       "a.yaml:12:24: Unclosed quote in "put /a 'b". Close it, or write the arguments as a list: \`[put, /a, "it's 1"]\`. [SCENARIO_UNCLOSED_QUOTE]",
       "a.yaml:13:24: "$worker" refers to neither a machine nor an etcdctl step. Use one of m1, leader, follower. A machine name expands to its member ID, and a step name to its lease ID. [SCENARIO_UNKNOWN_ID]",
       "a.yaml:14:24: The flag --limit requires a value. Write \`--limit=...\`. [SCENARIO_EMPTY_FLAG]",
+      "a.yaml:15:24: "etcdctl watch" runs the words after "--" as a program, which is not simulated. Remove "--" and the program. [SCENARIO_WATCH_PROGRAM]",
     ]
   `)
 })

@@ -164,6 +164,8 @@ function toScenarioIssue(error: CommandLineError, at: DocumentPath): ScenarioIss
       return createIssue('SCENARIO_UNKNOWN_FLAG', at, error)
     case 'flag-without-value':
       return createIssue('SCENARIO_EMPTY_FLAG', at, error)
+    case 'watch-program':
+      return createIssue('SCENARIO_WATCH_PROGRAM', at, error)
     case 'other-format':
       return createIssue('SCENARIO_UNSUPPORTED_FORMAT', at, error)
   }
