@@ -144,6 +144,9 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
       expect(await exitOf('curl', 'file:///proc/1/root/etc/passwd')).toBe(37)
       expect(await exitOf('curl', 'file:///own', '--output', '/bin/curl')).toBe(23)
       expect(await exitOf('curl', 'http://192.0.2.7')).toBe(7)
+      // A process with capabilities could read a file that has no read permission.
+      expect(await exitOf('curl', '-T/own', '--create-file-mode', '0200', 'file:///locked')).toBe(0)
+      expect(await exitOf('curl', 'file:///locked')).toBe(37)
       expect(await exitOf('sh', '-c', 'true')).toBe(127)
     } finally {
       await sandbox.close()

@@ -3,7 +3,7 @@
 // A sandbox has its own user, mount, PID and network namespaces. Its temporary directory is a file
 // system in memory, mounted only there. Each host has a network namespace, and a root directory that
 // holds nothing of the real host but read-only mounts of the programs and their libraries. Whatever
-// paths a scenario names, a program can therefore reach nothing else.
+// paths a scenario names, a program can therefore reach nothing else. It has no capabilities.
 //
 // The first process of the PID namespace reads a pipe from this process. When the pipe closes, even
 // after SIGKILL, the kernel ends the other processes and frees the namespaces and the files.
@@ -26,7 +26,6 @@ const TOOLS = {
   nsenter: 'util-linux',
   setpriv: 'util-linux',
   mount: 'mount',
-  chroot: 'coreutils',
   ldd: 'libc-bin',
   ip: 'iproute2',
   nft: 'nftables',
@@ -43,7 +42,7 @@ const MAX_OUTPUT_LENGTH = 8_000_000
 
 /**
  * The environment variables that a scenario may set. Others, such as LD_PRELOAD, would affect
- * `nsenter` and `chroot`, which run outside the host's root directory.
+ * `nsenter` and `unshare`, which run outside the host's root directory.
  */
 const PASSED_VARIABLES = /^(ETCD_\w+|(https?|no)_proxy)$/i
 
@@ -179,13 +178,24 @@ export class Sandbox {
   start(host: number, { program, args, env, input = '', onOutput }: Command): SandboxProcess {
     const variables = [...(env ?? [])].filter(([name]) => PASSED_VARIABLES.test(name))
     // /proc is that of the real host, so it has the ID by which this process can send signals.
-    const script = 'read -r pid _ </proc/self/stat; echo $pid >&3; exec chroot "$@" 2>&1 3>&-'
+    const report = 'read -r pid _ </proc/self/stat; echo $pid >&3'
+    // In a nested user namespace that maps no user, a program starts without capabilities.
+    const script = `${report}; exec unshare --user --root=${TEMP_DIR}/${host} --wd=/ -- "$@" 2>&1 3>&-`
     const network = `--net=/proc/${this.init.pid}/root${TEMP_DIR}/${host}.net`
     const pids = `--pid=/proc/${this.init.pid}/ns/pid_for_children`
-    const command = ['sh', '-c', script, 'sh', `${TEMP_DIR}/${host}`, `/bin/${program}`, ...args]
+    const command = ['sh', '-c', script, 'sh', `/bin/${program}`, ...args]
     const wrapper = spawn(
       'setpriv',
-      ['--pdeathsig=KILL', 'nsenter', ...this.nsenterArgs, network, pids, '--', ...command],
+      [
+        '--pdeathsig=KILL',
+        '--no-new-privs',
+        'nsenter',
+        ...this.nsenterArgs,
+        network,
+        pids,
+        '--',
+        ...command,
+      ],
       {
         env: { ...Object.fromEntries(variables), PATH, GODEBUG: 'netdns=go' },
         stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
@@ -286,6 +296,7 @@ export class Sandbox {
         `link add name host${host} up type veth peer name eth0 netns ${TEMP_DIR}/${host}.net`,
         ...addresses.map((address) => `route replace ${requireIpv4(address)} dev host${host}`),
       ]),
+      `nsenter --net=${host}.net sh -c 'echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start'`,
       `nsenter --net=${host}.net ${batch([
         'link set lo up',
         'link set eth0 up',
