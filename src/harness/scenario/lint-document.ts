@@ -29,7 +29,8 @@ export const isUserData = (raw: string): boolean => raw.startsWith('#cloud-confi
 export function detectDocumentKind(raw: string): DocumentKind {
   if (raw.startsWith('#cloud-config')) return 'user-data'
   if (isButane(raw)) return 'butane'
-  return SCENARIO_KEYS.test(raw) ? 'scenario' : 'user-data'
+  const isJsonScenario = raw.startsWith('{') && /"(cluster|machines)"\s*:/.test(raw)
+  return isJsonScenario || SCENARIO_KEYS.test(raw) ? 'scenario' : 'user-data'
 }
 
 /**

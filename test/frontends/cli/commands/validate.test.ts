@@ -45,6 +45,12 @@ test('accepts valid user-data, gzipped user-data and scenarios', async () => {
   ])
 })
 
+test('recognizes a scenario that is written as one line of JSON', async () => {
+  const file = writeTempFile('json.yaml', '{"cluster":1,"duration":"5s"}')
+
+  expect((await etcdsim('validate', file)).err).toContain('(scenario): no errors')
+})
+
 test('fails on warnings only with --strict, such as when the provider supplies no addresses', async () => {
   const file = writeTempFile('addresses.yaml', EXAMPLE_CLOUD_CONFIG)
 
