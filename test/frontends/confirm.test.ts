@@ -1,7 +1,7 @@
 // The parts of `etcdsim confirm` that need no real etcd. test/interop has the rest.
 
 import { describe, expect, test } from 'vitest'
-import type { Row } from '../../src/frontends/confirm/compare.ts'
+import { compare, type Row } from '../../src/frontends/confirm/compare.ts'
 import { conclude, prepare } from '../../src/frontends/confirm/confirm.ts'
 import { type Step, scenario } from '../../src/index.ts'
 import { runCli } from './cli/run-cli.ts'
@@ -35,6 +35,12 @@ describe('a scenario cannot run', () => {
     expect(prepareSteps(step)).toEqual({ reason: expect.stringMatching(reason) })
   })
 
+  test('with a file as the directory for its logs', async () => {
+    const { code, err } = await runCli(['confirm', 'new-cluster', '--logs', 'package.json'])
+
+    expect([code, err]).toEqual([2, expect.stringContaining('CLI_CANNOT_WRITE')])
+  })
+
   test('and the command says so with exit code 2', async () => {
     const { code, out } = await runCli(['confirm', 'new-cluster'])
 
@@ -64,6 +70,63 @@ describe('a plan', () => {
 
     expect(subjects[0]?.race).toBeUndefined()
     expect(subjects.slice(1).filter(({ race }) => race === undefined)).toEqual([])
+  })
+})
+
+test('a member change is a race only when the peers have just been connected for 5 s', () => {
+  const add = (at: string): TimedStep => ({
+    at,
+    etcdctl: { run: 'member add x --learner --peer-urls=http://10.10.10.9:2380', to: 'm1' },
+    'allow-failure': true,
+  })
+
+  // The members connect between 3.0 and 3.1 s.
+  const { subjects } = planSteps(add('7s'), add('8.05s'), add('9s'))
+
+  const races = subjects.filter(({ label }) => label.includes('member add')).map(({ race }) => race)
+  expect(races).toEqual([undefined, expect.stringContaining('5 s'), undefined])
+})
+
+describe('the comparison ignores', () => {
+  const url = (path: string) => ({ curl: { url: `http://10.10.10.1:2379${path}` } })
+  const usage = 'NAME:\n\tget - Gets\n\nUSAGE:\n\tetcdctl get\n\nOPTIONS:\n  --a\n\n'
+  const lease = (keys: string) => `{"grantedTTL":"9","keys":[${keys}]}`
+
+  // Each row has a step, an output, an equivalent output and a different one.
+  test.for<[string, Step, string, string, string]>([
+    ['a hash', url('/'), '{"hash":1,"a":1}', '{"hash":2,"a":1}', '{"hash":1,"a":2}'],
+    [
+      'the repeated message of a gateway error',
+      url('/'),
+      '{"error":"a","code":3,"message":"a"}',
+      '{"code":3,"message":"a"}',
+      '{"code":3,"message":"b"}',
+    ],
+    ['the order of checks', url('/readyz'), '[+]a\n[+]b', '[+]b\n[+]a', '[-]b\n[+]a'],
+    ['the order of lease keys in JSON', url('/'), lease('"a","b"'), lease('"b","a"'), lease('"a"')],
+    [
+      'the order of lease keys',
+      { etcdctl: 'get a' },
+      'attached keys([a b])',
+      'attached keys([b a])',
+      'attached keys([a])',
+    ],
+    [
+      'the usage',
+      { etcdctl: 'get a' },
+      'Error: a\n\nError: a',
+      `Error: a\n${usage}Error: a`,
+      `Error: a\n${usage}Error: b`,
+    ],
+  ])('%s', ([, step, simulated, same, other]) => {
+    const planned = planSteps({ ...step, at: '6s' }).subjects[0]
+    if (planned?.kind !== 'request') throw new Error('The request ends first.')
+    const { exitCode, status } = planned.outcome
+    const normalFormOf = (text: string) =>
+      compare(new Map([[planned, { status: exitCode ?? status ?? 0, text }]]))[0]?.real
+
+    expect(normalFormOf(same)).toBe(normalFormOf(simulated))
+    expect(normalFormOf(other)).not.toBe(normalFormOf(simulated))
   })
 })
 

@@ -39,6 +39,14 @@ export function checkWritable({ path, example }: OutputFile): void {
   })
 }
 
+/**
+ * Creates a directory for output files, if it does not exist.
+ * @throws {SimError} CLI_CANNOT_WRITE.
+ */
+export function createOutputDirectory(directory: OutputFile): void {
+  writeOrThrow(directory, () => mkdirSync(directory.path, { recursive: true }))
+}
+
 function writeOrThrow({ path, example }: OutputFile, write: () => void): void {
   try {
     write()

@@ -61,7 +61,11 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/took = \S+/g, 'took = TIME'],
   [/remaining\(\d+s\)/g, 'remaining(TIME)'],
   [/"(expiration|startTime|uptime)":"[^"]*"/g, '"$1":TIME'],
-  [/"(ttl|raft_term|raftTerm|raftIndex|raftAppliedIndex)":"?\d+"?/g, '"$1":N'],
+  [/"(ttl|raft_term|raftTerm|raftIndex|raftAppliedIndex|hash)":"?\d+"?/g, '"$1":N'],
+  // Upstream's gateway repeats the message of an error, and Debian's build of 3.5 does not.
+  [/"error":("(?:[^"\\]|\\.)*"),(?=.*"message":\1)/g, ''],
+  // The usage of etcdctl, which the simulator abridges.
+  [/^(NAME|USAGE):\n\t.*(\n(?!Error: ).*)*/gm, ''],
   // The patch release, which `confirm` prints separately.
   [/("etcdserver":"\d\.\d+)\.\d+/g, '$1'],
 ]
@@ -73,7 +77,13 @@ function normalize({ action }: PlannedRequest, text: string): string {
   const command = action.kind === 'etcdctl' ? action.args.join(' ') : ''
   let result = text
   for (const [pattern, replacement] of REPLACEMENTS) result = result.replace(pattern, replacement)
-  if (action.kind === 'request') return sortMembers(result.trim())
+  // The checks of a health endpoint, and the keys of a lease, come in the order of a Go map.
+  if (action.kind === 'request' && /\/(readyz|livez)\b/.test(action.url))
+    return result.trim().split('\n').sort().join('\n')
+  if (action.kind === 'request') return sortLeaseKeys(sortMembers(result.trim()))
+  result = result.replace(/(?<=attached keys\(\[).*(?=\]\))/, (keys) =>
+    keys.split(' ').sort().join(' '),
+  )
   // Of a status, only the endpoint and the roles remain: the rest are sizes, terms and indexes.
   if (command.startsWith('endpoint status'))
     result = result.replace(/^(\S+), .*?B, (\w+, \w+), .*/gm, '$1, $2')
@@ -94,3 +104,6 @@ const sortMembers = (body: string): string =>
   body.replace(/(?<=^\{"members":\[\{).*(?=\}\]\}$)/, (list) =>
     list.split('},{').sort().join('},{'),
   )
+
+const sortLeaseKeys = (body: string): string =>
+  body.replace(/(?<="grantedTTL":"\d+","keys":\[)[^\]]*/, (keys) => keys.split(',').sort().join())

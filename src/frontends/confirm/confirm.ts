@@ -41,7 +41,7 @@ export function prepare(
     const candidates = available.filter((one) => accepted.includes(one.version))
     const found = candidates.find((one) => one.version === version) ?? candidates[0]
     if (found === undefined) {
-      const has = available.map(({ release }) => release).join(', ') || 'none'
+      const has = [...new Set(available.map(({ release }) => release))].join(', ') || 'none'
       return {
         reason: `${label}: it needs etcd ${accepted.join(' or ')} (found: ${has}). Pass --etcd DIR, or choose another version with --etcd-version`,
       }

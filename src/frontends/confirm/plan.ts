@@ -17,6 +17,7 @@ import { formatDuration } from '../../base/text/duration.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { curlRequest } from '../../etcd/client/v2-requests.ts'
+import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
 import { Simulation } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
@@ -36,6 +37,8 @@ const RESOLUTION_US = ms(100)
 /** Simulated and real elections can end this far apart. */
 const ELECTION_SPREAD_US = seconds(1)
 const PROBE_TIMEOUT_US = seconds(2)
+/** Matches the label of a request that adds or removes a member, with etcdctl or either HTTP API. */
+const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
 
 /** A request of the simulated run. */
 export interface PlannedRequest {
@@ -164,6 +167,8 @@ class Planner {
   private readonly probes = new Map<string, string>()
   /** The requests that were sent just before a fault. */
   private readonly interrupted = new Set<Subject>()
+  /** The times at which a peer has been active for long enough to count as healthy. */
+  private readonly healthyAt: SimTime[] = []
   /** Set once a fault has needed exact timing, on which every later outcome can depend. */
   private race: string | undefined
   private cannotRunReason: string | undefined
@@ -299,6 +304,9 @@ class Planner {
       case 'action.applied':
         this.onAction(event.action)
         return
+      case 'journal.line':
+        if (event.text.includes('became active')) this.healthyAt.push(t + HEALTH_INTERVAL_US)
+        return
       case 'process.exited':
         this.end(event.process, event.code ?? event.signal ?? 0)
         return
@@ -410,7 +418,12 @@ class Planner {
     // A machine that is off runs no client.
     if (simulation.machine(action.from)?.power === 'off') return
     const host = this.hostNumberOf(action.from)
+    const racesWithHealth =
+      MEMBER_CHANGE.test(label) && this.healthyAt.some((at) => Math.abs(at - now) < RESOLUTION_US)
     this.begin(action.id, {
+      race: racesWithHealth
+        ? 'a peer has been connected for the required 5 s within 100 ms of the request'
+        : undefined,
       kind: 'request',
       action,
       host,

@@ -12,7 +12,7 @@ import { MEMBERSHIP_ERRORS, type MembershipError } from './membership-errors.ts'
  * Minimum time that a peer must have been connected to count as healthy. Source: etcd v3.4.23,
  * HealthInterval.
  */
-const HEALTH_INTERVAL_US = seconds(5)
+export const HEALTH_INTERVAL_US = seconds(5)
 
 /**
  * Runs the strict reconfiguration check for a member add, using this member's local view. On

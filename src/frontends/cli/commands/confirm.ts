@@ -10,7 +10,7 @@ import { formatWarnings, renderIssues } from '../error-handler.ts'
 import { openScenarios } from '../open-scenario.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { writeWithDirectory } from '../write-file.ts'
+import { createOutputDirectory, writeOutputFile } from '../write-file.ts'
 
 export interface ConfirmCommandOptions {
   readonly etcd?: readonly string[]
@@ -23,6 +23,7 @@ export interface ConfirmCommandOptions {
 }
 
 const MAX_SUMMARY_LENGTH = 60
+const LOGS_EXAMPLE = '--logs logs'
 
 /** Implements `etcdsim confirm`. Every scenario is simulated before the first real process starts. */
 export async function confirmCommand(
@@ -34,6 +35,8 @@ export async function confirmCommand(
   terminal.err(
     formatWarnings(warnings) + renderIssues(invalidFiles.flatMap(({ issues }) => issues)),
   )
+  if (options.logs !== undefined)
+    createOutputDirectory({ path: options.logs, example: LOGS_EXAMPLE })
   const available =
     options.etcd?.map(readInstallation) ?? findInstallations(terminal.env.PATH ?? '')
   let code: ExitCode = invalidFiles.length > 0 ? 2 : 0
@@ -80,8 +83,7 @@ async function runWithProgress(
       const own = processes.filter(([{ host }]) => host === number)
       const text = own.map(([{ label }, log]) => `-- ${label} --\n${log.text}`).join('')
       const file = `${encodeURIComponent(`${scenario.name}-${run}-${name}`)}.log`
-      if (own.length > 0)
-        writeWithDirectory({ path: join(logs, file), example: '--logs logs' }, text)
+      if (own.length > 0) writeOutputFile({ path: join(logs, file), example: LOGS_EXAMPLE }, text)
     }
   }
   try {
