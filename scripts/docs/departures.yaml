@@ -241,6 +241,11 @@ Authentication:
     etcd: Issues signed tokens
     simulator: Issues simple tokens
     evidence: source
+  token-ahead:
+    when: A call other than KV, Watch, LeaseGrant or LeaseRevoke has a token whose login the member has not applied yet
+    etcd: Waits for the member to catch up
+    simulator: Rejects the token
+    evidence: source
   v2-auth:
     releases: ["3.4", "3.5"]
     when: A valid request creates a v2 user or role

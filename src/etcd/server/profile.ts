@@ -155,6 +155,12 @@ interface ClientApi {
   /** Whether Authenticate ignores an attached token, which may be outdated. */
   readonly ignoresTokenAtLogin: boolean
   /**
+   * How many entries before the one that issued a token a member must have applied before it looks
+   * the token up. With 1, a member that is one entry behind rejects a valid token.
+   * Source: etcd v3.5.30, etcdserver/apply.go, Authenticate, which reads the consistent index early.
+   */
+  readonly tokenIndexLag: 0 | 1
+  /**
    * Whether the member that receives a password hashes it before proposing. It then refuses more
    * than 72 bytes, and a change to the empty password stores no hash.
    */
@@ -265,6 +271,7 @@ const V3_4: ServerProfile = {
   statusNeedsRoot: false,
   authStatusNeedsRoot: false,
   ignoresTokenAtLogin: false,
+  tokenIndexLag: 0,
   hashesPasswordFirst: false,
   acceptsBearerPrefix: false,
   showsRootPermission: false,
@@ -320,6 +327,7 @@ const V3_5: ServerProfile = {
   statusNeedsRoot: true,
   authStatusNeedsRoot: true,
   ignoresTokenAtLogin: true,
+  tokenIndexLag: 1,
   hashesPasswordFirst: true,
   keepsTombstoneAtCompaction: true,
   cachesCompactionHashes: true,

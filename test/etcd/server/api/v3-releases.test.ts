@@ -419,3 +419,30 @@ describe.each(V3_VERSIONS)('etcd %s', (version) => {
     expect(run.outputOf('alarms')).toMatch(expected ?? /^(memberID:0 )?alarm:CORRUPT$/)
   })
 })
+
+describe.each(V3_VERSIONS)('a member of %s that has missed a login (source)', (version) => {
+  /** Reads from a follower with a token that m1 has issued during a short partition. */
+  function readBehind(missedWrites: number) {
+    const { run, wait, call, login, enableAuth } = start(version, [], 3)
+    const { root } = enableAuth()
+    const status = callRpc(run, 'm2', 'etcdserverpb.Maintenance/Status', {}, root).messages[0]
+    const lagging = status?.leader === status?.header?.memberId ? 'm3' : 'm2'
+    wait(1)
+    run.apply({
+      partition: [[lagging], ['m1', 'm2', 'm3'].filter((name) => name !== lagging)],
+      duration: '1s',
+    })
+    for (let count = 0; count < missedWrites; count += 1)
+      call('etcdserverpb.KV/Put', { key: 'a' }, root)
+    const token = login('root').response?.token
+    return callRpc(run, lagging, 'etcdserverpb.KV/Range', { key: 'a', serializable: true }, token)
+  }
+
+  test('answers once it has caught up', () => {
+    expect(readBehind(1)).toMatchObject({ failure: undefined, messages: [{ count: 1 }] })
+  })
+
+  test('rejects the token from 3.5 on, if it has missed nothing else', () => {
+    expect(readBehind(0).failure?.code).toBe(version === '3.4' ? undefined : 16)
+  })
+})

@@ -85,6 +85,13 @@ const isReadOnly = ({ success, failure }: TxnRequest): boolean =>
 const isSerializable = ({ success, failure }: TxnRequest): boolean =>
   [...success, ...failure].every(({ requestRange }) => requestRange?.serializable === true)
 
+/** Returns true for a linearizable Range or read-only Txn. The casts follow from the method. */
+export function isLinearizableRead({ method }: V3Call, message: object): boolean {
+  if (method === 'etcdserverpb.KV/Range') return !(message as Message<'RangeRequest'>).serializable
+  const txn = message as TxnRequest
+  return method === 'etcdserverpb.KV/Txn' && isReadOnly(txn) && !isSerializable(txn)
+}
+
 function* rangesOf({ success, failure }: Message<'TxnRequest'>): Iterable<Message<'RangeRequest'>> {
   for (const { requestRange, requestTxn } of [...success, ...failure]) {
     if (requestRange !== undefined) yield requestRange

@@ -139,6 +139,7 @@ export function failCall(
   emitApiEvent(server, { kind: 'api.failed', exchange, error }, system)
   const failure = toClientStatus(call, error, system)
   server.calls.withDeadline.delete(exchange)
+  server.calls.awaitingToken.delete(exchange)
   if (protocol === 'rpc' || isStream(call)) failStream(server, call, failure, system)
   else {
     const { hasTrailer, httpStatus, errorBody } = gatewayOf(system)
@@ -210,5 +211,6 @@ export function releaseCall(server: ApiMember, exchange: number, system: System)
   }
   calls.headersSent.delete(exchange)
   calls.streams.delete(exchange)
+  calls.awaitingToken.delete(exchange)
   calls.withDeadline.delete(exchange)
 }

@@ -43,7 +43,7 @@ import { ELECTION_HANDLERS, notifyLocksAndElections, recheckLocksAndElections } 
 import { renewNextLease } from './forward-to-leader.ts'
 import { gatewayOf } from './gateway.ts'
 import type { RpcHandler, RpcHandlers } from './handler.ts'
-import { KV_HANDLERS } from './kv.ts'
+import { isLinearizableRead, KV_HANDLERS } from './kv.ts'
 import { syncLessorWithLeadership } from './lease-expiry.ts'
 import { LEASE_HANDLERS } from './leases.ts'
 import { MAINTENANCE_HANDLERS } from './maintenance.ts'
@@ -210,9 +210,33 @@ function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJso
     : { messages: [], error: parsed.error }
 }
 
+/** The calls that look up their token on arrival in every release. */
+const CHECKS_TOKEN = /\.(KV|Watch)\/|\/Lease(Grant|Revoke)$/
+
+/**
+ * Returns true if a call has to wait until this member has applied the entry that its token names.
+ * Source: etcd v3.4.23, auth/simple_token.go, isValidSimpleToken.
+ */
+function isTokenAhead({ applied, backend }: ApiMember, { token }: V3Call, system: System): boolean {
+  if (token === '' || (!backend.users.isEnabled && profileOf(system).hasStrictAuth)) return false
+  const index = Number(/^[^.]*\.(\d+)$/.exec(token)?.[1])
+  return index - profileOf(system).tokenIndexLag > applied.index
+}
+
 /** The casts are safe: the message was decoded with the request type of `call.method`. */
 function dispatch(server: ApiMember, call: V3Call, message: object, system: System): void {
   const { exchange, method, token } = call
+  // A linearizable read looks up its token only after the member has caught up.
+  if (
+    isTokenAhead(server, call, system) &&
+    CHECKS_TOKEN.test(method) &&
+    !isLinearizableRead(call, message)
+  ) {
+    const { awaitingToken } = server.calls
+    const earlier = awaitingToken.get(exchange)?.messages ?? []
+    awaitingToken.set(exchange, { call, messages: [...earlier, message] })
+    return
+  }
   emitApiEvent(server, { kind: 'api.received', exchange, method, token, request: message }, system)
   const handler = HANDLERS[method] as RpcHandler<never>
   const error = checkAccess(server, call, message as never, system)
@@ -280,8 +304,8 @@ export function handleStreamInput(
 }
 
 /**
- * Runs after each input: notifies watchers of applied changes, and calls
- * `syncLessorWithLeadership`.
+ * Runs after each input: notifies watchers of applied changes, resumes the calls that waited for
+ * their token, and calls `syncLessorWithLeadership`.
  */
 export function runPostApply(server: ApiMember, system: System): void {
   const { backend } = server
@@ -295,6 +319,11 @@ export function runPostApply(server: ApiMember, system: System): void {
     backend.pendingChanges = []
     notifyWatchers(server, pendingChanges, system)
     notifyLocksAndElections(server, pendingChanges, system)
+  }
+  for (const [exchange, { call, messages }] of server.calls.awaitingToken) {
+    if (isTokenAhead(server, call, system)) continue
+    server.calls.awaitingToken.delete(exchange)
+    for (const message of messages) dispatch(server, call, message, system)
   }
   const { leases } = backend
   if (leases.isPrimary || leases.byId.size > 0 || server.leadership.isLeader) {

@@ -130,6 +130,11 @@ export interface V3ApiState {
   readonly forwarded: Map<ExchangeId, ForwardedRequest>
   /** Forwarded requests waiting for a leader. */
   awaitingLeader: readonly ForwardedRequest[]
+  /** Requests whose token names an entry that this member has not applied yet. */
+  readonly awaitingToken: Map<
+    ExchangeId,
+    { readonly call: V3Call; readonly messages: readonly object[] }
+  >
   /** Expired leases with a pending revoke, and the monotonic time of each proposal. */
   readonly revoking: Map<string, Micros>
   transfers: readonly LeaderTransfer[]
@@ -166,6 +171,7 @@ export function createV3ApiState(nowUs: Micros): V3ApiState {
     observers: new Map(),
     forwarded: new Map(),
     awaitingLeader: [],
+    awaitingToken: new Map(),
     revoking: new Map(),
     transfers: [],
     leaderlessCount: 0,
@@ -188,6 +194,7 @@ export function cloneV3ApiState(calls: V3ApiState): V3ApiState {
     queued: new Map(calls.queued),
     observers: new Map(calls.observers),
     forwarded: new Map(calls.forwarded),
+    awaitingToken: new Map(calls.awaitingToken),
     revoking: new Map(calls.revoking),
     compactor: { ...calls.compactor },
   }
