@@ -131,9 +131,9 @@ describe('the comparison ignores', () => {
 })
 
 describe('the answer', () => {
-  const SAME: Row = { label: 'put', simulated: 'OK', real: 'OK', race: undefined }
+  const SAME: Row = { label: 'put', simulated: 'OK', real: 'OK', caveat: undefined }
   const OTHER: Row = { ...SAME, real: 'timed out' }
-  const RACING: Row = { ...OTHER, race: 'the request races with an election' }
+  const RACING: Row = { ...OTHER, caveat: 'the request races with an election' }
 
   test.for<[string, string, Row[][]]>([
     ['confirmed', 'every run agrees', [[SAME], [SAME]]],

@@ -70,6 +70,25 @@ describe.concurrent(`with etcd ${ETCD_34.release}`, () => {
     expect(code).toBe(0)
   })
 
+  test.runIf(ETCD_35)(
+    'is inconclusive if `$machine` cannot be looked up without a quorum',
+    async () => {
+      const file = writeScenario({
+        'etcd-version': '3.5',
+        cluster: { size: 2, spares: 1 },
+        steps: [
+          { at: '8s', kill: { machine: 'm2', signal: 'SIGKILL' } },
+          { at: '11s', etcdctl: { run: 'member remove $m3', to: 'm1' }, 'allow-failure': true },
+        ],
+        duration: '17.5s',
+      })
+
+      const { out } = await startCli('confirm', file, `--etcd=${ETCD_35?.directory}`).ended
+
+      expect(out).toMatch(/inconclusive.*`member list` failed, so \$m3 has no ID/s)
+    },
+  )
+
   test('a hostile scenario reads and writes nothing on the host', async () => {
     const outside = createFolder()
     const secret = join(outside, 'secret')

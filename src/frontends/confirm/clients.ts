@@ -20,6 +20,8 @@ export interface Response {
   /** The exit code of etcdctl, the HTTP status, or why there is neither. */
   readonly status: number | string
   readonly text: string
+  /** Why the request could not be sent as in the simulator, if it could not. */
+  readonly caveat?: string
 }
 
 /** Added to the timeout of a request that succeeded in the simulator, because a real host is noisy. */
@@ -146,7 +148,9 @@ export class Clients {
       if (reference === undefined) continue
       const login = args.filter((one) => /^--(user|password)=/.test(one))
       const list = await this.etcdctl(request, action, ['member', 'list', ...login])
-      if (list.status !== 0) return list
+      // Unlike the simulator's lookup, `member list` needs a quorum from 3.5 on.
+      if (list.status !== 0)
+        return { ...list, caveat: `\`member list\` failed, so $${reference.machine} has no ID` }
       const rows = list.text.split('\n').map((line) => line.split(', '))
       const found =
         rows.find(([, , , urls = '']) =>

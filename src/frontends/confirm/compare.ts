@@ -11,8 +11,8 @@ export interface Row {
   readonly label: string
   readonly simulated: string
   readonly real: string
-  /** Why the outcome depends on finer timing than a real run keeps, if it does. */
-  readonly race: string | undefined
+  /** Why a difference would prove nothing, such as a race that a real run cannot repeat. */
+  readonly caveat: string | undefined
 }
 
 export const differs = ({ simulated, real }: Row): boolean => simulated !== real
@@ -22,7 +22,7 @@ export function compare(run: RealRun): readonly Row[] {
     label: subject.label,
     simulated: describe(subject, simulatedResponse(subject)),
     real: describe(subject, real),
-    race: subject.race,
+    caveat: subject.race ?? real.caveat,
   }))
 }
 

@@ -104,8 +104,8 @@ export function conclude(runs: Confirmation['runs']): Confirmation {
       first,
       `${runs.length - firsts.length} of ${runs.length} real runs agree with the simulator`,
     )
-  const racing = firsts.find(({ race }) => race !== undefined)
-  if (racing?.race !== undefined) return inconclusive(racing, racing.race)
+  const doubtful = firsts.find(({ caveat }) => caveat !== undefined)
+  if (doubtful?.caveat !== undefined) return inconclusive(doubtful, doubtful.caveat)
   if (runs.length === 1)
     return inconclusive(first, 'one run cannot show that the difference repeats')
   const difference = runs[0]?.find((_, index) =>

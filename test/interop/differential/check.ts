@@ -45,7 +45,7 @@ export async function check(prepared: Prepared): Promise<CheckResult> {
     const result = { runCount, rows, departures: excused.departures, report }
     const first = excused.rows.find(differs)
     if (first === undefined) return { ...result, answer: 'confirmed' }
-    if (runCount === MAX_RUNS || first.race !== undefined)
+    if (runCount === MAX_RUNS || first.caveat !== undefined)
       return { ...result, answer: confirmation.answer }
   }
 }

@@ -7,7 +7,7 @@ const row = (label: string, simulated: string, real: string): Row => ({
   label,
   simulated,
   real,
-  race: undefined,
+  caveat: undefined,
 })
 
 const startWith = (version: '3.4' | '3.5', flags: string[]) =>

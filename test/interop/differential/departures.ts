@@ -11,10 +11,12 @@ interface Departure {
   readonly affects?: (row: Row) => boolean
 }
 
-const forcesNewCluster = ({ steps }: Scenario): boolean =>
-  steps
-    .flatMap(({ actions }) => actions)
-    .some((action) => action.kind === 'start' && action.args.includes('--force-new-cluster'))
+const actionsOf = ({ steps }: Scenario) => steps.flatMap(({ actions }) => actions)
+
+const forcesNewCluster = (scenario: Scenario): boolean =>
+  actionsOf(scenario).some(
+    (action) => action.kind === 'start' && action.args.includes('--force-new-cluster'),
+  )
 
 /** Returns true if the real member listed only keys and values that the simulated one has too. */
 const lacksKeys = ({ label, simulated, real }: Row): boolean =>
@@ -25,6 +27,14 @@ const DEPARTURES: Readonly<Record<string, Departure>> = {
   'stop-with-pending-call': {
     isShownBy: ({ simulated, real }) =>
       simulated.includes('code = Unavailable') && real.includes('timed out'),
+  },
+  'stop-with-silent-peer': {
+    isShownBy: ({ simulated, real }, scenario) =>
+      simulated === 'ended by SIGTERM' &&
+      real === 'still running' &&
+      actionsOf(scenario).some(({ kind }) => kind === 'crash'),
+    // The process still holds its ports and data, so the member cannot be started again.
+    affects: () => true,
   },
   'force-new-cluster-after-crash': {
     isShownBy: (row, scenario) => forcesNewCluster(scenario) && lacksKeys(row),
