@@ -22,7 +22,7 @@ narration:
   - step: 2
     text: m2's has the same key, and one wrong space further down. The whole file is rejected, so the key is not installed.
     when: { kind: machine.powered-on, machine: m2 }
-    claims: [coreos/ssh-key]
+    claims: [coreos/ssh-key, coreos/autologin]
     clauses:
       - { text: The whole file is rejected, when: { kind: config.rejected, machine: m2 } }
 takeaway: Keep a way into a machine that does not depend on its cloud-config, such as the provider's SSH key or a console.

@@ -3,7 +3,13 @@
 
 import type { ClaimTopic } from '../../src/analysis/render/claims.ts'
 import type { EtcdCapabilities } from '../../src/base/version.ts'
-import type { Run, ScenarioInput, TraceRecord } from '../../src/index.ts'
+import {
+  type Run,
+  runScenario,
+  type ScenarioInput,
+  scenario,
+  type TraceRecord,
+} from '../../src/index.ts'
 import {
   bootMachines,
   COREOS_URL,
@@ -24,6 +30,8 @@ export interface Experiment {
   readonly description: string
   /** Default: the experiment applies to every version. */
   readonly appliesTo?: (capabilities: EtcdCapabilities) => boolean
+  /** True if no built-in scenario shows its claims, so that the page refers to the experiment. */
+  readonly lacksWalkthrough?: boolean
   /** Its `expect` states that the set-up worked. If that fails, there is no verdict. */
   readonly build: (platform: Platform, capabilities: EtcdCapabilities) => ScenarioInput
   /** A claim holds if all its conditions do, and holds partly if some do. */
@@ -96,6 +104,34 @@ const hasNoSecondCluster = (from: number, until: number) => (run: Run) =>
       (event.kind === 'cluster.created' || event.kind === 'cluster.bootstrapped'),
   )
 
+const responseBody = ({ trace }: Run, step: string): string =>
+  [...trace]
+    .flatMap(({ event }) =>
+      event.kind === 'client.responded' && event.id === step ? event.body : [],
+    )
+    .join('')
+
+/**
+ * The operator requests a discovery URL twice, and three machines boot with the first one. Their
+ * user-data needs that URL in advance, so a preliminary run with the same seed obtains it.
+ */
+function bootWithNewUrl({ version, discovery, userData }: Platform, path: string) {
+  // The service of the guide's time: only the later one gives a token a size by default.
+  const service = version === '0.4' ? 'public-2014' : 'public-2019'
+  const build = (config: string) => ({
+    discovery: { ...discovery, service } as const,
+    machines: bootMachines(config, [3, 6, 9]),
+    steps: ['first', 'second'].map(
+      (as): Step => ({ at: '2s', curl: { url: `https://discovery.etcd.io${path}` }, as }),
+    ),
+    duration: '15s',
+  })
+  const preliminary = scenario({ ...build(userData), 'etcd-version': version, duration: '10s' })
+  const url = responseBody(runScenario(preliminary), 'first')
+  const expect: ExpectationInput[] = [{ at: '3s', response: 'first', status: 200, body: url }]
+  return { url, input: { ...build(userData.replace(String(discovery.url), url)), expect } }
+}
+
 /** One member is started with a flag that should bind its client port to 10.10.10.1. */
 const bindExperiment = (
   topic: ClaimTopic,
@@ -128,6 +164,38 @@ const bindExperiment = (
 })
 
 export const EXPERIMENTS: readonly Experiment[] = [
+  {
+    name: 'new',
+    description: 'curl requests /new twice, and three machines boot with the first URL.',
+    appliesTo: ({ hasV3Api, hasV2Discovery }) => !hasV3Api || hasV2Discovery,
+    lacksWalkthrough: true,
+    build: (platform) => bootWithNewUrl(platform, '/new').input,
+    conditions: {
+      'new-url': [
+        (run) => {
+          const urls = [responseBody(run, 'first'), responseBody(run, 'second')]
+          return new Set([...urls, COREOS_URL, FLATCAR_URL, '']).size === 5
+        },
+        BOOTSTRAPPED,
+      ],
+    },
+  },
+  {
+    name: 'new-with-size',
+    description: 'curl requests /new?size=2, and three machines boot with that URL.',
+    appliesTo: ({ hasV2Discovery }) => hasV2Discovery,
+    lacksWalkthrough: true,
+    build: (platform) => {
+      const { url, input } = bootWithNewUrl(platform, '/new?size=2')
+      return { ...input, steps: [...input.steps, curl('13s', `${url}/_config/size`, 'size')] }
+    },
+    conditions: {
+      'token-size': [
+        { at: '15s', response: 'size', body: { contains: '"value":"2"' } },
+        { at: '15s', leader: 'any', members: ['m1', 'm2'], on: 'm1' },
+      ],
+    },
+  },
   {
     name: 'sample',
     description:
@@ -391,6 +459,10 @@ export const EXPERIMENTS: readonly Experiment[] = [
         event: { kind: 'config.rejected', machine },
       })),
       'ssh-key': [{ never: { journal: { contains: 'Authorized SSH keys' }, on: 'm2' } }],
+      autologin: [
+        (run) => !emits(run, 'm2', ['machine.powered-off']),
+        { at: '8s', journal: 'Failed to parse user-data', source: 'coreos-cloudinit', on: 'm2' },
+      ],
       'log-names-the-line': [
         { at: '8s', journal: { matches: 'line \\d+:' }, on: 'm2' },
         { at: '8s', journal: 'line 13:', on: 'm2' },

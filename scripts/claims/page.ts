@@ -24,14 +24,14 @@ This page paraphrases each claim, and says whether it holds on each version of e
 Every verdict is the result of an [experiment](#experiments) in the simulator, with one seed. etcd 0.4 runs with the CoreOS
 sample config, and etcd 3.x with the Flatcar one. etcd 3.7 has no discovery URLs, so it uses v3 discovery in every experiment
 but the first. A dash means that the claim does not apply to that version. "Actual" describes the guide's own version, whose
-verdict is in bold. The command prints a walkthrough that shows it.`
+verdict is in bold. \`etcdsim walk NAME --explain\` prints the walkthrough that the last column names.`
 
 const EXPERIMENTS_INTRODUCTION = `## Experiments
 
 They are defined in [scripts/claims/experiments.ts](../scripts/claims/experiments.ts). In a checkout,
 \`npm run claims -- timeline 3.6\` prints the run of one experiment on one version, with its verdicts.
 
-The simulator has no SSH server or cloud console, so the CoreOS guide's other ways to log in are not tested.`
+The simulator has no SSH server, console or kernel options, so no experiment logs in to a machine.`
 
 /** Verdicts by topic, then by version. */
 type Verdicts = ReadonlyMap<string, ReadonlyMap<EtcdVersion, ClaimVerdict>>
@@ -52,7 +52,7 @@ export function renderClaimsPage(): string {
       ...sections.flatMap((section) => [
         `### ${section}`,
         renderTable(
-          ['Claim', ...ETCD_VERSIONS, 'Actual', 'Command'],
+          ['Claim', ...ETCD_VERSIONS, 'Actual', 'Walkthrough'],
           claims
             .filter((claim) => claim.section === section)
             .map((claim) => toCells(claim, verdicts, scenarios)),
@@ -111,7 +111,10 @@ function toCells(
     )
   }
   const name = scenarios.get(id)
-  if (name === undefined) throw new Error(`No built-in scenario cites ${id}.`)
+  const experiment = EXPERIMENTS.find(({ conditions }) => topic in conditions)
+  if (name === undefined && experiment?.lacksWalkthrough !== true) {
+    throw new Error(`No built-in scenario cites ${id}.`)
+  }
   const results = ETCD_VERSIONS.map((version) => {
     const result = measured.get(version)
     if (result === undefined) return '-'
@@ -121,7 +124,7 @@ function toCells(
     `${withCode(statement)} <br>\`${id}\``,
     ...results,
     withCode(actual),
-    `\`etcdsim walk ${name} --explain\``,
+    name === undefined ? `None; see the experiment \`${experiment?.name}\`` : `\`${name}\``,
   ]
 }
 
@@ -133,12 +136,12 @@ const toExperimentCells = ({ name, description, conditions }: Experiment): reado
     .join(', '),
 ]
 
-/** Formats flags, variables, URLs and the `_state` key as code. */
+/** Formats flags, variables, URLs and keys as code. */
 const withCode = (text: string): string =>
   text
     .replaceAll('"_state"', '`_state`')
     .replace(
-      /(?<= |^)(--?[a-z][\w=-]*|\$\w+|http:\S+\/)|"(http:[^"]+)"/g,
+      /(?<= |^)(--?[a-z][\w=-]*|\/new(?:\?size=\w)?|_config\/size|coreos\.autologin|\$\w+|http:\S+\/)|"(http:[^"]+)"/g,
       (_, bare, quoted) => `\`${bare ?? quoted}\``,
     )
 

@@ -6,6 +6,7 @@ export type Machine = NonNullable<ScenarioInput['machines']>[number]
 
 /** How the guides have you set up one version of etcd. */
 export interface Platform {
+  readonly version: EtcdVersion
   readonly discovery: NonNullable<ScenarioInput['discovery']>
   /** The sample config, filled in. Without v2 discovery, its --discovery flag is replaced. */
   readonly userData: string
@@ -25,7 +26,7 @@ export const readUserData = (name: string): string =>
 export function createPlatform(version: EtcdVersion): Platform {
   const { hasV3Api, hasV2Discovery, clientPort, peerPort } = capabilitiesOf(version)
   const sample = readUserData(hasV3Api ? 'flatcar-document.butane' : 'new-cluster.cloud-config')
-  const common = { sample, userData: sample, clientPort, peerPort }
+  const common = { version, sample, userData: sample, clientPort, peerPort }
   if (!hasV3Api) return { ...common, discovery: { url: COREOS_URL } }
   if (hasV2Discovery) return { ...common, discovery: { url: FLATCAR_URL, size: 3 } }
   return {

@@ -42,6 +42,20 @@ type Finding = readonly [section: string, verdict: ClaimVerdict, actual: string]
 type Topic = { readonly statement: string } & Partial<Record<GuideName, Finding>>
 
 const TOPICS = {
+  'new-url': {
+    statement:
+      'Each request for /new returns a fresh discovery URL, with which a cluster can form.',
+    coreos: ['Overview', 'yes', 'The service creates a directory for a random token in its etcd.'],
+    flatcar: ['Overview', 'yes', 'Without a size, the service of 2019 assumes 3.'],
+  },
+  'token-size': {
+    statement: 'A request for /new?size=N stores the initial size of the cluster at the new URL.',
+    flatcar: [
+      'Overview',
+      'yes',
+      'The size is the hidden key _config/size. Only the first N machines to register become members.',
+    ],
+  },
   'sample-config': {
     statement: 'Machines that boot with the same sample config and a fresh token form a cluster.',
     coreos: ['Overview', 'yes', 'Only their names and addresses differ.'],
@@ -256,6 +270,15 @@ const TOPICS = {
     statement:
       'An SSH key in an invalid cloud-config is not installed, so the log is hard to reach.',
     coreos: ['Invalid Cloud-Config', 'yes', 'Even a key above the invalid line is not installed.'],
+  },
+  autologin: {
+    statement:
+      'After another kind of login, such as with the kernel option coreos.autologin, the journal can be read.',
+    coreos: [
+      'Invalid Cloud-Config',
+      'yes',
+      'The machine stays on, and its journal has the error. The login itself is not simulated.',
+    ],
   },
   'log-names-the-line': {
     statement: 'The coreos-cloudinit log shows which line is invalid.',
