@@ -7,7 +7,7 @@ import {
   KNOWN_MESSAGES,
   type KnownMessage,
 } from '../src/analysis/diagnosis/log-messages.ts'
-import { runScenario } from '../src/index.ts'
+import { type Diagnosis, runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { etcdsim } from './frontends/cli/run-cli.ts'
 
@@ -15,10 +15,19 @@ const FOLDER = 'docs/troubleshooting'
 
 const INTRODUCTION = `# Troubleshooting
 
-Find etcd's message below, or let \`etcdsim diagnose\` [look up a whole log](../guide/deployments.md#logs). Each cause has a
-scenario that reproduces it: \`etcdsim walk troubleshooting/NAME --explain\` shows the cause and the fix. This page is generated
-from the [diagnoses](../guide/diagnoses.md) of those scenarios.
+Find etcd's message below, or let \`etcdsim diagnose\` [look up a whole log](../guide/deployments.md#logs). Each cause links to a
+scenario that reproduces it, and the names and addresses in a fix are those of that scenario.
+\`etcdsim walk troubleshooting/NAME --explain\` shows the run and its full [diagnosis](../guide/diagnoses.md), from which this
+page is generated.
 `
+
+/** Returns the fix of a diagnosis. The cause precedes it if it is needed to introduce a machine. */
+function formatAdvice({ cause, fix }: Diagnosis): string {
+  if (fix === null) return `For example: ${cause}`
+  const text = fix.text.replace(/"([^"]+)" \(docs(\S+)\), with .*/, '[$1](..$2).')
+  const example = /(?:^| )m\d\b(?![.=]\w)/.test(text) ? `For example: ${cause} ` : ''
+  return `${example}**Fix:** ${text}`
+}
 
 async function formatCause(known: KnownMessage, id: string, name: string): Promise<string> {
   const file = `${FOLDER}/${id}.yaml`
@@ -35,17 +44,8 @@ async function formatCause(known: KnownMessage, id: string, name: string): Promi
   )
   const lines = [...journals, ...scenario.expect.map(({ text }) => text)].join('\n').split('\n')
   expect.soft(lines.map(findKnownMessage), id).toContain(known)
-  return [
-    `### ${scenario.title}\n`,
-    `- **How to tell:** ${scenario.narration.description}`,
-    ...diagnoses.flatMap(({ cause, fix }) => [
-      `- **Example:** ${cause}`,
-      ...(fix === null
-        ? []
-        : [`- **Fix:** ${fix.text.replace(/"([^"]+)" \(docs(\S+)\)/, '[$1](..$2)')}`]),
-    ]),
-    `- **Scenario:** [${id}](${id}.yaml)\n`,
-  ].join('\n')
+  const advice = diagnoses.map(formatAdvice).join(' ')
+  return `- [${scenario.title}](${id}.yaml). ${scenario.narration.description} ${advice}`
 }
 
 test('every scenario belongs to a message', () => {
@@ -63,6 +63,7 @@ test('the troubleshooting page is current', async () => {
     page.push(`## \`${known.message}\`\n`)
     for (const [id, name] of Object.entries(known.causes))
       page.push(await formatCause(known, id, name))
+    page.push('')
   }
 
   await expect(page.join('\n')).toMatchFileSnapshot(`../${FOLDER}/README.md`)

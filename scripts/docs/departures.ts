@@ -42,13 +42,12 @@ export function fidelityGuide(): string {
   const sections = Object.entries(AREAS).flatMap(([area, rows]) => [
     `### ${area}`,
     table(
-      ['Departure', 'Releases', 'etcd', 'etcdsim', 'Evidence'],
+      ['Departure', 'Releases', 'etcd', 'etcdsim'],
       Object.entries(rows).map(([id, { releases, when, etcd, simulator, evidence }]) => [
         `${when} (${code(id)})`,
         releases?.join(', ') ?? 'All',
-        etcd,
+        evidence === 'measured' ? `**Measured:** ${etcd}` : etcd,
         simulator,
-        evidence === 'measured' ? 'Measured' : 'Source',
       ]),
     ),
   ])

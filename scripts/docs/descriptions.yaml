@@ -312,16 +312,16 @@ diagnoses:
 # Only the codes whose message is computed. The others are listed with their messages.
 errors:
   CONTROL_STEP_FAILED: A step that was sent to the control API failed or had no effect, and has no `allow-failure`. The steps have been applied.
-  BAD_DURATION: An argument is not a duration. Write a string with a unit, such as '500ms'.
+  BAD_DURATION: An argument is not a duration.
   COMMAND_UNKNOWN: The playground's shell does not have this command.
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.
   CONTROL_UNKNOWN_PATH: The control API has no such endpoint.
-  DEPLOYMENT_UNHEALTHY: The files do not boot one healthy cluster. Run `etcdsim diagnose` on them.
+  DEPLOYMENT_UNHEALTHY: The files do not boot one healthy cluster.
   FLAGS_NOT_SIMULATED: The file sets flags or feature gates of etcd that could matter and are not simulated.
-  FORMAT_ALIAS: A value starts with an asterisk, which YAML reads as an alias. Quote it.
+  FORMAT_ALIAS: A value starts with an asterisk, which YAML reads as an alias.
   FORMAT_CORRUPT_GZIP: The compressed user-data cannot be decompressed.
   FORMAT_LOOPBACK_ADDRESS: A loopback address is used where other machines must reach etcd.
-  FORMAT_MODE: A file mode is implausible. Write it in octal with a leading zero, such as 0644.
+  FORMAT_MODE: A file mode is implausible.
   FORMAT_NEVER_STARTED: etcd is configured, but no unit starts it.
   FORMAT_NO_INSTALL_SECTION: An enabled unit has no [Install] section.
   FORMAT_PATH: A path is not absolute.
@@ -332,7 +332,7 @@ errors:
   FORMAT_UNIT_TEXT: The contents of a unit are not valid systemd syntax.
   FORMAT_UNKNOWN_KEY: A key is unknown, and is ignored with everything under it.
   SCENARIO_OTHER_RELEASE: The scenario names a patch release, and another release of that minor version is simulated.
-  SCENARIO_OTHER_VERSION: A flag or variable belongs to another etcd version. Remove it, or change etcd-version.
-  STEP_NO_EFFECT: A step had nothing to act on. Change it, or give it allow-failure.
+  SCENARIO_OTHER_VERSION: A flag or variable belongs to another etcd version.
+  STEP_NO_EFFECT: A step had nothing to act on.
   TESTING_BAD_MODULE: A module of the application cannot be compiled or linked.
-  TESTING_NOT_SIMULATED: The application uses a part of Node that is not simulated, such as TLS or a child process.
+  TESTING_NOT_SIMULATED: The application uses a part of Node that is not simulated, such as a child process.

@@ -1,4 +1,4 @@
-// Finds the error codes in the source, with their messages and hints. Codes are declared where they
+// Finds the error codes in the source, with their messages. Codes are declared where they
 // are raised, so there is no registry to read.
 
 import { readdirSync, readFileSync } from 'node:fs'
@@ -105,13 +105,9 @@ function textsOf(node: Expression | undefined): readonly string[] {
 const isInformative = (text: string): boolean => (text.match(/[a-z]{2,}/gi) ?? []).length >= 2
 
 function wordingsOf(definition: Expression): readonly string[] {
-  return resultsOf(definition).flatMap((result) => {
-    if (result.type !== 'ObjectExpression') return []
-    const properties = propertiesOf(result)
-    const hints = textsOf(properties.get('hint')).filter(isInformative)
-    const hint = hints.length === 1 ? ` ${hints[0]?.replace(/^…(?=[A-Z])/, '')}` : ''
-    return textsOf(properties.get('message'))
-      .filter(isInformative)
-      .map((message) => message + hint)
-  })
+  return resultsOf(definition).flatMap((result) =>
+    result.type === 'ObjectExpression'
+      ? textsOf(propertiesOf(result).get('message')).filter(isInformative)
+      : [],
+  )
 }

@@ -26,11 +26,13 @@ import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../../src/harness/scenario/st
 import { BUGS } from '../../src/world/bugs/registry.ts'
 import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../src/world/trace/event-schema.ts'
 import { findErrorCodes } from './error-codes.ts'
-import { code, codeBlock, escapeText, table } from './markdown.ts'
+import { code, codeBlock, createSectionTables, escapeText, type Row, table } from './markdown.ts'
 import {
   describeField,
+  FIELD_HEADER,
   type Field,
   fieldOf,
+  fieldRows,
   fieldsOf,
   fieldTable,
   formatType,
@@ -101,11 +103,12 @@ function stepsPage(): string {
   const faults = Object.entries(STEP_TYPES)
     .filter(([, type]) => 'isFault' in type && type.isFault)
     .map(([name]) => name)
+  const keyTable = createSectionTables(FIELD_HEADER)
   const section = (field: Field): readonly string[] => [
     `## ${code(field.name)}`,
     describeField(field),
     `Value: ${formatType(field.schema)}.${faults.includes(field.name) ? ' This is a fault.' : ''}`,
-    ...(fieldsOf(field.schema).length === 0 ? [] : [fieldTable(fieldsOf(field.schema))]),
+    ...keyTable(field.name, fieldRows(fieldsOf(field.schema))),
     codeBlock('yaml', exampleOf(field.name)),
   ]
   return page(
@@ -231,23 +234,30 @@ const invariantsPage = (): string =>
 
 function diagnosesPage(): string {
   const names = [...new Set([...DIAGNOSIS_NAMES, ...OBSTACLE_NAMES])].sort()
-  const sourceOf = (name: string) =>
-    [
-      ...(DIAGNOSIS_NAMES.some((other) => other === name) ? ['run'] : []),
-      ...(OBSTACLE_NAMES.some((other) => other === name) ? ['files'] : []),
-    ].join(', ')
   const describe = requireEntries(
     DESCRIPTIONS.diagnoses,
     names,
     'descriptions.yaml under diagnoses',
   )
+  const inRuns = new Set<string>(DIAGNOSIS_NAMES)
+  const inFiles = new Set<string>(OBSTACLE_NAMES)
+  const causeTable = (isListed: (name: string) => boolean): string =>
+    table(
+      ['Name', 'Cause'],
+      names.filter(isListed).map((name) => [code(name), escapeText(describe(name))]),
+    )
   return page(
     'Diagnoses',
-    'The causes that `etcdsim diagnose` and `etcdsim walk --explain` can [report](../guide/diagnoses.md). A scenario can expect those that are found in a run with `diagnosis`. The others are found by reading [deployment files](../guide/deployments.md). To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
-    table(
-      ['Name', 'Cause', 'Found in'],
-      names.map((name) => [code(name), escapeText(describe(name)), sourceOf(name)]),
-    ),
+    'The causes that `etcdsim diagnose` and `etcdsim walk --explain` can [report](../guide/diagnoses.md). To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
+    '## Found in a run',
+    'A scenario can expect these with `diagnosis`.',
+    causeTable((name) => inRuns.has(name)),
+    '## Found in deployment files',
+    `These are found by [reading the files](../guide/deployments.md), as are ${names
+      .filter((name) => inRuns.has(name) && inFiles.has(name))
+      .map(code)
+      .join(', ')}.`,
+    causeTable((name) => !inRuns.has(name)),
   )
 }
 
@@ -258,34 +268,33 @@ function errorsPage(): string {
     codes.filter(({ messages }) => messages.length === 0).map((entry) => entry.code),
     'descriptions.yaml under errors',
   )
-  const prefixOf = (name: string): string => name.replace(/_.*/, '')
-  const rowsOf = (prefix: string) =>
-    codes
-      .filter((entry) => prefixOf(entry.code) === prefix)
-      .map(({ code: name, messages }) => [
-        code(name),
-        (messages.length === 0 ? [describe(name)] : messages).map(escapeText).join('<br>'),
-      ])
   return page(
     'Error codes',
-    'Every error and warning about invalid input has a code. The CLI prints it in brackets, and exits with 2 after an error; the library throws a `SimError` whose `issues` have it. Programs should rely on the code, not on the message. `…` marks the variable parts of a message.',
-    'In the codes of user-data, `FORMAT` stands for `CLOUD_CONFIG`, `BUTANE` or `IGNITION`.',
-    ...[...new Set(codes.map((entry) => prefixOf(entry.code)))].flatMap((prefix) => [
-      `## ${prefix}`,
-      table(['Code', 'Message'], rowsOf(prefix)),
-    ]),
+    'Every error and warning about invalid input has a code. The CLI prints it in brackets, and exits with 2 after an error; the library throws a `SimError` whose `issues` have it. Programs should rely on the code, not on the message.',
+    'This page gives the problem that each code stands for; the error itself adds the location and usually a fix. `…` marks the variable parts of a message, and `FORMAT` stands for `CLOUD_CONFIG`, `BUTANE` or `IGNITION`.',
+    codes
+      .map(({ code: name, messages }) => {
+        const problems = messages.length === 0 ? [describe(name)] : messages
+        return `- ${code(name)}: ${problems.map(escapeText).join('<br>')}`
+      })
+      .join('\n'),
   )
 }
 
-function optionRow({ flags, description, argChoices, defaultValue }: Option): readonly string[] {
+function optionRow({ flags, description, argChoices, defaultValue }: Option): Row {
   if (description === '') throw new Error(`The option ${flags} has no description.`)
   const choices = argChoices === undefined ? '' : `: ${argChoices.map(code).join(', ')}`
   const fallback = defaultValue === undefined ? '' : ` (default: ${defaultValue})`
   return [code(flags), escapeText(description) + choices + fallback]
 }
 
-function commandSection(command: Command): readonly string[] {
-  if (command.commands.length > 0) return command.commands.flatMap(commandSection)
+const listLeafCommands = (command: Command): readonly Command[] =>
+  command.commands.length > 0 ? command.commands.flatMap(listLeafCommands) : [command]
+
+function commandSection(
+  command: Command,
+  optionTable: ReturnType<typeof createSectionTables>,
+): readonly string[] {
   const name = command.parent?.parent
     ? `${command.parent.name()} ${command.name()}`
     : command.name()
@@ -299,7 +308,7 @@ function commandSection(command: Command): readonly string[] {
     `## ${code(name)}`,
     `${escapeText(command.description()).replace(/^./, (first) => first.toUpperCase())}.`,
     codeBlock('text', `etcdsim ${name} ${command.usage()}`),
-    ...(rows.length === 0 ? [] : [table(['Argument or option', 'Description'], rows)]),
+    ...optionTable(name, rows),
   ]
 }
 
@@ -316,6 +325,7 @@ function cliPage(): string {
     columns: undefined,
   })
   defineCommands({ program, terminal, setExitCode: ignore })
+  const optionTable = createSectionTables(['Argument or option', 'Description'])
   return page(
     'Command line',
     'Write `npx etcdsim` in a project that has [installed](../install.md) the package, and `npm start --` in a checkout. Without a command, etcdsim replays the three-machine timeline. `FILE` is a path or the name of a built-in scenario.',
@@ -328,38 +338,51 @@ function cliPage(): string {
         ['3', 'An internal error in etcdsim'],
       ],
     ),
-    ...program.commands.flatMap(commandSection),
+    ...listLeafCommands(program).flatMap((command) => commandSection(command, optionTable)),
   )
 }
 
-const SUPPORT_LABELS: Readonly<Record<Support, string>> = {
-  simulated: 'Simulated',
-  'logs-or-resources': 'Only logs or resources',
-  'not-simulated': '**Not simulated**',
-}
+const SUPPORT_HEADINGS: readonly (readonly [Support, string])[] = [
+  ['simulated', 'Simulated'],
+  ['not-simulated', 'Not simulated'],
+  ['logs-or-resources', 'Only logs or resources'],
+]
 
 function flagsPage(): string {
-  const row = (name: string, support: Support, has: (flags: FlagTable) => boolean) => [
-    code(name),
-    V3_VERSIONS.filter((version) => has(flagsOf(version))).join(', '),
-    SUPPORT_LABELS[support],
+  const listVersions = (has: (flags: FlagTable) => boolean): string =>
+    V3_VERSIONS.filter((version) => has(flagsOf(version))).join(', ')
+  const settings = [
+    ...[...ALL_FLAGS.values()]
+      .filter(({ type }) => type.kind !== 'ignored')
+      .map(({ name, support }) => ({
+        name: `--${name}`,
+        support,
+        versions: listVersions((own) => own.has(name)),
+      })),
+    ...ALL_GATES.map(({ name, support }) => ({
+      name,
+      support,
+      versions: listVersions((own) => gatesOf(own).some((gate) => gate.name === name)),
+    })),
   ]
-  const flags = [...ALL_FLAGS.values()].filter(({ type }) => type.kind !== 'ignored')
+  const settingTable = (support: Support): string => {
+    const listed = settings.filter((setting) => setting.support === support)
+    return table(
+      ['Versions', 'Flags and feature gates'],
+      [...new Set(listed.map(({ versions }) => versions))].sort().map((versions) => [
+        versions,
+        listed
+          .filter((setting) => setting.versions === versions)
+          .map(({ name }) => code(name))
+          .sort()
+          .join(', '),
+      ]),
+    )
+  }
   return page(
     'Flags and feature gates of etcd',
     'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `validate`, `diagnose` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
-    table(
-      ['Flag', 'Versions', 'In etcdsim'],
-      flags
-        .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-        .map(({ name, support }) => row(`--${name}`, support, (own) => own.has(name))),
-    ),
-    table(
-      ['Feature gate', 'Versions', 'In etcdsim'],
-      ALL_GATES.map(({ name, support }) =>
-        row(name, support, (own) => gatesOf(own).some((gate) => gate.name === name)),
-      ),
-    ),
+    ...SUPPORT_HEADINGS.flatMap(([support, heading]) => [`## ${heading}`, settingTable(support)]),
   )
 }
 

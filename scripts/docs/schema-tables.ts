@@ -1,6 +1,6 @@
 // Renders parts of the scenario JSON Schema as Markdown.
 
-import { code, escapeText, table } from './markdown.ts'
+import { code, escapeText, type Row, table } from './markdown.ts'
 
 /** The keywords that the scenario schema uses. */
 export interface SchemaNode {
@@ -71,9 +71,14 @@ const literal = (value: unknown): string => code(String(value))
 
 const pluralOf = (schema: SchemaNode): string => formatType(schema).replace(/^\w+/, '$&s')
 
+export const FIELD_HEADER: Row = ['Key', 'Type', 'Description']
+
 /** Lists fields, and below each its own fields unless it is among `opaque`. */
-export function fieldTable(fields: readonly Field[], opaque: readonly string[] = []): string {
-  const rowsOf = (field: Field, prefix: string): readonly string[][] => [
+export function fieldRows(
+  fields: readonly Field[],
+  opaque: readonly string[] = [],
+): readonly Row[] {
+  const rowsOf = (field: Field, prefix: string): readonly Row[] => [
     [
       code(prefix + field.name) + (field.isRequired ? ' (required)' : ''),
       formatType(field.schema),
@@ -83,8 +88,8 @@ export function fieldTable(fields: readonly Field[], opaque: readonly string[] =
       rowsOf(child, `${prefix}${field.name}.`),
     ),
   ]
-  return table(
-    ['Key', 'Type', 'Description'],
-    fields.flatMap((field) => rowsOf(field, '')),
-  )
+  return fields.flatMap((field) => rowsOf(field, ''))
 }
+
+export const fieldTable = (fields: readonly Field[], opaque: readonly string[] = []): string =>
+  table(FIELD_HEADER, fieldRows(fields, opaque))

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { fidelityGuide, isKnownDeparture } from '../../scripts/docs/departures.ts'
 import { errorCodesIn } from '../../scripts/docs/error-codes.ts'
+import { createSectionTables } from '../../scripts/docs/markdown.ts'
 import { EXAMPLES, REFERENCE_PAGES, requireEntries } from '../../scripts/docs/reference.ts'
 import { fieldsOf, fieldTable } from '../../scripts/docs/schema-tables.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
@@ -35,11 +36,22 @@ test('a nested key without a description is an error', () => {
   )
 })
 
+test('a link replaces only the rows that an earlier section has in the same words', () => {
+  const sectionTable = createSectionTables(['Key', 'Description'])
+  const shared = [
+    ['a', 'A.'],
+    ['b', 'B.'],
+  ]
+  sectionTable('inspect state', [...shared, ['c', 'C.']])
+
+  expect(sectionTable('run', [...shared, ['c', 'Another C.']])).toEqual([
+    '| Key | Description |\n| --- | --- |\n| c | Another C. |',
+    'Also, as in [`inspect state`](#inspect-state): a, b.',
+  ])
+})
+
 test.each([
-  [
-    "f({ code: 'A_B', message: 'No such file.', hint: 'Create it.' })",
-    ['No such file. Create it.'],
-  ],
+  ["f({ code: 'A_B', message: 'No such file.', hint: 'Create it.' })", ['No such file.']],
   [`x = { A_B: defineIssue({ message: (d) => \`Unknown key \${d.key}.\` }) }`, ['Unknown key ….']],
   ["f({ code: 'A_B', message })", []],
 ])('finds the error code in %s', (source, messages) => {
