@@ -11,6 +11,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
 const CODE_BLOCK = /^```(\w*)\n([\s\S]*?)^```$/gm
+const FENCE = /^[ >]*(?:```|~~~)/m
 const FILE_NAME = /^\s*(?:#|\/\/) ([\w./-]+\.\w+)\n/
 
 /** These are for a checkout. `.ci/run` and the package test have run them before any page. */
@@ -22,15 +23,24 @@ const CHECKOUT_COMMAND = /^npm (?:ci && npm (?:start|test)|pack)(?: +#.*)?$/
  * @throws {Error} at the first block that does not do what the page says.
  */
 export function runPage(markdown: string, page: string, folder: string): void {
+  const prose = markdown.replace(CODE_BLOCK, (block) => block.replace(/./g, ''))
+  const skipped = FENCE.exec(prose)
+  if (skipped !== null) {
+    throw new Error(
+      `${page}:${lineAt(prose, skipped.index)}: The code block would not run. Start it at the margin, with three backticks and only a language.`,
+    )
+  }
   for (const { 1: language = '', 2: text = '', index } of markdown.matchAll(CODE_BLOCK)) {
     try {
       runBlock(language, text, folder)
     } catch (cause) {
-      const line = markdown.slice(0, index).split('\n').length
+      const line = lineAt(markdown, index)
       throw new Error(`${page}:${line}: ${cause instanceof Error ? cause.message : cause}`)
     }
   }
 }
+
+const lineAt = (text: string, index: number): number => text.slice(0, index).split('\n').length
 
 function runBlock(language: string, text: string, folder: string): void {
   if (language === 'sh') {
@@ -39,6 +49,7 @@ function runBlock(language: string, text: string, folder: string): void {
       if (!CHECKOUT_COMMAND.test(command)) runCommand(command, [], folder)
     }
   } else if (language === 'console') {
+    if (!text.startsWith('$ ')) throw new Error('The output does not follow a command.')
     for (const session of text.split(/^\$ /m).slice(1)) {
       const [command = '', ...expected] = session.split('\n')
       runCommand(command, expected, folder)

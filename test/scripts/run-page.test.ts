@@ -31,6 +31,9 @@ test.each([
   ['a command that should fail', block('sh', 'node a.js # exits with 1'), 'exited with 0'],
   ['a stale diff', block('diff', ' // a.js', '-three', '+four'), 'does not apply'],
   ['a block that nothing runs', block('ts', 'const a = 1'), 'page.md:6: The code block is neither'],
+  ['output without a command', block('console', 'one'), 'does not follow a command'],
+  ['an indented block', '  ```sh\n  false\n  ```\n', 'page.md:6: The code block would not run'],
+  ['a block with a title', block('sh title', 'false'), 'page.md:6: The code block would not run'],
 ])('rejects %s', (_, text, message) => {
   expect(() => follow(text)).toThrow(message)
 })
