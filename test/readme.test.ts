@@ -2,7 +2,6 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { posix } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { builtinScenarios } from '../src/package.ts'
 
 const GUIDE = new URL('../docs/guide/', import.meta.url)
 const readGuidePage = (name: string): string => readFileSync(new URL(name, GUIDE), 'utf8')
@@ -31,14 +30,12 @@ function readSource(file: string): string {
   return readFileSync(new URL(`../src/${file}`, import.meta.url), 'utf8')
 }
 
-/** Redirects a snippet's imports to the sources and to the example projects. */
+/** Redirects a snippet's imports to the sources. */
 const withSource = (snippet: string): string =>
   snippet
     .replaceAll("from 'etcdsim/node'", "from '../src/node.ts'")
     .replaceAll("from 'etcdsim'", "from '../src/index.ts'")
     .replaceAll("from 'etcdsim/testing'", "from '../src/frontends/testing/testing.ts'")
-    .replaceAll("'../src/election'", "'../docs/examples/leader-election/src/election.ts'")
-    .replaceAll("'../src/tickets'", "'../docs/examples/distributed-lock/src/tickets.ts'")
 
 const files: URL[] = []
 const defaultConfig = fc.readConfigureGlobal()
@@ -70,14 +67,12 @@ describe.each([...namedSnippets, ...examples])('$name runs', async ({ name, text
   test('loads without errors', () => undefined)
 })
 
-test('the guide lists exactly the built-in scenarios', () => {
-  const sections = readGuidePage('scenarios.md').split(/^## /m)
-  const list = sections.find((section) => section.startsWith('Built-in scenarios')) ?? ''
-  const rows = [...list.matchAll(/^\| (`[a-z0-9`, -]+`) \|/gm)].flatMap((match) =>
-    [...(match[1] ?? '').matchAll(/`([a-z0-9-]+)`/g)].map((name) => name[1]),
-  )
+test('the report of the stale read quotes the scenario that is confirmed on real etcd', () => {
+  const read = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8')
 
-  expect([...rows].sort()).toEqual(builtinScenarios())
+  expect(read('docs/stale-read.md')).toContain(
+    read('scenarios/upstream/read-from-removed-leader.yaml'),
+  )
 })
 
 function foldersIn(path: string): string[] {

@@ -17,7 +17,7 @@ const INTRODUCTION = `# Troubleshooting
 
 Find etcd's message below, or let \`etcdsim diagnose\` [look up a whole log](../guide/deployments.md#logs). Each cause links to a
 scenario that reproduces it, and the names and addresses in a fix are those of that scenario.
-\`etcdsim walk troubleshooting/NAME --explain\` shows the run and its full [diagnosis](../guide/diagnoses.md), from which this
+\`etcdsim walk troubleshooting/NAME --explain\` shows the run and its full [diagnosis](../guide/deployments.md#fixes), from which this
 page is generated.
 `
 

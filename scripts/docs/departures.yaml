@@ -138,7 +138,7 @@ Peer transport:
   tls-certificates:
     when: TLS
     etcd: Reads and verifies certificates
-    simulator: "[Assumes that they are valid](bootstrap.md#tls)"
+    simulator: "[Assumes that they are valid](clusters.md#tls)"
     evidence: source
 
 Keys, watches and leases:

@@ -248,7 +248,7 @@ function diagnosesPage(): string {
     )
   return page(
     'Diagnoses',
-    'The causes that `etcdsim diagnose` and `etcdsim walk --explain` can [report](../guide/diagnoses.md). To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
+    'The causes that `etcdsim diagnose` and `etcdsim walk --explain` can [report](../guide/deployments.md#fixes). To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
     '## Found in a run',
     'A scenario can expect these with `diagnosis`.',
     causeTable((name) => inRuns.has(name)),

@@ -54,8 +54,8 @@ function collectTests(snippet: string): readonly Application[] {
   return subjects
 }
 
-/** The tests in the README and the guide, without those that are shown failing. */
-const SNIPPETS = ['README.md', ...listPages('docs/guide')]
+/** The tests in the guide. Those of the README and the tutorials are shown failing. */
+const SNIPPETS = listPages('docs/guide')
   .flatMap((page) => listCodeBlocks(page, 'ts'))
   .filter((snippet) => /^test\(.*\(\) =>\n +(simulate|check)\(/m.test(snippet))
   .filter((snippet) => !/from '(\.|etcdsim')/.test(snippet))
