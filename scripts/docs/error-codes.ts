@@ -102,7 +102,8 @@ function textsOf(node: Expression | undefined): readonly string[] {
 }
 
 /** A text that is mostly variable tells the reader nothing. */
-const isInformative = (text: string): boolean => (text.match(/[a-z]{2,}/gi) ?? []).length >= 2
+const isInformative = (text: string): boolean =>
+  (text.match(/\b(?!(?:the|has)\b)[a-z]{2,}/gi) ?? []).length >= 2
 
 function wordingsOf(definition: Expression): readonly string[] {
   return resultsOf(definition).flatMap((result) =>

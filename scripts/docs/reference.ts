@@ -142,11 +142,12 @@ function assertionsPage(): string {
     const qualifiers = QUALIFIER_KEYS.filter(([, owners]) =>
       owners.some((owner) => owner === field.name),
     ).map(([key]) => key)
+    const own = qualifiers.filter((key) => key !== 'on')
     return [
       `### ${code(field.name)}`,
       describeField(field),
-      `Value: ${formatType(field.schema)}.`,
-      ...(qualifiers.length === 0 ? [] : [fieldTable(fieldsNamed(qualifiers))]),
+      `Value: ${formatType(field.schema)}.${own.length < qualifiers.length ? ' Takes `on`.' : ''}`,
+      ...(own.length === 0 ? [] : [fieldTable(fieldsNamed(own), ['output', 'value'])]),
       codeBlock('yaml', assertionExample(field.name)),
     ]
   }
@@ -161,7 +162,8 @@ function assertionsPage(): string {
       codeBlock('yaml', operatorExample(field.name)),
     ]),
     '## Assertions',
-    '`violated` and `holds` take the name of an [invariant](invariants.md), `diagnosis` that of a [diagnosis](diagnoses.md), and `event` the fields of an [event](events.md).',
+    '`violated` and `holds` take the name of an [invariant](invariants.md), `diagnosis` that of a [diagnosis](diagnoses.md), and `event` the fields of an [event](events.md). `output` and `value` take the same keys as `body`. Several assertions take this key:',
+    fieldTable(fieldsNamed(['on'])),
     ...fieldsNamed(ASSERTION_KEYS).flatMap(assertionSection),
   )
 }
