@@ -2,47 +2,49 @@ title: "Membership change: a fourth member joins"
 description: The member list decides what counts as a majority. How do all members agree on a new one?
 source: etcd runtime reconfiguration, "Add a new member"
 etcd-version: "3.6"
-# With this seed, m1 wins the first election.
+# Any seed works. With this one, m1 wins the first election.
 seed: "9"
-fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: m1, from: operator }, as: add }
+  - { at: 11s, select: { role: leader, as: head } }
+  - { at: 11s, select: { role: followers, as: others } }
+  - { at: 11s, select: { role: follower, as: other } }
+  - { at: 12s, etcdctl: { run: member add m4 --peer-urls=http://10.10.10.4:2380, to: head, from: operator }, as: add }
   - { at: 14s, join: m4 }
-  - { at: 20s, crash: m3 }
-  - { at: 21s, etcdctl: { run: put /colour green, to: m1, from: operator }, as: three-of-four }
+  - { at: 20s, crash: other }
+  - { at: 21s, etcdctl: { run: put /colour green, to: head, from: operator }, as: three-of-four }
   - { at: 22s, crash: m4 }
-  - { at: 23s, etcdctl: { run: put /colour red, to: m1, from: operator }, as: two-of-four }
+  - { at: 23s, etcdctl: { run: put /colour red, to: head, from: operator }, as: two-of-four }
 expect:
-  - { at: 11s, leader: m1, members: [m1, m2, m3] }
+  - { at: 11s, leader: head, members: [m1, m2, m3] }
   - { at: 13s, response: add, output: { contains: added to cluster } }
   - { at: 13s, event: { kind: member.added, peerUrl: "http://10.10.10.4:2380" }, count: 3 }
-  - { at: 19s, healthy: true, followers: [m2, m3, m4], members: [m1, m2, m3, m4], on: m4 }
+  - { at: 19s, healthy: true, followers: [others, m4], members: [m1, m2, m3, m4], on: m4 }
   - { at: 22s, response: three-of-four, output: OK }
   - { at: 29s, response: two-of-four, exit-code: 1, output: { contains: deadline exceeded } }
   - { always: membership-agrees }
 narration:
   - step: 1
-    text: m1 is the leader of three members. A majority (the quorum) is two.
+    text: $head is the leader of three members. A majority (the quorum) is two.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: An operator asks the cluster to add m4. The member list is changed through the log, so m1 appends a configuration entry.
+    text: An operator asks the cluster to add m4. The member list is changed through the log, so $head appends a configuration entry.
     when: { kind: action.applied, action.id: add }
     replication: true
     clauses:
-      - { text: appends a configuration entry, when: { kind: raft.appended, machine: m1 } }
+      - { text: appends a configuration entry, when: { kind: raft.appended, machine: head } }
   - step: 3
-    text: m1 replicates the entry to the existing followers, and they acknowledge it.
-    when: { kind: raft.appended, machine: { matches: "m2|m3" } }
+    text: $head replicates the entry to the existing followers, and waits for one of them to acknowledge it.
+    when: { kind: raft.appended, machine: others }
     replication: true
   - step: 4
     text: The old quorum commits the entry. As each member applies it, its quorum becomes three of four, although m4 is not running yet.
-    when: { kind: member.added, machine: m1 }
+    when: { kind: member.added, machine: head }
     replication: true
     clauses:
-      - { text: As each member applies it, when: { kind: member.added, machine: { matches: "m2|m3" } } }
+      - { text: As each member applies it, when: { kind: member.added, machine: others } }
   - step: 5
     text: m4 boots with --initial-cluster-state=existing. It fetches the member list from a peer, finds its own member ID there, and proposes an entry that publishes its name.
     when: { kind: machine.powered-on, machine: m4 }
@@ -50,18 +52,18 @@ narration:
     clauses:
       - { text: fetches the member list, when: { kind: http.requested, machine: m4, path: /members } }
   - step: 6
-    text: The leader sends m4 its log. m4 applies every configuration entry in it, up to the one that added m4 itself.
+    text: m4 must reject any append that does not continue its empty log, so the leader sends all of it. From the log, m4 learns the member list, up to the entry that added m4 itself.
     when: { kind: raft.appended, machine: m4 }
     replication: true
     clauses:
-      - { text: the one that added m4 itself, when: { kind: member.added, machine: m4, peerUrl: "http://10.10.10.4:2380" } }
+      - { text: the entry that added m4 itself, when: { kind: member.added, machine: m4, peerUrl: "http://10.10.10.4:2380" } }
   - step: 7
-    text: m4 has caught up. When m3 fails, m4 completes the quorum, and a write succeeds.
+    text: m4 has caught up. When $other fails, m4 completes the quorum, and a write succeeds.
     when: { kind: action.applied, action.kind: crash }
     clauses:
       - { text: a write succeeds, when: { kind: etcdctl.exited, id: three-of-four, code: 0 } }
   - step: 8
-    text: Then m4 fails too. m1 and m2 were a quorum before the change, but now a write times out.
+    text: Then m4 fails too. Two members were a quorum before the change, but now a write times out.
     when: { kind: action.applied, action.kind: crash, action.machine: m4 }
     clauses:
       - { text: a write times out, when: { kind: etcdctl.exited, id: two-of-four, code: 1 } }

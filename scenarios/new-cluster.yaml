@@ -1,5 +1,5 @@
 title: Three machines bootstrap a cluster through a discovery URL
-description: etcd is a key-value store for configuration and locks. It runs on several machines, so it survives the failure of one. But first those machines must find each other and form a cluster, which is called bootstrapping.
+description: etcd is a key-value store for configuration and locks. It runs on several machines, which must first find each other and form a cluster (bootstrap).
 source: CoreOS cluster discovery, "New Clusters"
 etcd-version: "0.4"
 seed: "1"
@@ -40,17 +40,17 @@ expect:
   - { always: one-cluster-per-token }
 narration:
   - step: 1
-    text: Three machines boot with the same cloud-config. It names no leader, only a discovery URL. That is where a discovery service stores this cluster's addresses, under a unique token.
+    text: Three machines boot with the same cloud-config. It names no leader, only a discovery URL with a unique token, where a service stores their addresses.
     when: { kind: machine.powered-on, machine: m1 }
     claims: [coreos/sample-config]
   - step: 2
-    text: m1 starts first. It registers its peer address, where other members can reach it, at the discovery URL.
+    text: m1 starts first. It registers its peer address, 10.10.10.1 (.1 for short), where other members can reach it.
     when: { kind: process.started, machine: m1, program: etcd }
     claims: [coreos/reads-before-registering]
     clauses:
       - { text: registers its peer address, when: { kind: discovery.registered, machine: m1 } }
   - step: 3
-    text: Then it tries to create the _state key, which succeeds only once per token. m1 succeeds, so it bootstraps the cluster and becomes the leader. This is term 0. Each election starts a new term.
+    text: Only one machine per token can create the _state key. m1 succeeds, so it bootstraps the cluster and becomes the leader for the first term, term 0.
     when: { kind: http.requested, machine: m1, path: { contains: _state } }
     claims: [coreos/first-machine-leads, coreos/leader-is-recorded]
     clauses:
@@ -66,17 +66,17 @@ narration:
       - { text: The _state key already exists, when: { kind: discovery.state-found, machine: m2 } }
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    text: m2 sends m1 a join request. m1 appends it to its Raft log as a configuration entry and commits it alone. m2 becomes a follower and receives the log. From now on, a commit needs a majority (the quorum) of two.
+    text: m2 asks to join. m1 appends the request to its Raft log, which so far holds mostly clock ticks, and commits it alone. m2 becomes a follower and receives the log. From now on, a commit needs a majority (the quorum) of two.
     when: { kind: http.requested, machine: m2, path: /join }
     replication: true
     claims: [coreos/second-machine-follows]
     clauses:
-      - { text: appends it to its Raft log, when: { kind: raft.appended, machine: m1, command: "etcd:join" } }
+      - { text: appends the request to its Raft log, when: { kind: raft.appended, machine: m1, command: "etcd:join" } }
       - { text: commits it alone, when: { kind: member.added, machine: m1 } }
       - { text: m2 becomes a follower, when: { kind: raft.became-follower, machine: m2 } }
       - { text: receives the log, when: { kind: raft.appended, machine: m2 } }
   - step: 6
-    text: "m3 does the same, through any member: a follower redirects it to the leader. This time m1 replicates the entry to m2 before it commits it. Then m3 learns the member list from the log."
+    text: m3 does the same, through any member. This time m1 replicates the entry to m2 before it commits it. Then m3 learns the member list from the log.
     when: { kind: machine.powered-on, machine: m3 }
     replication: true
     claims: [coreos/member-list-from-peer]
@@ -85,8 +85,8 @@ narration:
       - { text: commits it, when: { kind: member.added, machine: m1 } }
       - { text: learns the member list from the log, when: { kind: member.added, machine: m3, peerUrl: "http://10.10.10.2:7001" } }
   - step: 7
-    text: The cluster is bootstrapped, with one leader and two followers. A client on m2 is redirected to the leader to write a value, which can then be read from m3.
+    text: The cluster is bootstrapped, with one leader and two followers. A client on m2 writes a value through the leader, and a client on m3 reads it.
     when: { kind: action.applied, action.id: write }
     claims: [coreos/leader-and-two-followers]
-takeaway: The discovery URL only introduces the peers. In etcd 0.4, the machine that creates the _state key is the first leader, and the others join it.
+takeaway: The discovery URL only introduces the peers. In etcd 0.4, the machine that creates _state leads, and the others join it.
 duration: 20s

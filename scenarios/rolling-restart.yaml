@@ -2,46 +2,50 @@ title: A rolling restart keeps the cluster available
 description: An update requires rebooting every machine, and clients should not notice. How fast can you go?
 source: etcd documentation, "Failure modes"
 etcd-version: "3.6"
-# With this seed, m1 wins the first election.
+# Any seed works. With this one, m1 wins the first election.
 seed: "9"
-fixed-seed: true
 start: 2025-06-02T09:00:00Z
 cluster: 3
 steps:
-  - { at: 10s, reboot: m3 }
-  - { at: 10.5s, etcdctl: { run: put /step 1, to: m1, from: operator }, as: first }
-  - { at: 15s, reboot: m2 }
-  - { at: 15.5s, etcdctl: { run: put /step 2, to: m1, from: operator }, as: second }
-  - { at: 20s, reboot: m1 }
-  - { at: 20.5s, etcdctl: { run: put /step 3, to: m2, from: operator }, as: third }
-  - { at: 25s, stop: [m1, m2], duration: 10s }
-  - { at: 28s, etcdctl: { run: put /step 4, to: m3, from: operator }, as: hasty }
-  - { at: 42s, etcdctl: { run: put /step 5, to: m3, from: operator }, as: after }
+  - { at: 9s, select: { role: leader, as: head } }
+  - { at: 9s, select: { role: followers, as: others } }
+  - { at: 9s, select: { role: follower, as: early } }
+  - { at: 10s, reboot: early }
+  # While one follower is down, the role selects the other.
+  - { at: 10.5s, select: { role: follower, as: late } }
+  - { at: 10.5s, etcdctl: { run: put /step 1, to: head, from: operator }, as: first }
+  - { at: 15s, reboot: late }
+  - { at: 15.5s, etcdctl: { run: put /step 2, to: head, from: operator }, as: second }
+  - { at: 20s, reboot: head }
+  - { at: 20.5s, etcdctl: { run: put /step 3, to: late, from: operator }, as: third }
+  - { at: 25s, stop: [head, late], duration: 10s }
+  - { at: 28s, etcdctl: { run: put /step 4, to: early, from: operator }, as: hasty }
+  - { at: 42s, etcdctl: { run: put /step 5, to: early, from: operator }, as: after }
 expect:
-  - { at: 9s, leader: m1, followers: [m2, m3] }
+  - { at: 9s, leader: head, followers: [others] }
   - { at: 11s, response: first, output: OK }
-  - { by: 14s, since: 10s, event: { kind: server.listening, machine: m3 } }
-  - { at: 14s, followers: [m3], store: { /step: "1" }, on: m3 }
+  - { by: 14s, since: 10s, event: { kind: server.listening, machine: early } }
+  - { at: 14s, followers: [early], store: { /step: "1" }, on: early }
   - { at: 16s, response: second, output: OK }
-  - { by: 19s, since: 15s, event: { kind: server.listening, machine: m2 } }
+  - { by: 19s, since: 15s, event: { kind: server.listening, machine: late } }
   - { by: 20.1s, since: 19s, event: { kind: raft.became-leader } }
   - { at: 21s, response: third, output: OK }
-  - { at: 24s, followers: [m1] }
+  - { at: 24s, followers: [head] }
   - { at: 34s, response: hasty, exit-code: 1 }
   - { at: 43s, response: after, output: OK }
 narration:
   - step: 1
-    text: m1 is the leader, and m2 and m3 are followers.
+    text: $head is the leader, and $others are followers.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: m3 reboots. The other two are a majority (a quorum), so a write succeeds. m3 loads its log from disk and catches up.
+    text: $early reboots. The other two are a majority (a quorum), so a write succeeds. $early loads its log from disk and catches up.
     when: { kind: action.applied, action.kind: reboot }
     clauses:
       - { text: a write succeeds, when: { kind: etcdctl.exited, id: first, code: 0 } }
-      - { text: catches up, when: { kind: server.listening, machine: m3 } }
+      - { text: catches up, when: { kind: server.listening, machine: early } }
   - step: 3
-    text: m3 is a follower again, so m2 can reboot.
+    text: $early is a follower again, so $late can reboot.
     when: { kind: action.applied, action.kind: reboot }
   - step: 4
     text: The leader reboots last. It hands over the leadership before it stops, so there is no election timeout to wait for, and writes succeed.

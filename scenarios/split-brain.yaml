@@ -1,15 +1,13 @@
 title: "Split-brain: why etcd aborts discovery when no peer responds"
-description: A new machine cannot reach any registered peer. Why does it not just bootstrap a new cluster?
+description: A new machine reaches no registered peer. Why not just bootstrap a new cluster?
 source: CoreOS cluster discovery, "Stale Tokens"
 etcd-version: "0.4"
 seed: "1"
 start: 2014-08-10T14:00:00Z
-cluster: { size: 5, boot-at: [0s, 2s, 4s, 30s, 33s], user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 5, boot-at: [0s, 2s, 4s, 30s, 110s], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 20s, partition: [[m1, m2, m3], [m4, m5]] }
-  - { at: 59s, stop: m5 }
-  - { at: 60s, bug: assume-dead-means-new }
-  - { at: 110s, boot: m5 }
+  - { at: 54s, bug: assume-dead-means-new }
   - { at: 120s, put: { key: /owner, value: old, from: m1 }, as: old }
   - { at: 120s, put: { key: /owner, value: new, from: m5, redirects: 1 }, as: new }
   - { at: 130s, heal: true }
@@ -17,8 +15,7 @@ steps:
   - { at: 140s, get: { key: /owner, from: m5 }, as: read-new }
 expect:
   - { at: 29s, leader: m1, followers: [m2, m3] }
-  - { by: 59s, exit-code: 1, on: m4 }
-  - { by: 59s, exit-code: 1, on: m5 }
+  - { by: 54s, exit-code: 1, on: m4 }
   - { always: { leaders: [m1] }, since: 10s, until: 60s }
   - { at: 60s, holds: one-cluster-per-token }
   - { by: 110s, leaders: [m1, m4] }
@@ -37,28 +34,28 @@ narration:
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: m4 and m5 boot on the other side of a network partition. To them, it looks exactly as if all members were down.
+    text: m4 boots on the other side of a network partition. To m4, it looks exactly as if all members were down.
     when: { kind: machine.powered-on, machine: m4 }
   - step: 3
-    text: m4 aborts discovery, which is correct. The members are running, but m4 cannot reach them.
+    text: m4 aborts discovery, which is correct, because the members are running.
     when: { kind: discovery.failed, machine: m4 }
     claims: [coreos/no-second-cluster]
   - step: 4
-    text: With m5 powered off for now, we inject a bug that makes m4 assume that unreachable peers are dead. Real etcd does not do this.
+    text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug before systemd restarts etcd.
     when: { kind: action.applied, action.kind: bug }
   - step: 5
-    text: m4 bootstraps a second cluster with the same discovery URL. This is a split-brain.
+    text: m4 bootstraps a second cluster with the same token. This is a split-brain.
     when: { kind: cluster.created, machine: m4 }
   - step: 6
-    text: m5 boots again, reaches m4 and joins it. Each cluster now has its own leader and followers.
-    when: { kind: machine.powered-on, machine: m5, boot: 2 }
+    text: m5 boots on the same side, reaches only m4 and joins the second cluster.
+    when: { kind: machine.powered-on, machine: m5 }
     clauses:
-      - { text: joins it, when: { kind: cluster.join-accepted, machine: m5 } }
+      - { text: joins the second cluster, when: { kind: cluster.join-accepted, machine: m5 } }
   - step: 7
     text: One client sets /owner to "old" in the first cluster, and another sets it to "new" in the second. Both writes succeed.
     when: { kind: action.applied, action.id: old }
   - step: 8
-    text: The partition heals, but the clusters stay separate, and /owner has two values.
+    text: The partition heals, but the clusters stay separate. /owner has two values.
     when: { kind: action.applied, action.kind: heal }
     clauses:
       - { text: /owner has two values, when: { kind: client.responded, id: read-new, body: { contains: new } } }

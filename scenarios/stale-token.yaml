@@ -1,24 +1,21 @@
 title: "Stale token: new machines reuse an old discovery URL"
-description: A cloud-config is copied from an old cluster, including its discovery URL. The old machines are gone. Why do the new ones not bootstrap a cluster?
+description: A cloud-config is copied from an old cluster, including its discovery URL. The old machines are gone. Why does a new one not bootstrap a cluster?
 source: CoreOS cluster discovery, "Stale Tokens"
 etcd-version: "0.4"
 seed: "1"
-fixed-seed: true
 start: 2014-08-10T14:00:00Z
-cluster: { size: 5, boot-at: [0s, 2s, 4s, 30s, 32s], user-data: user-data/new-cluster.cloud-config.yaml }
+cluster: { size: 4, boot-at: [0s, 2s, 4s, 30s], user-data: user-data/new-cluster.cloud-config.yaml }
 steps:
   - { at: 20s, crash: [m1, m2, m3] }
 expect:
   - { at: 19s, leader: m1, followers: [m2, m3] }
-  - { by: 50s, exit-code: 1, on: m4 }
-  - { by: 50s, exit-code: 1, on: m5 }
-  - { by: 50s, journal: i/o timeout, on: m4, source: etcd }
-  - { by: 50s, journal: fail joining the cluster via given peers after 3 retries, on: m4, source: etcd }
-  - { at: 50s, registry: [m1, m2, m3, m4, m5], leader: none }
-  - { at: 50s, diagnosis: stale-token, on: m4 }
-  - { at: 50s, diagnosis: stale-token, on: m5 }
+  - { by: 54s, exit-code: 1, on: m4 }
+  - { by: 83s, since: 60s, exit-code: 1, on: m4 }
+  - { by: 54s, journal: i/o timeout, on: m4, source: etcd }
+  - { by: 54s, journal: fail joining the cluster via given peers after 3 retries, on: m4, source: etcd }
+  - { at: 83s, registry: [m1, m2, m3, m4], leader: none }
+  - { at: 83s, diagnosis: stale-token, on: m4 }
   - { always: { event: { kind: cluster.created, machine: m4 }, count: 0 } }
-  - { always: { event: { kind: cluster.created, machine: m5 }, count: 0 } }
 narration:
   - step: 1
     text: m1, m2 and m3 form a cluster.
@@ -38,10 +35,15 @@ narration:
     when: { kind: http.failed, machine: m4 }
     claims: [coreos/no-second-cluster]
   - step: 6
-    text: m4 tries every peer address three times and exits. systemd restarts etcd every ten seconds, with the same result.
+    text: After three rounds of attempts, etcd aborts discovery and exits.
     when: { kind: discovery.failed, machine: m4 }
     claims: [coreos/stale-token, coreos/journal-has-clues]
     clauses:
       - { text: exits, when: { kind: process.exited, machine: m4 } }
+  - step: 7
+    text: systemd restarts etcd ten seconds after each exit, with the same result.
+    when: { kind: process.started, machine: m4, program: etcd }
+    clauses:
+      - { text: the same result, when: { kind: discovery.failed, machine: m4 } }
 takeaway: In etcd 0.4, machines with a stale token try to join the old cluster and never bootstrap a new one. Use a fresh token for each cluster.
-duration: 50s
+duration: 83s

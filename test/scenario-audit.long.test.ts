@@ -23,11 +23,7 @@ const EXEMPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'quorum-lost-force-new-cluster': { 'no boot m1 at 1m15s': START_BOOTS },
   'quorum-lost-restore': { 'no boot at 25s': START_BOOTS },
   'split-brain': {
-    'no stop m5 at 59s': 'It only makes sure that m4, not m5, bootstraps the second cluster.',
     'no heal at 2m10s': 'The point is that healing the partition changes nothing.',
-  },
-  'ttl-expiry': {
-    'no stop m2 at 1m5s': 'Too slow to decide: m2 would restart every few seconds for a week.',
   },
   'vote-lost-on-restart': {
     'no clock-skew m2 at 19s': ORDERS_TIMEOUTS,

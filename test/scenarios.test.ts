@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { suggestNextCommands } from '../src/frontends/cli/walk/print.ts'
 import { evaluateRun, type Run } from '../src/harness/run/run.ts'
 import { renderWalkthrough } from '../src/harness/run/view/walk.ts'
 import { runScenario, Simulation } from '../src/index.ts'
@@ -12,16 +13,17 @@ function comparableParts(run: Run) {
   return { fingerprint, end, expectations, violations, registry, events: [...run.trace] }
 }
 
-const CORE_SCENARIOS = [
+const FIRST_LESSONS = [
   'new-cluster',
   'stale-token',
   'split-brain',
   'leader-partition',
   'ttl-expiry',
-  'one-write',
-  'add-a-member',
-  'new-cluster-v2-discovery',
 ]
+/** The most lines that one of the first lessons may take at a width of 80 columns. */
+const MAX_LESSON_LINES = 85
+
+const CORE_SCENARIOS = [...FIRST_LESSONS, 'one-write', 'add-a-member', 'new-cluster-v2-discovery']
 
 /** `npm test` runs the core scenarios and a sample of the others. The long suite and `npm run golden` run all. */
 const SCENARIOS = [...new Set([...CORE_SCENARIOS, ...sampleCases(builtinScenarios())])]
@@ -49,6 +51,22 @@ describe.each(SCENARIOS)('%s', (name) => {
     )
     await expect(`${transcript.join('\n')}\n`).toMatchFileSnapshot(`golden/${name}.txt`)
   })
+
+  test.runIf(FIRST_LESSONS.includes(name))(
+    'is short, gives no advice, ends with its takeaway and does not fix its seed',
+    () => {
+      const next = suggestNextCommands(run, 'etcdsim')
+      const lines = renderWalkthrough(run, { width: 80, next })
+
+      expect(lines.length).toBeLessThanOrEqual(MAX_LESSON_LINES)
+      expect(lines.filter((line) => /^ (cause|effect|fix) /.test(line))).toEqual([])
+      expect(lines.slice(lines.lastIndexOf('')).join(' ').replace(/ +/g, ' ')).toBe(
+        ` takeaway ${scenario.narration.takeaway}`,
+      )
+      // test/property/any-seed.test.ts runs such a scenario, narration included, with many seeds.
+      expect(scenario.fixedSeed).toBe(false)
+    },
+  )
 
   test.runIf(FORKED_SCENARIOS.includes(name))(
     'gives the same result without a listener and when forked halfway',

@@ -269,7 +269,7 @@ test('shows the same registry as a GET of the discovery URL, including TTLs and 
     counts.push(shown.node.nodes.length)
   }
 
-  expect(counts).toEqual([1, 2, 2, 2, 2, 1])
+  expect(counts).toEqual([3, 3, 3, 3, 2])
 })
 
 test('keeps the step and the selected machine when switching the etcd version', async () => {

@@ -1,4 +1,5 @@
-import { type EventPattern, matchesPattern } from '../../world/runtime/pattern.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
+import { type EventPattern, matchesPattern, renameMachines } from '../../world/runtime/pattern.ts'
 import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 
 /**
@@ -22,7 +23,7 @@ export interface Narration {
 export interface NarrationStep {
   /** The step number, as in the upstream document if there is one. */
   readonly step: number
-  /** The text shown for this step. */
+  /** The text shown for this step. `$name` stands for the machines of the alias `name`. */
   readonly text: string
   /** Matches the event at which the step starts. */
   readonly when: EventPattern
@@ -68,13 +69,13 @@ export interface NarrationBindings {
   readonly unbound: readonly NarrationStep[]
 }
 
-/** Returns the event kinds that a narration's steps and clauses refer to. */
+/** Returns the event kinds that `bindNarration` needs: those of the patterns and of aliases. */
 export function narratedEventKinds({ steps }: Narration): ReadonlySet<string> {
-  return new Set(
-    steps
-      .flatMap(({ when, clauses = [] }) => [when, ...clauses.map((clause) => clause.when)])
-      .map(({ kind }) => kind),
-  )
+  const patterns = steps.flatMap(({ when, clauses = [] }) => [
+    when,
+    ...clauses.map((clause) => clause.when),
+  ])
+  return new Set(patterns.flatMap(({ kind }) => [kind, 'action.applied']))
 }
 
 /**
@@ -92,7 +93,7 @@ export function bindNarration(
   const bound: BoundStep[] = []
   const unbound: NarrationStep[] = []
   let from = 0
-  for (const step of narration.steps) {
+  for (const step of replaceAliases(narration.steps, all)) {
     const position = findFrom(all, from, step.when)
     const found = all[position]
     if (found === undefined) {
@@ -114,6 +115,30 @@ export function bindNarration(
     from = last + 1
   }
   return { bound, unbound }
+}
+
+/** Replaces the aliases in texts and patterns with the machines that the run selected for them. */
+function replaceAliases(
+  steps: readonly NarrationStep[],
+  events: readonly TraceRecord[],
+): readonly NarrationStep[] {
+  const aliases = new Map<string, readonly string[]>()
+  for (const { event } of events) {
+    if (event.kind !== 'action.applied' || event.action.kind !== 'select') continue
+    const { name, machines = [] } = event.action
+    if (machines.length > 0) aliases.set(name, machines)
+  }
+  const replace = ({ text, when }: NarrationClause): NarrationClause => ({
+    text: text.replace(/\$(\w+(?:-\w+)*)/g, (variable, name: string) =>
+      formatNameList(aliases.get(name) ?? [variable]),
+    ),
+    when: renameMachines(when, (name) => aliases.get(name) ?? name),
+  })
+  return steps.map((step) => ({
+    ...step,
+    ...replace(step),
+    ...(step.clauses === undefined ? {} : { clauses: step.clauses.map(replace) }),
+  }))
 }
 
 /** Returns the index of the first matching record at or after `from`, or -1. */

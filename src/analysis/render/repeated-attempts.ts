@@ -1,3 +1,4 @@
+import { listMachines } from '../../world/runtime/pattern.ts'
 import type { Label } from './label.ts'
 import type { MarkerRow, WalkRow } from './walk/row.ts'
 
@@ -23,7 +24,7 @@ export function collapseRepeatedAttempts(rows: readonly WalkRow[]): readonly Wal
   const kept: (WalkRow | undefined)[] = [...rows]
   const byMachine = new Map<string, Attempts>()
   for (const [position, row] of rows.entries()) {
-    if (row.kind === 'step') resetOutcome(byMachine, row.step.when.machine)
+    if (row.kind === 'step') resetOutcomes(byMachine, listMachines(row.step.when))
     if (row.kind !== 'marker' && row.kind !== 'arrow') continue
     const attempts = byMachine.get(row.actor) ?? createAttempts()
     byMachine.set(row.actor, attempts)
@@ -39,9 +40,11 @@ export function collapseRepeatedAttempts(rows: readonly WalkRow[]): readonly Wal
   return kept.filter((row) => row !== undefined)
 }
 
-function resetOutcome(byMachine: ReadonlyMap<string, Attempts>, machine: unknown): void {
-  const attempts = typeof machine === 'string' ? byMachine.get(machine) : undefined
-  if (attempts !== undefined) attempts.outcome = ''
+function resetOutcomes(
+  byMachine: ReadonlyMap<string, Attempts>,
+  machines: readonly string[],
+): void {
+  for (const [machine, attempts] of byMachine) if (machines.includes(machine)) attempts.outcome = ''
 }
 
 const createAttempts = (): Attempts => ({

@@ -1,5 +1,6 @@
 import { assertDefined } from '../../base/assert.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
+import type { ObservedMessage } from '../../world/runtime/raft-history.ts'
 import type { WorldSink } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 import { World } from '../../world/runtime/world.ts'
@@ -15,6 +16,21 @@ const NULL_SINK: WorldSink = {
 
 /** The number of executed events between checkpoints. Fast-forwarded events do not count. */
 const CHECKPOINT_SPACING = 8192
+
+/**
+ * Repeats a run to observe its Raft messages, which the trace does not record. Returns none if the
+ * scenario alone does not reproduce the run, as after external actions.
+ */
+export function replayRaftMessages(
+  scenario: Scenario,
+  options: CompileOptions,
+  end: { readonly now: SimTime; readonly fingerprint: string },
+): readonly ObservedMessage[] {
+  const world = World.create(compile(scenario, options), NULL_SINK, createWorldExtensions(options))
+  const observer = world.observeRaft()
+  world.runUntil(end.now)
+  return world.fingerprint === end.fingerprint ? observer.history.messages : []
+}
 
 /** Replays a scenario and seeks forwards or backwards to inspect its state at any time. */
 export class Replay {

@@ -20,12 +20,14 @@ import { FUNCTION, validateOptions } from '../../base/arguments.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import type { ObservedMessage } from '../../world/runtime/raft-history.ts'
 import type { RunListener } from '../../world/trace/emitter.ts'
 import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import { addLeadingEvents, listExpectedViolations, type RunFailure } from './failure.ts'
+import { replayRaftMessages } from './replay.ts'
 import { getDiagnoser, Simulation } from './simulation.ts'
 import {
   LIMIT_OPTIONS,
@@ -90,6 +92,12 @@ export interface Run {
    * was discarded.
    */
   readonly narration: NarrationBindings | null
+  /**
+   * The Raft messages for the narration steps that show replication. The first call repeats the run.
+   * Empty if there is no such step, and for a saved run.
+   * @internal
+   */
+  readonly narratedMessages: () => readonly ObservedMessage[]
   /** The discovery registry of the scenario's token at the end of the run. Null without a token. */
   readonly registry: TokenView | null
   /** Whether the run passed, failed, or failed as expected. `etcdsim run` reports the same. */
@@ -161,6 +169,7 @@ export function evaluateRun(
   const snapshot = simulation.fork()
   let diagnoses: readonly Diagnosis[] | null | undefined
   let verified: readonly Diagnosis[] | undefined
+  let messages: readonly ObservedMessage[] | undefined
   const parts = {
     scenario,
     seed,
@@ -186,6 +195,11 @@ export function evaluateRun(
     verifyFixes() {
       verified ??= snapshot.isTraceComplete ? getDiagnoser().diagnoseAndVerify(snapshot) : []
       return verified
+    },
+    narratedMessages() {
+      const isNeeded = scenario.narration.steps.some(({ replication }) => replication === true)
+      messages ??= isNeeded ? replayRaftMessages(scenario, options, snapshot) : []
+      return messages
     },
     verdict,
     failures: addLeadingEvents(failures, simulation),

@@ -137,6 +137,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     // There is no simulation on which to verify fixes.
     verifyFixes: diagnoseOnce,
     health: () => null,
+    narratedMessages: () => [],
     narration: bindNarration(scenario.narration, trace),
     registry: null,
     verdict: toVerdict(scenario, failures),

@@ -45,16 +45,16 @@ test('Enter shows the next step and q quits', async () => {
     "Three machines bootstrap a cluster through a discovery URL
     etcd 0.4 · seed 1 · 7 steps
              discovery         m1 .1           m2 .2           m3 .3
+     2  m1 starts first. It registers its peer address, 10.10.10.1 (.1 for short),
+        where other members can reach it.
        1.032s    │               ● up            ┊               ┊
        1.033s    │◀─── PUT .1 ───│               ┊               ┊
        1.036s    │─ registered ─▶│               ┊               ┊
-     3  Then it tries to create the _state key, which succeeds only once per token.
-        m1 succeeds, so it bootstraps the cluster and becomes the leader. This is
-        term 0. Each election starts a new term.
+     3  Only one machine per token can create the _state key. m1 succeeds, so it
+        bootstraps the cluster and becomes the leader for the first term, term 0.
        1.036s    │◀─ PUT _state ─│               ┊               ┊
        1.039s    │─── created ──▶│               ┊               ┊
        1.039s    │               ● bootstraps cluster            ┊
-       1.041s    │               ○ FOLLOWER term 0               ┊
        1.041s    │               ◆ LEADER term 0 ┊               ┊
     -- step 3 of 7: m1 leader, m2 off, m3 off --
     Enter next step  b back  j/k one line  o all lines  i machines  q quit"
@@ -98,15 +98,14 @@ test('prints the summary after quitting at the last step', async () => {
     '\u0003',
   )
 
-  expect(out.split('\n').slice(-9)).toEqual([
+  expect(out.split('\n').slice(-8)).toEqual([
     expect.stringContaining(' fingerprint '),
     ' try next     etcdsim walk stale-token',
     '              etcdsim walk new-cluster-v2-discovery',
     '              etcdsim playground new-cluster --seed 1',
     '',
     ' takeaway     The discovery URL only introduces the peers. In etcd 0.4, the',
-    '              machine that creates the _state key is the first leader, and the',
-    '              others join it.',
+    '              machine that creates _state leads, and the others join it.',
     '',
   ])
 })
@@ -114,7 +113,7 @@ test('prints the summary after quitting at the last step', async () => {
 test('o expands and collapses the bootstrap without changing the step', async () => {
   const screens = splitScreens(await walkWithKeys('wiped-disk-same-name', '\r', 'o', 'o', 'q'))
 
-  expect(screens[1]).toContain('… m1 to m3 bootstrap a cluster with m1 as leader (33 lines: o)')
+  expect(screens[1]).toContain('… m1 to m3 bootstrap a cluster with m1 as leader (32 lines: o)')
   expect(screens[2]).not.toContain('bootstrap a cluster')
   expect(screens[2]).toContain('writes /kept: 1')
   expect(screens[2]?.split('\n').at(-2)).toBe(screens[1]?.split('\n').at(-2))

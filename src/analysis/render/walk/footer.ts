@@ -109,7 +109,9 @@ function renderChecks(
     ...faults.map((text) => ({ text: `✗ ${text}`, style: 'fault' as const })),
     ...formatHeld(expectations.length - failed, 'expectation'),
     ...formatHeld(held, 'invariant'),
-    ...(idle === 0 ? [] : [{ text: `${formatCount(idle, 'invariant')} not exercised` }]),
+    ...(idle === 0
+      ? []
+      : [{ text: `${held === 0 ? formatCount(idle, 'invariant') : idle} not exercised` }]),
   ]
   return packItems(layout, { first: ' checks', indent: INDENT, items })
 }

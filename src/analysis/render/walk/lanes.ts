@@ -3,6 +3,7 @@ import type { SimTime } from '../../../base/time.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import type { Style } from '../ansi.ts'
 import { displayWidth } from '../display-width.ts'
+import { abbreviateHost } from '../format-http.ts'
 import { findFittingLabel, type Label } from '../label.ts'
 import { Line, type LineLayout, wrapText } from '../line.ts'
 import type { WalkMachine } from './options.ts'
@@ -23,6 +24,11 @@ export interface Lanes {
   /** The column of each lane by name, left to right. */
   readonly columns: ReadonlyMap<string, number>
   readonly labels: ReadonlyMap<string, string>
+  /**
+   * The addresses that arrows abbreviate as the lane headers do. Empty unless the machines'
+   * addresses differ only in the last octet.
+   */
+  readonly abbreviated: ReadonlySet<string>
   /** Exclusive right edge of the diagram. */
   readonly end: number
   readonly maxTime: SimTime
@@ -49,6 +55,8 @@ export function planLanes(
   const end = Math.min(layout.width, MAX_WIDTH)
   const spacing = Math.floor((end - left) / names.length)
   if (spacing < MIN_SPACING) return undefined
+  const addresses = machines.map(({ ip }) => ip).filter((ip) => ip !== '')
+  const subnets = new Set(addresses.map((ip) => ip.slice(0, ip.lastIndexOf('.'))))
   return {
     layout,
     columns: new Map(names.map((name, position) => [name, left + position * spacing])),
@@ -56,12 +64,10 @@ export function planLanes(
       [OPERATOR, 'client'],
       ...machines.map(
         ({ name, ip }) =>
-          [
-            name,
-            ip === '' ? name.replace(/^.*-/, '-') : `${name} ${ip.slice(ip.lastIndexOf('.'))}`,
-          ] as const,
+          [name, ip === '' ? name.replace(/^.*-/, '-') : `${name} ${abbreviateHost(ip)}`] as const,
       ),
     ]),
+    abbreviated: new Set(subnets.size === 1 ? addresses : []),
     end,
     maxTime,
     powered: new Set(names.filter((name) => name === OPERATOR || isDiscoveryHost(name))),
@@ -173,9 +179,17 @@ function endOfRoom(lanes: Lanes, column: number): number {
   return lanes.layout.width
 }
 
+/** Gives a machine's address one spelling in all arrows, however much room they have. */
+function abbreviateAddresses({ abbreviated }: Lanes, [first, ...others]: Label): Label {
+  const abbreviate = (text: string): string =>
+    text.replace(/\d+(\.\d+){3}/g, (host) => (abbreviated.has(host) ? abbreviateHost(host) : host))
+  return [abbreviate(first), ...others.map(abbreviate)]
+}
+
 /** Draws an arrow and returns the continuation lines of its label. */
 function putArrow(lanes: Lanes, line: Line, row: ArrowRow): readonly Line[] {
-  const { label, style } = row
+  const { style } = row
+  const label = abbreviateAddresses(lanes, row.label)
   const from = lanes.columns.get(row.from)
   const to = lanes.columns.get(row.to)
   if (from === undefined || to === undefined) {

@@ -1,4 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
+import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import type { DiagnosisText } from '../format-diagnosis.ts'
 
@@ -21,6 +22,8 @@ export interface WalkOptions {
   readonly machines: readonly WalkMachine[]
   /** Whether to draw a lane for the discovery service. */
   readonly discovery: boolean
+  /** Drawn in the steps that show replication. Default: none. */
+  readonly raftMessages?: readonly ObservedMessage[]
   /** Shown at the right of the title line. */
   readonly etcdVersion: string
   readonly seed: string

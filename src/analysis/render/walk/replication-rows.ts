@@ -1,14 +1,10 @@
-// The rows that show how log entries are replicated, for narration steps with `replication: true`.
-//
-// Raft messages are not recorded in the trace, so the arrows are inferred: a follower that appends
-// entries has received them from its cluster's latest leader, and acknowledges them. Both arrows
-// carry the time of the append, although the acknowledgement leaves only after the follower's fsync.
+// The markers that show how log entries are appended, committed and applied, for narration steps
+// with `replication: true`. `raft-arrows.ts` adds the messages between the members.
 
 import { hostOf } from '../../../base/address.ts'
 import type { RaftAppended } from '../../../etcd/shared/event.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import type { Label } from '../label.ts'
-import type { ArrowRow, MarkerRow } from './row.ts'
+import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { MarkerRow } from './row.ts'
 
 /** The entries that one member appends, or applies, at one instant. */
 interface IndexRange {
@@ -25,8 +21,8 @@ export class ReplicationRows {
   private readonly ranges = new Map<string, IndexRange>()
   /** Machine names, by peer URL. */
   private readonly machines = new Map<string, string>()
-  /** The latest leader, by cluster ID. */
-  private readonly latestLeaders = new Map<string, string>()
+  /** The last membership change of each machine at each instant, by `rangeKey`. */
+  private readonly lastChanges = new Map<string, TraceRecord>()
   /** The machines that consider themselves leader. */
   private readonly leaders = new Set<string>()
   /**
@@ -51,6 +47,7 @@ export class ReplicationRows {
       if (event.kind === 'etcdctl.started' && event.args.includes('--learner')) {
         this.hasLearners = true
       }
+      if (isMembershipChange(event)) this.lastChanges.set(rangeKey('change', recorded), recorded)
       if (event.kind === 'raft.appended' || event.kind === 'raft.applied') {
         const key = rangeKey(event.kind, recorded)
         this.ranges.set(key, {
@@ -61,12 +58,11 @@ export class ReplicationRows {
     }
   }
 
-  next(recorded: TraceRecord): readonly (MarkerRow | ArrowRow)[] {
+  next(recorded: TraceRecord): readonly MarkerRow[] {
     const { machine, event } = recorded
     if (machine === null) return []
     switch (event.kind) {
       case 'raft.became-leader':
-        this.latestLeaders.set(event.clusterId, machine)
         this.leaders.add(machine)
         return []
       case 'raft.became-follower':
@@ -85,8 +81,11 @@ export class ReplicationRows {
         ]
       case 'raft.appended':
         return this.appendRows(recorded, machine, event)
-      case 'raft.applied':
-        return this.applyRows(recorded, machine)
+      case 'raft.applied': {
+        // The row of a membership change at the same instant also covers the applied entries.
+        const change = this.lastChanges.get(rangeKey('change', recorded))
+        return (change?.seq ?? 0) > recorded.seq ? [] : this.applyRows(recorded, machine)
+      }
       case 'member.added': {
         const host = this.machines.get(event.peerUrl) ?? hostOf(event.peerUrl)
         return this.changeRows(recorded, machine, { member: event.peerId, host })
@@ -94,9 +93,7 @@ export class ReplicationRows {
       case 'member.removed':
         return this.changeRows(recorded, machine, { member: event.peerId, host: null })
       case 'store.changed':
-        // etcd 0.4 emits `member.added` only for its peers. A member's own addition is visible only
-        // as the creation of its key under `/_etcd/machines`.
-        if (event.key !== `/_etcd/machines/${event.name}` || event.operation !== 'create') return []
+        if (!isMembershipChange(event)) return []
         return this.changeRows(recorded, machine, { member: event.name, host: machine })
       default:
         return []
@@ -106,28 +103,12 @@ export class ReplicationRows {
   private appendRows(
     recorded: TraceRecord,
     machine: string,
-    { clusterId, command }: RaftAppended,
-  ): readonly (MarkerRow | ArrowRow)[] {
+    { command }: RaftAppended,
+  ): readonly MarkerRow[] {
     const range = this.takeRange('raft.appended', recorded)
-    const leader = this.latestLeaders.get(clusterId)
-    if (range === undefined || leader === undefined) return []
-    if (this.leaders.has(machine)) {
-      const kind = CONFIGURATION_COMMAND.test(command) ? 'configuration ' : command ? '' : 'empty '
-      return [marker(recorded, machine, `appends ${kind}${formatEntries(range)}`)]
-    }
-    if (leader === machine) return []
-    const arrow = {
-      kind: 'arrow',
-      t: recorded.t,
-      actor: leader,
-      style: 'plain',
-      isFailed: false,
-    } as const
-    const append: Label = [`append ${formatEntries(range)}`, `append ${formatIndexes(range)}`]
-    return [
-      { ...arrow, from: leader, to: machine, label: append },
-      { ...arrow, from: machine, to: leader, label: ['ack'] },
-    ]
+    if (range === undefined || !this.leaders.has(machine)) return []
+    const kind = CONFIGURATION_COMMAND.test(command) ? 'configuration ' : command ? '' : 'empty '
+    return [marker(recorded, machine, `appends ${kind}${formatEntries(range)}`)]
   }
 
   private applyRows(recorded: TraceRecord, machine: string): readonly MarkerRow[] {
@@ -137,7 +118,10 @@ export class ReplicationRows {
     return [marker(recorded, machine, `${verb} ${formatEntries(range)}`)]
   }
 
-  /** Adds a member to a machine's member list, or removes it if `host` is null. */
+  /**
+   * Adds a member to a machine's member list, or removes it if `host` is null. Several changes at
+   * one instant get one row, with the resulting list.
+   */
   private changeRows(
     recorded: TraceRecord,
     machine: string,
@@ -147,13 +131,18 @@ export class ReplicationRows {
     this.memberLists.set(machine, members)
     if (host === null) members.delete(member)
     else members.set(member, host)
-    // The trace may report a membership change before the entry that contains it is reported as
-    // applied, so put the rows of applied entries first.
+    if (this.lastChanges.get(rangeKey('change', recorded)) !== recorded) return []
     const applied = this.applyRows(recorded, machine)
     if (this.restored.has(machine)) return applied
     const names = [...members.values()].sort().join(', ')
     const quorum = this.hasLearners ? '' : `; quorum ${Math.floor(members.size / 2) + 1}`
-    return [...applied, marker(recorded, machine, `members ${names}${quorum}`)]
+    const row = marker(recorded, machine, `members ${names}${quorum}`)
+    const [entries] = applied[0]?.label ?? []
+    return [
+      entries === undefined
+        ? row
+        : { ...row, label: [`${entries}: ${row.label[0]}`, row.label[0]] },
+    ]
   }
 
   private takeRange(kind: string, recorded: TraceRecord): IndexRange | undefined {
@@ -164,11 +153,20 @@ export class ReplicationRows {
   }
 }
 
+/**
+ * etcd 0.4 emits `member.added` only for its peers. A member's own addition is visible only as the
+ * creation of its key under `/_etcd/machines`.
+ */
+const isMembershipChange = (event: TraceEvent): boolean =>
+  event.kind === 'store.changed'
+    ? event.key === `/_etcd/machines/${event.name}` && event.operation === 'create'
+    : event.kind === 'member.added' || event.kind === 'member.removed'
+
 const FAULT = { sign: '✗', style: 'fault' } as const
 
 const rangeKey = (kind: string, { t, machine }: TraceRecord): string => `${kind} ${t} ${machine}`
 
-const formatIndexes = ({ first, last }: IndexRange): string =>
+export const formatIndexes = ({ first, last }: IndexRange): string =>
   first === last ? `${first}` : `${first}-${last}`
 
 const formatEntries = (range: IndexRange): string =>

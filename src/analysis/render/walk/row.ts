@@ -25,7 +25,7 @@ export interface MarkerRow extends LaneMarker {
   readonly isClient?: boolean
 }
 
-/** A one-line summary that replaces a cluster's bootstrap rows. */
+/** A one-line summary that replaces a cluster's bootstrap rows or a series of retries. */
 export interface CollapsedRow {
   readonly kind: 'collapsed'
   /** The time of the last hidden row. */

@@ -3,6 +3,7 @@ import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
+import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
@@ -31,6 +32,7 @@ import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
+import { createRaftArrows } from './raft-arrows.ts'
 import { ReplicationRows } from './replication-rows.ts'
 import { type ArrowRow, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
 
@@ -54,6 +56,8 @@ interface RowState {
    * True if the discovery service is a multi-member cluster, whose machines get their own lanes.
    */
   readonly isServiceShown: boolean
+  /** True if there is a narration, which names the machines that have a role. */
+  readonly hasNarration: boolean
   readonly v3Discovery: V3DiscoveryMessages
   /** The last marker on each lane, used to suppress repeats. */
   readonly lastMarkers: Map<string, string>
@@ -69,17 +73,22 @@ const MAX_ROWS = 2000
 /** A request that takes longer than this gets a "pending" row before its result. */
 const SLOW_THRESHOLD_US = seconds(1)
 
+/** A role that lasts less than this gets no row. */
+const PASSING_ROLE_US = 1000
+
 /** The event kinds that are already shown by the replication rows. */
 const ENTRY_KINDS: ReadonlySet<string> = new Set(['raft.appended', 'store.changed'])
 
 /**
  * Builds the rows of a walkthrough. Each narration step precedes the event that it matched, and
- * each violation follows the event at which it was detected.
+ * each violation follows the event at which it was detected. `raftMessages` are drawn in the steps
+ * that show replication.
  */
 export function buildWalkRows(
   events: readonly TraceRecord[],
   steps: readonly BoundStep[],
   violations: readonly Violation[],
+  raftMessages: readonly ObservedMessage[] = [],
 ): readonly WalkRow[] {
   const rows: WalkRow[] = []
   const state: RowState = {
@@ -92,6 +101,7 @@ export function buildWalkRows(
     isServiceShown: events.some(
       ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
     ),
+    hasNarration: steps.length > 0,
     v3Discovery: new V3DiscoveryMessages(),
     lastMarkers: new Map(),
     shownTerms: findFollowedTerms(events),
@@ -104,30 +114,49 @@ export function buildWalkRows(
   const narrated = new Set(steps.flatMap(({ seq, clauseSeqs }) => [seq, ...clauseSeqs]))
   const violationsBySeq = groupBySeq(violations)
   let omitted = 0
+  const add = (row: WalkRow | undefined): void => {
+    if (row !== undefined && rows.length < MAX_ROWS) rows.push(row)
+    else if (row !== undefined) omitted += 1
+  }
+  const pendingArrows = createRaftArrows(raftMessages).toReversed()
+  const addArrowsBefore = (time: SimTime): void => {
+    while ((pendingArrows.at(-1)?.t ?? time) < time) {
+      const row = pendingArrows.pop()
+      if (state.isReplicationShown) add(row)
+    }
+  }
   for (const recorded of events) {
+    addArrowsBefore(recorded.t)
     for (const step of stepsBySeq.get(recorded.seq) ?? []) {
       rows.push({ kind: 'step', step })
       state.isReplicationShown = step.replication === true
     }
+    // A message that arrives at the time of an event belongs to the step that this event starts.
+    addArrowsBefore(recorded.t + 1)
     const details = replication?.next(recorded) ?? []
     const isDetailed =
       state.isReplicationShown && recorded.machine !== null && !isDiscoveryHost(recorded.machine)
     const own = toRow(state, recorded)
     const isNarrated =
       narrated.has(recorded.seq) && !(isDetailed && ENTRY_KINDS.has(recorded.event.kind))
-    for (const row of [
-      own ?? (isNarrated ? narratedRow(recorded) : undefined),
-      ...(isDetailed ? details : []),
-    ]) {
-      if (row !== undefined && rows.length < MAX_ROWS) rows.push(row)
-      else if (row !== undefined) omitted += 1
-    }
+    add(own ?? (isNarrated ? narratedRow(recorded) : undefined))
+    if (isDetailed) details.forEach(add)
     for (const violation of violationsBySeq.get(recorded.seq) ?? [])
       rows.push(violationRow(violation))
   }
+  addArrowsBefore(Number.POSITIVE_INFINITY)
   if (omitted > 0) rows.push(overflowRow(rows, omitted))
-  return collapseRepeatedAttempts(rows)
+  return collapseRepeatedAttempts(rows.filter((row, index) => !isPassingRole(row, rows[index + 1])))
 }
+
+/** A starting member is a follower for an instant before it takes on its actual role or term. */
+const isPassingRole = (row: WalkRow, next: WalkRow | undefined): boolean =>
+  row.kind === 'marker' &&
+  row.role === 'follower' &&
+  next?.kind === 'marker' &&
+  next.role !== undefined &&
+  next.actor === row.actor &&
+  next.t - row.t < PASSING_ROLE_US
 
 /**
  * Returns the sequence numbers of the events in which an etcd 0.4 follower enters a leader's term.
@@ -207,6 +236,7 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
       if (event.action.kind === 'disconnect') {
         return unlessRepeated(state, event.action.id, cancelledRow(state, t, event.action.id))
       }
+      if (event.action.kind === 'select' && state.hasNarration) return undefined
       if (!isShownAsNote(event.action)) return undefined
       return { kind: 'note', t, text: `! ${formatAction(event.action)}`, style: 'plain' }
     case 'fault.healed':

@@ -1,7 +1,7 @@
 // Renders a trace as a walkthrough: a text sequence diagram with one lane per machine and the
 // scenario's narration as headings.
 //
-// `rows.ts` and `replication-rows.ts` turn trace events into `WalkRow`s, which the Mermaid
+// `rows.ts`, `replication-rows.ts` and `raft-arrows.ts` turn a run into `WalkRow`s, which the Mermaid
 // diagrams also use. `lanes.ts` draws them, or `text-rows.ts` if the lanes do not fit.
 // `title.ts` and `footer.ts` add the rest.
 //
@@ -13,6 +13,7 @@ import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { findClaims, formatClaim } from '../claims.ts'
 import { collapseBootstrap } from '../collapse-bootstrap.ts'
+import { collapseRetries } from '../collapse-retries.ts'
 import { type LineLayout, wrapText } from '../line.ts'
 import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
 import { renderDiagnosisFooter, renderFooter, renderNoDiagnosisFooter } from './footer.ts'
@@ -78,14 +79,14 @@ export function renderWalkSections(
   const { bound, unbound } = bindNarration(narration, all)
   const maxTime = Math.max(summary.endedAt, all.at(-1)?.t ?? 0)
   const { machines, discovery } = options
-  const rows = buildWalkRows(all, bound, summary.violations)
+  const rows = buildWalkRows(all, bound, summary.violations, options.raftMessages)
   const hasClient = rows.some((row) => 'actor' in row && row.actor === OPERATOR)
   const plan = { machines, discovery, maxTime }
   const lanes =
     planLanes(layout, { ...plan, hasClient }) ?? planLanes(layout, { ...plan, hasClient: false })
   const timeOf = new Map(all.map(({ seq, t }) => [seq, t]))
   const drawing = { layout, lanes, maxTime, expandHint: options.expandHint }
-  const body = (options.expandHint === null ? rows : collapseBootstrap(rows)).map(
+  const body = (options.expandHint === null ? rows : collapseRetries(collapseBootstrap(rows))).map(
     (row): WalkthroughBlock => {
       if (row.kind !== 'step') return { kind: 'row', t: row.t, lines: renderRow(drawing, row) }
       const lines = stepLines(layout, row.step, options.explain)

@@ -29,7 +29,8 @@ export function renderMermaid(
   // The narration is null only if the trace was not retained, and then iterating over it has
   // already thrown.
   const steps = (narration?.bound ?? []).filter(({ seq }) => shown.has(seq))
-  const rows = addPacketLossRows(buildWalkRows(events, steps, violations), events)
+  const messages = run.narratedMessages().filter(({ arrivesAt }) => arrivesAt <= to)
+  const rows = addPacketLossRows(buildWalkRows(events, steps, violations, messages), events)
   return formatMermaid(rows, {
     hosts: [
       ...(scenario.discovery === null ? [] : [{ name: DISCOVERY_HOST, ip: scenario.discovery.ip }]),

@@ -1,11 +1,9 @@
 // Views of a run. Each file in this folder extracts data from a `Run` or `Simulation` and passes it
-// to a pure
-// renderer in `analysis/render`: the walkthrough (this file), Mermaid and other exports, the
-// journal, the
-// playground's playback, state snapshots and the trace file. `reach.ts` also forks the simulation
-// to probe
-// connectivity.
+// to a pure renderer in `analysis/render`: the walkthrough (this file), Mermaid and other exports,
+// the journal, the playground's playback, state snapshots and the trace file. `reach.ts` also forks
+// the simulation to probe connectivity.
 
+import type { Diagnosis } from '../../../analysis/diagnosis/diagnosis.ts'
 import type {
   WalkMachine,
   WalkOptions,
@@ -43,12 +41,10 @@ export function renderWalkthroughSections(
 function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
   const isExplained = options.explain === true
-  enableDiagnosis()
-  const diagnoses = isExplained ? run.verifyFixes() : (run.diagnoses ?? [])
-  const health =
-    isExplained && diagnoses.length === 0 && scenario.narration.steps.length === 0
-      ? run.health()
-      : null
+  if (isExplained) enableDiagnosis()
+  const diagnoses = isExplained ? run.verifyFixes() : []
+  const isLesson = scenario.narration.steps.length > 0
+  const health = isExplained && diagnoses.length === 0 && !isLesson ? run.health() : null
   return {
     width: options.width ?? DEFAULT_WIDTH,
     ascii: options.ascii ?? false,
@@ -60,6 +56,7 @@ function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
       ...scenario.machines.map((machine) => ({ name: machine.name, ip: addressOf(machine) })),
     ],
     discovery: scenario.discovery !== null,
+    raftMessages: run.narratedMessages(),
     etcdVersion: scenario.etcdVersion,
     seed: run.seed,
     summary: {
@@ -71,12 +68,18 @@ function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
       registry: summarizeRegistry(run),
       fingerprint: run.fingerprint,
       failures: run.verdict.kind === 'passed' ? [] : run.verdict.reasons,
-      diagnoses,
+      diagnoses: isLesson ? diagnoses.map(withoutStaleAdvice) : diagnoses,
       health: health === null ? null : formatHealth(health),
       next: options.next ?? [run.reproCommand],
     },
   }
 }
+
+/** Advice on a problem that the lesson has already resolved would contradict its ending. */
+const withoutStaleAdvice = (diagnosis: Diagnosis): Diagnosis =>
+  diagnosis.resolvedAt === null || diagnosis.fix?.kind === 'edit'
+    ? diagnosis
+    : { ...diagnosis, fix: null }
 
 /** Returns lanes for the second and third members of a multi-member discovery service. */
 const serviceMachines = ({ discovery }: Run['scenario']): readonly WalkMachine[] =>

@@ -16,6 +16,7 @@ import type { Action } from '../../../world/runtime/action.ts'
 import { isFault } from '../../../world/runtime/action-properties.ts'
 import type { MachineConfig } from '../../../world/runtime/config.ts'
 import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/runtime/config.ts'
+import { type EventPattern, listMachines } from '../../../world/runtime/pattern.ts'
 import { readIncludedFile } from '../included-file.ts'
 import {
   createIssue,
@@ -45,6 +46,7 @@ import {
 } from './cluster.ts'
 import {
   createRoleScope,
+  isMachineRole,
   type RegistryNames,
   type ResolveContext,
   resolveDuration,
@@ -175,7 +177,7 @@ export function resolveScenario(
       programs,
       vocabulary,
     }),
-    narration: resolveNarration(context, shape, title),
+    narration: resolveNarration({ ...context, roles }, shape, title),
     endsAt,
     ...(shape['end-with-workload'] === true ? { endsWithWorkload: true } : {}),
     ...(shape.limits === undefined ? {} : { limits: resolveLimits(shape.limits) }),
@@ -313,7 +315,7 @@ function resolveNarration(
   const steps = (shape.narration ?? []).map(({ step, text, when, clauses, ...display }, index) => ({
     step,
     text,
-    when: resolveEventPattern(context, ['narration', index, 'when'], when),
+    when: resolveNarratedEvent(context, ['narration', index, 'when'], when),
     ...(clauses === undefined
       ? {}
       : {
@@ -330,6 +332,19 @@ function resolveNarration(
   return { title, source, description, takeaway, steps }
 }
 
+/** Accepts aliases but not roles, which cannot identify the machine of a past event. */
+function resolveNarratedEvent(
+  context: ResolveContext,
+  path: DocumentPath,
+  shape: ClauseShape['when'],
+): EventPattern {
+  for (const role of listMachines(shape).filter(isMachineRole)) {
+    const data = { role, key: 'narration' }
+    context.errors.push(createIssue('SCENARIO_ROLE_NOT_ALLOWED', [...path, 'machine'], data))
+  }
+  return resolveEventPattern(context, path, shape)
+}
+
 function resolveClauses(
   context: ResolveContext,
   path: DocumentPath,
@@ -343,7 +358,7 @@ function resolveClauses(
         createIssue('SCENARIO_CLAUSE_NOT_FOUND', [...path, index, 'text'], { text }),
       )
     } else from = begin + text.length
-    return { text, when: resolveEventPattern(context, [...path, index, 'when'], when) }
+    return { text, when: resolveNarratedEvent(context, [...path, index, 'when'], when) }
   })
 }
 

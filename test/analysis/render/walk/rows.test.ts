@@ -3,6 +3,7 @@ import { findKeyEvents } from '../../../../src/analysis/render/playback/key-even
 import { buildWalkRows } from '../../../../src/analysis/render/walk/rows.ts'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { loadScenario } from '../../../../src/node.ts'
 import { longTest } from '../../../support/long-suite.ts'
 
 const run = (input: Partial<ScenarioInput>) =>
@@ -10,11 +11,13 @@ const run = (input: Partial<ScenarioInput>) =>
 
 /** Returns the rows as `m1: text` or `m1 -> m2: text`. */
 function rowsOf(input: Partial<ScenarioInput>): readonly string[] {
-  const { trace, narration } = run(input)
-  return buildWalkRows([...trace], narration?.bound ?? [], []).flatMap((row) => {
-    if (row.kind === 'arrow') return [`${row.from} -> ${row.to}: ${row.label[0]}`]
-    return row.kind === 'marker' ? [`${row.actor}: ${row.label[0]}`] : []
-  })
+  const { trace, narration, narratedMessages } = run(input)
+  return buildWalkRows([...trace], narration?.bound ?? [], [], narratedMessages()).flatMap(
+    (row) => {
+      if (row.kind === 'arrow') return [`${row.from} -> ${row.to}: ${row.label[0]}`]
+      return row.kind === 'marker' ? [`${row.actor}: ${row.label[0]}`] : []
+    },
+  )
 }
 
 const addMember = (flags: string, replication?: true): Partial<ScenarioInput> => ({
@@ -31,18 +34,19 @@ const addMember = (flags: string, replication?: true): Partial<ScenarioInput> =>
 })
 
 test('shows a configuration entry and the new quorum only in a step that asks for them', () => {
-  expect(rowsOf(addMember('', true)).slice(-6, -1)).toEqual([
+  expect(rowsOf(addMember('', true)).slice(-5, -1)).toEqual([
     'operator -> m1: member add',
     expect.stringMatching(/^m1: appends configuration entry \d+$/),
-    expect.stringMatching(/^m1: commits entry \d+$/),
-    'm1: members 10.10.10.2, m1; quorum 2',
+    expect.stringMatching(/^m1: commits entry \d+: members 10.10.10.2, m1; quorum 2$/),
     'm1 -> operator: OK',
   ])
   expect(rowsOf(addMember('')).join()).not.toMatch(/entry|quorum/)
 })
 
 test('states no quorum if there is a learner', () => {
-  expect(rowsOf(addMember(' --learner', true))).toContain('m1: members 10.10.10.2, m1')
+  expect(rowsOf(addMember(' --learner', true))).toContainEqual(
+    expect.stringMatching(/: members 10.10.10.2, m1$/),
+  )
 })
 
 longTest('shows a restarted follower of etcd 0.4 entering the term of the new leader', () => {
@@ -112,4 +116,50 @@ test('generated captions describe a fault and its end without its ID', () => {
   expect(texts).toContain('The partition heals: m1 | m2.')
   expect(texts).toContain('Healed: the disk of m1 is full.')
   expect(texts.join(' ')).not.toContain('-id')
+})
+
+test('draws each Raft message at its real time, so a commit follows an acknowledgement', () => {
+  const rows = rowsOf({
+    steps: [{ at: '12s', etcdctl: { run: 'put /a 1', to: 'leader', from: 'operator' } }],
+    narration: [{ step: 1, text: 'Write.', when: { kind: 'etcdctl.started' }, replication: true }],
+  })
+  const verbs = rows.flatMap((row) => /: (append|ack|commits) /.exec(row)?.[1] ?? [])
+
+  expect(verbs).toEqual(['append', 'append', 'ack', 'commits', 'ack'])
+})
+
+test.each(['1', '2', '3'])('the narration names the machine of an alias with seed %s', (seed) => {
+  const { trace, narration } = run({
+    seed,
+    steps: [{ at: '10s', crash: 'leader', as: 'old' }],
+    narration: [
+      {
+        step: 1,
+        text: '$old fails, not $older.',
+        when: { kind: 'machine.crashed', machine: 'old' },
+      },
+    ],
+  })
+  const crash = [...trace].find(({ event }) => event.kind === 'machine.crashed')
+
+  expect(narration?.bound.map(({ text }) => text)).toEqual([`${crash?.machine} fails, not $older.`])
+})
+
+test('rejects a role in the narration, which needs an alias', () => {
+  const when = { kind: 'raft.applied', machine: 'leader' }
+
+  expect(() => run({ narration: [{ step: 1, text: 'Apply.', when }] })).toThrow(
+    'The role "leader" cannot be used with "narration"',
+  )
+})
+
+test('shows the first failure of each request and one row for the retries, unless expanded', () => {
+  const finished = runScenario(loadScenario('scenarios/stale-token.yaml'))
+  const count = (pattern: RegExp, expandHint: string | null) =>
+    renderWalkthrough(finished, { expandHint }).filter((line) => pattern.test(line)).length
+
+  expect([count(/✗─.*timeout/, '--all'), count(/m4 fails [69] more times/, '--all')]).toEqual([
+    3, 2,
+  ])
+  expect([count(/✗─.*timeout/, null), count(/more times/, null)]).toEqual([18, 0])
 })

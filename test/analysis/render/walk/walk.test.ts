@@ -31,7 +31,7 @@ test('renders lanes with narration steps as headings', () => {
        1.206s    │               ◆ LEADER term 0 ┊               ┊
        4.000s    │               │               ┊ power on      ┊
        5.200s    │               │               ● up            ┊
-       5.210s    │◀─────── PUT 10.10.10.2 ───────│               ┊
+       5.210s    │◀─────────── PUT .2 ───────────│               ┊
        5.210s    │───────── registered ─────────▶│               ┊
        5.210s    │◀───────── PUT _state ─────────│               ┊
        5.211s    │──────── _state exists ───────▶│               ┊
@@ -42,12 +42,12 @@ test('renders lanes with narration steps as headings', () => {
        5.215s    │               │               ○ FOLLOWER term 0
        8.000s    │               │               │               ┊ power on
        9.200s    │               │               │               ● up
-       9.210s    │◀─────────────── PUT 10.10.10.3 ───────────────│
+       9.210s    │◀─────────────────── PUT .3 ───────────────────│
        9.210s    │───────────────── registered ─────────────────▶│
        9.210s    │◀───────────────── PUT _state ─────────────────│
        9.211s    │──────────────── _state exists ───────────────▶│
        9.211s    │◀────────────────── GET peers ─────────────────│
-       9.212s    │── peers: 10.10.10.1, 10.10.10.2, 10.10.10.3 ─▶│
+       9.212s    │────────────── peers: .1, .2, .3 ─────────────▶│
        9.214s    │               │◀──────────── join ────────────│
        9.215s    │               │─────────── joined ───────────▶│
      6  m3 joins the cluster.
@@ -55,8 +55,7 @@ test('renders lanes with narration steps as headings', () => {
        9.215s    │               │               │               ○ FOLLOWER term 0
 
      checks       ✗ 1 expectation failed   ✗ one-bootstrap-per-token
-                  ✓ 2 expectations held   ✓ 2 invariants held
-                  1 invariant not exercised
+                  ✓ 2 expectations held   ✓ 2 invariants held   1 not exercised
      discovery    .1 TTL 7d   .2 TTL 7d   .3 TTL 7d   _state created
      fingerprint  0123456789abcdef after 12.000s
      try next     etcdsim walk stale-token
@@ -135,7 +134,7 @@ test('prints one line per event on a narrow terminal', () => {
                   x one-bootstrap-per-token
                   + 2 expectations held
                   + 2 invariants held
-                  1 invariant not exercised
+                  1 not exercised
      discovery    .1 TTL 7d   .2 TTL 7d
                   .3 TTL 7d   _state created
      fingerprint  0123456789abcdef after 12.000s
@@ -178,8 +177,7 @@ test('shows a violation, a diagnosis and an unmatched step', () => {
      narration    ✗ step 9 never happened: no event machine.wiped on "m1"
                   ("Nothing.")
      checks       ✗ 1 expectation failed   ✗ one-bootstrap-per-token
-                  ✓ 2 expectations held   ✓ 2 invariants held
-                  1 invariant not exercised
+                  ✓ 2 expectations held   ✓ 2 invariants held   1 not exercised
      discovery    .1 TTL 7d   .2 TTL 7d   .3 TTL 7d   _state created
      cause        The token of m2 is stale.
      effect       etcd on m2 exited at 12 s.

@@ -34,23 +34,21 @@ test('defaults to the end of the run, honors --port and skips powered-off source
   const { out } = await etcdsim('inspect', 'reach', 'stale-token', '--port', '7001')
 
   expect(out).toMatchInlineSnapshot(`
-    "stale-token at 50s, seed 1
-                   curl from  m1       m2       m3       m4       m5
-     m1 port 10.10.10.1:7001  -        -        -        timeout  timeout
-     m2 port 10.10.10.2:7001  -        -        -        timeout  timeout
-     m3 port 10.10.10.3:7001  -        -        -        timeout  timeout
-     m4 port 10.10.10.4:7001  -        -        -        refused  refused
-     m5 port 10.10.10.5:7001  -        -        -        refused  refused
+    "stale-token at 1m23s, seed 1
+                   curl from  m1       m2       m3       m4
+     m1 port 10.10.10.1:7001  -        -        -        timeout
+     m2 port 10.10.10.2:7001  -        -        -        timeout
+     m3 port 10.10.10.3:7001  -        -        -        timeout
+     m4 port 10.10.10.4:7001  -        -        -        refused
 
      -        m1 sends no requests: the source machine is off
      -        m2 sends no requests: the source machine is off
      -        m3 sends no requests: the source machine is off
-     timeout  10.10.10.1 port 7001 from m4, m5: the machine is off
-     timeout  10.10.10.2 port 7001 from m4, m5: the machine is off
-     timeout  10.10.10.3 port 7001 from m4, m5: the machine is off
-     refused  10.10.10.4 port 7001 from m4, m5: no process listens on this port
-     refused  10.10.10.5 port 7001 from m4, m5: no process listens on this port
-    0 of 10 requests got a response.
+     timeout  10.10.10.1 port 7001 from m4: the machine is off
+     timeout  10.10.10.2 port 7001 from m4: the machine is off
+     timeout  10.10.10.3 port 7001 from m4: the machine is off
+     refused  10.10.10.4 port 7001 from m4: no process listens on this port
+    0 of 4 requests got a response.
     "
   `)
 })

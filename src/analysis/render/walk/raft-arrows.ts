@@ -1,0 +1,55 @@
+// The arrows for Raft messages. The trace does not record these messages, so they come from a
+// `RaftObserver`. Each arrow carries the time at which its message arrives or is lost.
+
+import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
+import { isPeriodic } from '../playback/raft-state.ts'
+import { formatIndexes } from './replication-rows.ts'
+import type { ArrowRow } from './row.ts'
+
+/**
+ * Returns arrows, in order of time, for forwarded proposals, appends that carry entries, and the
+ * responses to those appends. Heartbeats, votes and periodic entries are left out, and so are
+ * repetitions: a leader sends an append again after each heartbeat until it is acknowledged.
+ */
+export function createRaftArrows(messages: readonly ObservedMessage[]): readonly ArrowRow[] {
+  /** For each link, the last indexes of the drawn appends that have not been acknowledged. */
+  const unacknowledged = new Map<string, readonly number[]>()
+  const drawn = new Set<string>()
+  const arrows: ArrowRow[] = []
+  const drawOnce = (message: ObservedMessage, text: string): boolean => {
+    const key = [message.from, message.to, message.fields.term, message.fate, text].join(' ')
+    if (drawn.has(key)) return false
+    drawn.add(key)
+    arrows.push(toArrow(message, text))
+    return true
+  }
+  for (const message of messages.toSorted((a, b) => a.arrivesAt - b.arrivesAt)) {
+    const { type, from, to, entries, response, acknowledged, fate } = message
+    const link = response === null ? `${from} ${to}` : `${to} ${from}`
+    const awaited = unacknowledged.get(link) ?? []
+    const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
+    if (acknowledged !== null && response === 'rejected') {
+      if (awaited.length > 0) drawOnce(message, 'reject')
+    } else if (acknowledged !== null) {
+      const rest = awaited.filter((index) => index > acknowledged)
+      if (rest.length < awaited.length) drawOnce(message, `ack ${acknowledged}`)
+      unacknowledged.set(link, rest)
+    } else if (first !== undefined && last !== undefined && !isPeriodic(message)) {
+      if (type === 'proposal') arrows.push(toArrow(message, 'propose'))
+      else if (
+        drawOnce(message, `append ${formatIndexes({ first, last })}`) &&
+        fate === 'delivered'
+      ) {
+        unacknowledged.set(link, [...awaited, last])
+      }
+    }
+  }
+  return arrows
+}
+
+function toArrow({ arrivesAt, from, to, response, fate }: ObservedMessage, text: string): ArrowRow {
+  const isFailed = fate !== 'delivered'
+  const actor = response === null ? from : to
+  const style = isFailed ? 'fault' : 'plain'
+  return { kind: 'arrow', t: arrivesAt, actor, from, to, label: [text], style, isFailed }
+}
