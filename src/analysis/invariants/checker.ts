@@ -45,7 +45,6 @@ export class Checker implements WorldSink {
   /** The current batch of unchecked events. It is flushed before any result is read. */
   private batch: TraceRecord<DomainEvent>[] = []
   private transientFlags: boolean[] = []
-  private dropped = 0
 
   /**
    * @param checks Default: all built-in invariants.
@@ -89,12 +88,6 @@ export class Checker implements WorldSink {
     return this.exempted
   }
 
-  /** Number of violations beyond `MAX_VIOLATIONS`. */
-  get droppedViolations(): number {
-    this.flush()
-    return this.dropped
-  }
-
   /** One result per invariant, in the order of `checks`. */
   get results(): readonly CheckResult[] {
     this.flush()
@@ -123,7 +116,6 @@ export class Checker implements WorldSink {
     )
     copy.exempted.push(...this.exempted)
     copy.retained.push(...this.retained)
-    copy.dropped = this.dropped
     return copy
   }
 
@@ -159,7 +151,6 @@ export class Checker implements WorldSink {
     if (isExempt) this.exempted.push(violation)
     if (isExempt && !this.failOnKnownBugs) return
     if (this.retained.length < MAX_VIOLATIONS) this.retained.push(violation)
-    else this.dropped += 1
   }
 }
 

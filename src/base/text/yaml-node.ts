@@ -37,7 +37,6 @@ export interface YamlScalar {
   readonly raw: string
   /** Resolved as in YAML 1.2: `1` is a number; `"1"`, `4s` and `yes` are strings. */
   readonly value: string | number | boolean
-  readonly isQuoted: boolean
 }
 
 /** An empty value, `~` or `null`. */

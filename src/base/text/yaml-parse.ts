@@ -150,7 +150,7 @@ function readScalar(node: Scalar.Parsed, at: YamlSpan): YamlNode {
   const raw = isQuoted ? String(value) : (node.source ?? String(value))
   const isKnown =
     typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
-  return { kind: 'scalar', at, raw, value: isKnown ? value : raw, isQuoted }
+  return { kind: 'scalar', at, raw, value: isKnown ? value : raw }
 }
 
 function readEntries(

@@ -22,8 +22,6 @@ import { type PendingProposals, removeProposal } from './pending-proposals.ts'
 export interface RaftSettings {
   readonly name: string
   readonly rules: GoRaftRules
-  /** Interval between appends to a peer. etcd's default is 50 ms. */
-  readonly heartbeatUs: number
   /** The election timeout T: timers are drawn from [T, 2T). etcd's default is 200 ms. */
   readonly electionUs: number
 }

@@ -94,8 +94,8 @@ export function resetServer(server: Server, system: System): LoadedData {
 }
 
 function raftSettings(config: Config, rules: Etcd04Rules): RaftSettings {
-  const { name, heartbeatUs, electionUs } = config
-  return { name, rules: rules.goraft, heartbeatUs, electionUs }
+  const { name, electionUs } = config
+  return { name, rules: rules.goraft, electionUs }
 }
 
 /** Replaces the bug hooks of a running member, keeping the rest of its state. */

@@ -36,7 +36,6 @@ import type { PendingJoin } from '../../world/runtime/joins.ts'
 import type { ProcessObserver } from '../../world/runtime/processes.ts'
 import type { RaftHistory } from '../../world/runtime/raft-history.ts'
 import type { RaftObserver } from '../../world/runtime/raft-observer.ts'
-import type { UnresolvedRole } from '../../world/runtime/role-aliases.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { ArmedTrigger } from '../../world/runtime/triggers.ts'
 import type {
@@ -326,15 +325,6 @@ export class Simulation {
     if (this.isTraceComplete) yield* trace.of(kinds)
     else
       for (const record of trace.from(trace.first)) if (kinds.has(record.event.kind)) yield record
-  }
-
-  /**
-   * Steps that were skipped because they selected a leader or follower when there was none.
-   *
-   * @internal
-   */
-  get unresolvedRoles(): readonly UnresolvedRole[] {
-    return this.world.unresolvedRoles
   }
 
   /**

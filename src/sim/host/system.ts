@@ -63,8 +63,6 @@ export interface System {
   request(target: Endpoint, request: HttpRequest, timeouts: Timeouts): ExchangeId
   /** Sends another body chunk of a streaming request (one with `isOpen`). */
   send(exchange: ExchangeId, body: Body): void
-  /** Ends the body of a streaming request. The response may continue. */
-  closeSend(exchange: ExchangeId): void
   /** Cancels a request. No more inputs are delivered for it. */
   abort(exchange: ExchangeId): void
   /**

@@ -126,10 +126,6 @@ export class ProcessHost implements InitSystem, ToolSystem {
     writeRequestChunk(this.core.network, this.core, exchange, body)
   }
 
-  closeSend(exchange: ExchangeId): void {
-    writeRequestChunk(this.core.network, this.core, exchange, null)
-  }
-
   abort(exchange: ExchangeId): void {
     abortExchange(this.core.network, this.core, exchange)
   }

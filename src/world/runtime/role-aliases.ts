@@ -1,4 +1,3 @@
-import type { SimTime } from '../../base/time.ts'
 import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
 import { renameIdVariables } from '../../etcd/etcdctl/id-variables.ts'
 import { findLeader } from '../../sim/host/cluster-status.ts'
@@ -9,14 +8,6 @@ import { FIRST_MACHINE } from './hosts.ts'
 import { listRunningMembers } from './view.ts'
 
 type SelectAction = Extract<Action, { readonly kind: 'select' }>
-
-/** A `select` action that found no machine with the requested role. */
-export interface UnresolvedRole {
-  /** Virtual time of the `select` action, in microseconds. */
-  readonly at: SimTime
-  /** The role that no machine had. */
-  readonly role: SelectAction['role']
-}
 
 /** The name and IP address that replace an alias in an action. */
 export interface HostRef {
@@ -33,12 +24,10 @@ export class RoleAliases {
   private readonly machines: Map<string, readonly HostRef[]>
   /** Aliases declared by `select` actions, including those that have not run yet. */
   private readonly declared: Set<string>
-  readonly unresolved: UnresolvedRole[]
 
   constructor(from?: RoleAliases) {
     this.machines = new Map(from?.machines)
     this.declared = new Set(from?.declared)
-    this.unresolved = [...(from?.unresolved ?? [])]
   }
 
   /** Returns the machines that an alias is bound to, or undefined if it is not bound yet. */
@@ -71,7 +60,6 @@ export class RoleAliases {
     const machines = findMachinesWithRole(core, action.role)
     const hosts = machines.map((name) => hostRefOf(core, core.machineByName(name).number))
     this.machines.set(action.name, hosts)
-    if (machines.length === 0) this.unresolved.push({ at: core.now, role: action.role })
     return { ...action, machines }
   }
 }

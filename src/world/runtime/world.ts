@@ -35,7 +35,7 @@ import { ProcessHost } from './process-host.ts'
 import type { AnyProgram, ProcessObserver } from './processes.ts'
 import { createProgramTable } from './programs.ts'
 import { RaftObserver } from './raft-observer.ts'
-import { RoleAliases, type UnresolvedRole } from './role-aliases.ts'
+import { RoleAliases } from './role-aliases.ts'
 import { ScheduledSteps, type StepWork } from './scheduled-steps.ts'
 import type { WorldSink } from './trace-record.ts'
 import { type ArmedTrigger, bindEventHosts, Triggers } from './triggers.ts'
@@ -281,11 +281,6 @@ export class World {
   /** Returns the machines that an alias is bound to, or undefined if it is not bound yet. */
   machinesOf(alias: string): readonly string[] | undefined {
     return this.aliases.machinesOf(alias)
-  }
-
-  /** The `select` actions that found no leader or follower. */
-  get unresolvedRoles(): readonly UnresolvedRole[] {
-    return this.aliases.unresolved
   }
 
   /**

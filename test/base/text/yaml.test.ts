@@ -27,12 +27,10 @@ test('keeps the source text of scalars', () => {
   expect(findYamlEntry(document, 'a')?.value).toMatchObject({
     raw: '010',
     value: 10,
-    isQuoted: false,
   })
   expect(findYamlEntry(document, 'b')?.value).toMatchObject({
     raw: '010',
     value: '010',
-    isQuoted: true,
   })
   expect(findYamlEntry(document, 'yes')?.value).toMatchObject({ raw: 'no', value: 'no' })
   expect(findYamlEntry(document, '1')?.value).toMatchObject({ value: 'x' })

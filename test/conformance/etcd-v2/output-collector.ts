@@ -42,11 +42,6 @@ export interface SimExit {
   readonly signal: string | null
 }
 
-export interface SimElection {
-  readonly machine: string
-  readonly atMs: number
-}
-
 const MEMBERS: ReadonlySet<string> = new Set([MEMBER_PROGRAM, SECONDARY_PROGRAM])
 
 /** Collects the output of a simulated run for comparison. Times are converted to recording time. */

@@ -142,7 +142,6 @@ export class Lab {
       request: (target, request, timeouts) => this.#request(process, target, request, timeouts),
       abort: (id) => this.#abort(id),
       send: unsupported,
-      closeSend: unsupported,
       lookUpAddress: unsupported,
       lookUpSrv: unsupported,
       hasAddress: () => true,

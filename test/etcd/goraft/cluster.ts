@@ -40,7 +40,7 @@ export function command(name: string, member = ''): TestCommand {
 }
 
 export function settings(name: string): RaftSettings {
-  return { name, rules: REAL_GORAFT_RULES, heartbeatUs: HEARTBEAT_US, electionUs: ELECTION_US }
+  return { name, rules: REAL_GORAFT_RULES, electionUs: ELECTION_US }
 }
 
 export function takeEffects(raft: GoRaft): Effect[] {

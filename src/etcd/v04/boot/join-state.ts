@@ -22,7 +22,7 @@ export interface JoinAttempt {
 }
 
 export type JoinOutcome =
-  | { readonly kind: 'joined'; readonly via: string; readonly index: number }
+  | { readonly kind: 'joined'; readonly index: number }
   /** Other peers would respond the same way, so the machine becomes a standby. */
   | { readonly kind: 'rejected'; readonly reason: 'cluster-full' | 'version-mismatch' }
   /** The join failed with every peer in the last round. */

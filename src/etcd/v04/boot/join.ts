@@ -147,7 +147,7 @@ function finishPeer(
         via,
         token: server.token,
       })
-      return { kind: 'joined', via, index: decision.index }
+      return { kind: 'joined', index: decision.index }
     case 'rejected':
       return decision
     case 'failed':

@@ -161,13 +161,13 @@ export class Scheduler {
    * Like `runUntil`, but synchronous: tasks that run application code are postponed, because they
    * need Node's event loop.
    */
-  runWithoutApps(by: SimTime, isDone?: () => boolean): void {
-    while (isDone?.() !== true) {
+  runWithoutApps(by: SimTime): void {
+    for (;;) {
       const task = this.takeDueTask()
       if (task?.owner !== undefined) this.held.push(task)
       else if (task !== undefined) task.run()
       else if (this.now >= by) break
-      else this.runSimulation(Math.min(by, this.nextTaskAt), isDone)
+      else this.runSimulation(Math.min(by, this.nextTaskAt))
       for (const observe of this.observers) observe()
     }
   }
