@@ -86,8 +86,6 @@ class ClusterSink implements WorldSink {
     this.checker.emitTransient(record)
   }
 
-  packet(): void {}
-
   private recordResponse(event: object): void {
     if (!('id' in event && 'status' in event && 'headers' in event && 'body' in event)) return
     const headers = Array.isArray(event.headers) ? event.headers : []

@@ -70,9 +70,6 @@ export class Checker implements WorldSink {
     this.add(event, true)
   }
 
-  /** Invariants ignore packets. */
-  packet(): void {}
-
   /** The first 1000 violations, in order of detection. */
   get violations(): readonly Violation[] {
     this.flush()

@@ -158,9 +158,6 @@ export class ExpectationMonitor implements WorldSink {
     if (this.pendingCount > 0 && STORE_KINDS.has(event.kind)) this.isDue = true
   }
 
-  /** Assertions ignore packets. */
-  packet(): void {}
-
   /**
    * Returns the next time at which a pending expectation starts or is decided, or undefined if none
    * is pending. It can be `now` while events at that time remain.

@@ -82,15 +82,8 @@ export class IntendedMembers implements WorldSink {
       this.progress.set(action.machine, { kind: 'expected' })
   }
 
-  /**
-   * Fast-forwarded events are ignored, like transient events and packets, because the membership of
-   * an idle cluster does not change.
-   */
+  /** Ignores fast-forwarded events, because the membership of an idle cluster does not change. */
   repeat(): void {}
-
-  emitTransient(): void {}
-
-  packet(): void {}
 
   fork(): IntendedMembers {
     return new IntendedMembers(this.machines, this)

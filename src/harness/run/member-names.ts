@@ -56,12 +56,6 @@ export class MemberNames implements WorldSink {
   /** Ignored: a new member name always ends an idle period. */
   repeat(): void {}
 
-  /** Ignored: a member name never appears first in a transient event. */
-  emitTransient(_event: TraceRecord<DomainEvent>): void {}
-
-  /** Ignored: names come from events. */
-  packet(): void {}
-
   fork(): MemberNames {
     const copy = new MemberNames()
     for (const [name, machine] of this.machines) copy.machines.set(name, machine)

@@ -27,8 +27,6 @@ export class NotSimulatedSettings implements WorldSink {
 
   repeat(): void {}
 
-  packet(): void {}
-
   fork(): NotSimulatedSettings {
     return new NotSimulatedSettings(this.names)
   }

@@ -8,11 +8,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { type CompileOptions, compile, createWorldExtensions } from './compile.ts'
 
 /** A replay only inspects state, so it discards all events. */
-const NULL_SINK: WorldSink = {
-  emit: () => undefined,
-  emitTransient: () => undefined,
-  packet: () => undefined,
-}
+const NULL_SINK: WorldSink = { emit: () => undefined }
 
 /** The number of executed events between checkpoints. Fast-forwarded events do not count. */
 const CHECKPOINT_SPACING = 8192

@@ -91,10 +91,6 @@ export class StepMonitor implements WorldSink {
   /** No request starts or ends during a fast-forward. */
   repeat(): void {}
 
-  emitTransient(): void {}
-
-  packet(): void {}
-
   /** Returns the failed steps that no expectation covers, as if the run ended at `now`. */
   failures(expectations: readonly ExpectationResult[], now: SimTime): readonly FailureFacts[] {
     const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {

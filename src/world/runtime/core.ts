@@ -335,7 +335,7 @@ export class Core implements NetworkEnv {
   recordPacket(packet: Packet, fate: 'delivered' | DropReason): void {
     const { from, to, kind, exchange } = packet
     this.observer?.onPacket(packet, fate)
-    this.sink.packet(
+    this.sink.packet?.(
       this.now,
       from,
       to,
@@ -405,7 +405,7 @@ export class Core implements NetworkEnv {
 
   publishTransient<E extends DomainEvent>(host: number, event: E): void {
     const machine = this.machine(host).name
-    this.sink.emitTransient({ seq: this.seq, t: this.now, machine, cause: this.cause, event })
+    this.sink.emitTransient?.({ seq: this.seq, t: this.now, machine, cause: this.cause, event })
   }
 }
 

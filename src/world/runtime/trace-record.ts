@@ -28,12 +28,12 @@ export interface WorldSink extends Sink<TraceRecord<DomainEvent>> {
   /** Receives a recorded event. */
   emit(event: TraceRecord<DomainEvent>): void
   /** Receives a transient event, which is visible to checkers but not recorded. */
-  emitTransient(event: TraceRecord<DomainEvent>): void
+  emitTransient?(event: TraceRecord<DomainEvent>): void
   /**
    * Receives a delivered or dropped packet. Hosts, `PacketKind` and `PacketFate` are numeric codes.
    * `size` is the body length in bytes, or 0 for gRPC and for messages between Raft peers.
    */
-  packet(
+  packet?(
     at: SimTime,
     from: number,
     to: number,

@@ -78,10 +78,6 @@ export class RunEvents implements WorldSink {
     for (let index = 0; index < events.length; index += 1) this.emit(events.at(index))
   }
 
-  emitTransient(_event: TraceRecord<DomainEvent>): void {}
-
-  packet(): void {}
-
   /** Whether a listener has thrown an exception that `rethrow` has not reported yet. */
   get hasThrown(): boolean {
     return this.thrown !== undefined

@@ -26,7 +26,7 @@ export class FanOut implements WorldSink {
   }
 
   emitTransient(event: TraceRecord<DomainEvent>): void {
-    for (const sink of this.sinks) sink.emitTransient(event)
+    for (const sink of this.sinks) sink.emitTransient?.(event)
   }
 
   packet(
@@ -38,7 +38,7 @@ export class FanOut implements WorldSink {
     fate: number,
     size: number,
   ): void {
-    this.packets.packet(at, from, to, kind, exchange, fate, size)
+    this.packets.packet?.(at, from, to, kind, exchange, fate, size)
   }
 
   skip(from: SimTime, to: SimTime): void {

@@ -1,6 +1,4 @@
 import type { SimTime } from '../../base/time.ts'
-import type { DomainEvent } from '../../sim/host/event.ts'
-import type { TraceRecord } from '../runtime/trace-record.ts'
 
 /** Packets per block. A full block is sealed and can be shared by forks. */
 const BLOCK_SIZE = 4096
@@ -84,12 +82,6 @@ export class PacketLog {
     const first = this.at(0)?.at ?? 0
     return this.skipped.filter(({ to }) => to > first)
   }
-
-  /** @internal */
-  emit(_event: TraceRecord<DomainEvent>): void {}
-
-  /** @internal */
-  emitTransient(_event: TraceRecord<DomainEvent>): void {}
 
   /** @internal */
   packet(

@@ -138,10 +138,6 @@ export class TraceStore implements WorldSink, Trace {
     this.add(events, events.length)
   }
 
-  emitTransient(_event: TraceRecord<DomainEvent>): void {}
-
-  packet(): void {}
-
   at(seq: number): TraceRecord | undefined {
     if (seq < 1 || seq > this.length) return undefined
     this.assertRetained(seq)

@@ -43,7 +43,7 @@ class BuggyWorld {
       inject,
       description: 'Breaks it.',
     }
-    const sink = new FanOut([this.trace, this.checker], this.trace)
+    const sink = new FanOut([this.trace, this.checker], {})
     const worldConfig = { ...compile(threeMachines(seed), {}), bugs: [bug.name] }
     this.world = World.create(worldConfig, sink, { bugs: [bug] })
   }

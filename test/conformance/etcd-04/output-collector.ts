@@ -113,8 +113,6 @@ export class OutputCollector implements WorldSink {
     this.failures.push({ at: record.t, from: record.machine ?? '', ...event })
   }
 
-  packet(): void {}
-
   private bootOf(machine: string): number {
     return this.boots.get(machine) ?? 0
   }

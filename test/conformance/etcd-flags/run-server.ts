@@ -55,10 +55,6 @@ class OutputCollector implements WorldSink, Run {
       this.exitCode = event.code
     }
   }
-
-  emitTransient(): void {}
-
-  packet(): void {}
 }
 
 function toWorldConfig(vector: Vector): WorldConfig {

@@ -99,10 +99,6 @@ export class OutputCollector implements WorldSink {
     }
   }
 
-  emitTransient(): void {}
-
-  packet(): void {}
-
   private recordRequest(
     atMs: number,
     from: string,

@@ -24,8 +24,6 @@ class EventRecorder implements WorldSink {
   emit({ event }: TraceRecord<DomainEvent>): void {
     this.events.push(event as TraceRecord['event'])
   }
-  emitTransient(): void {}
-  packet(): void {}
 }
 
 /** Creates a world with a running discovery service and bare machines m1 to m4. */

@@ -39,8 +39,6 @@ export class EventRecorder implements WorldSink {
     this.transientEvents.push({ ...(record.event as TraceEvent) })
   }
 
-  packet(): void {}
-
   /**
    * Returns etcd's log lines on a machine, without timestamps and with names shortened to `<m1>`.
    */

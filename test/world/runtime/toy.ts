@@ -21,15 +21,14 @@ export class RecordingSink implements WorldSink {
   emit(event: TraceRecord<DomainEvent>): void {
     this.events.push(event)
   }
-  emitTransient(): void {}
-  packet(...packet: Parameters<WorldSink['packet']>): void {
+  packet(...packet: Parameters<Required<WorldSink>['packet']>): void {
     this.packets += 1
     this.bytes += packet[6]
   }
 }
 
 /** A sink that discards everything. */
-export const NULL_SINK: WorldSink = { emit() {}, emitTransient() {}, packet() {} }
+export const NULL_SINK: WorldSink = { emit() {} }
 
 interface Echo {
   readonly streams: Map<ExchangeId, { readonly text: string; position: number }>

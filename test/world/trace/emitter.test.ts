@@ -11,7 +11,7 @@ const RUN = runOf(
 )
 
 function emitRun(events: RunEvents): void {
-  for (const record of RUN) new FanOut([events], events).emit(record)
+  for (const record of RUN) new FanOut([events], {}).emit(record)
 }
 
 test('calls listeners for their kind in registration order, then the * listeners', () => {

@@ -56,11 +56,8 @@ test('a fork is independent of the original', () => {
   expect(fork.at(17)).toEqual(trace.at(17))
 })
 
-test('ignores transient events and packets, and asserts that seq has no gaps', () => {
+test('asserts that seq has no gaps', () => {
   const trace = traceOf(3)
-
-  trace.emitTransient(recordAt(3))
-  trace.packet()
 
   expect(trace.length).toBe(3)
   expect(() => trace.emit(recordAt(5))).toThrow('numbered consecutively')
