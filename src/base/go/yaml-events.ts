@@ -1,5 +1,6 @@
 /** Runs js-yaml's parser and maps its offsets to positions in the original text. */
 import { type Event, parseEvents, YAMLException } from 'js-yaml'
+import { partitionPoint } from '../sorted.ts'
 import { MAX_YAML_DEPTH, type YamlMark } from './yaml-node.ts'
 
 export interface ParserError {
@@ -95,13 +96,5 @@ function offsetsOf(text: string, pattern: RegExp): number[] {
   return Array.from(text.matchAll(pattern), (match) => match.index)
 }
 
-function countBelow(sorted: readonly number[], limit: number): number {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((sorted[middle] ?? limit) < limit) low = middle + 1
-    else high = middle
-  }
-  return low
-}
+const countBelow = (sorted: readonly number[], limit: number): number =>
+  partitionPoint(sorted, (item) => item < limit)

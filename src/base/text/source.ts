@@ -7,6 +7,7 @@
 
 import type { Issue, Severity } from '../errors.ts'
 import { memoizeLast } from '../memoize.ts'
+import { partitionPoint } from '../sorted.ts'
 import { escapedByteAt } from './utf8.ts'
 
 /** The contents of a user's file, indexed by line. */
@@ -58,14 +59,8 @@ export function createSourceText(file: string, text: string): SourceText {
 /** Converts an offset, clamped to the text, to a line and column. */
 export function locationAt(source: SourceText, offset: number): SourceLocation {
   const clamped = Math.max(0, Math.min(offset, source.text.length))
-  let low = 0
-  let high = source.lineStarts.length - 1
-  while (low < high) {
-    const middle = (low + high + 1) >> 1
-    if ((source.lineStarts[middle] ?? 0) <= clamped) low = middle
-    else high = middle - 1
-  }
-  return { line: low + 1, column: clamped - (source.lineStarts[low] ?? 0) + 1 }
+  const line = partitionPoint(source.lineStarts, (start) => start <= clamped)
+  return { line, column: clamped - (source.lineStarts[line - 1] ?? 0) + 1 }
 }
 
 /** Returns a line without its LF or CRLF; empty past the last line. */

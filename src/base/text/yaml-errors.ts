@@ -1,5 +1,6 @@
 import type { YAMLError } from 'yaml'
 import type { Issue } from '../errors.ts'
+import { compareStrings } from '../sorted.ts'
 import {
   type IssueText,
   issueAt,
@@ -17,12 +18,10 @@ export function compareIssues(a: Issue, b: Issue): number {
   return (
     (a.line ?? 0) - (b.line ?? 0) ||
     (a.column ?? 0) - (b.column ?? 0) ||
-    compareText(a.code, b.code) ||
-    compareText(JSON.stringify(a.data ?? {}), JSON.stringify(b.data ?? {}))
+    compareStrings(a.code, b.code) ||
+    compareStrings(JSON.stringify(a.data ?? {}), JSON.stringify(b.data ?? {}))
   )
 }
-
-const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 export function issueAtOffset(source: SourceText, offset: number, text: IssueText): Issue {
   return issueAt(source, locationAt(source, offset), text)

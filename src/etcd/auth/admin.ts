@@ -1,3 +1,4 @@
+import { compareStrings } from '../../base/sorted.ts'
 import {
   type AuthError,
   type AuthStore,
@@ -145,7 +146,7 @@ export function grantPermission(
   return putRole(
     auth,
     role,
-    all.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)),
+    all.sort((a, b) => compareStrings(a.key, b.key)),
   )
 }
 

@@ -1,3 +1,4 @@
+import { compareStrings } from '../../base/sorted.ts'
 import {
   type AuthError,
   type AuthStore,
@@ -75,9 +76,7 @@ function toInterval({ key, rangeEnd }: Pick<Permission, 'key' | 'rangeEnd'>): In
  */
 function isCovered(granted: readonly Permission[], access: Access): boolean {
   const requested = toInterval(access)
-  const intervals = granted
-    .map(toInterval)
-    .sort((a, b) => (a.from < b.from ? -1 : a.from > b.from ? 1 : 0))
+  const intervals = granted.map(toInterval).sort((a, b) => compareStrings(a.from, b.from))
   // All requested keys below this one are covered.
   let covered = requested.from
   for (const { from, to } of intervals) {

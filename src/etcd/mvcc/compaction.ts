@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../base/sorted.ts'
 import type { Change, Version } from './event.ts'
 import { removeFromKeyIndex } from './key-index.ts'
 import type { Mvcc } from './mvcc.ts'
@@ -54,14 +55,7 @@ export function compactTo(
 
 /** Returns the index of the first change after `revision`. */
 export function indexAfterRevision(changes: readonly Change[], revision: number): number {
-  let low = 0
-  let high = changes.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((changes[middle]?.modRevision ?? 0) <= revision) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(changes, ({ modRevision }) => modRevision <= revision)
 }
 
 /**

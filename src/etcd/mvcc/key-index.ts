@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../base/sorted.ts'
+
 /** Up to this many pending keys are inserted individually; more trigger a full sort. */
 const MAX_SINGLE_INSERTS = 4
 
@@ -43,12 +45,5 @@ export function sortedKeys(index: KeyIndex): string[] {
 
 /** Binary search for the index of the first key that is not less than `key`. */
 export function lowerBound(sorted: readonly string[], key: string): number {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((sorted[middle] ?? '') < key) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(sorted, (other) => other < key)
 }

@@ -1,3 +1,4 @@
+import { compareStrings } from '../../base/sorted.ts'
 import { type Int64Text, type KeyValue, NO_ID, type Version } from './event.ts'
 import { lowerBound, sortedKeys } from './key-index.ts'
 import { type KeyRange, OPEN_RANGE_END } from './key-range.ts'
@@ -114,11 +115,6 @@ function sortKeys(
   if (order === SORT_ORDER.ASCEND) return isByKey ? kvs : [...kvs].sort(compare)
   if (order !== SORT_ORDER.DESCEND) return kvs
   return [...kvs].sort((a, b) => compare(b, a))
-}
-
-/** Compares strings in byte order. */
-export function compareStrings(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }
 
 /** Compares decimal 64-bit integers numerically. */

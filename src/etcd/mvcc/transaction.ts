@@ -1,7 +1,8 @@
+import { compareStrings } from '../../base/sorted.ts'
 import type { Int64Text, KeyValue } from './event.ts'
 import { NO_ID } from './event.ts'
 import type { Mvcc } from './mvcc.ts'
-import { compareInt64, compareStrings, keyAt, keysAt, readRange } from './range.ts'
+import { compareInt64, keyAt, keysAt, readRange } from './range.ts'
 import {
   COMPARE_RESULT,
   COMPARE_TARGET,

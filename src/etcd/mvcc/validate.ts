@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../base/sorted.ts'
 import { NO_ID } from './event.ts'
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from './request.ts'
 import type { KvError } from './response.ts'
@@ -118,13 +119,6 @@ function mergeIntervals(intervals: Interval[]): readonly Interval[] {
 }
 
 function contains(intervals: readonly Interval[], key: string): boolean {
-  let [low, high] = [0, intervals.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    const { from = '', to = '' } = intervals[middle] ?? {}
-    if (key < from) high = middle
-    else if (key >= to) low = middle + 1
-    else return true
-  }
-  return false
+  const next = intervals[partitionPoint(intervals, ({ to }) => to <= key)]
+  return next !== undefined && next.from <= key
 }

@@ -1,6 +1,6 @@
 import { sha1 } from '@noble/hashes/legacy.js'
 import { memoize } from '../../base/memoize.ts'
-import { compareBytes } from '../v2store/path.ts'
+import { compareStrings } from '../../base/sorted.ts'
 
 /**
  * A 64-bit member or cluster ID in lowercase hex without leading zeros, as etcd prints it. Use
@@ -30,7 +30,7 @@ function trimLeadingZeros(hex: string): HexId {
  * Source: etcd v3.4.23, etcdserver/api/membership/member.go, NewMember.
  */
 export function computeMemberId(peerUrls: readonly string[], token: string): HexId {
-  return hashToId([...peerUrls].sort(compareBytes).join('') + token)
+  return hashToId([...peerUrls].sort(compareStrings).join('') + token)
 }
 
 /**
@@ -48,14 +48,14 @@ export function computeAddedMemberId(peerUrls: readonly string[], unixSeconds: n
  * Source: etcd v3.4.23, etcdserver/api/membership/cluster.go, genID.
  */
 export function computeClusterId(members: readonly HexId[]): HexId {
-  const padded = members.map((id) => id.padStart(16, '0')).sort(compareBytes)
+  const padded = members.map((id) => id.padStart(16, '0')).sort(compareStrings)
   const bytes = padded.join('').replace(/../g, (pair) => String.fromCharCode(Number(`0x${pair}`)))
   return hashToId(bytes)
 }
 
 /** Compares two IDs numerically, for use with `sort`. */
 export function compareIds(a: HexId, b: HexId): number {
-  return a.length - b.length || compareBytes(a, b)
+  return a.length - b.length || compareStrings(a, b)
 }
 
 /**

@@ -1,5 +1,5 @@
+import { compareStrings, partitionPoint } from '../../base/sorted.ts'
 import type { Owner, StoreNode } from './node.ts'
-import { compareBytes } from './path.ts'
 import type { VersionTraits } from './version-profile.ts'
 
 /** The expiration time of a key or directory with a TTL. */
@@ -56,20 +56,12 @@ function expiryOf(node: StoreNode): Expiry | null {
 
 /** Binary search for the index of the first entry that does not sort before `expiry`. */
 function lowerBound(list: ExpiryList, expiry: Expiry, traits: VersionTraits): number {
-  let low = 0
-  let high = list.entries.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    const entry = list.entries[middle]
-    if (entry !== undefined && compareExpiries(entry, expiry, traits) < 0) low = middle + 1
-    else high = middle
-  }
-  return low
+  return partitionPoint(list.entries, (entry) => compareExpiries(entry, expiry, traits) < 0)
 }
 
 function compareExpiries(a: Expiry, b: Expiry, traits: VersionTraits): number {
   const sooner = a.expirationUs - b.expirationUs
   if (sooner !== 0) return sooner
   const older = traits.expiryTie === 'modified-index' ? a.modifiedIndex - b.modifiedIndex : 0
-  return older || compareBytes(a.path, b.path)
+  return older || compareStrings(a.path, b.path)
 }

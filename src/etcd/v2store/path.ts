@@ -57,8 +57,3 @@ export function isHiddenBelow(key: string, watched: string): boolean {
   const rest = key.slice(watched.length)
   return rest.startsWith('_') || rest.includes('/_')
 }
-
-/** Compares byte strings in Go's string order. */
-export function compareBytes(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
-}

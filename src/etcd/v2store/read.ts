@@ -1,10 +1,11 @@
 import { assertDefined } from '../../base/assert.ts'
+import { compareStrings } from '../../base/sorted.ts'
 import type { NodeView, StoreResult } from './event.ts'
 import { BUCKET_SLOTS, type Directory, type StoreNode } from './node.ts'
 import { toNodeView } from './node-extern.ts'
 import type { GetOptions, ListingDraw } from './options.ts'
 import { failOperation, toLookupFailure } from './outcome.ts'
-import { compareBytes, isHidden, normalizeKey } from './path.ts'
+import { isHidden, normalizeKey } from './path.ts'
 import type { Store } from './store.ts'
 import { findNode } from './tree.ts'
 
@@ -36,7 +37,7 @@ export function peekNode(store: Store, path: string): StoreNode | undefined {
 export function listChildren(store: Store, path: string): readonly StoreNode[] {
   const node = peekNode(store, path)
   if (node?.kind !== 'directory') return []
-  return [...node.children.values()].sort((a, b) => compareBytes(a.path, b.path))
+  return [...node.children.values()].sort((a, b) => compareStrings(a.path, b.path))
 }
 
 /** Counts the non-hidden files under a directory, recursively. */
@@ -75,7 +76,7 @@ function listNode(top: StoreNode, options: GetOptions): NodeView {
 }
 
 function sortedChildren(directory: Directory): StoreNode[] {
-  return [...directory.children.values()].sort((a, b) => compareBytes(a.path, b.path))
+  return [...directory.children.values()].sort((a, b) => compareStrings(a.path, b.path))
 }
 
 /**

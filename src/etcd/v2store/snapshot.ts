@@ -1,8 +1,8 @@
+import { compareStrings } from '../../base/sorted.ts'
 import type { StoreEvent } from './event.ts'
 import { createExpiryList } from './expiry.ts'
 import { createHistory, historyEvents } from './history.ts'
 import { createDirectory, createFile, type NodeInit, visitPostOrder } from './node.ts'
-import { compareBytes } from './path.ts'
 import type { StoreStatistics } from './statistics.ts'
 import { createStore, type Store, storeStatistics } from './store.ts'
 import { insertNode } from './tree.ts'
@@ -40,7 +40,7 @@ export function saveStore(store: Store): SavedStore {
   return {
     etcdVersion: store.etcdVersion,
     index: store.index,
-    nodes: nodes.sort((a, b) => compareBytes(a.path, b.path)),
+    nodes: nodes.sort((a, b) => compareStrings(a.path, b.path)),
     events: historyEvents(store.history),
     statistics: storeStatistics(store),
   }

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { compareStrings } from '../../base/sorted.ts'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 import { Backpressure } from './backpressure.ts'
 import { resetSocket } from './reset-socket.ts'
@@ -112,7 +113,7 @@ function writeHead(response: ServerResponse, status: number, headers: HeaderList
 function sortHeadersLikeGo(headers: HeaderList, request: IncomingMessage): HeaderList {
   const date = headers.findIndex(([name]) => name === 'Date')
   if (date === -1) return headers
-  const handlerHeaders = headers.slice(0, date).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
+  const handlerHeaders = headers.slice(0, date).sort(([a], [b]) => compareStrings(a, b))
   const rest = headers.slice(date)
   const isChunked = ([name]: HeaderList[number]): boolean => name === 'Transfer-Encoding'
   const plain = rest.filter((header) => !isChunked(header))

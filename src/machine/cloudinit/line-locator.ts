@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../base/sorted.ts'
+
 /**
  * Line numbers of keys and list elements, found by plain text search as in the upstream validator.
  */
@@ -40,22 +42,11 @@ export function findKey(index: LineIndex, key: string, from: number): number | u
 
 /** Returns up to `count` lines at or after `from` that look like list items. */
 export function findElements(index: LineIndex, from: number, count: number): readonly number[] {
-  const first = lowerBound(index.elementLines, from)
+  const first = partitionPoint(index.elementLines, (line) => line < from)
   return index.elementLines.slice(first, first + count)
 }
 
 const byNumber = (a: number, b: number): number => a - b
 
 const firstFrom = (lines: readonly number[], from: number): number | undefined =>
-  lines[lowerBound(lines, from)]
-
-function lowerBound(lines: readonly number[], from: number): number {
-  let low = 0
-  let high = lines.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((lines[middle] ?? 0) < from) low = middle + 1
-    else high = middle
-  }
-  return low
-}
+  lines[partitionPoint(lines, (line) => line < from)]

@@ -11,6 +11,7 @@
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { isJsonObject } from '../../base/json.ts'
+import { partitionPoint } from '../../base/sorted.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { type EventBatch, emitAll } from '../../sim/kernel/sink.ts'
 import type { TraceEvent, TraceRecord, WorldSink } from '../runtime/trace-record.ts'
@@ -209,15 +210,9 @@ export class TraceStore implements WorldSink, Trace {
 
   /** Returns the part that contains an event, or undefined if the event is in `recent`. */
   private partOf(seq: number): Part | undefined {
-    let [low, high] = [0, this.parts.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      const part = this.parts[middle]
-      if (part === undefined || seq < part.first) high = middle
-      else if (seq >= part.first + part.length) low = middle + 1
-      else return part
-    }
-    return undefined
+    const part =
+      this.parts[partitionPoint(this.parts, ({ first, length }) => first + length <= seq)]
+    return part !== undefined && part.first <= seq ? part : undefined
   }
 
   private eventOf(part: Part, seq: number): TraceRecord {

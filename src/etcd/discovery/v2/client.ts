@@ -10,6 +10,7 @@
 
 import { formatGoDuration } from '../../../base/go/duration.ts'
 import { parseUrl } from '../../../base/go/url.ts'
+import { compareStrings } from '../../../base/sorted.ts'
 import { unreachable } from '../../../base/unreachable.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
@@ -17,7 +18,7 @@ import { encodeForm } from '../../../sim/network/request-url.ts'
 import type { DiscoveryFailureReason } from '../../shared/discovery-event.ts'
 import { emitEvent } from '../../shared/emit.ts'
 import type { LogEvent } from '../../shared/log-event.ts'
-import { baseName, compareBytes, joinPath, normalizeKey } from '../../v2store/path.ts'
+import { baseName, joinPath, normalizeKey } from '../../v2store/path.ts'
 import { type DiscoveryRules, REAL_DISCOVERY_RULES } from '../bug-hooks.ts'
 import { discoveryToken } from '../discovery-url.ts'
 import { backoffDelayUs, parseRegistrationValue, type Registration } from '../registration.ts'
@@ -288,7 +289,7 @@ export function listRegistrations(directory: RegistryNode): readonly Registratio
   return directory.nodes
     .filter(({ key }) => baseName(key) !== '_config')
     .map(toRegistration)
-    .sort((a, b) => a.createdIndex - b.createdIndex || compareBytes(a.id, b.id))
+    .sort((a, b) => a.createdIndex - b.createdIndex || compareStrings(a.id, b.id))
 }
 
 function toRegistration({ key, value, createdIndex }: RegistryNode): Registration {

@@ -1,11 +1,11 @@
 import { formatRfc3339 } from '../../../base/date.ts'
 import { formatGoDuration } from '../../../base/go/duration.ts'
 import { validateGoJson } from '../../../base/go/json-syntax.ts'
+import { compareStrings } from '../../../base/sorted.ts'
 import type { System } from '../../../sim/host/system.ts'
 import type { ExchangeId, HttpRequest } from '../../../sim/network/http.ts'
 import { formatFollowerStats } from '../../shared/follower-stats.ts'
 import { quoteJson } from '../../v2store/go-json-quote.ts'
-import { compareBytes } from '../../v2store/path.ts'
 import { renderStoreStatistics } from '../../v2store/render.ts'
 import { profileOf } from '../profile.ts'
 import { versionResponse } from './cluster.ts'
@@ -158,7 +158,7 @@ function v2InfoResponse(
  */
 function clientUrlsOf({ membership }: ApiMember): readonly string[] {
   const members = [...membership.members.values()]
-  return members.flatMap(({ clientUrls }) => clientUrls).sort(compareBytes)
+  return members.flatMap(({ clientUrls }) => clientUrls).sort(compareStrings)
 }
 
 const STATES = { leader: 'StateLeader', follower: 'StateFollower' } as const
@@ -193,7 +193,7 @@ function leaderStatsResponse(server: ApiMember): ApiResponse {
   if (raft.leader !== raft.id) return jsonError(403, 'not current leader')
   // Go's JSON encoder sorts map keys as strings.
   const followers = [...transport.peers.values()]
-    .sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0))
+    .sort((a, b) => compareStrings(a.id, b.id))
     .map((peer) => `"${peer.id}":${formatFollowerStats(peer.latency)}`)
   return jsonResponse(`{"leader":"${id}","followers":{${followers.join(',')}}}`)
 }

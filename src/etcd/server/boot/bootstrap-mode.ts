@@ -1,6 +1,6 @@
 import { joinHostPort } from '../../../base/address.ts'
+import { compareStrings } from '../../../base/sorted.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { compareBytes } from '../../v2store/path.ts'
 import { MEMBER_CHANGE_ERRORS } from '../apply/membership.ts'
 import { computeClusterId, computeMemberId, type HexId } from '../ids.ts'
 import { formatMember, type Member, sortedMembers } from '../member.ts'
@@ -41,7 +41,7 @@ export function chooseBootstrapMode(config: Config, dataDir: DataDirectory): Boo
 /** Creates the initial members from a URL map, in ascending order of ID. */
 export function createInitialMembers(urls: UrlsMap, token: string): readonly Member[] {
   const members = [...urls].map(([name, peerUrls]): Member => {
-    const sorted = [...peerUrls].sort(compareBytes)
+    const sorted = [...peerUrls].sort(compareStrings)
     return {
       id: computeMemberId(sorted, token),
       peerUrls: sorted,
@@ -67,13 +67,13 @@ export function createBootstrapPlan(name: string, members: readonly Member[]): B
 /** Returns the sorted peer URLs of all members except the named one. */
 export function remotePeerUrls(members: readonly Member[], name: string): readonly string[] {
   const others = members.filter((member) => member.name !== name)
-  return others.flatMap(({ peerUrls }) => peerUrls).sort(compareBytes)
+  return others.flatMap(({ peerUrls }) => peerUrls).sort(compareStrings)
 }
 
 /** Formats a URL map as sorted `name=url` pairs, like upstream. */
 export function formatUrlsMap(urls: UrlsMap): string {
   const pairs = [...urls].flatMap(([name, list]) => list.map((url) => `${name}=${url}`))
-  return pairs.sort(compareBytes).join(',')
+  return pairs.sort(compareStrings).join(',')
 }
 
 /** Returns true if any URL appears twice, in the same member or in different ones. */
@@ -139,8 +139,8 @@ function validateAdvertisedUrls(
   dns: Resolver,
 ): string | undefined {
   const { name } = config
-  const listed = [...(urls.get(name) ?? [])].sort(compareBytes)
-  const advertised = [...config.advertisePeerUrls].sort(compareBytes)
+  const listed = [...(urls.get(name) ?? [])].sort(compareStrings)
+  const advertised = [...config.advertisePeerUrls].sort(compareStrings)
   const difference = urlDifference(advertised, listed, dns)
   if (difference === undefined) return undefined
   const unadvertised = [...new Set(listed.filter((url) => !advertised.includes(url)))]
@@ -171,10 +171,10 @@ function urlDifference(
   b: readonly string[],
   dns: Resolver,
 ): string | undefined {
-  const [first, second] = [[...a].sort(compareBytes), [...b].sort(compareBytes)]
+  const [first, second] = [[...a].sort(compareStrings), [...b].sort(compareStrings)]
   if (a.length !== b.length) return `len(${formatGoList(first)}) != len(${formatGoList(second)})`
   const resolve = (urls: readonly string[]) =>
-    urls.map((url) => resolveUrl(url, dns)).sort(compareBytes)
+    urls.map((url) => resolveUrl(url, dns)).sort(compareStrings)
   const [left, right] = [resolve(a), resolve(b)]
   const at = left.findIndex((url, position) => url !== right[position])
   if (at < 0) return undefined

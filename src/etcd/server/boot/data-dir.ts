@@ -1,6 +1,6 @@
+import { compareStrings } from '../../../base/sorted.ts'
 import { type Micros, ms, seconds } from '../../../base/time.ts'
 import type { System } from '../../../sim/host/system.ts'
-import { compareBytes } from '../../v2store/path.ts'
 import { logLine } from '../logger.ts'
 import type { Config } from '../options/config.ts'
 import { checkDiskSpace, createDatabase, databaseFile, lockDatabase } from '../raft/storage.ts'
@@ -73,7 +73,7 @@ export function warnAboutUnknownFiles(
   const below = paths.filter((path) => path.startsWith(`${dataDir}/`))
   const names = below.map((path) => path.slice(dataDir.length + 1).split('/')[0] ?? '')
   const unknownNames = names.filter((name) => !['', 'member', 'proxy'].includes(name))
-  for (const name of [...new Set(unknownNames)].sort(compareBytes)) {
+  for (const name of [...new Set(unknownNames)].sort(compareStrings)) {
     const message = `found invalid file/dir ${name} under data dir ${dataDir}`
     logLine(system, 'W', 'etcdmain', `${message} (Ignore this if you are upgrading etcd)`)
   }

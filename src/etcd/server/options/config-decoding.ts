@@ -1,5 +1,5 @@
 import type { YamlValue } from '../../../base/go/yaml-v1-scalar.ts'
-import { compareBytes } from '../../v2store/path.ts'
+import { compareStrings } from '../../../base/sorted.ts'
 import type { ConfigFields, GoType } from './config-keys.ts'
 
 /** The decoded fields as flag values, and Go's message for the first decoding error. */
@@ -69,7 +69,7 @@ export function decodeFields(entries: Entries, root: GoStruct): DecodedFields {
 }
 
 function inByteOrder(entries: Entries): readonly [string, YamlValue][] {
-  return [...entries].sort(([a], [b]) => compareBytes(a, b))
+  return [...entries].sort(([a], [b]) => compareStrings(a, b))
 }
 
 interface Mismatch {

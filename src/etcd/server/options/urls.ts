@@ -1,7 +1,7 @@
 import { joinHostPort } from '../../../base/address.ts'
 import { formatUrlFailure, type ParsedUrl, parseUrl } from '../../../base/go/url.ts'
 import { memoize } from '../../../base/memoize.ts'
-import { compareBytes } from '../../v2store/path.ts'
+import { compareStrings } from '../../../base/sorted.ts'
 
 /** Sorted URLs, or upstream's error message for the first invalid one. */
 export type ParsedEtcdUrls =
@@ -30,7 +30,7 @@ export function parseEtcdUrls(
     if (parsed.kind === 'error') return parsed
     urls.push(parsed.url)
   }
-  return { kind: 'urls', urls: urls.sort(compareBytes) }
+  return { kind: 'urls', urls: urls.sort(compareStrings) }
 }
 
 /** Returns true for a `unix:` or `unixs:` URL that does not have the form `unix://host:port`. */

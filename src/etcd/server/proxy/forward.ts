@@ -1,3 +1,4 @@
+import { compareStrings } from '../../../base/sorted.ts'
 import { NEVER } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
@@ -193,7 +194,7 @@ export function forwardedHeaders({ method, headers }: HttpRequest, client: strin
     return value === '' ? [] : [[name, value]]
   })
   const named: Headers = [...others, [FORWARDED, [...earlier, client].join(', ')]]
-  const sorted = [...named].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
+  const sorted = [...named].sort(([a], [b]) => compareStrings(a, b))
   const isPlain = ['Accept-Encoding', 'Range'].every(
     (name) => getHeader(passed, name) === undefined,
   )

@@ -5,6 +5,7 @@
 // discovery or from `--initial-cluster`. It periodically fetches the member list to refresh its
 // endpoints. `forward.ts` forwards each request and fails over between the endpoints.
 
+import { compareStrings } from '../../../base/sorted.ts'
 import { seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
@@ -16,7 +17,6 @@ import {
   startV2Discovery,
 } from '../../discovery/v2/client.ts'
 import { emitEvent, printFatalError } from '../../shared/emit.ts'
-import { compareBytes } from '../../v2store/path.ts'
 import { CORS_HEADERS } from '../api/responses.ts'
 import { logEvent, logInterrupt, logLine } from '../logger.ts'
 import { sortedMembers } from '../member.ts'
@@ -116,7 +116,7 @@ interface ClusterFile {
 
 function startFromUrlsMap(proxy: V2Proxy, text: string, system: System): void {
   const parsed = parseUrlsMap(text)
-  const urls = parsed.kind === 'map' ? [...parsed.urls.values()].flat().sort(compareBytes) : []
+  const urls = parsed.kind === 'map' ? [...parsed.urls.values()].flat().sort(compareStrings) : []
   logLine(system, 'I', 'etcdmain', `proxy: using peer urls [${urls.join(' ')}] `)
   startFromPeerUrls(proxy, urls, system)
 }
@@ -148,12 +148,12 @@ function handleRefreshResult(proxy: V2Proxy, result: MembersFetchResult, system:
     proxy.endpoints = []
   } else {
     const members = sortedMembers(result.members)
-    const peerUrls = members.flatMap((member) => member.peerUrls).sort(compareBytes)
+    const peerUrls = members.flatMap((member) => member.peerUrls).sort(compareStrings)
     const cluster: ClusterFile = { PeerURLs: peerUrls }
     system.disk.replace(proxyFile(proxy.config), cluster)
     system.disk.flush()
     proxy.peerUrls = peerUrls
-    const urls = members.flatMap((member) => member.clientUrls).sort(compareBytes)
+    const urls = members.flatMap((member) => member.clientUrls).sort(compareStrings)
     proxy.endpoints = shuffled(urls, system).map((url) => {
       proxy.nextEndpoint += 1
       return { number: proxy.nextEndpoint, url }

@@ -1,5 +1,6 @@
 import { formatRfc3339 } from '../../../base/date.ts'
 import { formatGoDuration } from '../../../base/go/duration.ts'
+import { compareStrings } from '../../../base/sorted.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { formatFollowerStats } from '../../shared/follower-stats.ts'
 import type { Server } from '../state.ts'
@@ -36,7 +37,7 @@ export function renderSelfStatistics(server: Server, nowUs: number): string {
 export function renderLeaderStatistics(server: Server): string {
   const followers = [...server.links.values()]
     .filter(({ latency }) => latency.successCount + latency.failCount > 0)
-    .sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0))
+    .sort((a, b) => compareStrings(a.name, b.name))
     .map(({ name, latency }) => `${JSON.stringify(name)}:${formatFollowerStats(latency)}`)
   const leader = JSON.stringify(server.config.name)
   return `{"leader":${leader},"followers":{${followers.join(',')}}}`

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
+import { compareStrings } from '../../../base/sorted.ts'
 import { SearchTally } from '../../../harness/explore/search.ts'
 import { packageVersion } from '../../../package.ts'
 import { pathKind } from '../path-kind.ts'
@@ -160,7 +161,7 @@ function byFileAndSeed(a: RunReport, b: RunReport): number {
   const difference =
     a.seed === b.seed ? (a.fault ?? 0) - (b.fault ?? 0) : Number(a.seed) - Number(b.seed)
   if (difference !== 0 && !Number.isNaN(difference)) return difference
-  return a.reproCommand < b.reproCommand ? -1 : a.reproCommand > b.reproCommand ? 1 : 0
+  return compareStrings(a.reproCommand, b.reproCommand)
 }
 
 function formatSummaries(all: readonly RunReport[]): readonly string[] {

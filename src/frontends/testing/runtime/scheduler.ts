@@ -7,6 +7,7 @@
 // one simulated Node process, apps.ts starts and restarts processes, and test-process.ts runs the
 // test's own code.
 
+import { partitionPoint } from '../../../base/sorted.ts'
 import { minutes, type SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Action } from '../../../world/runtime/action.ts'
@@ -107,14 +108,8 @@ export class Scheduler {
   }
 
   schedule(task: Task): void {
-    const { tasks } = this
-    let [low, high] = [0, tasks.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((tasks[middle]?.at ?? 0) <= task.at) low = middle + 1
-      else high = middle
-    }
-    tasks.splice(low, 0, task)
+    const index = partitionPoint(this.tasks, ({ at }) => at <= task.at)
+    this.tasks.splice(index, 0, task)
     this.isInterrupted = true
   }
 

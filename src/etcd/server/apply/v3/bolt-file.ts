@@ -1,3 +1,5 @@
+import { compareStrings } from '../../../../base/sorted.ts'
+
 /** A bbolt bucket. Keys and values are byte strings, and keys must not be empty. */
 export interface Bucket {
   readonly name: string
@@ -55,7 +57,7 @@ export function buildBoltFile(buckets: readonly Bucket[], minBytes: number): str
 }
 
 const sortByKey = (items: readonly Item[]): readonly Item[] =>
-  [...items].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
+  [...items].sort((a, b) => compareStrings(a.key, b.key))
 
 const sizeOf = ({ key, value }: Item): number => ITEM_HEADER_BYTES + key.length + value.length
 
