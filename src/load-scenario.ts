@@ -9,7 +9,7 @@ import {
 } from 'node:fs'
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { requireArgument, STRING } from './base/arguments.ts'
-import { SimError, throwIssue } from './base/errors.ts'
+import { errorMessage, SimError, throwIssue } from './base/errors.ts'
 import { decodeUtf8Lossless } from './base/text/utf8.ts'
 import type { EtcdVersion } from './base/version.ts'
 import { type ScenarioArgument, toScenario } from './harness/scenario/build.ts'
@@ -91,7 +91,7 @@ function readScenarioText(path: string, displayName: string): string {
     return text ?? throwTooLarge(displayName, `more than ${MAX_FILE_SIZE / MEBIBYTE}`)
   } catch (error) {
     if (error instanceof SimError) throw error
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = errorMessage(error)
     return throwIssue({
       code: 'FILE_UNREADABLE',
       file: displayName,

@@ -2,6 +2,7 @@
 // caller can pass any value. Scenarios and steps are validated against their schema instead.
 
 import { throwIssue } from './errors.ts'
+import { isRecord } from './json.ts'
 import { findClosestName } from './text/suggest.ts'
 import { truncate } from './text/truncate.ts'
 
@@ -28,7 +29,7 @@ export const BOOLEAN = ofType('boolean', 'true or false')
 export const FUNCTION = ofType('function', 'a function')
 export const OBJECT: Rule = {
   expected: 'an object',
-  accepts: (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+  accepts: isRecord,
 }
 /**
  * A rule that accepts anything. Use it for a value that other code validates with a more specific

@@ -83,3 +83,17 @@ export function formatIssue(issue: Issue): string {
 export function throwIssue(issue: Omit<Issue, 'severity'>): never {
   throw new SimError([{ severity: 'error', ...issue }])
 }
+
+/** Returns the result of a function, or undefined if it throws a `SimError`. */
+export function unlessInvalid<T>(call: () => T): T | undefined {
+  try {
+    return call()
+  } catch (thrown) {
+    if (thrown instanceof SimError) return undefined
+    throw thrown
+  }
+}
+
+/** Returns the message of a thrown error, or any other thrown value as text. */
+export const errorMessage = (thrown: unknown): string =>
+  thrown instanceof Error ? thrown.message : String(thrown)

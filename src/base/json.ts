@@ -6,6 +6,10 @@ export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null
 }
 
+/** Returns true for an object that is not an array. */
+export const isRecord = (value: unknown): value is JsonObject =>
+  isJsonObject(value) && !Array.isArray(value)
+
 /** Parses JSON. Returns undefined if the text is invalid. */
 export function tryParseJson(text: string): unknown {
   try {

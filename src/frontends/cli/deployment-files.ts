@@ -1,6 +1,6 @@
 import { createReadStream, readdirSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
-import { throwIssue } from '../../base/errors.ts'
+import { errorMessage, throwIssue } from '../../base/errors.ts'
 import { createSourceText, type SourceText } from '../../base/text/source.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 import { detectFormat } from '../../harness/deployment/formats.ts'
@@ -41,7 +41,7 @@ export async function readInput(
       if (size > MAX_INPUT_SIZE) break
     }
   } catch (thrown) {
-    const message = `The file cannot be read: ${thrown instanceof Error ? thrown.message : thrown}.`
+    const message = `The file cannot be read: ${errorMessage(thrown)}.`
     throwIssue({ code: 'FILE_UNREADABLE', file, message, hint: 'Check its permissions.' })
   }
   if (size > MAX_INPUT_SIZE) {

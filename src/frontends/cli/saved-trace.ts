@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { throwIssue } from '../../base/errors.ts'
+import { errorMessage, throwIssue } from '../../base/errors.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { parseSavedRun } from '../../harness/run/saved-run.ts'
 import { pathKind } from './path-kind.ts'
@@ -39,7 +39,7 @@ export function readTraceText(path: string): string {
     return throwIssue({
       code: 'FILE_UNREADABLE',
       file: path,
-      message: `The file cannot be read: ${thrown instanceof Error ? thrown.message : thrown}.`,
+      message: `The file cannot be read: ${errorMessage(thrown)}.`,
       hint: 'Check its permissions, or download or regenerate the trace again.',
     })
   }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { throwIssue } from '../../base/errors.ts'
+import { errorMessage, throwIssue } from '../../base/errors.ts'
 import { suggestNames } from '../../base/text/suggest.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { EtcdVersion } from '../../base/version.ts'
@@ -107,7 +107,7 @@ function listOrThrow(folder: string): readonly string[] {
     return throwIssue({
       code: 'CLI_UNREADABLE_FOLDER',
       file: folder,
-      message: `Cannot read the directory: ${thrown instanceof Error ? thrown.message : thrown}.`,
+      message: `Cannot read the directory: ${errorMessage(thrown)}.`,
       hint: 'Check its permissions.',
     })
   }

@@ -1,6 +1,6 @@
 import { appendFileSync, lstatSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { throwIssue } from '../../base/errors.ts'
+import { errorMessage, throwIssue } from '../../base/errors.ts'
 
 export interface OutputFile {
   readonly path: string
@@ -53,7 +53,7 @@ function writeOrThrow({ path, example }: OutputFile, write: () => void): void {
   } catch (thrown) {
     throwIssue({
       code: 'CLI_CANNOT_WRITE',
-      message: `Cannot write "${path}": ${thrown instanceof Error ? thrown.message : thrown}.`,
+      message: `Cannot write "${path}": ${errorMessage(thrown)}.`,
       hint: `Use a path in an existing directory, such as \`${example}\`.`,
     })
   }

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { Server, Socket } from 'node:net'
 import { createSecureContext, createServer } from 'node:tls'
-import { throwIssue } from '../../base/errors.ts'
+import { errorMessage, throwIssue } from '../../base/errors.ts'
 import { createSelfSignedCertificate, type KeyPair } from './certificate.ts'
 import type { TlsOptions } from './served-cluster.ts'
 
@@ -72,7 +72,7 @@ function validatePem(subject: string, parse: () => unknown): void {
   try {
     parse()
   } catch (thrown) {
-    throwBadTls(`${subject} cannot be used: ${thrown instanceof Error ? thrown.message : thrown}.`)
+    throwBadTls(`${subject} cannot be used: ${errorMessage(thrown)}.`)
   }
 }
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { inspect, stripVTControlCharacters } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
-import { SimError } from '../../base/errors.ts'
+import { errorMessage, SimError } from '../../base/errors.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
 import { addLeadingEvents, type RunFailure, signatureOf } from '../../harness/run/failure.ts'
@@ -215,7 +215,7 @@ function formatFailureReport(
     lines.push(`${label}: npx etcdsim walk ${file}`)
     lines.push(`Rerun the test in this world: ${rerun}`)
   } catch (thrown) {
-    lines.push(`Could not save the run: ${thrown instanceof Error ? thrown.message : thrown}`)
+    lines.push(`Could not save the run: ${errorMessage(thrown)}`)
   }
   return lines
 }

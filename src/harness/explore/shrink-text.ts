@@ -1,7 +1,7 @@
 // Shrinks a scenario that someone wrote, by deleting parts of its text. What remains keeps its
 // spelling, roles, aliases and comments. Generated scenarios have no such text; see shrink.ts.
 
-import { SimError } from '../../base/errors.ts'
+import { unlessInvalid } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import type { YamlPath } from '../../base/text/yaml.ts'
 import { appendYaml, findYamlNode, removeYaml, setYaml } from '../../base/text/yaml-edit.ts'
@@ -69,7 +69,7 @@ export function shrinkText(
   source: ScenarioText,
   options: ShrinkerOptions = {},
 ): ShrunkText | undefined {
-  const scenario = tryParse(source, source.text)
+  const scenario = unlessInvalid(() => source.parse(source.text))
   const extensions = extensionsOf(options)
   const failures = scenario === undefined ? [] : listFailures(scenario, extensions)
   const facts = findMainFailure(failures.map(({ facts }) => facts))
@@ -91,15 +91,6 @@ export function shrinkText(
     )
   }
   return new TextShrinker(source, isAccepted, options).run(target.facts)
-}
-
-function tryParse({ parse }: ScenarioText, text: string): Scenario | undefined {
-  try {
-    return parse(text)
-  } catch (error) {
-    if (error instanceof SimError) return undefined
-    throw error
-  }
 }
 
 interface KeyedFailure {
@@ -174,7 +165,7 @@ class TextShrinker {
     this.isStopped ||= this.options.shouldStop?.() ?? false
     if (this.isStopped) return false
     this.tried.add(text)
-    const scenario = tryParse(this.source, text)
+    const scenario = unlessInvalid(() => this.source.parse(text))
     if (scenario === undefined || !this.isAccepted(scenario)) return false
     this.best = text
     this.options.onProgress?.(this.lengthOf(['steps']), this.tried.size)

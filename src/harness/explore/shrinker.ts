@@ -1,4 +1,4 @@
-import { SimError } from '../../base/errors.ts'
+import { unlessInvalid } from '../../base/errors.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
@@ -66,13 +66,8 @@ function isValid(scenario: Scenario): boolean {
   const { yaml, files } = serializeScenario(scenario)
   const readBytes = (path: string) => files.get(path)
   const read = (path: string) => (files.has(path) ? decodeUtf8(readBytes(path) ?? '') : undefined)
-  try {
-    parseScenario(yaml, { file: 'shrunk.yaml', read, readBytes })
-    return true
-  } catch (error) {
-    if (error instanceof SimError) return false
-    throw error
-  }
+  const options = { file: 'shrunk.yaml', read, readBytes }
+  return unlessInvalid(() => parseScenario(yaml, options)) !== undefined
 }
 
 /** Searches greedily for the smallest scenario that fails a given check. */
@@ -170,12 +165,7 @@ export class Shrinker {
    * machine.
    */
   private reproduce(scenario: Scenario): FailureFacts | undefined {
-    try {
-      return reproduceFailure(scenario, this.failure, this.extensions)
-    } catch (error) {
-      if (error instanceof SimError) return undefined
-      throw error
-    }
+    return unlessInvalid(() => reproduceFailure(scenario, this.failure, this.extensions))
   }
 
   /**

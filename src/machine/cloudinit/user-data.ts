@@ -1,5 +1,5 @@
 import { gunzip, isGzip } from '../../base/go/gunzip.ts'
-import { tryParseJson } from '../../base/json.ts'
+import { isRecord, tryParseJson } from '../../base/json.ts'
 import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
 
 export type UserDataFormat = 'empty' | 'script' | 'ignition' | 'cloud-config' | 'unknown'
@@ -66,12 +66,8 @@ export function looksLikeIgnition(text: string): boolean {
 
 function isIgnition(text: string): boolean {
   const value = tryParseJson(text)
-  if (!isObject(value)) return false
+  if (!isRecord(value)) return false
   if (Number.isInteger(value.ignitionVersion)) return true
   const { ignition } = value
-  return isObject(ignition) && typeof ignition.version === 'string' && ignition.version !== ''
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
+  return isRecord(ignition) && typeof ignition.version === 'string' && ignition.version !== ''
 }

@@ -1,4 +1,5 @@
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
+import { isRecord, tryParseJson } from '../../base/json.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { NEVER } from '../../base/time.ts'
 import type { TraceEvent, TraceRecord } from '../runtime/trace-record.ts'
@@ -48,14 +49,8 @@ export function readTrace(text: string, file: string): TraceFile {
 }
 
 function parseRow(state: ReaderState, row: string, line: number): Fields | undefined {
-  try {
-    const value: unknown = JSON.parse(row)
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-      return new Map(Object.entries(value))
-    }
-  } catch {
-    // Reported below, along with valid JSON that is not an object.
-  }
+  const value = tryParseJson(row)
+  if (isRecord(value)) return new Map(Object.entries(value))
   report(state, line, {
     code: 'TRACE_NOT_JSON',
     message: `This line is not a JSON object: ${quote(row)}.`,
@@ -222,7 +217,7 @@ function hasType(type: FieldType, field: string, value: unknown): boolean {
     case 'headers':
       return Array.isArray(value) && value.every(isHeader)
     case 'record':
-      return typeof value === 'object' && value !== null && !Array.isArray(value)
+      return isRecord(value)
     case 'optional object':
       return value === undefined || hasType('object', field, value)
     case 'object':

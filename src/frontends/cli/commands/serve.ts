@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { throwIssue } from '../../../base/errors.ts'
+import { errorMessage, throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
@@ -125,7 +125,7 @@ function readPemFile(path: string): string {
     return throwIssue({
       code: 'GATEWAY_BAD_TLS',
       file: path,
-      message: `The file cannot be read: ${thrown instanceof Error ? thrown.message : thrown}.`,
+      message: `The file cannot be read: ${errorMessage(thrown)}.`,
       hint: 'Pass a file in PEM format, or use `--auto-tls` for a self-signed certificate.',
     })
   }

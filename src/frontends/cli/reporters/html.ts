@@ -1,4 +1,4 @@
-import { formatIssue, SimError } from '../../../base/errors.ts'
+import { formatIssue, unlessInvalid } from '../../../base/errors.ts'
 import { parseFuzzName } from '../../../harness/fuzz/names.ts'
 import type { CustomScenario, ReportedFailure, ReportedScenario } from '../../web/embedded.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
@@ -96,15 +96,9 @@ class HtmlReport {
 /** Returns null if the file cannot be loaded, as when reports are merged without a checkout. */
 function readSource(file: string): Source | null {
   if (parseFuzzName(file) !== undefined) return {}
-  try {
-    const { custom, seed } = readCustomScenario(file)
-    // Use the file path as the name, because scenarios in different directories can have the same
-    // name.
-    return { custom: { ...custom, name: file }, seed }
-  } catch (thrown) {
-    if (thrown instanceof SimError) return null
-    throw thrown
-  }
+  const source = unlessInvalid(() => readCustomScenario(file))
+  // Use the file path as the name, because scenarios in different directories can have the same name.
+  return source === undefined ? null : { ...source, custom: { ...source.custom, name: file } }
 }
 
 /** @throws {SimError} CLI_PLAYGROUND_NOT_BUILT. */

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { throwIssue } from '../../../base/errors.ts'
+import { parseJsonObject } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { quotePath } from '../../../platform.ts'
@@ -78,11 +79,7 @@ function readLines(path: string): readonly string[] {
 
 /** Returns no fields for a file that does not start with a JSON object. */
 function parseHeader([header = '']: readonly string[]): Partial<TraceHeader> {
-  try {
-    return JSON.parse(header) ?? {}
-  } catch {
-    return {}
-  }
+  return parseJsonObject(header) ?? {}
 }
 
 function formatDifference(

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
 import { appendFileSync, mkdirSync, readFileSync, truncateSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { SimError, throwIssue } from '../../../base/errors.ts'
+import { errorMessage, SimError, throwIssue } from '../../../base/errors.ts'
+import { parseJsonObject } from '../../../base/json.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { packageVersion } from '../../../package.ts'
 import type { RunReport } from '../reporters/run-report.ts'
@@ -160,7 +161,7 @@ function openForAppend(path: string): string {
     if (thrown instanceof SimError) throw thrown
     return throwIssue({
       code: 'CLI_CANNOT_WRITE',
-      message: `Cannot write "${path}": ${thrown instanceof Error ? thrown.message : thrown}.`,
+      message: `Cannot write "${path}": ${errorMessage(thrown)}.`,
       hint: 'Use a writable path, such as `--resume out/part-1.ndjson`.',
     })
   }
@@ -200,13 +201,9 @@ export function parseResumeFile(text: string): ResumeContent {
 }
 
 function parseRecord(line: string): PlanRecord | RunRecord | undefined {
-  try {
-    const record: Partial<PlanRecord & RunRecord> = JSON.parse(line)
-    if (typeof record.job === 'string' && Array.isArray(record.batches)) return record as PlanRecord
-    return typeof record.input === 'string' && typeof record.verdict === 'string'
-      ? (record as RunRecord)
-      : undefined
-  } catch {
-    return undefined
-  }
+  const record: Partial<PlanRecord & RunRecord> = parseJsonObject(line) ?? {}
+  if (typeof record.job === 'string' && Array.isArray(record.batches)) return record as PlanRecord
+  return typeof record.input === 'string' && typeof record.verdict === 'string'
+    ? (record as RunRecord)
+    : undefined
 }

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from 'node:path'
-import { SimError } from '../../../base/errors.ts'
+import { unlessInvalid } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type ShrunkFiles, shrinkToFiles } from '../../../harness/explore/shrink.ts'
 import {
@@ -69,15 +69,12 @@ function shrinkFile(
   const { path } = resolveScenarioFile(file)
   const { read, readBytes, paths } = new IncludedFiles(path)
   const parse = (text: string): Scenario => parseScenario(text, { file, read, readBytes })
-  let source: ScenarioText
-  try {
+  const source = unlessInvalid((): ScenarioText => {
     const text = stripByteOrderMark(readDocument(path))
-    source = { parse, text: includeOverrides({ parse, text }, run, addedSteps) }
-  } catch (thrown) {
-    if (thrown instanceof SimError) return undefined
-    throw thrown
-  }
-  const shrunk = /^steps-file:/m.test(source.text) ? undefined : shrinkText(source, options)
+    return { parse, text: includeOverrides({ parse, text }, run, addedSteps) }
+  })
+  if (source === undefined || /^steps-file:/m.test(source.text)) return undefined
+  const shrunk = shrinkText(source, options)
   if (shrunk === undefined) return undefined
   paths.clear()
   parse(shrunk.text)

@@ -1,6 +1,6 @@
 import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { throwIssue } from '../../../base/errors.ts'
+import { errorMessage, throwIssue } from '../../../base/errors.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
@@ -73,6 +73,3 @@ export class TraceFolder {
     return name
   }
 }
-
-const errorMessage = (thrown: unknown): string =>
-  thrown instanceof Error ? thrown.message : String(thrown)

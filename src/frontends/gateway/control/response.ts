@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { type Issue, SimError } from '../../../base/errors.ts'
+import { errorMessage, type Issue, SimError } from '../../../base/errors.ts'
 
 export interface ControlResponse {
   readonly status: number
@@ -34,7 +34,7 @@ export function exceptionToResponse(thrown: unknown): ControlResponse {
     const isConflict = thrown.issues.some(({ code }) => CONFLICTS.includes(code))
     return errorResponse(isConflict ? 409 : 400, thrown.issues)
   }
-  const reason = thrown instanceof Error ? thrown.message : String(thrown)
+  const reason = errorMessage(thrown)
   const issue: Issue = {
     severity: 'error',
     code: 'CONTROL_INTERNAL_ERROR',

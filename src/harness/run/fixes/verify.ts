@@ -16,7 +16,7 @@ import {
   type Fix,
   type ProposedFix,
 } from '../../../analysis/diagnosis/fixes/fix.ts'
-import { SimError } from '../../../base/errors.ts'
+import { unlessInvalid } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
 import { listReleases } from '../../scenario/releases.ts'
 import type { Simulation } from '../simulation.ts'
@@ -97,7 +97,8 @@ function tryEdits(
   })
   const diff = formatDiff(changes)
   if (diff === undefined) return 'unverified'
-  const rerun = tryRerun(files, new Map(changes.map(({ file, after }) => [file, after])))
+  const patched = new Map(changes.map(({ file, after }) => [file, after]))
+  const rerun = unlessInvalid(() => files.rerun(patched))
   if (rerun === undefined) return 'failed'
   // Problems that were reported before, and need other fixes, do not count against the edits.
   if (rerun.remaining !== null)
@@ -111,18 +112,6 @@ function tryEdits(
   )
   if (displaced.some((machine) => hasServed(before, machine))) return 'unverified'
   return { ...diff, verification: formatVerification(rerun.simulation, displaced) }
-}
-
-function tryRerun(
-  { rerun }: EditableFiles,
-  patched: ReadonlyMap<string, string>,
-): Rerun | undefined {
-  try {
-    return rerun(patched)
-  } catch (thrown) {
-    if (thrown instanceof SimError) return undefined
-    throw thrown
-  }
 }
 
 /**
