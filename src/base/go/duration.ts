@@ -1,3 +1,4 @@
+import { formatDecimal } from '../text/duration.ts'
 import { goQuote } from './quote.ts'
 
 /** Formats microseconds like Go's `Duration.String`: "163.113ms", "2.1s", "30m0.5s", "0s". */
@@ -5,21 +6,12 @@ export function formatGoDuration(us: number): string {
   if (us < 0) return `-${formatGoDuration(-us)}`
   if (us === 0) return '0s'
   if (us < 1_000) return `${us}µs`
-  if (us < 1_000_000) return `${decimal(us, 1_000)}ms`
+  if (us < 1_000_000) return `${formatDecimal(us, 3)}ms`
   const hours = Math.floor(us / 3_600_000_000)
   const minutes = Math.floor(us / 60_000_000) % 60
-  const rest = `${decimal(us % 60_000_000, 1_000_000)}s`
+  const rest = `${formatDecimal(us % 60_000_000, 6)}s`
   if (hours > 0) return `${hours}h${minutes}m${rest}`
   return minutes > 0 ? `${minutes}m${rest}` : rest
-}
-
-function decimal(us: number, unit: number): string {
-  const places = String(unit).length - 1
-  const fraction = String(us % unit)
-    .padStart(places, '0')
-    .replace(/0+$/, '')
-  const whole = String(Math.floor(us / unit))
-  return fraction === '' ? whole : `${whole}.${fraction}`
 }
 
 /** Splits an unsigned duration into numbers and their units; either may be empty or malformed. */

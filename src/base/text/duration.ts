@@ -82,8 +82,8 @@ export function formatDuration(us: Micros): string {
   if (us < 0) return `-${formatDuration(-us)}`
   if (us === 0) return '0s'
   if (us < 1_000) return `${us}us`
-  if (us < 1_000_000) return `${decimal(us, 3)}ms`
-  if (us < 60_000_000) return `${decimal(us, 6)}s`
+  if (us < 1_000_000) return `${formatDecimal(us, 3)}ms`
+  if (us < 60_000_000) return `${formatDecimal(us, 6)}s`
   return formatLong(us)
 }
 
@@ -102,7 +102,8 @@ function partMicros(whole: string, fraction: string, unit: number): number | und
   return main + scaled / scale
 }
 
-function decimal(us: number, places: number): string {
+/** Divides by `10 ** places` exactly, and omits trailing zeros: 1500 with 3 places is "1.5". */
+export function formatDecimal(us: number, places: number): string {
   const scale = 10 ** places
   const fraction = String(us % scale)
     .padStart(places, '0')

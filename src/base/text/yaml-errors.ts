@@ -144,7 +144,8 @@ function restOfLine(source: SourceText, location: SourceLocation): string {
   return lineText(source, location.line).slice(location.column - 1)
 }
 
-function findIndentingTab(
+/** Finds a tab in the indentation of the line of an error, or of the line before it. */
+export function findIndentingTab(
   source: SourceText,
   location: SourceLocation,
 ): SourceLocation | undefined {

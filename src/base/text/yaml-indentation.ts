@@ -1,4 +1,5 @@
 import type { Issue } from '../errors.ts'
+import { formatCount } from './format-count.ts'
 import { issueAt, lineText, type SourceLocation, type SourceText } from './source.ts'
 
 /** A block map or list that is still open at some line, and that the line could continue. */
@@ -80,8 +81,8 @@ export function createIndentationIssue(
       : `"${key}" lines up with "${nearest.last}"`
   return issueAt(source, at, {
     code: 'YAML_INDENTATION',
-    message: `The line is indented by ${count(indent, 'space')}, which matches no open block.`,
-    hint: `${verb} ${count(spaces, 'space')} so that ${goal}.`,
+    message: `The line is indented by ${formatCount(indent, 'space')}, which matches no open block.`,
+    hint: `${verb} ${formatCount(spaces, 'space')} so that ${goal}.`,
     note: open.length === 0 ? 'no block is open here' : `valid indents: ${note}`,
   })
 }
@@ -141,6 +142,3 @@ function nearestBlock(
     return isKeyAllowed(below.path) ? below : above
   return above.indent - indent < indent - below.indent ? above : below
 }
-
-const count = (number: number, word: string): string =>
-  `${number} ${word}${number === 1 ? '' : 's'}`

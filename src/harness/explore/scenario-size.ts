@@ -1,3 +1,4 @@
+import { formatCount } from '../../base/text/format-count.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
@@ -73,18 +74,12 @@ export const hasDefaultNetwork = ({ network }: Scenario): boolean =>
   JSON.stringify(network) === JSON.stringify(DEFAULT_NETWORK)
 
 /** Counts what a scenario adds to a single machine that runs etcd, by category. */
-function countParts(
-  scenario: Scenario,
-): readonly (readonly [count: number, one: string, many: string])[] {
+function countParts(scenario: Scenario): readonly (readonly [count: number, noun: string])[] {
   return [
-    [Math.max(0, scenario.machines.length - 1), 'extra machine', 'extra machines'],
-    [actionsAfterBootstrap(scenario).length, 'step', 'steps'],
-    [
-      listOptionalFlags(scenario).length + Object.keys(scenario.limits ?? {}).length,
-      'setting',
-      'settings',
-    ],
-    [hasDefaultNetwork(scenario) ? 0 : 1, 'custom network', ''],
+    [Math.max(0, scenario.machines.length - 1), 'extra machine'],
+    [actionsAfterBootstrap(scenario).length, 'step'],
+    [listOptionalFlags(scenario).length + Object.keys(scenario.limits ?? {}).length, 'setting'],
+    [hasDefaultNetwork(scenario) ? 0 : 1, 'custom network'],
   ]
 }
 
@@ -97,8 +92,8 @@ export const scenarioSize = (scenario: Scenario): number =>
 
 /** Formats the size of a scenario, e.g. "2 extra machines, 4 steps", or "none". */
 export function formatScenarioSize(scenario: Scenario): string {
-  const parts = countParts(scenario).flatMap(([count, singular, plural]) =>
-    count === 0 ? [] : [`${count} ${count === 1 ? singular : plural}`],
+  const parts = countParts(scenario).flatMap(([count, noun]) =>
+    count === 0 ? [] : formatCount(count, noun),
   )
   return parts.length === 0 ? 'none' : parts.join(', ')
 }

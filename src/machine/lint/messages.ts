@@ -7,6 +7,7 @@
 import type { Issue, IssueData } from '../../base/errors.ts'
 import { type IssueText, quoteShort } from '../../base/text/source.ts'
 import type { CloudConfigSchema } from '../cloudinit/schema.ts'
+import { UNIT_COMMAND_NAMES } from '../cloudinit/unit-plan.ts'
 import { describeButaneReport } from './butane-report-messages.ts'
 
 type WarningText = Pick<Issue, 'message' | 'hint'>
@@ -20,15 +21,7 @@ const EXAMPLE_URL = 'https://discovery.etcd.io/506f6c1bc729377252232a0121247119'
 /** The file in which coreos-cloudinit writes the options of a section. */
 const GENERATED_DROP_IN = '20-cloudinit.conf'
 
-export const UNIT_COMMANDS = [
-  'start',
-  'stop',
-  'restart',
-  'reload',
-  'try-restart',
-  'reload-or-restart',
-  'reload-or-try-restart',
-]
+export const UNIT_COMMANDS = [...UNIT_COMMAND_NAMES]
 
 /** Characters that word processors substitute: their name, and what to type instead. */
 export const TYPOGRAPHIC_CHARACTERS: ReadonlyMap<string, readonly [name: string, plain: string]> =

@@ -14,7 +14,7 @@ import {
   type SourceText,
 } from '../../base/text/source.ts'
 import { MAX_TEXT_LENGTH } from '../../base/text/text-length.ts'
-import { validateText } from '../../base/text/yaml-errors.ts'
+import { findIndentingTab, validateText } from '../../base/text/yaml-errors.ts'
 import {
   createIndentationIssue,
   indentOf,
@@ -84,7 +84,7 @@ export function explainYamlError(
   const at = failure.at ?? failure.context
   const location = locate(source, at)
   if (failure.code === 'unknown-anchor') return unknownAlias(source, failure.problem)
-  const tab = tabBefore(source, location.line)
+  const tab = findIndentingTab(source, location)
   if (tab !== undefined && TAB_SYMPTOMS.has(failure.code)) {
     return issueAt(source, tab, TAB)
   }
@@ -137,14 +137,6 @@ const TAB_SYMPTOMS: ReadonlySet<GoYamlError['code']> = new Set([
   'unexpected-character',
   'missing-colon',
 ])
-
-function tabBefore(source: SourceText, line: number): SourceLocation | undefined {
-  for (const candidate of [line, line - 1]) {
-    const match = /^ *\t/.exec(lineText(source, candidate))
-    if (match !== null) return { line: candidate, column: match[0].length }
-  }
-  return undefined
-}
 
 function badIndentation(source: SourceText, line: number, isAllowedKey: KeyPredicate): Issue {
   const block = underindentedLine(source, line)

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { differs, type Row } from '../../confirm/compare.ts'
@@ -97,7 +98,7 @@ async function runWithProgress(
 function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirmation): string {
   const { runs } = confirmation
   const rows = runs.find((one) => one.some(differs)) ?? runs[0] ?? []
-  const count = `${rows.length} outcomes, ${runs.length} real run${runs.length === 1 ? '' : 's'}`
+  const count = `${rows.length} outcomes, ${formatCount(runs.length, 'real run')}`
   const answer = `${plan.scenario.name}: ${confirmation.answer} on ${releases}`
   const ending =
     confirmation.answer === 'confirmed'

@@ -1,5 +1,6 @@
 import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
 import { formatSeedList, formatSeedRange } from '../seed-range.ts'
 import type { JobInfo, JobResult, Reporter, ReportOutput, RunGroup } from './reporter.ts'
 import { formatEarlyStop, formatVersions } from './reporter.ts'
@@ -127,7 +128,7 @@ export function formatTotals(
   }: Readonly<Record<'passed' | 'failed' | 'expected-failure', number>>,
   { invalidFiles }: JobInfo,
 ): string {
-  const files = `${invalidFiles.length} invalid ${invalidFiles.length === 1 ? 'file' : 'files'}`
+  const files = formatCount(invalidFiles.length, 'invalid file')
   return [
     `${passed} passed, ${failed} failed`,
     ...(expectedFailures === 0 ? [] : [`${expectedFailures} failed as expected`]),
@@ -159,8 +160,7 @@ class BaselineTally {
     const { same, changed } = this.count
     const all = same + changed
     if (all === 0) return ''
-    const noun = all === 1 ? 'run' : 'runs'
-    return `${all} ${noun} compared with etcdsim ${this.version}: ${same} unchanged, ${changed} changed. `
+    return `${formatCount(all, 'run')} compared with etcdsim ${this.version}: ${same} unchanged, ${changed} changed. `
   }
 }
 

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { isNode, type Node, parseDocument } from 'yaml'
 import { isSuccessStatus } from '../../../analysis/requests/outcome.ts'
 import { throwIssue } from '../../../base/errors.ts'
+import { formatCount } from '../../../base/text/format-count.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { pathKind } from '../path-kind.ts'
@@ -34,7 +35,7 @@ export function updateExpectations(
     for (const note of notes) err(`${file}:${note}\n`)
     if (count === 0) continue
     writeOutputFile({ path: file, example: '--update' }, updated)
-    err(`${file}: ${count} ${count === 1 ? 'value' : 'values'} updated\n`)
+    err(`${file}: ${formatCount(count, 'value')} updated\n`)
   }
 }
 

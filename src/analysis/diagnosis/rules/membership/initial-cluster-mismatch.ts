@@ -1,3 +1,4 @@
+import { formatCount } from '../../../../base/text/format-count.ts'
 import type { Fact, RunFacts } from '../../facts/facts.ts'
 import { mainClusterId, membersOf, parseInitialClusterUrls } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
@@ -75,7 +76,7 @@ export const initialClusterMismatch: DiagnosisRule = {
           machine,
           at,
           seq,
-          causeText: `${machine} was started with ${named.length} ${named.length === 1 ? 'member' : 'members'} in --initial-cluster, and the cluster has ${urls.length}: ${differences.join('; ')}.`,
+          causeText: `${machine} was started with ${formatCount(named.length, 'member')} in --initial-cluster, and the cluster has ${urls.length}: ${differences.join('; ')}.`,
           fix: advice('Start it with exactly the --initial-cluster that "member add" printed.'),
           explains: symptomsOn(symptoms, machine),
         },
