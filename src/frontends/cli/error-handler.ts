@@ -28,7 +28,8 @@ export function renderIssues(issues: readonly Issue[]): string {
   return omitted <= 0 ? text : `${text}... and ${omitted} more errors.\n`
 }
 
-function renderIssue(issue: Issue): string {
+/** Formats an issue and its source excerpt, with a final newline. */
+export function renderIssue(issue: Issue): string {
   const { excerpt } = issue
   return `${formatIssue(issue)}\n${excerpt === undefined ? '' : `${excerpt}\n`}`
 }

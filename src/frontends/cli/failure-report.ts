@@ -1,13 +1,15 @@
 import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { withProgramName } from './program-name.ts'
+import type { ExitCode, Terminal } from './terminal.ts'
 
 /**
- * Formats the failure reasons of a run and the command that reproduces it. Returns no lines if the
- * run passed.
+ * Returns the exit code for a run that a command has shown. Unless the run passed, first prints its
+ * failures and the command that reproduces it.
  */
-export function formatRunFailure(run: Run, program: string): readonly string[] {
-  if (run.verdict.kind === 'passed') return []
-  const reproLine = `  Reproduce: ${withProgramName(run.reproCommand, program)}`
-  return [...formatFailures(run.failures).map((line) => `  ${line}`), reproLine]
+export function reportVerdict(run: Run, { err, name }: Terminal): ExitCode {
+  if (run.verdict.kind === 'passed') return 0
+  const reproLine = `Reproduce: ${withProgramName(run.reproCommand, name)}`
+  err([...formatFailures(run.failures), reproLine].map((line) => `  ${line}\n`).join(''))
+  return 1
 }

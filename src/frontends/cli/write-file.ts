@@ -1,6 +1,7 @@
-import { appendFileSync, lstatSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { appendFileSync, existsSync, lstatSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
+import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
 
 export interface OutputFile {
   readonly path: string
@@ -24,6 +25,17 @@ export function writeWithDirectory(file: OutputFile, text: string | Uint8Array):
     // The write below reports the error.
   }
   writeOutputFile(file, text)
+}
+
+/**
+ * Writes a scenario, and next to it the files that it includes. Overwriting one of those is safe,
+ * because its name is derived from its content.
+ * @throws {SimError} CLI_CANNOT_WRITE.
+ */
+export function writeScenario(file: OutputFile, { yaml, files }: SerializedScenario): void {
+  writeOutputFile(file, yaml)
+  for (const [name, bytes] of files)
+    writeOutputFile({ ...file, path: join(dirname(file.path), name) }, Buffer.from(bytes, 'latin1'))
 }
 
 /**
@@ -57,4 +69,10 @@ function writeOrThrow({ path, example }: OutputFile, write: () => void): void {
       hint: `Use a path in an existing directory, such as \`${example}\`.`,
     })
   }
+}
+
+/** @throws {SimError} CLI_FILE_EXISTS. */
+export function requireNewFile(file: string, hint: string): void {
+  if (!existsSync(file)) return
+  throwIssue({ code: 'CLI_FILE_EXISTS', message: `The file "${file}" already exists.`, hint })
 }

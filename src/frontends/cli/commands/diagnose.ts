@@ -1,5 +1,4 @@
-import { existsSync, statSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { statSync } from 'node:fs'
 import { formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { SimError, throwIssue } from '../../../base/errors.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'
@@ -21,7 +20,6 @@ import {
 import { detectFormat } from '../../../harness/deployment/formats.ts'
 import type { RestartReport } from '../../../harness/deployment/restarts.ts'
 import { listReleases } from '../../../harness/scenario/releases.ts'
-import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize.ts'
 import { findAssumptions } from '../../../harness/scenario/warnings.ts'
 import { readDocument } from '../../../load-scenario.ts'
@@ -31,7 +29,7 @@ import { readDeploymentFiles, readInput, readRelative } from '../deployment-file
 import { pathKind } from '../path-kind.ts'
 import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { writeOutputFile } from '../write-file.ts'
+import { requireNewFile, writeScenario } from '../write-file.ts'
 import { diagnoseLogs } from './diagnose-log.ts'
 
 export interface DiagnoseCommandOptions {
@@ -53,7 +51,8 @@ export async function diagnoseCommand(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { save, json = false } = options
-  if (save !== undefined && existsSync(save)) throwFileExists(save)
+  if (save !== undefined)
+    requireNewFile(save, 'Choose another name for --save, or remove the file first.')
   const paths = args.length === 0 ? ['-'] : args
   const inputs = await Promise.all(paths.map((path) => readInput(path, terminal)))
   if (inputs.every(isLog)) {
@@ -62,7 +61,11 @@ export async function diagnoseCommand(
   }
   const report = await createReport(paths, inputs, options)
   const restarts = report.checkRestarts()
-  if (save !== undefined) saveScenario(report.scenario, save)
+  if (save !== undefined)
+    writeScenario(
+      { path: save, example: '--save cluster.yaml' },
+      serializeScenario(report.scenario),
+    )
   terminal.out(`${json ? toJson(report, restarts) : formatReport(report, restarts).join('\n')}\n`)
   if (save !== undefined) {
     terminal.err(
@@ -119,15 +122,6 @@ function isScenario(path: string, input: SourceText | undefined): boolean {
   if (input !== undefined) return path !== '-' && detectFormat(input.text) === 'scenario'
   const isBuiltin = builtinScenarios().includes(path) || path.startsWith('troubleshooting/')
   return isBuiltin && pathKind(path) === 'missing'
-}
-
-function saveScenario(scenario: Scenario, path: string): void {
-  const { yaml, files } = serializeScenario(scenario)
-  const example = '--save cluster.yaml'
-  writeOutputFile({ path, example }, yaml)
-  // Overwriting a companion file is safe, because its name is derived from its content.
-  for (const [name, bytes] of files)
-    writeOutputFile({ path: join(dirname(path), name), example }, Buffer.from(bytes, 'latin1'))
 }
 
 function formatReport(
@@ -224,14 +218,6 @@ function toJson(
     null,
     2,
   )
-}
-
-function throwFileExists(file: string): never {
-  return throwIssue({
-    code: 'CLI_FILE_EXISTS',
-    message: `The file "${file}" already exists.`,
-    hint: 'Choose another name for --save, or remove the file first.',
-  })
 }
 
 function throwOptionOfLog(): never {

@@ -8,7 +8,7 @@ import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
-import { formatRunFailure } from '../failure-report.ts'
+import { reportVerdict } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
 import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -50,9 +50,7 @@ export async function journalCommand(
   for (const block of joinIntoBlocks(lines)) terminal.out(block)
   if (match.units.length > 0)
     terminal.err(formatUnknownUnits(match.units, listJournalUnits(run, machine)))
-  if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
-  return 1
+  return reportVerdict(run, terminal)
 }
 
 /** Warns about requested units that have no entries. The real `journalctl` is silent about them. */

@@ -9,7 +9,7 @@ import { quotePath, toPortablePath } from '../../../platform.ts'
 import { pathKind } from '../path-kind.ts'
 import { loadResolvedFile, resolveScenarioFile } from '../scenario-files.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { writeWithDirectory } from '../write-file.ts'
+import { requireNewFile, writeWithDirectory } from '../write-file.ts'
 
 const V3_WRITE = { step: 'etcdctl: put /colour green', outcome: 'output: OK' }
 const V2_WRITE = {
@@ -88,7 +88,7 @@ export async function newCommand(
     { path: file, text: `${schemaLine(file)}${yaml}` },
     ...included.map(({ name, text }) => ({ path: join(dirname(file), name), text })),
   ]
-  if (existsSync(file)) throwFileExists(file)
+  requireNewFile(file, 'Choose another name, or remove the file first.')
   // Scenarios may share user-data files, so existing ones are kept.
   for (const { path, text } of files.filter((entry) => !existsSync(entry.path))) {
     writeWithDirectory({ path, example: 'new my-scenario.yaml' }, text)
@@ -144,13 +144,5 @@ function throwInvalidSource(arg: string): never {
     code: 'CLI_INVALID_SOURCE',
     message: `Cannot copy "${arg}": it is not a file.`,
     hint: 'Pass a scenario file or a built-in scenario, such as `--from leader-partition`.',
-  })
-}
-
-function throwFileExists(file: string): never {
-  return throwIssue({
-    code: 'CLI_FILE_EXISTS',
-    message: `The file "${file}" already exists.`,
-    hint: 'Choose another name, or remove the file first.',
   })
 }

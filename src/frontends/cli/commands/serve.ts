@@ -1,5 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { errorMessage, throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
@@ -15,7 +14,7 @@ import { handleCommandError } from '../error-handler.ts'
 import { openScenario } from '../open-scenario.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { tuneV8ForServer } from '../v8-flags.ts'
-import { checkWritable, writeOutputFile } from '../write-file.ts'
+import { checkWritable, writeScenario } from '../write-file.ts'
 
 export interface ServeCommandOptions
   extends Pick<
@@ -132,9 +131,7 @@ function readPemFile(path: string): string {
 }
 
 function saveRecording(cluster: ServedCluster, path: string, terminal: Terminal): void {
-  const { yaml, files } = cluster.recording()
-  for (const [name, bytes] of files) writeFileSync(join(dirname(path), name), bytes, 'latin1')
-  writeOutputFile({ path, example: RECORD_EXAMPLE }, yaml)
+  writeScenario({ path, example: RECORD_EXAMPLE }, cluster.recording())
   const { actions, fingerprint } = cluster.simulation
   const summary = `${actions.length} steps, fingerprint ${fingerprint}`
   terminal.err(`Saved ${summary}. Replay them with \`${terminal.name} run ${quotePath(path)}\`.\n`)

@@ -8,7 +8,7 @@ import { findBugs } from '../../../world/bugs/registry.ts'
 import { expandEventKinds } from '../../../world/trace/event-schema.ts'
 import { serializeRecord } from '../../../world/trace/ndjson.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
-import { formatRunFailure } from '../failure-report.ts'
+import { reportVerdict } from '../failure-report.ts'
 import { openScenario } from '../open-scenario.ts'
 import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -43,9 +43,7 @@ export async function traceCommand(
   const run = loadTraceFile(file, options) ?? (await runFile(file, options.seed, bugs, terminal))
   const lines = formatTrace(run, { format: options.format, from, to, kinds })
   for (const block of joinIntoBlocks(lines)) terminal.out(block)
-  if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
-  return 1
+  return reportVerdict(run, terminal)
 }
 
 async function runFile(

@@ -1,5 +1,5 @@
 import type { Issue } from '../../../base/errors.ts'
-import { formatIssue, SimError } from '../../../base/errors.ts'
+import { SimError } from '../../../base/errors.ts'
 import { minutes } from '../../../base/time.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
@@ -14,6 +14,7 @@ import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
 import { quotePath } from '../../../platform.ts'
 import { readRelative, readSource } from '../deployment-files.ts'
+import { renderIssue } from '../error-handler.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
 export interface ValidateOptions {
@@ -87,7 +88,7 @@ function validateFile(
         }),
         ...findNotSimulatedSettings(file, raw),
       ]
-  for (const issue of issues) terminal.out(renderLintIssue(issue))
+  for (const issue of issues) terminal.out(`${issue.severity}: ${renderIssue(issue)}`)
   const errors = issues.filter(({ severity }) => severity === 'error').length
   const warnings = issues.length - errors
   terminal.err(
@@ -187,12 +188,6 @@ const toIssues = (file: string, warnings: readonly string[]): readonly Issue[] =
     message,
     hint: 'Test these settings on real etcd.',
   }))
-
-function renderLintIssue(issue: Issue): string {
-  const { severity, excerpt } = issue
-  const shown = excerpt === undefined ? '' : `${excerpt}\n`
-  return `${severity}: ${formatIssue(issue)}\n${shown}`
-}
 
 const formatCount = (number: number, noun: string): string =>
   `${number === 0 ? 'no' : number} ${noun}${number === 1 ? '' : 's'}`

@@ -4,7 +4,7 @@ import { type Run, runScenario } from '../../../harness/run/run.ts'
 import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { formatRunFailure } from '../failure-report.ts'
+import { reportVerdict } from '../failure-report.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
@@ -35,7 +35,5 @@ export function writeAsciicast(options: AsciicastOptions, terminal: Terminal): E
   if (file !== '-') {
     terminal.err(`${file}: ${formatDuration(run.end.at)} of ${scenario.name}, seed ${seed}\n`)
   }
-  if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
-  return 1
+  return reportVerdict(run, terminal)
 }

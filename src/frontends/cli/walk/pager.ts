@@ -3,7 +3,7 @@ import { runScenario } from '../../../harness/run/run.ts'
 import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { formatRunFailure } from '../failure-report.ts'
+import { reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ExitCode, type Keyboard, resolveOutputWidth, type Terminal } from '../terminal.ts'
 import { actionForKey, moveCursor, type PagerAction, translateCursor } from './pager-cursor.ts'
@@ -74,9 +74,7 @@ export async function runPager(
   })
   if (cursor >= sections.body.length) terminal.outStyled(`${sections.footer.slice(1).join('\n')}\n`)
   else terminal.out(`Full walkthrough: ${toNoPauseCommand(run.reproCommand, terminal.name)}\n`)
-  if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
-  return 1
+  return reportVerdict(run, terminal)
 }
 
 const toNoPauseCommand = (command: string, name: string): string =>

@@ -3,7 +3,7 @@ import { renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import { findNextScenario, findVersionCounterpart } from '../../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { formatRunFailure } from '../failure-report.ts'
+import { reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
@@ -28,9 +28,7 @@ export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Ter
       .slice(printedLines)
       .join('\n')}\n`,
   )
-  if (run.verdict.kind === 'passed') return 0
-  terminal.err(`${formatRunFailure(run, terminal.name).join('\n')}\n`)
-  return 1
+  return reportVerdict(run, terminal)
 }
 
 /**
