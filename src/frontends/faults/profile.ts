@@ -11,6 +11,7 @@ import {
 } from '../../etcd/api/methods.ts'
 import { parseJsonMessage } from '../../etcd/api/read-json.ts'
 import type { Message } from '../../etcd/api/schema.ts'
+import { recordsOf } from '../../harness/run/run-view.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
 
@@ -191,8 +192,8 @@ const toPrefix = (key: string): string => decodeUtf8(key.slice(0, key.lastIndexO
 
 function listRevisionTimes(simulation: Simulation): readonly SimTime[] {
   const times = new Map<number, SimTime>()
-  for (const { t, event } of simulation.eventsOfKind(new Set(['kv.changed']))) {
-    if (event.kind === 'kv.changed' && !times.has(event.revision)) times.set(event.revision, t)
+  for (const { t, event } of recordsOf(simulation, 'kv.changed')) {
+    if (!times.has(event.revision)) times.set(event.revision, t)
   }
   return [...times.values()]
 }

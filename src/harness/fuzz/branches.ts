@@ -9,6 +9,7 @@ import { type Micros, ms, type SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { ScheduledStep } from '../../world/runtime/config.ts'
 import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
+import { recordsOf } from '../run/run-view.ts'
 import type { Simulation } from '../run/simulation.ts'
 import { type Cluster, ipOf } from './cluster.ts'
 import { delayBy, endOf, losePower, onEvent } from './faults.ts'
@@ -82,9 +83,7 @@ const FAILED = Number.POSITIVE_INFINITY
 /** Returns `FAILED` after a panic or an unexplained violation, or else counts known upstream bugs. */
 function scoreRun(run: Simulation): number {
   const found = [...run.violations(), ...run.checks.exemptions]
-  const hasPanicked = [...run.eventsOfKind(new Set(['process.exited']))].some(
-    ({ event }) => event.kind === 'process.exited' && event.code === 2,
-  )
+  const hasPanicked = recordsOf(run, 'process.exited').some(({ event }) => event.code === 2)
   if (hasPanicked || found.some(({ knownBug }) => knownBug === undefined)) return FAILED
   return new Set(found.map(({ invariant, knownBug }) => `${invariant} ${knownBug}`)).size
 }

@@ -21,7 +21,7 @@ import { deadlineOf } from '../scenario/timing.ts'
 import { formatTimeMs } from './assertions/actual.ts'
 import { bindAlias } from './assertions/bind-machines.ts'
 import { matchesText } from './assertions/text.ts'
-import type { RunView } from './run-view.ts'
+import { type RunView, recordsOf } from './run-view.ts'
 
 type EventKind = TraceRecord['event']['kind']
 type Events = Pick<RunView, 'eventsOfKind'>
@@ -160,9 +160,7 @@ const isRead = (action: Action): boolean =>
     : action.kind === 'etcdctl' && action.args.some((arg) => arg === 'get' || arg === 'watch')
 
 const listActions = (view: Events): readonly Action[] =>
-  [...view.eventsOfKind(new Set(['action.applied']))].flatMap(({ event }) =>
-    event.kind === 'action.applied' ? event.action : [],
-  )
+  recordsOf(view, 'action.applied').map(({ event }) => event.action)
 
 type Sought = Extract<Assertion, { readonly kind: 'event' | 'journal' }>
 

@@ -8,7 +8,7 @@ import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import type { PendingJoin } from '../../world/runtime/joins.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
@@ -53,3 +53,16 @@ export interface RunView {
 
 /** The machines that each alias stands for, as bound by the `select` actions so far. */
 export type Aliases = ReadonlyMap<string, readonly string[]>
+
+export type RecordOf<K> = TraceRecord<Extract<TraceEvent, { readonly kind: K }>>
+
+/** Returns the events of one kind, in order: those on one machine, or else all. */
+export function recordsOf<K extends TraceEvent['kind']>(
+  run: Pick<RunView, 'eventsOfKind'>,
+  kind: K,
+  machine?: string | null,
+): readonly RecordOf<K>[] {
+  // The cast is safe: `eventsOfKind` yields only events of the given kinds.
+  const records = [...run.eventsOfKind(new Set([kind]))] as RecordOf<K>[]
+  return machine === undefined ? records : records.filter((record) => record.machine === machine)
+}

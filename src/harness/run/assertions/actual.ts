@@ -13,7 +13,7 @@ import type { CommandAssertion, ResponseAssertion } from '../../scenario/scenari
 import { formatFields } from '../../scenario/serialize-assertions.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
 import { describeEtcdFailures } from '../etcd-errors.ts'
-import type { Aliases, RunView } from '../run-view.ts'
+import { type Aliases, type RunView, recordsOf } from '../run-view.ts'
 import type { History } from './history.ts'
 import { matchesValue } from './history.ts'
 import { matchesOutput, matchesText, trimFinalNewline } from './text.ts'
@@ -72,9 +72,8 @@ const MAX_LISTED_TIMES = 5
 
 function describeExits({ program, on }: Of<'exit'>, view: RunView, aliases: Aliases): string {
   const times = new Map<string, number[]>()
-  for (const { t, machine, event } of view.eventsOfKind(new Set(['process.exited']))) {
-    if (event.kind !== 'process.exited' || event.program !== program) continue
-    if (!isOn(on, machine, aliases)) continue
+  for (const { t, machine, event } of recordsOf(view, 'process.exited')) {
+    if (event.program !== program || !isOn(on, machine, aliases)) continue
     const how =
       event.code === null ? `was killed by ${event.signal}` : `exited with code ${event.code}`
     const key = `${program} on ${machine} ${how}`

@@ -10,13 +10,11 @@ import { parseEtcdctlArgs } from '../../../etcd/etcdctl/command-line.ts'
 import type { Action } from '../../../world/runtime/action.ts'
 import { isHarmful } from '../../../world/runtime/action-properties.ts'
 import { type Impossibility, isOpaqueTraffic, listWrittenWords } from '../../scenario/vocabulary.ts'
-import type { RunView } from '../run-view.ts'
+import { type RunView, recordsOf } from '../run-view.ts'
 import { formatTimeMs } from './actual.ts'
 
 const listApplied = (view: RunView): readonly { readonly t: SimTime; readonly action: Action }[] =>
-  [...view.eventsOfKind(new Set(['action.applied']))].flatMap(({ t, event }) =>
-    event.kind === 'action.applied' ? { t, action: event.action } : [],
-  )
+  recordsOf(view, 'action.applied').map(({ t, event }) => ({ t, action: event.action }))
 
 /**
  * Explains why a key could not have existed by a time. A write that failed still counts if

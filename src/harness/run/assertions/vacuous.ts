@@ -15,7 +15,7 @@ import { eventNeedsOf } from '../../../world/trace/event-schema.ts'
 import type { Assertion, TextMatcher, Timing } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'
 import { type Impossibility, Vocabulary } from '../../scenario/vocabulary.ts'
-import type { Aliases, RunView } from '../run-view.ts'
+import { type Aliases, type RunView, recordsOf } from '../run-view.ts'
 import { formatTimeMs } from './actual.ts'
 import type { History } from './history.ts'
 import { checkExpiry, checkNeverWritten } from './key-history.ts'
@@ -101,9 +101,7 @@ function checkNames(
     return createVocabulary(view).checkPattern(pattern)[0] ?? checkMemberName(pattern, view)
   }
   if (assertion.kind === 'journal') {
-    const lines = [...view.eventsOfKind(new Set(['journal.line']))].flatMap(({ event }) =>
-      event.kind === 'journal.line' ? event.text : [],
-    )
+    const lines = recordsOf(view, 'journal.line').map(({ event }) => event.text)
     return checkSpelling(assertion.matcher, lines, view)
   }
   const { request } = history
@@ -164,9 +162,7 @@ function checkMemberName(
   view: RunView,
 ): Impossibility | undefined {
   if (typeof machine !== 'string' || typeof name !== 'string') return undefined
-  const names = [...view.eventsOfKind(new Set(['etcd.configured']))].flatMap((record) =>
-    record.machine === machine && record.event.kind === 'etcd.configured' ? record.event.name : [],
-  )
+  const names = recordsOf(view, 'etcd.configured', machine).map(({ event }) => event.name)
   if (names.length === 0 || names.includes(name)) return undefined
   const reason = `the member on ${machine} is named "${names[0]}", not "${name}"`
   return { reason, hint: 'Remove "name" or "machine".' }
@@ -174,9 +170,7 @@ function checkMemberName(
 
 /** Returns the vocabulary of the scenario's own steps and of those that were applied to the run. */
 function createVocabulary(view: RunView): Vocabulary {
-  const actions = [...view.eventsOfKind(new Set(['action.applied']))].flatMap(({ event }) =>
-    event.kind === 'action.applied' ? [event.action] : [],
-  )
+  const actions = recordsOf(view, 'action.applied').map(({ event }) => event.action)
   const steps = [...view.scenario.steps, { at: 0, actions }]
   return new Vocabulary({ ...view.scenario, steps }, (kinds) => view.eventsOfKind(kinds))
 }

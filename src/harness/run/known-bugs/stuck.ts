@@ -8,8 +8,9 @@ import { isDisruptive } from '../../../world/runtime/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { isEtcd } from '../../../world/runtime/is-etcd.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { recordsOf } from '../run-view.ts'
 import type { Simulation } from '../simulation.ts'
-import { between, type KnownBugRule, recordsOf } from './rule.ts'
+import { between, type KnownBugRule } from './rule.ts'
 
 export const STUCK_RULES: readonly KnownBugRule[] = [
   {

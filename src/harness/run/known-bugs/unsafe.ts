@@ -3,8 +3,9 @@
 import { hasV3Api } from '../../../base/version.ts'
 import { profileOf } from '../../../etcd/server/profile.ts'
 import type { FailureFacts } from '../failure.ts'
+import { type RecordOf, recordsOf } from '../run-view.ts'
 import type { Simulation } from '../simulation.ts'
-import { between, type KnownBugRule, type RecordOf, recordsOf } from './rule.ts'
+import { between, type KnownBugRule } from './rule.ts'
 
 export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
