@@ -6,7 +6,9 @@ import type { Response } from './clients.ts'
 import type { PlannedRequest, Subject } from './plan.ts'
 import type { RealRun } from './replay.ts'
 
-/** The two outcomes of one request or etcd process, in normal form. */
+/**
+ * The simulated and the real outcome of one request or etcd process, with varying values masked.
+ */
 export interface Row {
   readonly label: string
   readonly simulated: string

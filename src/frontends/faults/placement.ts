@@ -26,7 +26,10 @@ type Faults = fc.Arbitrary<readonly EncodedFault[]>
 const TIMEOUT_SCALE_MS = 20_000
 /** In real time, a fault lasts just long enough for an election. */
 const REAL_TIME_SCALE_MS = 3000
-/** Each second of a fault costs CPU time, so a longer TTL is outlasted only in a longer test. */
+/**
+ * The longest TTL that a generated fault outlasts, unless the test itself is longer. Longer faults
+ * would take too much CPU time.
+ */
 const MAX_OUTLASTED_TTL_MS = 300_000
 /** The time that etcd takes beyond the TTL to revoke a lease, including an election. */
 const EXPIRY_MARGIN_MS = 3000
@@ -36,7 +39,7 @@ const MAX_NTH = 8
 const between = (min: number, max: number) =>
   fc.integer({ min: Math.floor(min), max: Math.floor(Math.max(min, max)) })
 
-/** Returns the leases that a fault can outlast in acceptable time. */
+/** Returns the leases whose TTL is short enough for a fault to last until they expire. */
 export function listOutlastedLeases(profile: Profile, isRealTime: boolean): Profile['leases'] {
   const limitMs = isRealTime ? REAL_TIME_SCALE_MS : Math.max(MAX_OUTLASTED_TTL_MS, profile.lengthMs)
   return profile.leases.filter(({ ttlMs }) => ttlMs <= limitMs)

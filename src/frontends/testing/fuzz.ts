@@ -39,7 +39,7 @@ export interface FuzzSearchOptions
   readonly allowQuorumLoss?: boolean
   /** The real time for shrinking a failure. Default: `'30s'`. */
   readonly shrinkTime?: Duration
-  /** Called with each finished run, which has the scenario of its seed and the verdict. */
+  /** Called after each run. `run.scenario` is the scenario that was generated from the seed. */
   readonly onRun?: (run: Run) => void
 }
 
@@ -149,7 +149,7 @@ function shrinkFailure(
   { test, shrinkTimeUs }: { readonly test: TestIdentity; readonly shrinkTimeUs: number },
 ): Error {
   const label = `${scenario.file}, seed ${seed}`
-  // A canary fails its verdict by passing, which leaves nothing to shrink.
+  // A scenario with `expected-failure` fails if nothing goes wrong, which leaves nothing to shrink.
   if (failures.length === 0 && verdict.kind === 'failed') {
     return new Error(`${label}: ${verdict.reasons.join('\n')}`)
   }

@@ -66,9 +66,9 @@ export interface WorldOptions {
    */
   readonly names?: Readonly<Record<string, string | readonly string[]>>
   /**
-   * What has no effect instead of failing the test. `udp` drops packets, `log-transports` sends the
-   * lines of pino's transports to standard output, and `child-processes` fail with ENOENT. Default:
-   * none.
+   * Features that the sandbox disables instead of failing the test when an application uses them.
+   * `udp` drops packets, `log-transports` sends the lines of pino's transports to standard output,
+   * and `child-processes` fail with ENOENT. Default: none.
    */
   readonly ignore?: readonly ('udp' | 'log-transports' | 'child-processes')[]
   /**
@@ -212,7 +212,10 @@ export function replayWorld<T>(
   return runWorld(cluster, { ...options, seed, faults }, body, settings)
 }
 
-/** @throws The run's failure, with its report and the note. */
+/**
+ * Returns the result of a run that passed.
+ * @throws The error of a run that failed, with `note` added to its report.
+ */
 export function requirePass({ result, failure }: Outcome<unknown>, note?: string): TestResult {
   if (failure !== undefined || result === undefined) throw failure?.annotate(note)
   return result

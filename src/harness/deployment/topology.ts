@@ -159,7 +159,10 @@ function describesOneHost(member: Member, given: readonly Member[]): boolean {
 
 const DISCOVERY_FLAGS = ['discovery', 'discovery-token', 'discovery-endpoints']
 
-/** Creates two peers for a single host's file that uses a discovery token. */
+/**
+ * If the only file describes one host that uses discovery, creates two more members to complete its
+ * cluster.
+ */
 function assumeDiscoveryMembers(given: readonly Member[]): readonly Member[] {
   const [only, second] = given
   if (

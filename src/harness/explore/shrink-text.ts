@@ -27,14 +27,16 @@ export interface ShrunkText {
   /** The number of items of `steps`, before and after. */
   readonly steps: { readonly before: number; readonly after: number }
   readonly tries: number
-  /** False if the search was stopped. */
+  /** False if `shouldStop` ended the search while more might have been removed. */
   readonly isMinimal: boolean
 }
 
 /**
- * Writes into a scenario's text what a command added to it, so that the text alone gives that run.
+ * Adds the overrides of the command line to a scenario's text, so that the text alone reproduces
+ * the run.
  * @param run The scenario as it ran, with its seed, version and bugs.
- * @param addedSteps The faults of `fuzz FILE`. They replace the expectations by those of `run`.
+ * @param addedSteps The faults that `fuzz FILE` added. If they are given, the expectations of `run`
+ * also replace those in the text.
  */
 export function includeOverrides(
   { text, parse }: ScenarioText,

@@ -103,8 +103,9 @@ function withoutImpossibleSteps(scenario: Scenario): Scenario {
 }
 
 /**
- * Requires etcd and every step to succeed, except where they fail with or without the injected bugs.
- * Only those failures stay allowed, unless they are the failure that was shrunk.
+ * Restores the checks that shrinking has turned off, so that the result fails if a step or etcd
+ * does. A step or etcd stays allowed to fail if it fails in the shrunk scenario, with or without
+ * the injected bugs, and its failure is not the one that was shrunk.
  */
 function withChecks(scenario: Scenario, failure: FailureFacts, extensions: Extensions): Scenario {
   if (failure.kind === 'system') return scenario

@@ -173,8 +173,8 @@ interface Resemblance {
 }
 
 /**
- * Describes the event that comes closest to one that an expectation waited for in vain, such as
- * `term: 3 on m1 at 11.188s`. Returns undefined if no event is similar, or none was missing.
+ * Describes the event that comes closest to an expected event that never occurred, such as `term: 3
+ * on m1 at 11.188s`. Returns undefined if no event is similar, or none was missing.
  */
 export function describeNearest(
   { assertions, timing }: Expectation,

@@ -28,9 +28,10 @@ const installsEtcd = ({ etcd, userData }: MachineConfig): boolean =>
   etcd !== undefined || ETCD_IN_USER_DATA.test(userData ?? '')
 
 /**
- * Tracks which machines are meant to be members, for the `healthy` expectation: those on the member
- * list, and those that are joining, run etcd or are scheduled to, except for proxies and removed members. Unlike
- * diagnosis, it needs no trace and assumes that a scenario intends one cluster.
+ * Tracks which machines are meant to be members, for the `healthy` expectation. A machine counts if
+ * it is on the member list, is joining, runs etcd or is scheduled to run it. Proxies and removed
+ * members do not count. Unlike diagnosis, this class needs no trace, and it assumes that a scenario
+ * intends one cluster.
  */
 export class IntendedMembers implements WorldSink {
   private readonly machines: readonly MachineConfig[]

@@ -104,7 +104,7 @@ export interface Run {
   readonly verdict: Verdict
   /** The details of each reason of a failed verdict, in the same order. Empty if the run passed. */
   readonly failures: readonly RunFailure[]
-  /** What the run did and checked, on which a pass rests. Null for a saved run. */
+  /** Counts of what the run did and checked, such as elections and faults. Null for a saved run. */
   readonly evidence: Evidence | null
   /** The counts that a report prints in its summary. */
   readonly totals: RunTotals

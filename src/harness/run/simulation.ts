@@ -231,8 +231,8 @@ export class Simulation {
   }
 
   /**
-   * A warning that names the flags and feature gates that etcd has been started with, that could
-   * matter and that are not simulated. Empty if there are none.
+   * A warning that lists the flags and feature gates that etcd was started with, but whose effect
+   * is not simulated. Empty if there are none.
    */
   get warnings(): readonly string[] {
     return this.parts.notSimulated.warnings
@@ -543,7 +543,8 @@ export class Simulation {
   }
 
   /**
-   * Like `expectations`, but passes one that a search's faults have left with nothing to check.
+   * Like `expectations`, except that an expectation does not fail merely because generated faults
+   * left it nothing to check.
    *
    * @internal
    */

@@ -40,7 +40,7 @@ export type Verdict = (
   readonly knownBugs?: readonly string[]
 }
 
-/** The counts on which a pass rests. Plain JSON data. */
+/** Counts that show that a run really tested something. Plain JSON data. */
 export interface Evidence {
   /** The system ran. */
   readonly system: SystemEvidence
@@ -64,7 +64,7 @@ export interface VerdictOptions
   readonly allowViolations?: readonly string[] | undefined
 }
 
-/** A verdict, with its grounds. */
+/** A verdict, with the failures and the evidence from which it was decided. */
 export interface Decision {
   readonly verdict: Verdict
   readonly failures: readonly FailureFacts[]

@@ -37,7 +37,10 @@ export interface StepScope {
   readonly scenario: Scenario
   /** The steps that were added earlier, whose names the new steps can use. Default: none. */
   readonly added?: readonly ScenarioStep[]
-  /** How many steps a recording of the run has so far. Default: the scenario's and `added`. */
+  /**
+   * The number of steps in the run so far, from which default step names are numbered. Default: the
+   * number of steps in `scenario` and `added`.
+   */
   readonly count?: number
   /** The time of a step without `at`, and the earliest time of one with it. Default: 0. */
   readonly now?: SimTime

@@ -140,7 +140,10 @@ function withoutDefaultBootTime(machine: MachineShape): MachineShape {
   return bootAt === defaultBootTimeOf(machine) ? rest : machine
 }
 
-/** Returns the service and the address that these keys resolve to, or undefined if they are invalid. */
+/**
+ * Resolves `hosts`, and returns the discovery service and its address. Undefined if `hosts` is
+ * invalid.
+ */
 function resolveService(hosts: Hosts, etcdVersion: EtcdVersion) {
   const errors: ScenarioIssue[] = []
   const resolved = resolveDiscovery({ errors, etcdVersion }, hosts, (text) => text)

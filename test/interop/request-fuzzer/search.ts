@@ -18,7 +18,10 @@ const REPEATS = 2
 
 const PEER_URL = 'http://10.10.10.1:2380'
 
-/** The same peer URL gives both members the same IDs. The last four flags shorten a run. */
+/**
+ * Both members get the same peer URL, and therefore the same IDs. The last four flags shorten a
+ * run.
+ */
 const FLAGS = [
   `--initial-advertise-peer-urls=${PEER_URL}`,
   `--initial-cluster=m1=${PEER_URL}`,

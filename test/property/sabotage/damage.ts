@@ -150,7 +150,7 @@ function findLastRevival(document: Document): number {
 
 /**
  * A test that starts a job after its own fault may assert the outage in code, which etcdsim cannot
- * see. So the fault strikes while the applications run, if the test lasts long enough for that.
+ * see. So the fault starts while the applications run, if the test lasts long enough for that.
  */
 function takeDownInBody(subject: Subject, fault: Fields): Sabotage | undefined {
   const source = String(subject.body)

@@ -138,7 +138,7 @@ export function applyV2Request(
   }
   const draw = (low: number, high: number) => system.randomInt('listing-order', low, high)
   const result =
-    refuseDirectoryUpdate(store, request, system) ??
+    rejectDirectoryUpdate(store, request, system) ??
     applyToStore(store, request, { nowUs: system.wallClock(), draw })
   const { index } = store
   if (result.kind === 'event' && method !== 'QGET')
@@ -150,7 +150,7 @@ export function applyV2Request(
  * Fails the update of a directory's TTL where the release cannot do it. The statistics count a
  * success. Source: etcd v3.5.30, v2store/store.go, Update.
  */
-function refuseDirectoryUpdate(
+function rejectDirectoryUpdate(
   store: Store,
   request: V2LogRequest,
   system: System,

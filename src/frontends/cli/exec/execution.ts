@@ -104,8 +104,8 @@ const IDLE_CHECK_MS = 50
 const MAX_UTILIZATION = 0.5
 
 /**
- * Resolves once this process is idle for much of the time. Another run on a busy event loop would
- * slow down all clusters, until their clients time out without any fault.
+ * Resolves once the event loop is idle for more than half of the time. Starting another run on a
+ * busy event loop would slow down all clusters, until their clients time out without any fault.
  */
 async function waitForSpareTime(signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {

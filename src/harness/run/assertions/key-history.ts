@@ -28,7 +28,7 @@ export function checkNeverWritten(
   const applied = listApplied(view).filter(({ t }) => t <= until)
   if (applied.some(({ action }) => isOpaqueTraffic(action))) return undefined
   const assertions = view.scenario.expect.flatMap((expectation) => expectation.assertions)
-  // The absence is one half of a comparison of the states before and after a write.
+  // If another assertion expects a value for the key, this one checks the state before the write.
   if (assertions.some((one) => one.kind === 'store' && one.key === key && one.value !== null))
     return undefined
   const writes = [...collectOutcomes(view.eventsOfKind(REQUEST_EVENT_KINDS)).values()].filter(
@@ -40,14 +40,14 @@ export function checkNeverWritten(
     const reason = `nothing writes ${key} until ${formatTimeMs(first.sentAt)}`
     return { reason, hint: 'Check the key after the write, or also assert the value that it gets.' }
   }
-  const hadChance = writes.some(
+  const mayHaveBeenWritten = writes.some(
     (write) =>
       write.sentAt <= until &&
       (!hasFailed(write) ||
         assertions.some((one) => 'id' in one && one.id === write.action.id) ||
         applied.some(({ t, action }) => t <= (write.endedAt ?? until) && isHarmful(action))),
   )
-  if (hadChance) return undefined
+  if (mayHaveBeenWritten) return undefined
   const hint = 'Correct the write, or assert its failure with `response`.'
   return { reason: `every write of ${key} had failed, without a fault`, hint }
 }

@@ -1,7 +1,9 @@
 // Free text cannot be checked against a list of what programs print. A misspelling under `never`
 // does harm only if the intended text occurs, though, and then the run shows the right spelling.
 
-/** Shorter words have too many neighbours. */
+/**
+ * Matches a word of at least five letters. A typo in a shorter word too often gives another word.
+ */
 const WORD = /[a-z]{5,}/gi
 
 /**

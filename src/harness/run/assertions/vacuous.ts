@@ -124,13 +124,14 @@ function checkEmptyRead(
   if (!('id' in assertion) || request === null) return undefined
   const isEmpty = assertion.kind === 'command' ? assertion.output === '' : assertion.status === 404
   const read = isEmpty || assertion.value === null ? findReadKey(request.action) : undefined
-  // A silent watch may show that it never connected, so it too needs only a well-spelt key.
+  // A watch that sees nothing may be meant to show that it never connected. Its key is therefore
+  // checked only for spelling, like that of a read.
   return read && createVocabulary(view).checkRead({ ...read, isWatch: false })
 }
 
 /**
- * Explains why the member list cannot become a part of itself. A list of one machine can also
- * result from a member that starts a cluster of its own.
+ * Explains why the member list cannot shrink to `machines`, if no step removes a member. A list of
+ * one machine is always possible, because a member can start a cluster of its own.
  */
 function checkShorterList(machines: readonly string[], view: RunView): Impossibility | undefined {
   const members = membersOf(view, null) ?? []

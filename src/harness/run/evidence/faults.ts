@@ -33,7 +33,7 @@ interface RunWithEffects {
   readonly reportedSteps: ReadonlySet<string>
 }
 
-/** The effects of which at least one must have touched something. */
+/** A group of effects. At least one of them must have touched something. */
 interface EffectGroup {
   /** Undefined for an action that is not from a step. */
   readonly step: ScenarioStep | undefined
@@ -45,8 +45,9 @@ export const markGenerated = (steps: readonly ScenarioStep[]): readonly Scenario
   steps.map(({ check: _, ...step }) => ({ ...step, isGenerated: true }))
 
 /**
- * Counts the faults, and reports the steps without `allow-failure` that had no effect. Generated
- * faults can take a step's target away, so they excuse the steps that could still act after them.
+ * Counts the faults, and reports the steps without `allow-failure` that had no effect. A generated
+ * fault can remove the target of a step, so a step is not reported if it could still have acted
+ * after the first generated fault.
  */
 export function examineFaults(input: {
   readonly simulation: RunWithEffects

@@ -1,5 +1,6 @@
-// A run passes only with evidence. Each file in this folder examines one kind of it, as a function
-// from an `EvidenceInput` to a `Finding`. verdict.ts calls them all.
+// A run passes only if there is evidence that it tested something. Each file in this folder
+// examines one kind of evidence, with a function from an `EvidenceInput` to a `Finding`. verdict.ts
+// calls them all.
 
 import type { SimTime } from '../../../base/time.ts'
 import type { ExpectationResult } from '../expectation-monitor.ts'
@@ -17,7 +18,7 @@ export interface EvidenceInput {
    * etcd come from applications that were already running, and do not show what the test expects.
    */
   readonly unattendedSince?: SimTime | undefined
-  /** In a test, the time at which it last read `world.leader` or `world.members`. */
+  /** The time at which a test last read `world.leader` or `world.members`. */
   readonly rolesReadAt?: SimTime | undefined
   /** True for a test of the library, whose body can check what the scenario does not. */
   readonly hasTestBody?: boolean

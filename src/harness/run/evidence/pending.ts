@@ -1,5 +1,5 @@
-// "Nothing is pending": every step has run. The `StepMonitor` reports the requests and joins that
-// have started but not ended.
+// Evidence that every step has run. The `StepMonitor` reports the requests and joins that have
+// started but not ended.
 
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatPattern } from '../../../world/runtime/pattern.ts'

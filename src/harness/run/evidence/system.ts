@@ -1,6 +1,6 @@
-// "The system ran": no etcd exited with an error, the cluster formed and was still running at the
-// end, and every workload finished. asserted-failures.ts decides whether a scenario asserts the
-// opposite.
+// Evidence that the system ran: no etcd exited with an error, the cluster formed and was still
+// running at the end, and every workload finished. A scenario may also expect an exit or an outage;
+// asserted-failures.ts decides whether it does.
 
 import { formatDuration } from '../../../base/text/duration.ts'
 import { formatNameList } from '../../../base/text/name-list.ts'

@@ -1,5 +1,6 @@
-// A scenario must check what its faults did: something follows each fault, and a quorum that is lost
-// at the end is asserted. A test's body can check both in code, so these rules do not apply to it.
+// A scenario must check what its faults did: a request or an expectation must follow the last
+// fault, and if the cluster ends without a quorum, an expectation must say so. A test's body can
+// check both in code, so these rules do not apply to it.
 
 import { isCutOff } from '../../../analysis/health/health-problems.ts'
 import { formatAction } from '../../../analysis/render/format-action.ts'

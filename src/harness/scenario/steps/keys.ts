@@ -122,7 +122,7 @@ const watch = z
   })
   .describe('Waits for the next change of a key. To see every change, use `etcdctl: watch KEY`.')
 
-/** The fields of any of the four steps. */
+/** The fields of a `put`, `get`, `delete` or `watch` step. */
 type KeyStep = z.output<typeof put> &
   z.output<typeof get> &
   z.output<typeof remove> &
@@ -217,7 +217,10 @@ export const KEY_STEPS = {
   watch: defineKeyStep('watch', watch),
 }
 
-/** Converts an action to one of the four steps. Returns undefined if none of them resolves to it. */
+/**
+ * Converts an action to a `put`, `get`, `delete` or `watch` step. Returns undefined if no such step
+ * resolves to the action.
+ */
 export function serializeKeyStep(action: Action, context: SerializeContext): object | undefined {
   if (action.kind === 'request') return serializeV2(action, context)
   if (action.kind !== 'etcdctl' || action.keyRequest === undefined) return undefined

@@ -152,7 +152,7 @@ it.each([
   expect(failures.map(({ received }) => received)).toEqual(reasons)
 })
 
-it('names the ports of etcd if a firewall blocks another one in vain', () => {
+it('names the ports of etcd if a firewall blocks only an unused port', () => {
   expect(reasonsOf([{ firewall: { port: 2380 } }], { 'etcd-version': '0.4' })).toEqual([
     expect.stringContaining('etcd 0.4 uses 4001 and 7001'),
   ])
