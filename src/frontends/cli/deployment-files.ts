@@ -46,7 +46,12 @@ export async function readInput(
   }
   if (size > MAX_INPUT_SIZE) {
     const message = `The input is larger than ${MAX_INPUT_SIZE / 1_048_576} MiB.`
-    throwIssue({ code: 'FILE_TOO_LARGE', file, message, hint: 'Pass the end of the log.' })
+    throwIssue({
+      code: 'FILE_TOO_LARGE',
+      file,
+      message,
+      hint: 'Pass only the last part of the log, as `tail` prints it.',
+    })
   }
   if (size === 0 && path === '-') throwNoInput()
   return toSource(file, decodeUtf8Lossless(Buffer.concat(chunks)))

@@ -157,7 +157,7 @@ function rejectUncertainFailure(
   throwNotUnderstood(
     first.at,
     first.message,
-    'Pass the settings that etcd finally gets, as one file of ETCD_* variables for each member, or describe the steps in a scenario.',
+    'Write the settings with which each member really starts into a file of ETCD_* variables and pass those files, or describe the steps in a scenario.',
   )
 }
 

@@ -261,7 +261,7 @@ const assertionFields = {
     .boolean()
     .optional()
     .describe(
-      'Whether the intended members form one cluster with one leader, and each can commit a write. Removed members, proxies and unused spares are not intended.',
+      'Whether the intended members form one cluster with one leader, and each can commit a write. Removed members, proxies and unused spares do not count as intended members.',
     ),
   leader: machineNameSchema
     .optional()

@@ -42,7 +42,7 @@ longTest('rejects a command whose failure needs no fault', async () => {
 
   const { code, err } = await etcdsim('exec', '--jobs', '1', ...node(passesOnce))
 
-  expect([code, err]).toEqual([2, expect.stringContaining('It passed alone')])
+  expect([code, err]).toEqual([2, expect.stringContaining('passed when it ran alone')])
 })
 
 longTest(

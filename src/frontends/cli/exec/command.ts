@@ -281,7 +281,7 @@ function endWithoutRuns(reporter: Reporter): false {
 }
 
 const OVERLAP_HINT =
-  'It passed alone. If its runs share a port or a file, pass --jobs 1. Otherwise it is flaky.'
+  'The command passed when it ran alone. If concurrent runs share a port or a file, pass --jobs 1. Otherwise the command is flaky.'
 
 /** @throws {SimError} EXEC_NO_REQUEST, EXEC_FAILS_WITHOUT_FAULTS. */
 function requirePassWithoutFaults(
