@@ -49,7 +49,9 @@ export type Symptom = Fact & { readonly machine: string } & (
         readonly start: EtcdStart
         /** The time of each exit. There are several if etcd was restarted. */
         readonly exitTimes: readonly SimTime[]
-        /** The etcd that has started since, if it is still running. It does not serve yet. */
+        /**
+         * The etcd that was started after the last exit, if it is running but does not serve yet.
+         */
         readonly running: EtcdStart | undefined
       }
     /**

@@ -153,7 +153,10 @@ export class StepRunner {
 
 const isJoin = ({ actions }: ScenarioStep): boolean => actions.some(({ kind }) => kind === 'join')
 
-/** A scenario without a `duration` ends at `MAX_DURATION_US`, as its `always` and `never` do. */
+/**
+ * Returns the later of two times, but ignores `MAX_DURATION_US`. That time stands for the end of a
+ * scenario without a `duration`, and for the deadlines of its `always` and `never` expectations.
+ */
 const laterIfFinite = (latest: SimTime, time: SimTime): SimTime =>
   time < MAX_DURATION_US ? Math.max(latest, time) : latest
 

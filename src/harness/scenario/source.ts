@@ -38,7 +38,10 @@ export class ScenarioSource {
     return text
   }
 
-  /** Returns the arguments with which `parseScenario` reads these texts in place of the originals. */
+  /**
+   * Returns the arguments for `parseScenario` that read the scenario with some files replaced.
+   * @param patched The new text of each replaced file, by path.
+   */
   withFiles(patched: ReadonlyMap<string, string>): readonly [text: string, options: FileAccess] {
     const textOf = (path: string) => patched.get(path) ?? this.texts.get(path)
     return [textOf(this.file) ?? '', { ...this.options, read: (name) => textOf(this.pathOf(name)) }]

@@ -52,7 +52,7 @@ export interface KeyRevision {
 export type Expirable =
   | { readonly kind: 'history' }
   | { readonly kind: 'auth-tokens' }
-  /** The lease of the oldest leased key with a prefix, which has one character per byte. */
+  /** The lease of the oldest leased key that starts with `prefix`, which is a byte string. */
   | { readonly kind: 'lease'; readonly prefix: string }
 
 /** A read-only view of a running etcd member, for expectations and tests. */

@@ -85,7 +85,9 @@ export class TestProcess extends AppProcess {
     if (!isDone()) await scheduler.runUntil(by, isDone)
   }
 
-  /** Records a call of the world, which lets time pass up to a limit of its own. */
+  /**
+   * Records a call of a `World` method, which advances time under its own limit until it settles.
+   */
   trackCall(settled: Promise<void>): void {
     this.runningCalls += 1
     void settled.then(() => {
@@ -120,7 +122,9 @@ export function currentTest(): TestProcess | undefined {
   return process instanceof TestProcess ? process : undefined
 }
 
-/** Whether a process is that of a test which has ended without a failure. */
+/**
+ * Returns true if the process ran the body of a test, and that test has ended without a failure.
+ */
 export const hasPassed = ({ isTest, isAlive, runtime }: AppProcess): boolean =>
   isTest && !isAlive && runtime.scheduler.failure === undefined
 

@@ -71,7 +71,10 @@ function listOutdatedSnapshots(run: Simulation): readonly RecordOf<'raft.snapsho
 /** The invariants that a member violates when its log and store go back to an earlier index. */
 const ROLLBACK_INVARIANTS = ['committed-entries-durable', 'indexes-increase', 'v2-watch-reliable']
 
-/** The receiver of an outdated snapshot panics over it, or goes back to it. */
+/**
+ * Returns true if a member failed because it received an outdated snapshot: it either panicked, or
+ * rolled its state back to that snapshot.
+ */
 function isDamageByOutdatedSnapshot(run: Simulation, failure: FailureFacts): boolean {
   const { kind, name, data, at, expectation, signature } = failure
   const snapshots = listOutdatedSnapshots(run)
