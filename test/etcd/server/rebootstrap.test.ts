@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { runOnBareMachines, start } from './bare-cluster.ts'
+import { etcdctl, journalOf, runOnBareMachines, start } from './bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3'] as const
 const startAll = ALL.map((machine, index) => ({ at: `${index}s`, ...start(machine, ALL) }))
@@ -92,6 +92,26 @@ test('removing the last member panics before the client gets a response', () => 
   })
 
   expect(run.verdict).toEqual({ kind: 'passed' })
+})
+
+test('a learner panics under --force-new-cluster, but runs again without the flag', () => {
+  const both = ['m1', 'm2']
+  const joins = { env: { ETCD_INITIAL_CLUSTER_STATE: 'existing' } }
+  const run = runOnBareMachines(both, {
+    steps: [
+      { at: '0s', ...start('m1', ['m1']) },
+      etcdctl('6s', 'member add m2 --learner --peer-urls=http://10.10.10.2:2380'),
+      { at: '7s', ...start('m2', both, joins) },
+      { at: '10s', kill: both },
+      { at: '11s', ...start('m2', both, { args: ['--force-new-cluster'] }) },
+      { at: '14s', ...start('m2', both) },
+    ],
+    duration: '18s',
+  })
+
+  const [forced, plain] = journalOf(run, 'm2').split('restarting member')
+  expect(forced).toContain('panic: removed all voters')
+  expect(plain).not.toContain('panic')
 })
 
 test('a member learns about new members from a snapshot', () => {

@@ -449,10 +449,10 @@ export function forceNewCluster(
   if (loaded.snapshot !== null) storage.applySnapshot(loaded.snapshot)
   const entries = [...kept, ...removals]
   storage.append(entries)
-  const hardState = { term, vote, commit: commit + removals.length }
-  storage.setHardState(hardState)
+  storage.setHardState({ term, vote, commit: commit + removals.length })
   const [metadata = {}] = system.disk.records(walFile(config))
-  system.disk.rewrite(walFile(config), [metadata, ...entries, hardState])
+  // The new commit index reaches the WAL only with the next HardState, after an election.
+  system.disk.rewrite(walFile(config), [metadata, ...entries, loaded.storage.hardState])
   system.disk.flush()
   return { ...loaded, storage }
 }
