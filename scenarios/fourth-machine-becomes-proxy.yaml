@@ -44,6 +44,6 @@ narration:
     text: After a reboot, m4's etcd fails to start. Its data directory holds both a member directory, left by the join attempt, and a proxy directory.
     when: { kind: action.applied, action.kind: reboot }
     clauses:
-      - { text: fails to start, when: { kind: process.exited, machine: m4, code: 1 } }
+      - { text: fails to start, when: { kind: journal.line, machine: m4, text: { contains: invalid datadir } } }
 takeaway: Up to etcd 3.5, a machine beyond the initial cluster size becomes a proxy by default. It never replaces a failed member.
 duration: 60s

@@ -25,13 +25,12 @@ narration:
     text: In m2's cloud-config, one line is indented by an extra space.
     when: { kind: machine.powered-on, machine: m2 }
   - step: 3
-    text: The YAML fails to parse, so none of it is applied. m2 boots, but etcd never starts.
-    when: { kind: config.rejected, machine: m2 }
-    claims: [coreos/invalid-config]
+    text: The YAML fails to parse, so none of it is applied, and etcd never starts. The only clue is in the coreos-cloudinit log, which names line 9 for the error in line 10.
+    when: { kind: journal.line, machine: m2, text: { contains: Failed to parse user-data } }
+    claims: [coreos/invalid-config, coreos/log-names-the-line]
   - step: 4
-    text: m3 joins as if m2 did not exist. The only clue is in the coreos-cloudinit log on m2, which names line 9 for the error in line 10.
+    text: m3 joins as if m2 did not exist.
     when: { kind: machine.powered-on, machine: m3 }
-    claims: [coreos/log-names-the-line]
     clauses:
       - { text: m3 joins, when: { kind: cluster.join-accepted, machine: m3 } }
 takeaway: One indentation error can prevent the whole cloud-config from being applied.

@@ -6,7 +6,7 @@ seed: "1"
 start: 2025-08-10T14:00:00Z
 cluster: { size: 3, boot-at: [0s, 4s, 8s], user-data: user-data/v3-discovery.butane.yaml }
 steps:
-  - { at: 3s, etcdctl: { run: put message early, from: m1, timeout: 1s }, as: too-early }
+  - { at: 2.5s, etcdctl: { run: put message early, from: m1, timeout: 1s }, as: too-early }
   - { at: 15s, etcdctl: { run: put message hello, from: m1 }, as: write }
   - { at: 16s, etcdctl: { run: get message --print-value-only, from: m3 }, as: read }
 expect:

@@ -37,7 +37,7 @@ narration:
     text: Nothing is logged. etcd starts with the address :4001, a port without a host.
     when: { kind: process.started, machine: m2, program: etcd }
   - step: 4
-    text: etcd rejects the address and exits. systemd restarts it every ten seconds.
+    text: etcd rejects the address and exits. systemd restarts it ten seconds after each exit.
     when: { kind: process.exited, machine: m2 }
   - step: 5
     text: m3 also uses a config drive, but its cloud-config has a literal IP address instead of the variable.

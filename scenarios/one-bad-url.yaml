@@ -56,11 +56,13 @@ narration:
   - step: 2
     text: m4 has a new address. A script updates its peer URL to 10.10.10.4:2380, without http://. etcd accepts the update.
     when: { kind: action.applied, action.id: move }
+    clauses:
+      - { text: accepts the update, when: { kind: member.updated } }
   - step: 3
     text: m1, m2 and m3 crash one after another. Only m4, the member with the invalid URL, keeps running.
     when: { kind: process.exited, program: etcd }
   - step: 4
-    text: The operator restarts the three. The invalid URL is in their logs, so each crashes again once it applies that entry. The majority (the quorum) is lost, and the cluster must be restored from a snapshot.
+    text: The operator restarts the three. The invalid URL is in their logs, so a member crashes again as soon as it applies that entry. The majority (the quorum) is lost, and the cluster must be restored from a snapshot.
     when: { kind: process.started, machine: m1, program: etcd }
 takeaway: A single bad request to the members API can take down a cluster. Change membership with `etcdctl`, and keep backups.
 duration: 25s

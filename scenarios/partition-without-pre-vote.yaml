@@ -25,7 +25,7 @@ narration:
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: A network partition isolates $lone. It starts one election after another, and each raises its term.
+    text: A network partition isolates $lone. It starts one election after another, of which the diagram shows the first. Each raises its term.
     when: { kind: action.applied, action.kind: partition }
     clauses:
       - { text: one election after another, when: { kind: raft.became-candidate, machine: lone } }

@@ -54,7 +54,7 @@ narration:
     text: $other comes back, which restores the quorum. $head has the longer log, so only $head can win the election.
     when: { kind: machine.powered-on, machine: other, boot: 2 }
   - step: 6
-    text: $head replicates its uncommitted entry. The write that timed out is committed after all.
+    text: $head replicates its uncommitted entry, because $other accepts no later entry without it. The write that timed out is committed after all.
     when: { kind: raft.became-leader, machine: head }
     replication: true
     clauses:

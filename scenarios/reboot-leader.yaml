@@ -22,7 +22,7 @@ expect:
   - { never: { event: { kind: raft.became-leader } }, since: 14s }
 narration:
   - step: 1
-    text: $old is the leader for one term. Terms number the elections. Ten times a second, it sends its followers a heartbeat.
+    text: $old has won an election and is the leader. Each election starts a new, numbered term. Ten times a second, $old sends its followers a heartbeat.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2

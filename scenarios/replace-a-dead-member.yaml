@@ -90,7 +90,7 @@ narration:
     text: The operator accidentally tries to remove the healthy m2. That is rejected, because m1 and the failed m3 would have no majority (quorum).
     when: { kind: action.applied, action.id: remove-a-living-one }
   - step: 5
-    text: So the failed member is removed first. Its member ID is never reused.
+    text: So the failed member is removed first. Its member ID is never reused, and a request for that ID now gets HTTP 410 (Gone).
     when: { kind: action.applied, action.id: remove-the-dead-one }
   - step: 6
     text: m4 is started before it has been added. Its --initial-cluster does not match the member list, so it exits.

@@ -30,7 +30,7 @@ narration:
     text: etcd requests a discovery URL that does not exist and gets HTTP 404.
     when: { kind: http.requested, machine: m1 }
   - step: 4
-    text: Discovery fails, so etcd exits. systemd restarts it every ten seconds.
+    text: Discovery fails, so etcd exits. systemd restarts it ten seconds after each exit.
     when: { kind: discovery.failed, machine: m1 }
   - step: 5
     text: m2 has the same cloud-config, and its etcd exits too.

@@ -68,7 +68,7 @@ narration:
     text: Two more visitors arrive. Now each server writes in a transaction that checks that /visitors is unchanged since its read (compare-and-swap).
     when: { kind: action.applied, action.id: first }
   - step: 5
-    text: The first transaction succeeds. The second fails its comparison, so that server reads 9 and writes 10.
+    text: The first transaction succeeds. The second fails its comparison and returns the current value instead, so that server writes 10.
     when: { kind: etcdctl.exited, id: second }
     clauses:
       - { text: writes 10, when: { kind: etcdctl.exited, id: again } }

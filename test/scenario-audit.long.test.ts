@@ -46,9 +46,8 @@ const MISCONFIGURED: Readonly<Record<string, readonly string[]>> = {
     'no-private-address',
     'started-too-early',
     'token-placeholder',
-    'wrong-peer-address-first',
-    'wrong-peer-address-second',
-    'wrong-peer-address-third',
+    'unreachable-member',
+    'wrong-peer-address',
   ],
   'new-cluster-v2-discovery': [
     'custom-variables-missing',

@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { ArrowRow, CollapsedRow, WalkRow } from './walk/row.ts'
 
-/** A failed request, or a request to the discovery service followed by its response. */
+/** A request and its response or failure, or a failure whose request has no row. */
 type Exchange = readonly [ArrowRow, ...ArrowRow[]]
 
 /**
@@ -27,7 +27,7 @@ export function collapseRetries(rows: readonly WalkRow[]): readonly WalkRow[] {
       continue
     }
     const series = openSeries.get(row.actor)
-    if (series?.every((other) => isFailed(other) === isFailed(exchange))) series.push(exchange)
+    if (series?.every((other) => kindOf(other) === kindOf(exchange))) series.push(exchange)
     else {
       const started = [exchange]
       openSeries.set(row.actor, started)
@@ -56,7 +56,7 @@ function findExchanges(rows: readonly WalkRow[]): ReadonlyMap<WalkRow, Exchange>
     if (request !== undefined && (row.isFailed ? row.to : row.from) === request.to) {
       for (const part of [request, row]) exchanges.set(part, [request, row])
     } else if (row.isFailed) exchanges.set(row, [row])
-    else if (row.style === 'registry' && row.from === row.actor) requests.set(row.actor, row)
+    else if (row.from === row.actor) requests.set(row.actor, row)
   }
   return exchanges
 }
@@ -65,15 +65,21 @@ function findExchanges(rows: readonly WalkRow[]): ReadonlyMap<WalkRow, Exchange>
 const keyOf = (exchange: Exchange): string =>
   exchange.map(({ from, to, label }) => `${from} ${to} ${label.at(-1)}`).join('\n')
 
-const isFailed = (exchange: Exchange): boolean => exchange.some((row) => row.isFailed)
+function kindOf(exchange: Exchange): 'failed' | 'discovery' | 'peer' {
+  if (exchange.some(({ isFailed }) => isFailed)) return 'failed'
+  return exchange[0].style === 'registry' ? 'discovery' : 'peer'
+}
 
 function summarize(series: readonly Exchange[], { t, actor }: ArrowRow): CollapsedRow {
   const summary = { kind: 'collapsed', t, rows: series.flat() } as const
   const requests = series.map(([request]) => request)
-  if (series.some(isFailed)) {
-    const peers = formatNameList([...new Set(requests.map(({ to }) => to))].sort())
+  const peers = formatNameList([...new Set(requests.map(({ to }) => to))].sort())
+  const kinds = series.map(kindOf)
+  if (kinds.includes('failed')) {
     return { ...summary, text: `${actor} fails ${series.length} more times to reach ${peers}` }
   }
+  if (kinds.includes('peer'))
+    return { ...summary, text: `${actor} repeats its requests to ${peers}` }
   return requests.every(({ isRegistration }) => isRegistration === true)
     ? { ...summary, text: `${actor} registers ${series.length} more times` }
     : { ...summary, text: `${actor} repeats its discovery requests` }

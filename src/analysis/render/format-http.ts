@@ -215,10 +215,10 @@ type CallResponse = Pick<HttpResponded, 'status' | 'headers' | 'body' | 'grpcPre
 /** Longer values are truncated or omitted. */
 const MAX_VALUE_LENGTH = 30
 
-/** Returns the body if it is one short line of text, otherwise `OK`. */
+/** Returns the body if it is one short line of printable ASCII, otherwise `OK`. */
 const shortText = (body: string): string => {
   const text = body.trim()
-  return /^[^\n]*[a-z][^\n]*$/i.test(text) && text.length <= MAX_VALUE_LENGTH ? text : 'OK'
+  return /^[ -~]*[a-z][ -~]*$/i.test(text) && text.length <= MAX_VALUE_LENGTH ? text : 'OK'
 }
 
 /**

@@ -139,6 +139,10 @@ export function formatNarratedEvent(event: TraceEvent): string | undefined {
       return `log: ${summarizeJsonLogLine(event.text) ?? event.text.replace(/^.*? \| /, '')}`
     case 'cluster.join-failed':
       return `cannot join via ${event.via}`
+    case 'cluster.version-changed':
+      return `cluster version ${event.clusterVersion}`
+    case 'member.updated':
+      return `updates a peer URL to ${event.peerUrl}`
     case 'raft.appended':
       return 'appends the entry'
     case 'raft.voted':

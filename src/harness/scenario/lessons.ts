@@ -30,7 +30,6 @@ export const LESSONS: readonly Lesson[] = [
       'late-joiner',
       'thirty-machines',
       'own-discovery-service',
-      'reboot-all',
       'dead-cluster',
       'token-state-without-cluster',
       'wiped-disk-same-name',
@@ -55,15 +54,13 @@ export const LESSONS: readonly Lesson[] = [
     title: 'Peer addresses and firewalls',
     scenarios: [
       'firewall',
-      'wrong-peer-address-first',
-      'wrong-peer-address-second',
-      'wrong-peer-address-third',
+      'wrong-peer-address',
+      'unreachable-member',
       'loopback-address',
       'bind-address',
       'listening-ports',
       'several-peer-urls',
       'service-unreachable',
-      'service-unreachable-reboot',
     ],
   },
   {
@@ -122,8 +119,8 @@ export const LESSONS: readonly Lesson[] = [
 const RELATED_LESSON_SCENARIOS: ReadonlyMap<string, string> = new Map([
   ['thirty-machines-v2-discovery', 'fourth-machine-becomes-proxy'],
   ['service-unreachable-v2-discovery', 'service-unreachable'],
-  ['service-hanging-v2-discovery', 'service-unreachable'],
-  ['two-regions-v2-discovery', 'wrong-peer-address-third'],
+  ['reboot-all', 'reboot-without-discovery'],
+  ['two-regions-v2-discovery', 'unreachable-member'],
 ])
 
 /** Pairs of scenarios that show the same situation in etcd 0.4 and 3.5. */

@@ -440,7 +440,9 @@ const narrationStep = z.strictObject({
   replication: z
     .literal(true)
     .optional()
-    .describe('Shows how the log entries of this step are appended, acknowledged and committed.'),
+    .describe(
+      'Shows the Raft messages with which the log entries of this step are replicated, each once and at its time of arrival, and when the entries are committed. Heartbeats and votes are left out, and a saved trace has no Raft messages.',
+    ),
   claims: z
     .array(z.enum(CLAIMS.map(({ id }) => id)))
     .min(1)

@@ -7,7 +7,7 @@ import { abbreviateHost } from '../format-http.ts'
 import { findFittingLabel, type Label } from '../label.ts'
 import { Line, type LineLayout, wrapText } from '../line.ts'
 import type { WalkMachine } from './options.ts'
-import { type ArrowRow, type MarkerRow, OPERATOR } from './row.ts'
+import { type ArrowRow, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
 import { formatTimeColumn } from './text-rows.ts'
 
 /** Lanes do not spread beyond this column. */
@@ -24,11 +24,6 @@ export interface Lanes {
   /** The column of each lane by name, left to right. */
   readonly columns: ReadonlyMap<string, number>
   readonly labels: ReadonlyMap<string, string>
-  /**
-   * The addresses that arrows abbreviate as the lane headers do. Empty unless the machines'
-   * addresses differ only in the last octet.
-   */
-  readonly abbreviated: ReadonlySet<string>
   /** Exclusive right edge of the diagram. */
   readonly end: number
   readonly maxTime: SimTime
@@ -55,8 +50,6 @@ export function planLanes(
   const end = Math.min(layout.width, MAX_WIDTH)
   const spacing = Math.floor((end - left) / names.length)
   if (spacing < MIN_SPACING) return undefined
-  const addresses = machines.map(({ ip }) => ip).filter((ip) => ip !== '')
-  const subnets = new Set(addresses.map((ip) => ip.slice(0, ip.lastIndexOf('.'))))
   return {
     layout,
     columns: new Map(names.map((name, position) => [name, left + position * spacing])),
@@ -67,7 +60,6 @@ export function planLanes(
           [name, ip === '' ? name.replace(/^.*-/, '-') : `${name} ${abbreviateHost(ip)}`] as const,
       ),
     ]),
-    abbreviated: new Set(subnets.size === 1 ? addresses : []),
     end,
     maxTime,
     powered: new Set(names.filter((name) => name === OPERATOR || isDiscoveryHost(name))),
@@ -80,6 +72,27 @@ export interface LanePlan {
   /** Whether to draw a lane for the client outside the scenario's machines. */
   readonly hasClient: boolean
   readonly maxTime: SimTime
+}
+
+const IPV4_ADDRESS = /\d+(?:\.\d+){3}/g
+
+/**
+ * Abbreviates the addresses in all arrows as the lane headers do, however much room an arrow has.
+ * Changes nothing if the machines and arrows have addresses that differ before the last octet.
+ */
+export function abbreviateAddresses(
+  rows: readonly WalkRow[],
+  machines: readonly WalkMachine[],
+): readonly WalkRow[] {
+  const labels = rows.flatMap((row) => (row.kind === 'arrow' ? row.label : []))
+  const addresses = [...machines.map(({ ip }) => ip), ...labels].join().match(IPV4_ADDRESS) ?? []
+  if (new Set(addresses.map((ip) => ip.slice(0, ip.lastIndexOf('.')))).size > 1) return rows
+  const abbreviate = (text: string): string => text.replace(IPV4_ADDRESS, abbreviateHost)
+  return rows.map((row) => {
+    if (row.kind !== 'arrow') return row
+    const [first, ...others] = row.label
+    return { ...row, label: [abbreviate(first), ...others.map(abbreviate)] }
+  })
 }
 
 export function renderLaneHeader(lanes: Lanes): string {
@@ -179,17 +192,9 @@ function endOfRoom(lanes: Lanes, column: number): number {
   return lanes.layout.width
 }
 
-/** Gives a machine's address one spelling in all arrows, however much room they have. */
-function abbreviateAddresses({ abbreviated }: Lanes, [first, ...others]: Label): Label {
-  const abbreviate = (text: string): string =>
-    text.replace(/\d+(\.\d+){3}/g, (host) => (abbreviated.has(host) ? abbreviateHost(host) : host))
-  return [abbreviate(first), ...others.map(abbreviate)]
-}
-
 /** Draws an arrow and returns the continuation lines of its label. */
 function putArrow(lanes: Lanes, line: Line, row: ArrowRow): readonly Line[] {
-  const { style } = row
-  const label = abbreviateAddresses(lanes, row.label)
+  const { label, style } = row
   const from = lanes.columns.get(row.from)
   const to = lanes.columns.get(row.to)
   if (from === undefined || to === undefined) {

@@ -17,7 +17,14 @@ import { collapseRetries } from '../collapse-retries.ts'
 import { type LineLayout, wrapText } from '../line.ts'
 import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
 import { renderDiagnosisFooter, renderFooter, renderNoDiagnosisFooter } from './footer.ts'
-import { type Lanes, planLanes, renderLaneHeader, renderLaneRow, updateLanePower } from './lanes.ts'
+import {
+  abbreviateAddresses,
+  type Lanes,
+  planLanes,
+  renderLaneHeader,
+  renderLaneRow,
+  updateLanePower,
+} from './lanes.ts'
 import type { WalkOptions } from './options.ts'
 import { OPERATOR, type WalkRow } from './row.ts'
 import { buildWalkRows } from './rows.ts'
@@ -86,7 +93,8 @@ export function renderWalkSections(
     planLanes(layout, { ...plan, hasClient }) ?? planLanes(layout, { ...plan, hasClient: false })
   const timeOf = new Map(all.map(({ seq, t }) => [seq, t]))
   const drawing = { layout, lanes, maxTime, expandHint: options.expandHint }
-  const body = (options.expandHint === null ? rows : collapseRetries(collapseBootstrap(rows))).map(
+  const shown = options.expandHint === null ? rows : collapseRetries(collapseBootstrap(rows))
+  const body = (lanes === undefined ? shown : abbreviateAddresses(shown, machines)).map(
     (row): WalkthroughBlock => {
       if (row.kind !== 'step') return { kind: 'row', t: row.t, lines: renderRow(drawing, row) }
       const lines = stepLines(layout, row.step, options.explain)

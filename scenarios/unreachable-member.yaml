@@ -1,4 +1,4 @@
-title: The third machine advertises an unreachable peer address
+title: A machine joins with a peer address that the leader cannot reach
 description: One of three members is unreachable. For a long time the cluster looks healthy.
 source: CoreOS cluster discovery, "Setting Peer Addresses Correctly"
 etcd-version: "0.4"
@@ -36,7 +36,7 @@ narration:
     text: m3 is in another region and advertises a private peer address.
     when: { kind: machine.powered-on, machine: m3 }
   - step: 3
-    text: m3's join request is accepted anyway, and m3 logs that it has joined.
+    text: m3's join request is accepted anyway, because nothing tests the address.
     when: { kind: http.requested, machine: m3, path: /join }
     clauses:
       - { text: is accepted, when: { kind: cluster.join-accepted, machine: m3 } }
