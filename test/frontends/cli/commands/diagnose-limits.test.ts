@@ -162,7 +162,10 @@ describe('exits with 2 for', () => {
 test.each([
   ['a flag and its variable', unit('Environment=ETCD_NAME=a', 'ExecStart=/usr/bin/etcd --name=a')],
   ['a flag of etcd 3.3', unit('ExecStart=/usr/bin/etcd --ca-file=/ca.pem')],
-  ['a value that only older versions accept', 'name: a\ndata-dir: /d\ndiscovery-fallback: proxy\n'],
+  [
+    'a value that only older versions accept',
+    unit('ExecStart=/usr/bin/etcd --discovery-fallback=proxy'),
+  ],
 ])('%s fails only if the version is known', async (_, input) => {
   expect(await diagnose(input)).toEqual(outcome(2, /depends on the etcd version.*--etcd-version/))
   expect(await diagnose(input, '--etcd-version=3.6')).toEqual(outcome(1, 'Not healthy'))
