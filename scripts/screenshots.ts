@@ -17,26 +17,15 @@ interface Screenshot {
   readonly steps: number
   readonly isDark?: boolean
   readonly size?: { readonly width: number; readonly height: number }
-  /** Show only the stage and the caption. Default: the whole page. */
-  readonly isStageOnly?: boolean
 }
 
-const PHONE = { width: 390, height: 760 }
-const PLAYBACK = { size: { width: 1000, height: 700 }, isStageOnly: true }
+const PHONE = { width: 390, height: 844 }
 
 const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'playground-light', steps: 4 },
   { name: 'playground-dark', steps: 4, isDark: true },
-  ...[1, 2, 3, 4, 5, 6, 7].map((steps) => ({
-    name: `playground/step-${steps}`,
-    steps,
-    ...PLAYBACK,
-  })),
-  { name: 'playground/split-brain', hash: '#s=split-brain', steps: 6 },
-  { name: 'playground/thirty-machines', hash: '#s=thirty-machines', steps: 5 },
-  { name: 'playground/two-election-winners', hash: '#s=two-election-winners', steps: 3 },
-  { name: 'playground/raft-uncommitted', hash: '#s=leader-partition', steps: 3 },
-  { name: 'playground/raft-overwritten', hash: '#s=leader-partition', steps: 8, isDark: true },
+  { name: 'playground/split-brain', hash: '#s=split-brain&w=raft', steps: 12 },
+  { name: 'playground/raft-uncommitted', hash: '#s=leader-partition', steps: 4 },
   { name: 'playground/failure', hash: '#s=stale-token&b=assume-dead-means-new', steps: 0 },
   {
     name: 'playground/sandbox',
@@ -50,23 +39,13 @@ const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'playground/phone', steps: 4, size: PHONE },
 ]
 
-/** Hides the controls, the timeline and the dock. */
-const PLAYBACK_ONLY = `
-  .header, .timeline, .controls, .dock, .current-line, .note { display: none !important }
-  .page { display: block !important; height: 100dvh }
-  .stage { height: 520px }
-  .caption-bar { padding: 0 48px }
-  .caption { font-size: 28px !important; line-height: 40px !important }
-`
-
 async function capture(browser: Browser, screenshot: Screenshot): Promise<void> {
-  const { name, hash, steps, isDark, size = { width: 1280, height: 880 }, isStageOnly } = screenshot
+  const { name, hash, steps, isDark, size = { width: 1440, height: 900 } } = screenshot
   const { page } = await openPage(browser, hash, {
     viewport: size,
     colorScheme: isDark === true ? 'dark' : 'light',
   })
-  const font = ':root { --text: Inter, system-ui, sans-serif }'
-  await page.addStyleTag({ content: isStageOnly === true ? font + PLAYBACK_ONLY : font })
+  await page.addStyleTag({ content: ':root { --text: Inter, system-ui, sans-serif }' })
   for (let step = 0; step < steps; step += 1) await page.keyboard.press('ArrowRight')
   await page.locator('[aria-busy=true]').waitFor({ state: 'detached' })
   const image = await page.screenshot()

@@ -1,9 +1,10 @@
 // Builds docs/ into dist/docs. `npm run docs` builds the playground before, and the API reference after.
 
-import { cpSync, readFileSync, statSync } from 'node:fs'
+import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type DefaultTheme, defineConfig, type MarkdownRenderer } from 'vitepress'
+import { HELP_LINK } from '../../src/frontends/web/embedded.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const DOCS = join(ROOT, 'docs')
@@ -89,7 +90,9 @@ export default defineConfig({
     sidebar: readSidebar(),
   },
   buildEnd({ outDir }) {
-    cpSync(join(ROOT, 'dist/playground.html'), join(outDir, 'playground.html'))
+    const page = readFileSync(join(ROOT, 'dist/playground.html'), 'utf8')
+    const helpLink = '<link rel="help" href="guide/playground.html">'
+    writeFileSync(join(outDir, 'playground.html'), page.replace(HELP_LINK, helpLink))
     for (const file of linkedFiles) cpSync(file, join(outDir, publishedPathOf(file)))
   },
 })

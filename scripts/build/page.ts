@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
+import { HELP_LINK } from '../../src/frontends/web/embedded.ts'
 import type { Lesson } from '../../src/frontends/web/lesson.ts'
 import { play } from '../../src/frontends/web/play.ts'
 import type { ScenarioLibrary } from '../../src/frontends/web/run-spec.ts'
@@ -35,6 +36,7 @@ export async function buildPage(): Promise<string> {
     '<meta name="viewport" content="width=device-width"><title>etcdsim</title>',
     // An empty icon keeps the browser from requesting /favicon.ico.
     '<link rel="icon" href="data:,">',
+    HELP_LINK,
     `<style>${style.text}</style><body><div id="app"></div><script>${inScript(ui.text)}</script>`,
     `<script type="text/plain" id="engine">${gzipSync(engine.text).toString('base64')}</script>`,
     `<script type="text/plain" id="third-party-notices">\n${inScript(notices)}\n</script></html>`,

@@ -62,6 +62,18 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
   expect(errors).toEqual([])
 })
 
+test('shows both clusters of a split brain and the banner on a phone, without scrolling', async () => {
+  const { page } = await openPage(browser, '#s=split-brain&w=raft', { viewport: PHONE })
+  await page.keyboard.press('End')
+  const stage = page.locator('.stage')
+
+  expect(await stage.getByRole('group', { name: /^cluster \d$/ }).count()).toBe(2)
+  expect(await stage.locator('.violation').textContent()).toContain('split-brain')
+  expect(
+    await stage.evaluate((element) => element.scrollHeight - element.clientHeight),
+  ).toBeLessThanOrEqual(1)
+})
+
 test('follows the steps from the registry to the membership handoff of etcd 0.4', async () => {
   const { page } = await openPage(browser)
   const stages = page.getByRole('group', { name: 'add member m2' }).locator('.done')

@@ -34,6 +34,9 @@ describe.runIf(hasSite)('the documentation site', () => {
 
     expect(targets).toContain(join(SITE, 'playground.html'))
     expect(targets).toContain(join(SITE, 'api/index.html'))
+    expect(readFileSync(join(SITE, 'playground.html'), 'utf8')).toContain(
+      '<link rel="help" href="guide/playground.html">',
+    )
     expect([...new Set(targets)].filter((file) => !existsSync(file))).toEqual([])
   })
 

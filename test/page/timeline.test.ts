@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -76,6 +77,7 @@ test.each(['new-cluster', 'reboot-leader'])(
     const simulation = Simulation.start(scenario)
     const hasTerms = await page.evaluate<boolean>('etcdsim.currentRun.value.playback.hasTerms')
     expect(await page.getByTestId('m1').getAttribute('aria-label')).toBe('m1, off, boots at 0 s')
+    expect(await page.locator('.journal li').count()).toBe(0)
 
     for (const { step } of scenario.narration.steps) {
       await press(page, 'ArrowRight')
@@ -87,8 +89,9 @@ test.each(['new-cluster', 'reboot-leader'])(
       expect(rows.sort(), `list at step ${step}`).toEqual(registryKeys(simulation))
       const match = { units: ['etcd'], identifiers: [], executables: [], pids: [] }
       const printed = journalEntries(run.trace, { startUs, machine: focus, match })
-      const lines = printed.filter((line) => line.seq <= seq)
-      const pastLines = page.locator('.journal li:not(.later) button > span')
+      const isLast = step === scenario.narration.steps.length
+      const lines = printed.filter((line) => isLast || line.seq <= seq)
+      const pastLines = page.locator('.journal li button > span')
       const texts = await pastLines.allTextContents()
       expect(texts, `journal at step ${step}`).toHaveLength(lines.length)
       for (const [position, { line }] of lines.entries()) {
@@ -208,8 +211,9 @@ test('seeks to and highlights each journal line and message when clicked', async
     const events = await page
       .locator('.journal button')
       .evaluateAll((lines) => lines.map((line) => Number(line.getAttribute('data-event'))))
-    for (const [position, event] of events.entries()) {
-      await page.locator('.journal button').nth(position).click()
+    // Backwards, because seeking to a line hides the later ones.
+    for (const event of events.toReversed()) {
+      await page.locator(`.journal [data-event="${event}"]`).click()
       const { marked, shown } = await page.evaluate<Record<'marked' | 'shown', number[]>>(MARKED)
       expect(marked).toEqual([event])
       expect(event).toBeGreaterThan(shown[0] ?? 0)
@@ -219,11 +223,27 @@ test('seeks to and highlights each journal line and message when clicked', async
   }
 
   for (const machine of ['1', '2', '3']) {
+    await press(page, 'End')
     await press(page, machine)
     expect(await follow()).toBeGreaterThan(5)
   }
+  await press(page, 'End')
   await page.getByRole('tab', { name: 'Messages' }).click()
   expect(await follow()).toBeGreaterThan(15)
+})
+
+test('names the machine beside a member ID, and has a legend and a link to its guide', async () => {
+  const { page } = await openPage(browser, '#s=leader-partition')
+  await press(page, 'End')
+  await press(page, '2')
+  const ownId =
+    "[...document.querySelectorAll('.journal li')].findLast((line) => / became leader/.test(line.textContent)).querySelector('.id')"
+
+  expect(await page.evaluate(`getComputedStyle(${ownId}, '::after').content`)).toContain('m2')
+  expect(await page.locator('.lane-legend text').allTextContents()).toContain('candidate')
+  expect(await page.locator('.header').textContent()).toMatch(/^etcdsim/)
+  const guide = await page.getByRole('link', { name: 'Docs' }).getAttribute('href')
+  expect(readFileSync(new URL(guide ?? ''), 'utf8')).toMatch(/^# The playground/)
 })
 
 interface Entry {

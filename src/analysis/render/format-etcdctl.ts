@@ -111,18 +111,32 @@ export function formatEtcdctlExit(
     return output.startsWith('Error') ? `fails to acquire ${resource}` : `loses ${resource}`
   }
   if (code !== 0) return formatFailedCall(command, extractError(lines))
-  if (lines.at(-1)?.endsWith(' expired or revoked.') === true) return 'loses its lease'
-  if (name === 'txn' && lines[0] === 'FAILURE') return formatFailedCall(command, 'compare failed')
+  const unmet = formatUnmetRequest(command, lines)
+  if (unmet !== undefined) return unmet
   if (name === 'get') return `${description}: ${extractValue(lines)}`
-  if (name === 'del' && lines[0] === '0') return formatFailedCall(command, 'key not found')
   const isShort =
     VERBS[name] === undefined && !['txn', 'snapshot'].includes(name) && lines.length === 1
   const result = value || (isShort && output.length <= MAX_VALUE_LENGTH ? lines[0] : '')
   return result ? `${description}: ${result}` : description
 }
 
+/** Describes a command that exits with 0 although it did not get what it requested. */
+function formatUnmetRequest(command: EtcdctlCall, lines: readonly string[]): string | undefined {
+  const { name, description } = command
+  if (lines.at(-1)?.endsWith(' expired or revoked.') === true) return 'loses its lease'
+  if (name === 'txn' && lines[0] === 'FAILURE') return formatFailedCall(command, 'compare failed')
+  if (name === 'get' && lines.join('') === '') return `${description}: key not found`
+  if (name === 'del' && lines[0] === '0') return formatFailedCall(command, 'key not found')
+  return undefined
+}
+
+/** Returns true after an error, a lost lease, a failed comparison or a missing key. */
+export const isUnsuccessfulExit = (
+  command: EtcdctlCall,
+  { code, output }: Pick<Of<'etcdctl.exited'>, 'code' | 'output'>,
+): boolean => code !== 0 || formatUnmetRequest(command, output.trimEnd().split('\n')) !== undefined
+
 function extractValue(lines: readonly string[]): string {
-  if (lines.join('') === '') return 'key not found'
   return lines.length <= 2
     ? truncateValue(lines.at(-1) ?? '')
     : `${Math.floor(lines.length / 2)} keys`

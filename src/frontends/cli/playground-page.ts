@@ -9,13 +9,23 @@ import { parseScenario } from '../../harness/scenario/parse.ts'
 import { IncludedFiles, readDocument } from '../../load-scenario.ts'
 import { PACKAGE_FOLDER } from '../../package.ts'
 import { SCENARIO_FILE } from '../web/documents.ts'
-import { type CustomScenario, EMBEDDED_ID, type EmbeddedContent } from '../web/embedded.ts'
+import {
+  type CustomScenario,
+  EMBEDDED_ID,
+  type EmbeddedContent,
+  HELP_LINK,
+} from '../web/embedded.ts'
 import { resolveScenarioFile } from './scenario-files.ts'
 
-/** @throws {SimError} CLI_PLAYGROUND_NOT_BUILT. */
-export function readPage(): string {
+/**
+ * Reads the built page. A page that is to be saved has no link to the guide, because the link is
+ * relative.
+ * @throws {SimError} CLI_PLAYGROUND_NOT_BUILT.
+ */
+export function readPage(use: 'serve' | 'save'): string {
   try {
-    return readFileSync(join(PACKAGE_FOLDER, 'dist', 'playground.html'), 'utf8')
+    const page = readFileSync(join(PACKAGE_FOLDER, 'dist', 'playground.html'), 'utf8')
+    return use === 'serve' ? page : page.replace(HELP_LINK, '')
   } catch {
     return throwIssue({
       code: 'CLI_PLAYGROUND_NOT_BUILT',

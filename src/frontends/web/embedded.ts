@@ -6,6 +6,12 @@ import type { RunSpec } from './run-spec.ts'
 /** The ID of the script element. */
 export const EMBEDDED_ID = 'embedded-content'
 
+/** The playground's guide, relative to the package. `etcdsim playground` serves it at this path. */
+export const GUIDE_PATH = 'docs/guide/playground.md'
+
+/** The element that gives the page the URL of its guide. The built page is in `dist`. */
+export const HELP_LINK = `<link rel="help" href="../${GUIDE_PATH}">`
+
 export interface EmbeddedContent {
   readonly scenarios: readonly CustomScenario[]
   /** The URL fragment to open if the page's own URL has none. */

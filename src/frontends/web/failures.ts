@@ -6,7 +6,7 @@ import {
   activeTab,
   currentRun,
   cursor,
-  frameIndexOf,
+  frameIndexOfPoint,
   highlightedFailures,
   playback,
   sandbox,
@@ -18,14 +18,14 @@ export const selectedFailure = signal<ShownFailure | null>(null)
 /** The failure that occurs in the current frame, if any. */
 export const currentFailure = computed(() => {
   const here = highlightedFailures.value.filter(
-    ({ seq }) => frameIndexOf(playback.value.frames, seq) === cursor.value,
+    (failure) => frameIndexOfPoint(playback.value.frames, failure) === cursor.value,
   )
   return here.find((failure) => failure === selectedFailure.value) ?? here[0]
 })
 
 /** Seeks to a failure and shows its details. */
 export function showFailure(failure: ShownFailure): void {
-  seek(frameIndexOf(playback.value.frames, failure.seq))
+  seek(frameIndexOfPoint(playback.value.frames, failure))
   selectedFailure.value = failure
   activeTab.value = 'checks'
 }

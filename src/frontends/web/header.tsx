@@ -21,6 +21,9 @@ import {
 } from './state.ts'
 import { currentUrl } from './url-state.ts'
 
+/** Undefined in a saved page, which may be opened where the documentation is not installed. */
+const guideUrl = document.querySelector<HTMLLinkElement>('link[rel=help]')?.href
+
 const isCopied = signal(false)
 
 /** Copies a link to the current view to the clipboard. */
@@ -40,6 +43,7 @@ export function Header() {
   const typed = isSandbox ? 0 : steps.filter(isCommand).length
   return (
     <header class="header">
+      <span class="brand">etcdsim</span>
       <ReportLink />
       <h1 class="title">
         <button
@@ -151,6 +155,11 @@ function Actions({ help }: { help: string }) {
       <button type="button" aria-haspopup="dialog" onClick={() => (openDialog.value = 'save')}>
         Save
       </button>
+      {guideUrl !== undefined && (
+        <a href={guideUrl} target="_blank" rel="noopener">
+          Docs
+        </a>
+      )}
       <button type="button" aria-label="Help" onClick={() => (openDialog.value = 'help')}>
         {help}
       </button>

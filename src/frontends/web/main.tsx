@@ -7,7 +7,8 @@
 // forking it.
 //
 // `build-scenario.ts` makes the scenario, `execute.ts` runs it or replays a trace, and `result.ts`
-// gives the verdict. The CLI can add files and a report (`report.tsx`) to the page: `embedded.ts`.
+// gives the verdict, with the list of `step-results.ts`. The CLI can add files and a report
+// (`report.tsx`) to the page: `embedded.ts`.
 //
 // `state.ts` holds the UI state as signals, `player.ts` has the operations on it, and
 // `url-state.ts` mirrors it in the URL. The page consists of `header.tsx`, `stage.tsx` (the cluster
@@ -34,7 +35,6 @@ import { Stage } from './stage.tsx'
 import {
   activeTab,
   baselineRun,
-  currentFrame,
   currentRun,
   cursor,
   embedded,
@@ -44,6 +44,7 @@ import {
   isBusy,
   isDockOpen,
   isPlaying,
+  journalSoFar,
   loadingScenario,
   playback,
   runSpec,
@@ -76,10 +77,7 @@ function Page() {
 /** Shows the current journal line on narrow windows. Clicking it opens the dock. */
 function CurrentJournalLine() {
   if (sandbox.value !== undefined) return <SandboxOpener />
-  const { seq } = currentFrame.value
-  const line = playback.value.journal.findLast(
-    (row) => row.machine === focusedMachine.value && row.seq <= seq,
-  )
+  const line = journalSoFar.value.at(-1)
   return (
     <button type="button" class="current-line" onClick={() => (isDockOpen.value = true)}>
       <time>{formatTimestamp(line?.t ?? 0)}</time>

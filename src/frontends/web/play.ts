@@ -134,7 +134,10 @@ function toPlaygroundRun(
   const playback = createRunPlayback(
     { ...source, violations: run.violations, raft: simulation?.raftHistory },
     {
-      frameStarts: [...responseSeqs, ...(isLesson ? [] : result.failures.map(({ seq }) => seq))],
+      frameStarts: responseSeqs,
+      checkTimes: isLesson
+        ? []
+        : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : [])),
       changedAt: hasEditedUserData ? 0 : change === undefined ? null : timeOf(change),
       pauses: steps.filter(isWeekSkip).map((step) => timeOf(step) - 1),
     },

@@ -26,6 +26,7 @@ import {
   faultPreview,
   frameIndexAt,
   frameIndexOf,
+  frameIndexOfPoint,
   highlightedFailures,
   injectionTime,
   isBusy,
@@ -131,12 +132,11 @@ function framesUpTo(end: number, showsRaft: boolean): readonly number[] {
 /** Returns the frame index of the next violation or failure up to `end`. Playback pauses there. */
 function nextViolationIndex(end: number): number | undefined {
   const { frames, violations } = playback.value
-  const later = [...violations, ...highlightedFailures.value]
-    .map(({ seq }) => seq)
-    .filter((seq) => seq > currentFrame.value.seq)
-  if (later.length === 0) return undefined
-  const at = frameIndexOf(frames, Math.min(...later))
-  return at <= end ? at : undefined
+  const later = [
+    ...violations.map(({ seq }) => frameIndexOf(frames, seq)),
+    ...highlightedFailures.value.map((failure) => frameIndexOfPoint(frames, failure)),
+  ].filter((at) => at > cursor.value && at <= end)
+  return later.length === 0 ? undefined : Math.min(...later)
 }
 
 /** Seeks to the end of the previous step, or to the first frame. */

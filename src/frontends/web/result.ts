@@ -1,10 +1,10 @@
-import { REQUEST_EVENT_KINDS, requestIdOf } from '../../analysis/requests/outcome.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { RunPoint } from '../../analysis/render/playback/frames.ts'
 import type { RunFailure } from '../../harness/run/failure.ts'
 import { formatReproCommand, type Run } from '../../harness/run/run.ts'
 import type { Execution } from './execute.ts'
 import type { RunSpec } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
+import { listStepResults, type StepResult } from './step-results.ts'
 
 /** The verdict on a run. */
 export interface RunResult {
@@ -14,18 +14,16 @@ export interface RunResult {
   readonly remarks: readonly string[]
   /** The failures, in time order. */
   readonly failures: readonly ShownFailure[]
-  /** The assertions that hold, as written in the scenario. */
-  readonly passed: readonly string[]
+  /** The steps, the assertions and the failures, in time order. */
+  readonly steps: readonly StepResult[]
   /**
    * The command that reproduces the run, or null if the run would first have to be saved to a file.
    */
   readonly reproCommand: string | null
 }
 
-export interface ShownFailure extends RunFailure {
-  /** Sequence number of the event at which to show the failure. */
-  readonly seq: number
-}
+/** A failure. It is shown at the event that violates an invariant, or else at its time. */
+export interface ShownFailure extends RunFailure, RunPoint {}
 
 export function createRunResult(execution: Execution, spec: RunSpec): RunResult {
   const { run, isTruncated } = execution
@@ -34,6 +32,9 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
   const decided = run.failures.filter(({ at }) => !isTruncated || at < run.end.at)
   const isIncomplete = isTruncated && decided.length === 0
   const { outcome, remarks } = isIncomplete ? INCOMPLETE : summarizeVerdict(run)
+  const failures = decided
+    .map((failure) => ({ ...failure, seq: findViolatingEvent(run, failure) }))
+    .sort((a, b) => a.at - b.at)
   return {
     outcome,
     remarks: [
@@ -42,10 +43,8 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
         ? run.warnings
         : execution.simulation.warnings),
     ],
-    failures: decided
-      .map((failure) => ({ ...failure, seq: findFailingEvent(run, failure) }))
-      .sort((a, b) => a.at - b.at),
-    passed: run.expectations.flatMap(({ holds, expectation }) => (holds ? expectation.text : [])),
+    failures,
+    steps: listStepResults(run, failures),
     reproCommand: findReproCommand(execution, spec),
   }
 }
@@ -60,31 +59,8 @@ const INCOMPLETE = {
   remarks: ['The run has too many events for the playground. Check the rest with etcdsim run.'],
 } as const
 
-/** Returns the violating event, the response that an assertion is about, or else the last event. */
-function findFailingEvent(run: Run, { kind, name, at }: RunFailure): number {
-  const violation = run.violations.find(
-    ({ invariant }) => kind === 'invariant' && invariant === name,
-  )
-  if (violation !== undefined) return violation.seq
-  const assertions =
-    run.expectations.find(({ expectation }) => expectation.text === name)?.expectation.assertions ??
-    []
-  const requests = assertions.flatMap((assertion) => ('id' in assertion ? assertion.id : []))
-  const isAboutRequests = requests.length > 0 && requests.length === assertions.length
-  const response = [...(isAboutRequests ? run.trace.of(REQUEST_EVENT_KINDS) : [])].findLast(
-    (recorded) => recorded.t <= at && requests.includes(requestIdOf(recorded) ?? ''),
-  )
-  return response?.seq ?? findLastEvent(run, at)
-}
-
-function findLastEvent({ trace }: Run, at: SimTime): number {
-  let last = 0
-  for (const { seq, t } of trace.unrepeated()) {
-    if (t > at) break
-    last = seq
-  }
-  return last
-}
+const findViolatingEvent = ({ violations }: Run, { kind, name }: RunFailure): number | null =>
+  violations.find(({ invariant }) => kind === 'invariant' && invariant === name)?.seq ?? null
 
 function findReproCommand({ run, saved }: Execution, spec: RunSpec): string | null {
   const { steps, edits, file, trace, bugs = [] } = spec

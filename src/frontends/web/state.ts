@@ -9,7 +9,11 @@ import type { PlaygroundRun } from './play.ts'
 import type { RunSpec } from './run-spec.ts'
 import { sandboxOf } from './sandbox.ts'
 
-export { frameIndexOf } from '../../analysis/render/playback/frames.ts'
+export {
+  frameIndexAt,
+  frameIndexOf,
+  frameIndexOfPoint,
+} from '../../analysis/render/playback/frames.ts'
 
 /** Data that the build embeds in the page. */
 export interface PageData {
@@ -116,6 +120,16 @@ export const highlightedFailures = computed(() =>
 /** The machine whose journal is shown. */
 export const focusedMachine = computed(() => selectedMachine.value ?? currentFrame.value.focus)
 
+/**
+ * The lines of the focused machine's journal up to the current frame. The last frame also has the
+ * lines that follow it.
+ */
+export const journalSoFar = computed(() => {
+  const { frames, journal } = playback.value
+  const end = cursor.value === frames.length - 1 ? Number.POSITIVE_INFINITY : currentFrame.value.seq
+  return journal.filter(({ machine, seq }) => machine === focusedMachine.value && seq <= end)
+})
+
 /** States in which a machine is a voting member. Clients, standbys and proxies never enter them. */
 export const VOTER_STATES: ReadonlySet<string> = new Set(['candidate', 'follower', 'leader'])
 
@@ -155,10 +169,6 @@ export const isEdited = computed(() => {
 /** Returns the index of the step that contains a frame, or -1. */
 const stepIndexAt = (stops: readonly PlaybackStep[], at: number): number =>
   stops.findLastIndex(({ first }) => first <= at)
-
-/** Returns the index of the last frame at or before time `t`. */
-export const frameIndexAt = (frames: readonly Frame[], t: number): number =>
-  frames.findLastIndex((frame) => frame.t <= t)
 
 /**
  * The virtual time after which a new step runs: normally the time of the current frame. In the

@@ -10,7 +10,7 @@ import {
   faultPreview,
   formatTime,
   formatTimestamp,
-  frameIndexOf,
+  frameIndexOfPoint,
   highlightedFailures,
   playback,
   stepIndex,
@@ -96,7 +96,7 @@ function Lanes({ width, axis }: { width: number; axis: Axis }) {
   const half = time.length * 3.4 + 10
   const middle = Math.min(now, width - half - 4)
   return (
-    <svg width={width} height="124" aria-hidden="true">
+    <svg width={width} height="136" aria-hidden="true">
       {names.map((name, position) => {
         const y = 20 + position * pitch
         return (
@@ -124,11 +124,11 @@ function Lanes({ width, axis }: { width: number; axis: Axis }) {
         </text>
       )}
       <path class="cursor" d={`M${now} 0V88`} />
-      {highlightedFailures.value.map(({ seq, message }) => (
+      {highlightedFailures.value.map((failure) => (
         <path
-          key={`${seq} ${message}`}
+          key={`${failure.at} ${failure.message}`}
           class="failure-marker"
-          d={`M${xOf(shown, frameIndexOf(shown.frames, seq), axis)} 6v76`}
+          d={`M${xOf(shown, frameIndexOfPoint(shown.frames, failure), axis)} 6v76`}
         />
       ))}
       {violations.value.length > 0 && <ViolationMarker x={now} names={names} pitch={pitch} />}
@@ -136,7 +136,41 @@ function Lanes({ width, axis }: { width: number; axis: Axis }) {
       <text class="on-now" x={middle} y="100">
         {time}
       </text>
+      <LaneLegend left={axis.left} />
     </svg>
+  )
+}
+
+/** The line styles of a lane, by class. A machine that is powered off has no line. */
+const LINE_STYLES = [
+  ['booting', 'etcd not running'],
+  ['running', 'not a member'],
+  ['candidate', 'candidate'],
+  ['follower', 'follower'],
+  ['leader', 'leader'],
+] as const
+
+function LaneLegend({ left }: { left: number }) {
+  let end = left
+  return (
+    <g class="lane-legend">
+      {LINE_STYLES.map(([style, label]) => {
+        const x = end
+        end += 56 + label.length * 6.8
+        return (
+          <g key={style} transform={`translate(${x} 122)`}>
+            {style === 'leader' ? (
+              <rect class="leader-bar" y="-5" width="26" height="10" rx="3" />
+            ) : (
+              <path class={style} d="M0 0h26" />
+            )}
+            <text x="34" y="4">
+              {label}
+            </text>
+          </g>
+        )
+      })}
+    </g>
   )
 }
 

@@ -156,3 +156,15 @@ test.each([
 test('labels a step that no button creates with its own text', () => {
   expect(formatStep({ crash: ['m1', 'm2'], duration: '5s' })).toBe('crash: [m1, m2], duration: 5s')
 })
+
+test('knows the machine of each member ID in the journal', () => {
+  const { journal, memberMachines } = playValid({
+    edits: { scenario: 'cluster: 3\nduration: 8s' },
+  }).playback
+  const followers = journal.flatMap(({ machine, text }) => {
+    const [, id] = /^(\w+) became follower at term 1$/.exec(text) ?? []
+    return id === undefined ? [] : `${machine} ${memberMachines[id]}`
+  })
+
+  expect(followers.sort()).toEqual(['m1 m1', 'm2 m2', 'm3 m3'])
+})

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { frameIndexOfPoint } from '../../../src/analysis/render/playback/frames.ts'
 import { days } from '../../../src/base/time.ts'
 import { execute } from '../../../src/frontends/web/execute.ts'
 import { play } from '../../../src/frontends/web/play.ts'
@@ -77,18 +78,49 @@ describe('the page gives the verdict of the CLI', () => {
   })
 })
 
-test('shows a failed assertion at the response that it is about', () => {
+test('shows a failed assertion in a frame at its own time', () => {
   const { result, playback } = playValid(FAILING)
-  const [failure] = result.failures
+  const { frames } = playback
 
-  expect(failure).toMatchObject({
-    received: 'exit-code: 0, output: "/job\\nw"',
-    location: { file: 'c.yaml', line: 7 },
-  })
-  expect(
-    Math.floor((playback.frames.find(({ seq }) => seq >= (failure?.seq ?? 0))?.t ?? 0) / 1e6),
-  ).toBe(33)
-  expect(result.passed).toEqual(['at: 19s, leader: any'])
+  expect(result.failures).toMatchObject([
+    { received: 'exit-code: 0, output: "/job\\nw"', location: { file: 'c.yaml', line: 7 } },
+  ])
+  expect(result.failures.map((failure) => frames[frameIndexOfPoint(frames, failure)]?.t)).toEqual([
+    seconds(39),
+  ])
+  expect(frames.map(({ t }) => t)).toEqual(frames.map(({ t }) => t).sort((a, b) => a - b))
+})
+
+test('lists the steps and assertions in time order, with their results', () => {
+  const scenario = `cluster: 1
+steps:
+  - { at: 5s, etcdctl: put /a 1 }
+  - { at: 6s, etcdctl: lease keep-alive 7, allow-failure: true }
+  - { at: 7s, etcdctl: get /b, as: b }
+  - { at: 8s, etcdctl: put /c 1 --lease=7 }
+  - { at: 9s, boot: m1 }
+expect: [{ at: 4s, leader: any }, { at: 10s, response: b, output: "1" }]
+duration: 11s
+`
+  const { steps, failures } = playValid({ edits: { scenario } }).result
+  const rows = steps.map(({ at, name, outcome, response, failure }) => [
+    at / 1e6,
+    name,
+    outcome,
+    response,
+    failures[failure ?? -1]?.location?.line,
+  ])
+
+  expect(rows).toEqual([
+    [4, 'expect at: 4s, leader: any', 'succeeded', '', undefined],
+    [5, 'etcdctl put /a 1 on operator', 'succeeded', 'OK', undefined],
+    [6, 'etcdctl lease keep-alive 7 on operator', 'failed', 'loses its lease', undefined],
+    [7, 'etcdctl get /b on operator', 'failed', 'key not found', undefined],
+    [8, 'etcdctl put /c 1 --lease=7 on operator', 'failed', 'requested lease not found', 6],
+    [9, 'boot m1', 'applied', '', undefined],
+    [9, 'step boot', 'failed', '', 7],
+    [10, expect.stringContaining('expect at: 10s, response: b'), 'failed', '', 8],
+  ])
 })
 
 longTest('saves the assertions, and delays those that follow a skipped week', () => {

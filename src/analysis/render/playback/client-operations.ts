@@ -2,7 +2,12 @@ import { hostOf, isLocalAddress } from '../../../base/address.ts'
 import type { RequestAction } from '../../../world/runtime/action-properties.ts'
 import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { type RequestOutcome, updateOutcomes } from '../../requests/outcome.ts'
-import { describeEtcdctlCall, formatEtcdctlExit, formatEtcdctlOutput } from '../format-etcdctl.ts'
+import {
+  describeEtcdctlCall,
+  formatEtcdctlExit,
+  formatEtcdctlOutput,
+  isUnsuccessfulExit,
+} from '../format-etcdctl.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {
   type ClientCall,
@@ -14,6 +19,8 @@ import type { PlaybackMachine } from './messages.ts'
 
 /** A request or an etcdctl command, as its client sees it. */
 export interface ClientOperation {
+  /** The name of the step that sends the request. */
+  readonly id: string
   /** A description of the request, such as `writes /colour: red`. */
   readonly request: string
   /** The machine that the client contacts; empty if it may contact several. */
@@ -32,6 +39,8 @@ export interface OperationState {
   readonly text: string
 }
 
+export const OPERATION_MARKS = { pending: '…', succeeded: '✓', failed: '✕' } as const
+
 /** Finds the client operations of a run, in the order in which they start. */
 export function findClientOperations(
   events: readonly TraceRecord[],
@@ -48,6 +57,7 @@ export function findClientOperations(
       const { description, value } =
         event.kind === 'client.requested' ? describeClientCall(event) : describeEtcdctlCall(event)
       operations.set(action, {
+        id: action.id,
         request: value === '' ? description : `${description}: ${value}`,
         via: findContactedMachine(outcome, machines),
         states: [{ seq, kind: 'pending', text: 'waiting' }],
@@ -92,7 +102,7 @@ function toOperationState(
     return { kind: 'pending', text: formatEtcdctlOutput(call, event.text) }
   }
   if (event.kind !== 'etcdctl.exited') return undefined
-  return toResult(call, formatEtcdctlExit(call, event), event.code !== 0)
+  return toResult(call, formatEtcdctlExit(call, event), isUnsuccessfulExit(call, event))
 }
 
 /**

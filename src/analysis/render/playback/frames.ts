@@ -1,3 +1,4 @@
+import type { SimTime } from '../../../base/time.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { findIsolatedGroups } from './partitions.ts'
@@ -8,12 +9,12 @@ export interface Frame extends Scene {
   /** Sequence number of the last event in this frame. */
   readonly seq: number
   /**
-   * The reason for the frame: a trace event (`trace`), Raft activity that the trace does not record
-   * (`raft`), the messages of an idle cluster (`heartbeat`) or an election timer (`timer`). The
-   * last three occur only if a `RaftObserver` was attached. They have no trace event of their own,
-   * so several frames can share a `seq`.
+   * The reason for the frame: a trace event (`trace`), an assertion or a failure (`check`), Raft
+   * activity that the trace does not record (`raft`), the messages of an idle cluster (`heartbeat`)
+   * or an election timer (`timer`). The last three occur only if a `RaftObserver` was attached. Only
+   * a `trace` frame has an event of its own, so several frames can share a `seq`.
    */
-  readonly source: 'trace' | 'raft' | 'heartbeat' | 'timer'
+  readonly source: 'trace' | 'check' | 'raft' | 'heartbeat' | 'timer'
   /** The machine whose journal is shown. */
   readonly focus: string
   /** Groups of machines that are partitioned from the main side. */
@@ -25,11 +26,13 @@ export interface Frame extends Scene {
  *
  * @param boundaries - Sequence numbers of events that start a new frame even if nothing visible
  *   changes.
+ * @param checkTimes - Times that get a frame, which shows the state after all events of that time.
  */
 export function buildFrames(
   events: Iterable<TraceRecord>,
   machines: readonly PlaybackMachine[],
   boundaries: ReadonlySet<number>,
+  checkTimes: readonly SimTime[] = [],
 ): readonly Frame[] {
   const builder = new SceneBuilder(machines)
   const names = new Set(machines.map(({ name }) => name))
@@ -37,8 +40,24 @@ export function buildFrames(
   let acting = machines[0]?.name ?? ''
   let last = createFrame(scene, 0, acting, [])
   const frames = [last]
+  const pendingChecks = checkTimes.toSorted((a, b) => a - b)
+  let previousSeq = 0
+  /** The frame of the latest check. Merging a later event into it would change its time. */
+  let checked: Frame | undefined
+  const addChecksBefore = (end: SimTime): void => {
+    for (let t = pendingChecks[0]; t !== undefined && t < end; t = pendingChecks[0]) {
+      pendingChecks.shift()
+      if (last.t < t) {
+        last = { ...last, t, seq: previousSeq, source: 'check', message: null }
+        frames.push(last)
+      }
+      checked = last
+    }
+  }
   for (const recorded of events) {
     const { seq, t, machine } = recorded
+    addChecksBefore(t)
+    previousSeq = seq
     if (machine !== null && names.has(machine)) acting = machine
     const before = scene
     scene = builder.next(before, recorded)
@@ -53,11 +72,12 @@ export function buildFrames(
       ? last.isolatedGroups
       : findIsolatedGroups(scene.partitions, scene.actors)
     const next = createFrame({ ...scene, t }, seq, acting, isolatedGroups)
-    const isSame = last.seq > 0 && !isNew && canMergeFrames(last, next)
+    const isSame = last.seq > 0 && !isNew && last !== checked && canMergeFrames(last, next)
     last = next
     if (isSame) replaceLast(frames, next)
     else frames.push(next)
   }
+  addChecksBefore(Number.POSITIVE_INFINITY)
   return frames
 }
 
@@ -106,6 +126,20 @@ export function frameIndexOf(frames: readonly Frame[], seq: number): number {
   }
   return low
 }
+
+/** A point in a run. `seq` is the sequence number of its event, or null if it has only a time. */
+export interface RunPoint {
+  readonly at: SimTime
+  readonly seq: number | null
+}
+
+/** Returns the index of the last frame at or before time `t`. */
+export const frameIndexAt = (frames: readonly Frame[], t: SimTime): number =>
+  frames.findLastIndex((frame) => frame.t <= t)
+
+/** Returns the index of the frame that shows a point. */
+export const frameIndexOfPoint = (frames: readonly Frame[], { at, seq }: RunPoint): number =>
+  seq === null ? frameIndexAt(frames, at) : frameIndexOf(frames, seq)
 
 /** A range of frames in which a machine's state does not change. */
 export interface LaneSegment {

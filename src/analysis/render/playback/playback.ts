@@ -8,7 +8,7 @@
 //
 // If a `RaftObserver` recorded the run, `raft-frames.ts` adds frames for the Raft activity, and
 // `handoffs.ts` and `client-operations.ts` prepare the rest of the Raft view. `raft-state.ts` looks
-// up a frame's state.
+// up a frame's state, and `raft-logs.ts` selects the clusters and log entries that a frame shows.
 
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
@@ -25,6 +25,7 @@ import { findHandoffs, type Handoff } from './handoffs.ts'
 import { findKeyEvents, type KeyEvent } from './key-events.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { addRaftFrames, keepShown } from './raft-frames.ts'
+import { type ClusterChange, findClusterChanges } from './raft-logs.ts'
 import { createSteps, type PlaybackStep } from './steps.ts'
 import { type PlaybackViolation, toPlaybackViolations } from './violations.ts'
 
@@ -41,6 +42,8 @@ export interface Playback {
   /** True if there are leaders in more than one term. Otherwise terms are not worth showing. */
   readonly hasTerms: boolean
   readonly journal: readonly JournalRow[]
+  /** The machine of each member ID. An ID that several machines use has all of their names. */
+  readonly memberMachines: Readonly<Record<string, string>>
   /** The unit that runs etcd, as passed to `journalctl -u`. */
   readonly unit: string
   readonly violations: readonly PlaybackViolation[]
@@ -52,6 +55,7 @@ export interface Playback {
 
 /** The data for the playground's Raft view. */
 export interface RaftPlayback extends RaftHistory {
+  readonly clusterChanges: readonly ClusterChange[]
   readonly handoffs: readonly Handoff[]
   readonly operations: readonly ClientOperation[]
 }
@@ -78,6 +82,8 @@ export interface PlaybackSource {
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that start a new frame even if nothing visible changes. */
   readonly frameStarts: readonly number[]
+  /** The times of assertions and failures, which get a frame even if no event occurs. */
+  readonly checkTimes?: readonly SimTime[] | undefined
   /** The history that a `RaftObserver` recorded. Without it, the playback has no Raft view. */
   readonly raft?: RaftHistory | undefined
 }
@@ -97,7 +103,7 @@ export function createPlayback(source: PlaybackSource): Playback {
       ({ seq }) => seq,
     ),
   ])
-  const traced = buildFrames(all, machines, boundaries)
+  const traced = buildFrames(all, machines, boundaries, source.checkTimes)
   const raft = Object.keys(source.raft?.members ?? {}).length > 0 ? source.raft : undefined
   const changed = changedAt === null ? undefined : all.find(({ t }) => t >= changedAt)
   const { stops, frames } = createSteps({
@@ -118,6 +124,7 @@ export function createPlayback(source: PlaybackSource): Playback {
     boots: collectBootTimes(all, machines),
     hasTerms: new Set(leading).size > 1,
     journal: collectJournal(all, names),
+    memberMachines: findMemberMachines(all, names),
     unit: findEtcdUnit(all),
     violations: toPlaybackViolations(violations, all, keyEvents),
     raft:
@@ -125,6 +132,7 @@ export function createPlayback(source: PlaybackSource): Playback {
         ? null
         : {
             ...keepShown(raft, frames),
+            clusterChanges: findClusterChanges(all),
             handoffs: findHandoffs(raft, all),
             operations: findClientOperations(all, machines),
           },
@@ -146,6 +154,23 @@ function collectBootTimes(
     if (event.kind === 'machine.powered-on') boots.get(machine ?? '')?.push(t)
   }
   return Object.fromEntries(boots)
+}
+
+function findMemberMachines(
+  events: readonly TraceRecord[],
+  names: ReadonlySet<string>,
+): Playback['memberMachines'] {
+  const machines = new Map<string, Set<string>>()
+  const add = (id: string, machine: string): void => {
+    if (id !== '' && names.has(machine))
+      machines.set(id, (machines.get(id) ?? new Set<string>()).add(machine))
+  }
+  for (const { machine, event } of events) {
+    if ('memberId' in event) add(event.memberId, machine ?? '')
+    // A member that is added but never starts appears only as a peer.
+    if ('peerId' in event) add(event.peerId, event.peerMachine)
+  }
+  return Object.fromEntries([...machines].map(([id, all]) => [id, [...all].join(', ')]))
 }
 
 function findEtcdUnit(events: readonly TraceRecord[]): string {

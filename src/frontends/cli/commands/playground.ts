@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { basename, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { isLoopbackAddress } from '../../../base/address.ts'
-import { builtinScenarios } from '../../../package.ts'
+import { builtinScenarios, PACKAGE_FOLDER } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
 import { listen } from '../../gateway/listeners.ts'
 import { isGeneratedScenario, scenarioNameOf } from '../../web/documents.ts'
-import type { CustomScenario } from '../../web/embedded.ts'
+import { type CustomScenario, GUIDE_PATH } from '../../web/embedded.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
 import { loadTraceFile, type RunOverrides, readTraceText } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -34,7 +35,7 @@ export async function playgroundCommand(
   { port, open, seed, bug = [], save }: PlaygroundOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const page = readPage()
+  const page = readPage(save === undefined ? 'serve' : 'save')
   // The argument may be a link copied from the playground. Its fragment selects the run and the
   // time.
   const [, link] = /#(.*\bs=.*)$/.exec(arg ?? '') ?? []
@@ -54,12 +55,20 @@ export async function playgroundCommand(
     terminal.out(`${pathToFileURL(resolve(save))}#${params}\n`)
     return 0
   }
+  const files = new Map([
+    ['/', { type: 'text/html', body: html }],
+    [
+      `/${GUIDE_PATH}`,
+      { type: 'text/plain', body: readFileSync(join(PACKAGE_FOLDER, GUIDE_PATH), 'utf8') },
+    ],
+  ])
   const server = createServer(({ url, headers }, response) => {
     // Accept only a loopback Host header. Otherwise a web site could read the scenario through DNS
     // rebinding.
-    const status = !isLoopbackAddress(headers.host ?? '') ? 403 : url === '/' ? 200 : 404
-    response.writeHead(status, { 'Content-Type': 'text/html; charset=utf-8' })
-    response.end(status === 200 ? html : '')
+    const isLoopback = isLoopbackAddress(headers.host ?? '')
+    const file = isLoopback ? files.get(url ?? '') : undefined
+    if (file === undefined) response.writeHead(isLoopback ? 404 : 403).end()
+    else response.writeHead(200, { 'Content-Type': `${file.type}; charset=utf-8` }).end(file.body)
   })
   const interrupted = terminal.interrupted?.()
   const address = `http://127.0.0.1:${await listen(server, { address: '127.0.0.1', port })}/`

@@ -36,7 +36,7 @@ interface ScenarioResults {
  * contains the scenarios of the failed runs instead of their traces, and the page reruns them.
  */
 class HtmlReport {
-  private readonly page = readPage()
+  private readonly page = readPage('save')
   private readonly results = new Map<string, ScenarioResults>()
   private readonly sources = new Map<string, Source | null>()
 

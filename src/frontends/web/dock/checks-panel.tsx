@@ -1,5 +1,5 @@
+import { OPERATION_MARKS } from '../../../analysis/render/playback/client-operations.ts'
 import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
-import { formatCount } from '../../../base/text/format-count.ts'
 import { FailureFacts, formatFailureTitle } from '../failure-view.tsx'
 import { selectedFailure, showFailure } from '../failures.ts'
 import { saveRun, seek } from '../player.ts'
@@ -8,15 +8,17 @@ import type { ShownFailure } from '../result.ts'
 import {
   currentFrame,
   currentRun,
+  cursor,
   formatTimestamp,
   frameIndexOf,
+  frameIndexOfPoint,
   highlightedFailures,
   playback,
   violations,
 } from '../state.ts'
 import { Diagnoses } from './diagnosis.tsx'
 
-/** Shows why the run fails, the diagnosis, and the assertions and invariants that hold. */
+/** Shows why the run fails, its steps and assertions, the diagnosis, and the invariants that hold. */
 export function ChecksPanel() {
   const { checks, result, isLesson } = currentRun.value
   const highlighted = highlightedFailures.value
@@ -46,6 +48,7 @@ export function ChecksPanel() {
           </button>
         </p>
       ))}
+      <StepResults />
       <Diagnoses />
       {isLesson && result.failures.length > 0 && (
         <>
@@ -53,7 +56,6 @@ export function ChecksPanel() {
           <Failures failures={result.failures} fallback={undefined} />
         </>
       )}
-      <PassedAssertions />
       <h3>
         {held.length === checks.length
           ? 'All invariants hold'
@@ -121,20 +123,41 @@ function LeadingEvents({ failure: { events } }: { failure: ShownFailure }) {
   )
 }
 
-function PassedAssertions() {
-  const { passed, failures } = currentRun.value.result
-  if (passed.length === 0) return null
-  const count = formatCount(passed.length, failures.length === 0 ? 'assertion' : 'other assertion')
+const STEP_MARKS = { ...OPERATION_MARKS, applied: '•' }
+
+/** Lists the steps and assertions with their results. Only a failure of the run is red. */
+function StepResults() {
+  const { result, isLesson } = currentRun.value
+  if (result.steps.length === 0) return null
+  const rows = result.steps.map((step, position) => ({
+    ...step,
+    position,
+    frame: frameIndexOfPoint(playback.value.frames, step),
+    failure: result.failures[step.failure ?? -1],
+  }))
+  const current = rows.findLast(({ frame }) => frame <= cursor.value)
   return (
-    <details class="assertions">
-      <summary>
-        {count} {passed.length === 1 ? 'holds' : 'hold'}
-      </summary>
-      <ul class="invariants code">
-        {passed.map((text) => (
-          <li key={text}>{text}</li>
+    <details class="step-results" open={!isLesson}>
+      <summary>Steps and assertions</summary>
+      <ol class="journal">
+        {rows.map(({ position, frame, at, name, outcome, response, failure }) => (
+          <li key={position} aria-current={position === current?.position ? 'step' : undefined}>
+            <button
+              type="button"
+              onClick={() => (failure === undefined ? seek(frame) : showFailure(failure))}
+            >
+              <time>{formatTimestamp(at)}</time>
+              <span class={failure === undefined ? 'step-result' : 'step-result bad'}>
+                <span role="img" aria-label={outcome}>
+                  {STEP_MARKS[outcome]}
+                </span>{' '}
+                {name}
+                {response !== '' && <span class="quiet"> → {response}</span>}
+              </span>
+            </button>
+          </li>
         ))}
-      </ul>
+      </ol>
     </details>
   )
 }

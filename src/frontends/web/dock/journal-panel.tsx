@@ -1,17 +1,16 @@
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
-import { currentFailure } from '../failures.ts'
 import { viewpoint } from '../machine-view.ts'
 import { seek, toggleViewpoint } from '../player.ts'
 import {
-  currentFrame,
   currentRun,
   cursor,
   focusedMachine,
   formatTimestamp,
   frameIndexAt,
   frameIndexOf,
+  journalSoFar,
   playback,
   selectedMachine,
   selectedSeq,
@@ -29,61 +28,56 @@ interface Line {
   readonly at: number
 }
 
-/** Number of lines rendered before and after the current line. */
-const CONTEXT_LINES = 120
+/** Only the latest lines are rendered. */
+const MAX_LINES = 240
 
 interface LinesProps {
   readonly lines: readonly Line[]
-  /** Index of the current line, or -1. */
-  readonly now: number
+  /** The key of the line to highlight. Default: the latest line. */
+  readonly selectedKey?: number | null
   readonly label: string
-  readonly press: (line: Line) => void
+  /** Default: seeks to the line. */
+  readonly press?: (line: Line) => void
 }
 
-/** Renders lines with the current one highlighted and later ones dimmed. */
-function Lines({ lines, now, label, press }: LinesProps) {
+/** Renders the lines up to the current frame. */
+function Lines({ lines, selectedKey, label, press = ({ at }) => seek(at) }: LinesProps) {
+  const shown = lines.filter(({ at }) => at <= cursor.value).slice(-MAX_LINES)
+  const currentKey = (shown.find(({ key }) => key === selectedKey) ?? shown.at(-1))?.key
   const current = useRef<HTMLLIElement>(null)
   useLayoutEffect(() => {
     // Scroll only when the line is out of view. Constant scrolling would be hard to read.
-    if (now >= 0) current.current?.scrollIntoView({ block: 'nearest' })
-  }, [now])
-  const first = Math.max(0, now - CONTEXT_LINES)
+    current.current?.scrollIntoView({ block: 'nearest' })
+  }, [currentKey])
+  if (shown.length === 0) return <p class="quiet">Lines appear here as the run plays.</p>
   return (
     <ol class="journal" aria-label={label}>
-      {lines.slice(first, Math.max(0, now) + CONTEXT_LINES).map((line, position) => {
-        const { key, t, text } = line
-        const isNow = first + position === now
-        return (
-          <li
-            key={key}
-            ref={isNow ? current : null}
-            class={first + position > now ? 'later' : ''}
-            aria-current={isNow ? 'step' : undefined}
-          >
-            <button type="button" data-event={key} onClick={() => press(line)}>
-              <time>{formatTimestamp(t)}</time>
-              <span>{text}</span>
-            </button>
-          </li>
-        )
-      })}
+      {shown.map((line) => (
+        <li
+          key={line.key}
+          ref={line.key === currentKey ? current : null}
+          aria-current={line.key === currentKey ? 'step' : undefined}
+        >
+          <button type="button" data-event={line.key} onClick={() => press(line)}>
+            <time>{formatTimestamp(line.t)}</time>
+            <span>{line.text}</span>
+          </button>
+        </li>
+      ))}
     </ol>
   )
 }
 
 /** Shows the output of `journalctl -u etcd` on the focused machine. */
 export function JournalPanel() {
-  const { frames, journal, unit } = playback.value
-  const { seq } = currentFrame.value
+  const { frames, unit } = playback.value
   const name = focusedMachine.value
-  const machineLines = journal.filter(({ machine }) => machine === name)
-  const lines = machineLines.map((line) => ({
+  const lines = journalSoFar.value.map((line) => ({
     key: line.seq,
     t: line.t,
     text: <JournalText text={line.text} />,
     at: frameIndexOf(frames, line.seq),
   }))
-  const now = machineLines.findLastIndex((line) => line.seq <= (selectedSeq.value ?? seq))
   const press = ({ key, at }: Line): void => {
     seek(at)
     selectedMachine.value = name
@@ -103,8 +97,13 @@ export function JournalPanel() {
           view as {name}
         </button>
       </p>
-      {lines.length === 0 && <p class="quiet">No lines yet.</p>}
-      <Lines key={name} lines={lines} now={now} label={`Journal of ${name}`} press={press} />
+      <Lines
+        key={name}
+        lines={lines}
+        selectedKey={selectedSeq.value}
+        label={`Journal of ${name}`}
+        press={press}
+      />
       <CommandPrompt />
     </>
   )
@@ -113,6 +112,8 @@ export function JournalPanel() {
 /** Shows the log lines of a test's applications, interleaved with their calls and the faults. */
 export function ApplicationPanel() {
   const { frames } = playback.value
+  const firstFrameFrom = (t: number): number =>
+    Math.min(frameIndexAt(frames, t - 1) + 1, frames.length - 1)
   const lines = currentRun.value.applicationLog.map(({ at: t, host, kind, text }, key) => ({
     key,
     t,
@@ -124,15 +125,12 @@ export function ApplicationPanel() {
         {text}
       </>
     ),
-    at: Math.max(0, frameIndexAt(frames, t)),
+    at: firstFrameFrom(t),
   }))
-  // A test can fail some time after the cluster's last event.
-  const failedAt = currentFailure.value?.at ?? -1
-  const now = lines.findLastIndex(({ at, t }) => at <= cursor.value || t <= failedAt)
-  return <Lines lines={lines} now={now} label="Application log" press={({ at }) => seek(at)} />
+  return <Lines lines={lines} label="Application log" />
 }
 
-/** Lists all messages of the playback, with sender and receiver. */
+/** Lists the messages so far, with sender and receiver. */
 export function MessagesPanel() {
   const { frames } = playback.value
   const lines = frames.flatMap(({ message, t, seq }, at) => {
@@ -147,8 +145,7 @@ export function MessagesPanel() {
     )
     return [{ key: seq, t, text, at }]
   })
-  const now = lines.findLastIndex(({ at }) => at <= cursor.value)
-  return <Lines lines={lines} now={now} label="Messages" press={({ at }) => seek(at)} />
+  return <Lines lines={lines} label="Messages" />
 }
 
 const nameOf = (host: string): string =>

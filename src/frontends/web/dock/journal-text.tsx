@@ -1,15 +1,23 @@
+import { playback } from '../state.ts'
+
 /**
- * Truncates long hex IDs to eight characters with CSS, so that copying still yields the full ID.
+ * Truncates long hex IDs to eight characters, and names the machine after a member's ID. CSS does
+ * both, so that copying still yields the original line.
  */
 export function JournalText({ text }: { text: string }) {
-  const parts = text.split(/\b([0-9a-f]{16,32})\b/)
+  // etcd prints a 64-bit ID without its leading zeros.
+  const parts = text.split(/\b([0-9a-f]{14,32})\b/)
   return (
     <>
       {parts.map((part, position) =>
         position % 2 === 0 ? (
           part
         ) : (
-          <span class="id" key={`${position} ${part}`}>
+          <span
+            class="id"
+            key={`${position} ${part}`}
+            data-machine={playback.value.memberMachines[part]}
+          >
             <span>{part}</span>
           </span>
         ),

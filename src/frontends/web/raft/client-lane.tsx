@@ -1,8 +1,7 @@
+import { OPERATION_MARKS } from '../../../analysis/render/playback/client-operations.ts'
 import { currentFrame, playback } from '../state.ts'
 import { type RaftLayout, truncate } from './layout.ts'
 import { frameBeforeStep } from './state.ts'
-
-const MARKS = { pending: '…', succeeded: '✓', failed: '✕' } as const
 
 /**
  * Draws the latest client operations with their results. Operations that changed in the current
@@ -50,7 +49,7 @@ export function ClientLane({ layout }: { layout: RaftLayout }) {
               {truncate([request, target].join(' '), inner, 6.5)}
             </text>
             <text class="start small role" x="12" y="14">
-              {truncate(`${MARKS[state.kind]} ${state.text}`, inner, 7.8)}
+              {truncate(`${OPERATION_MARKS[state.kind]} ${state.text}`, inner, 7.8)}
             </text>
           </g>
         )

@@ -4,15 +4,15 @@ import { currentFrame, playback, violations } from '../state.ts'
 import { type RaftLayout, truncate } from './layout.ts'
 import { frameBeforeStep, members } from './state.ts'
 
-/** Shows the latest invariant violation, or else a membership change, or else the legend. */
+/** Shows the latest invariant violation above the rows, or else a membership change or the legend below them. */
 export function Footer({ layout }: { layout: RaftLayout }) {
   const violation = violations.value.at(-1)
   const handoff = findCurrentHandoff()
   return (
-    <g transform={`translate(0 ${layout.footerY})`}>
+    <g transform={`translate(0 ${layout.noteY})`}>
       {violation !== undefined ? (
         <g class="violation">
-          <text class="fault big" x={layout.width / 2} y="8">
+          <text class="fault big" x={layout.width / 2}>
             {violation.short}
           </text>
         </g>

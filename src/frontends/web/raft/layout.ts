@@ -1,4 +1,4 @@
-import type { ObservedMember } from '../../../world/runtime/raft-history.ts'
+import type { MachineGroup } from '../../../analysis/render/playback/raft-logs.ts'
 import { PHONE_WIDTH, type Point } from '../layout.ts'
 
 /**
@@ -10,6 +10,8 @@ export interface RaftLayout {
   /** The height of the drawing. It exceeds the height of the stage if the rows do not fit. */
   readonly height: number
   readonly isPhone: boolean
+  /** Whether the rows omit the indexes and the member list, so that more of them fit on a phone. */
+  readonly isCompact: boolean
   readonly margin: number
   /** Side length and horizontal centre of a machine's box. */
   readonly box: number
@@ -23,74 +25,89 @@ export interface RaftLayout {
   /** Vertical centres of the client lane (null if there is none) and of each machine's row. */
   readonly clientY: number | null
   readonly rows: ReadonlyMap<string, number>
-  /** Vertical distance between rows. */
+  /** Vertical distance between the rows of a group. */
   readonly pitch: number
-  /** Baselines of the log indexes and of the legend. */
+  readonly groups: readonly GroupLayout[]
+  /** Baseline of the banner if an invariant is violated, and otherwise of the legend. */
+  readonly noteY: number
+}
+
+export interface GroupLayout extends MachineGroup {
+  readonly top: number
+  readonly bottom: number
+  /** Baseline of the label and the log indexes. */
   readonly headerY: number
-  readonly footerY: number
 }
 
 export interface RaftStageInput {
   readonly width: number
   readonly height: number
-  readonly machines: readonly string[]
+  readonly groups: readonly MachineGroup[]
   readonly hasClients: boolean
+  /** A banner replaces the footer. It is at the top, so that it is in view even if rows are not. */
+  readonly hasBanner: boolean
 }
 
-const [CLIENT_LANE, HEADER, FOOTER] = [60, 22, 56]
+const [BANNER, CLIENT_LANE, HEADER, FOOTER] = [32, 60, 22, 56]
+/** The space between the outlines of two groups. */
+export const GROUP_GAP = 8
 
-export function layoutRaft({ width, height, machines, hasClients }: RaftStageInput): RaftLayout {
+export function layoutRaft(input: RaftStageInput): RaftLayout {
+  const { width, height, groups, hasClients, hasBanner } = input
   const isPhone = width < PHONE_WIDTH
+  const gap = groups.length > 1 ? GROUP_GAP : 0
+  const aboveGroups = (hasBanner ? BANNER : 0) + (hasClients ? CLIENT_LANE : 0)
+  const fixed = aboveGroups + groups.length * (HEADER + gap) + (hasBanner ? 0 : FOOTER)
+  const rowCount = groups.flatMap(({ machines }) => machines).length
+  const fitting = Math.floor((height - fixed) / rowCount)
+  const pitch = Math.max(isPhone ? 54 : 66, Math.min(112, fitting))
+  const isCompact = isPhone && pitch < 82
+  const used = fixed + pitch * rowCount
+  const top = Math.max(0, Math.floor((height - used) / 2))
+
+  // A row has text above its log on a phone and below it otherwise, which must stay in the outline.
+  const shift = isCompact ? 3 : gap > 0 && !isPhone ? -6 : 0
+  const rows = new Map<string, number>()
+  let y = top + aboveGroups
+  const placed = groups.map((group): GroupLayout => {
+    const [groupTop, rowsTop] = [y, y + HEADER]
+    for (const [row, name] of group.machines.entries())
+      rows.set(name, rowsTop + pitch * (row + 0.5) + shift)
+    const bottom = rowsTop + pitch * group.machines.length
+    y = bottom + gap
+    return {
+      ...group,
+      top: groupTop,
+      bottom,
+      headerY: rowsTop + Math.max(-7, (pitch - 104) / 2),
+    }
+  })
+
   const margin = isPhone ? 12 : 32
-  const box = isPhone ? 40 : 48
+  const box = isCompact ? 32 : isPhone ? 40 : 48
   const nodeX = margin + (isPhone ? 90 : width < 960 ? 178 : 210)
-  const statusX = nodeX + box / 2 + (isPhone ? 14 : 22)
+  const statusX = nodeX + (isPhone ? 34 : 46)
   const logX = isPhone ? statusX : statusX + 136
   const room = width - margin - logX
   const columns = Math.max(2, Math.min(10, Math.floor(room / (isPhone ? 56 : 68))))
-  const fixed = (hasClients ? CLIENT_LANE : 0) + HEADER + FOOTER
-  const fitting = Math.floor((height - fixed) / machines.length)
-  const pitch = Math.max(isPhone ? 86 : 72, Math.min(112, fitting))
-  const used = fixed + pitch * machines.length
-  const top = Math.max(0, Math.floor((height - used) / 2))
-  const rowsTop = top + fixed - FOOTER
   return {
     width,
     height: Math.max(height, used),
     isPhone,
+    isCompact,
     margin,
     box,
     nodeX,
     statusX,
     logX,
     columns,
-    cell: { width: Math.floor(room / columns), height: pitch < 92 ? 36 : 44 },
-    clientY: hasClients ? top + CLIENT_LANE / 2 - 4 : null,
-    rows: new Map(machines.map((name, row) => [name, rowsTop + pitch * (row + 0.5)])),
+    cell: { width: Math.floor(room / columns), height: isCompact ? 32 : pitch < 92 ? 36 : 44 },
+    clientY: hasClients ? top + aboveGroups - CLIENT_LANE / 2 - 4 : null,
+    rows,
     pitch,
-    headerY: rowsTop - (isPhone ? 4 : 0) + Math.max(-6, (pitch - 96) / 2),
-    footerY: top + used - 28,
+    groups: placed,
+    noteY: hasBanner ? top + 20 : top + used - 28,
   }
-}
-
-/**
- * Chooses the log indexes to show, in ascending order. The members take turns contributing their
- * newest entries, so that a lagging member is represented too. Periodic entries are omitted.
- */
-export function chooseColumns(
-  members: readonly ObservedMember[],
-  count: number,
-): readonly number[] {
-  const candidates = members.map(({ log, overwritten }) =>
-    [...log.filter(({ kind }) => kind !== 'periodic'), ...overwritten]
-      .map(({ index }) => index)
-      .sort((a, b) => b - a),
-  )
-  const depth = Math.max(0, ...candidates.map(({ length }) => length))
-  const inTurn = Array.from({ length: depth }, (_, rank) =>
-    candidates.flatMap((indexes) => indexes[rank] ?? []),
-  )
-  return [...new Set(inTurn.flat())].slice(0, count).sort((a, b) => a - b)
 }
 
 /**

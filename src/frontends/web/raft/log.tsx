@@ -1,3 +1,4 @@
+import { hasLog, type LogColumn } from '../../../analysis/render/playback/raft-logs.ts'
 import { quorumOf } from '../../../analysis/render/playback/raft-state.ts'
 import type { RaftEntryView } from '../../../sim/host/raft-view.ts'
 import type { ObservedMember } from '../../../world/runtime/raft-history.ts'
@@ -6,8 +7,7 @@ import { frameBeforeStep, members, membersBeforeStep } from './state.ts'
 
 interface ColumnProps {
   readonly layout: RaftLayout
-  /** The log indexes to show. */
-  readonly columns: readonly number[]
+  readonly columns: readonly LogColumn[]
 }
 
 /** The space between two entries. */
@@ -15,29 +15,42 @@ const GAP = 6
 /** The number of colours that terms cycle through. */
 const TERM_COLOURS = 4
 
+interface HeaderProps extends ColumnProps {
+  readonly y: number
+  /** Whether there is room for the words "log index". */
+  readonly isNamed: boolean
+}
+
 /** Labels the columns with their log indexes, and marks the gaps where indexes are omitted. */
-export function LogHeader({ layout, columns }: ColumnProps) {
-  const { logX, cell, headerY } = layout
+export function LogHeader({ layout: { logX, cell }, columns, y, isNamed }: HeaderProps) {
   if (columns.length === 0) return null
   return (
-    <g transform={`translate(${logX} ${headerY})`}>
-      <text class="end quiet tiny" x="-12">
-        log index
-      </text>
-      {columns.map((index, column) => (
-        <g key={index} transform={`translate(${column * cell.width} 0)`}>
-          {index > (columns[column - 1] ?? 0) + 1 && (
+    <g transform={`translate(${logX} ${y})`}>
+      {isNamed && (
+        <text class="end quiet tiny" x="-12">
+          log index
+        </text>
+      )}
+      {columns.map(({ first, last }, column) => (
+        <g key={first} transform={`translate(${column * cell.width} 0)`}>
+          {first > (columns[column - 1]?.last ?? 0) + 1 && (
             <text class="quiet tiny" x={-GAP / 2}>
               …
             </text>
           )}
           <text class="quiet tiny" x={(cell.width - GAP) / 2}>
-            {index}
+            {first === last ? first : `${first}–${last}`}
           </text>
         </g>
       ))}
     </g>
   )
+}
+
+interface LogProps extends ColumnProps {
+  readonly name: string
+  /** The members of the same cluster. */
+  readonly peers: readonly ObservedMember[]
 }
 
 const entryAt = (member: ObservedMember | undefined, index: number) =>
@@ -46,9 +59,9 @@ const entryAt = (member: ObservedMember | undefined, index: number) =>
 /**
  * Draws the newest entries of a member's log, with the member's indexes and member list below them.
  */
-export function Log({ layout, name, columns }: ColumnProps & { readonly name: string }) {
+export function Log({ layout, name, columns, peers }: LogProps) {
   const member = members.value.get(name)
-  if (member === undefined || (!member.isRunning && member.log.length === 0)) return null
+  if (!hasLog(member)) return null
   const { logX, cell } = layout
   const before = membersBeforeStep.value.get(name)
   const isCompared = frameBeforeStep.value !== undefined
@@ -59,58 +72,91 @@ export function Log({ layout, name, columns }: ColumnProps & { readonly name: st
       role="group"
       aria-label={`Log of ${name}`}
     >
-      {columns.map((index, column) => {
+      {columns.map(({ first, last }, column) => {
+        const index = Math.min(last, member.lastIndex)
         const entry = entryAt(member, index)
-        const overwritten = member.overwritten.findLast((old) => old.index === index)
+        const overwritten = member.overwritten.findLast((old) => old.index === first)
         return (
-          <g key={index} transform={`translate(${column * cell.width} 0)`}>
-            {index <= member.lastIndex && (
-              <Entry
+          <g key={first} transform={`translate(${column * cell.width} 0)`}>
+            {first <= member.lastIndex && (
+              <Cell
                 cell={cell}
-                index={index}
-                entry={entry}
+                content={first === last ? describeEntry(index, entry) : describeBootstrap(index)}
                 isCommitted={index <= member.commitIndex}
-                isNew={isCompared && entry?.term !== entryAt(before, index)?.term}
+                isNew={
+                  isCompared && entry?.term !== entryAt(before, index)?.term && entry !== undefined
+                }
               />
             )}
             {overwritten !== undefined && <Overwritten layout={layout} entry={overwritten} />}
           </g>
         )
       })}
-      <Summary layout={layout} name={name} member={member} />
+      {!layout.isCompact && <Summary layout={layout} name={name} member={member} peers={peers} />}
     </g>
   )
 }
 
-interface EntryProps {
+interface CellContent {
+  readonly kind: RaftEntryView['kind'] | 'bootstrap'
+  /** The two lines in the cell. */
+  readonly value: string
+  readonly detail: string
+  readonly description: string
+  /** The class that tints the cell; may be empty. */
+  readonly colour: string
+}
+
+/** @param entry - Undefined if it has been compacted, or is older than the recorded entries. */
+function describeEntry(index: number, entry: RaftEntryView | undefined): CellContent {
+  if (entry === undefined) {
+    const description = `Entry ${index}, not shown`
+    return { kind: 'internal', value: '…', detail: '', description, colour: '' }
+  }
+  const { kind, label, term, command } = entry
+  return {
+    kind,
+    value: label,
+    detail: `term ${term}`,
+    description: `Entry ${index}, term ${term}, ${command}`,
+    colour: `term-${term % TERM_COLOURS}`,
+  }
+}
+
+const describeBootstrap = (last: number): CellContent => ({
+  kind: 'bootstrap',
+  value: 'bootstrap',
+  detail: last === 1 ? '1 entry' : `${last} entries`,
+  description: `Entries 1 to ${last}, the initial members and the first leader's own entries`,
+  colour: 'term-0',
+})
+
+interface CellProps {
   readonly cell: RaftLayout['cell']
-  readonly index: number
-  /** Undefined if the entry has been compacted, or is older than the entries that were recorded. */
-  readonly entry: RaftEntryView | undefined
+  readonly content: CellContent
   readonly isCommitted: boolean
   /** Whether the member appended the entry during the current step. */
   readonly isNew: boolean
 }
 
-function Entry({ cell, index, entry, isCommitted, isNew }: EntryProps) {
+const CHARACTER_WIDTHS = { data: 7.4, config: 6.6, internal: 6.6, periodic: 6.6, bootstrap: 5.2 }
+
+function Cell({ cell, content, isCommitted, isNew }: CellProps) {
+  const { kind, value, detail, description, colour } = content
   const [width, { height }] = [cell.width - GAP, cell]
   const state = isCommitted ? 'committed' : 'uncommitted'
-  const content = entry === undefined ? 'not shown' : `term ${entry.term}, ${entry.command}`
-  const label = `Entry ${index}, ${content}, ${state}`
-  const colour = entry === undefined ? '' : `term-${entry.term % TERM_COLOURS}`
+  const label = `${description}, ${state}`
   return (
     <g class={`entry ${state} ${colour}`} role="img" aria-label={label}>
       <title>{label}</title>
       {isNew && <rect class="halo" y={-height / 2} width={width} height={height} rx="6" />}
       <rect class="cell" y={-height / 2} width={width} height={height} rx="6" />
-      <text class={`value ${entry?.kind ?? 'internal'}`} x={width / 2} y={height > 40 ? -1 : 0}>
-        {truncate(entry?.label ?? '…', width - 2, entry?.kind === 'data' ? 7.4 : 6.6)}
+      <text class={`value ${kind}`} x={width / 2} y="-1">
+        {truncate(value, width - 2, CHARACTER_WIDTHS[kind])}
       </text>
-      {entry !== undefined && (
-        <text class="term" x={width / 2} y={height > 40 ? 14 : 12}>
-          term {entry.term}
-        </text>
-      )}
+      <text class="term" x={width / 2} y={height > 40 ? 14 : 11}>
+        {detail}
+      </text>
     </g>
   )
 }
@@ -135,18 +181,16 @@ function Overwritten({ layout: { cell }, entry }: { layout: RaftLayout; entry: R
   )
 }
 
-interface SummaryProps {
-  readonly layout: RaftLayout
-  readonly name: string
+interface SummaryProps extends Omit<LogProps, 'columns'> {
   readonly member: ObservedMember
 }
 
-function Summary({ layout, name, member }: SummaryProps) {
+function Summary({ layout, name, member, peers }: SummaryProps) {
   const { cell, columns, isPhone, logX } = layout
   const y = isPhone ? 38 : cell.height / 2 + 16
   const right = columns * cell.width - GAP
   const { isRunning, commitIndex, voters, learners } = member
-  const progress = findProgress(name, member)
+  const progress = findProgress(name, member, peers)
   const indexes = [
     isRunning ? `commit ${commitIndex}` : 'log when it stopped',
     ...(progress === undefined ? [] : [`match ${progress.match}`, `next ${progress.next}`]),
@@ -158,7 +202,7 @@ function Summary({ layout, name, member }: SummaryProps) {
   const room = isPhone ? logX - 24 : right - 200
   const short = `quorum ${quorumOf(member)}`
   const membership = [`members ${list} · ${quorum}`, `${list} · ${short}`, quorum].find(
-    (text) => text.length * (isPhone ? 5.6 : 6.2) <= room,
+    (text) => text.length * 6.2 <= room,
   )
   const before = membersBeforeStep.value.get(name)
   const isChanged =
@@ -182,9 +226,13 @@ function Summary({ layout, name, member }: SummaryProps) {
  * Returns a member's replication progress, as tracked by the leader with the highest term that
  * lists the member.
  */
-function findProgress(name: string, { role, isRunning }: ObservedMember) {
+function findProgress(
+  name: string,
+  { role, isRunning }: ObservedMember,
+  peers: readonly ObservedMember[],
+) {
   if (role === 'leader' && isRunning) return undefined
-  return [...members.value.values()]
+  return peers
     .filter((other) => other.isRunning)
     .sort((a, b) => b.term - a.term)
     .flatMap(({ progress }) => progress)

@@ -16,19 +16,26 @@ interface MemberProps {
 export function Member({ layout, name, ip }: MemberProps) {
   const actor = participantWithPreview(name)
   if (actor === undefined) return null
-  const { box, nodeX, statusX, logX, isPhone, cell, width, margin } = layout
+  const { box, nodeX, statusX, logX, isPhone, isCompact, cell, width, margin } = layout
   const member = actor.term === null ? undefined : members.value.get(name)
   const shown = refineRole(name, actor, member)
   const note = formatMachineNote(name, ip, actor)
   const x = statusX - nodeX
   const room = isPhone ? width - margin - statusX : logX - statusX - 6
   const term = actor.term === null ? '' : `term ${actor.term}`
-  const y = isPhone ? -cell.height / 2 - 8 : member === undefined ? -3 : -12
+  const y = isPhone ? -cell.height / 2 - (isCompact ? 5 : 8) : member === undefined ? -3 : -12
   return (
     <MachineButton name={name} actor={shown} note={note} centre={{ x: nodeX, y: 0 }}>
       <rect x="-24" y="-24" width="48" height="48" fill="transparent" />
       {member?.timer && <ElectionTimer box={box} timer={member.timer} />}
-      <rect class="box" x={-box / 2} y={-box / 2} width={box} height={box} rx="12" />
+      <rect
+        class="box"
+        x={-box / 2}
+        y={-box / 2}
+        width={box}
+        height={box}
+        rx={isCompact ? 10 : 12}
+      />
       <text class="name little" y="5">
         {truncate(name, box, 8)}
       </text>

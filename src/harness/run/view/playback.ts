@@ -11,6 +11,8 @@ export interface UserChanges {
   readonly pauses: readonly SimTime[]
   /** Sequence numbers of events that need a frame, such as responses to the user's commands. */
   readonly frameStarts: readonly number[]
+  /** The times of assertions and failures that need a frame. Default: none. */
+  readonly checkTimes?: readonly SimTime[]
 }
 
 /** Creates the playback of a run. With `raft`, it includes the Raft view. */
@@ -19,7 +21,6 @@ export function createRunPlayback(
   changes: UserChanges,
 ): Playback {
   const { scenario, trace, violations, raft } = run
-  const { changedAt, pauses, frameStarts } = changes
   return createPlayback({
     events: trace.unrepeated(),
     machines: scenario.machines.map(({ name, privateIpv4, publicIpv4 }) => ({
@@ -28,9 +29,7 @@ export function createRunPlayback(
     })),
     narration: scenario.narration,
     violations,
-    changedAt,
-    pauses,
-    frameStarts,
     raft,
+    ...changes,
   })
 }

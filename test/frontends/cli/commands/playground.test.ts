@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { get, type IncomingMessage } from 'node:http'
 import { dirname, join } from 'node:path/posix'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { EmbeddedContent } from '../../../../src/frontends/web/embedded.ts'
+import { type EmbeddedContent, HELP_LINK } from '../../../../src/frontends/web/embedded.ts'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from '../run-cli.ts'
 
 const PAGE = 'dist/playground.html'
@@ -18,10 +18,11 @@ afterAll(() => {
   if (!hadPage) rmSync(PAGE)
 })
 
-/** Serves the playground until the page has been fetched. Returns the page and its URL. */
+/** Serves the playground until the page has been fetched. Returns the page, its URL and its guide. */
 async function fetchPlayground(...args: readonly string[]) {
   let address = ''
   let html = ''
+  let guide = ''
   const { code } = await runCli(['playground', ...args, '--no-open', '--port', '0'], {
     out: (text) => {
       address += text
@@ -29,17 +30,21 @@ async function fetchPlayground(...args: readonly string[]) {
     interrupted: async () => {
       while (address === '') await new Promise((resolve) => setImmediate(resolve))
       html = await (await fetch(address.trim())).text()
+      guide = await (
+        await fetch(new URL(/href="(.*)"/.exec(HELP_LINK)?.[1] ?? '', address.trim()))
+      ).text()
     },
   })
-  return { code, address: address.trim(), html }
+  return { code, address: address.trim(), html, guide }
 }
 
 test('serves the built page at a URL that selects the scenario', async () => {
-  const { code, address, html } = await fetchPlayground('split-brain', '--seed', '7')
+  const { code, address, html, guide } = await fetchPlayground('split-brain', '--seed', '7')
 
   expect(code).toBe(0)
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#p=1&s=split-brain&seed=7$/)
   expect(html).toBe(readFileSync(PAGE).toString('utf8'))
+  expect(guide).toMatch(/^# The playground/)
 })
 
 test('accepts a playground link and keeps its fragment', async () => {

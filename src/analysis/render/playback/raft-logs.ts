@@ -1,0 +1,121 @@
+// Selects what the Raft view shows of the members' logs in a frame: which members share a log, and
+// which of its entries get a column.
+
+import type { ObservedMember } from '../../../world/runtime/raft-history.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+
+/** From the event `seq` on, the member on `machine` is in this cluster. Empty if it is unknown. */
+export interface ClusterChange {
+  readonly seq: number
+  readonly machine: string
+  readonly clusterId: string
+}
+
+export function findClusterChanges(events: readonly TraceRecord[]): readonly ClusterChange[] {
+  const current = new Map<string, string>()
+  return events.flatMap(({ seq, machine, event }) => {
+    if (machine === null || !('clusterId' in event) || !OWN_CLUSTER_EVENTS.test(event.kind))
+      return []
+    const { clusterId } = event
+    if (current.get(machine) === clusterId) return []
+    current.set(machine, clusterId)
+    return [{ seq, machine, clusterId }]
+  })
+}
+
+const OWN_CLUSTER_EVENTS = /^cluster\.(created|bootstrapped|id-learned)$|^raft\.became-/
+
+/** Machines whose logs are drawn under the same indexes. */
+export interface MachineGroup {
+  /** Null for the only group of a frame. */
+  readonly label: string | null
+  readonly machines: readonly string[]
+}
+
+/**
+ * Groups the machines by cluster if there are several clusters, in the order in which they formed.
+ * The machines that are in no cluster then form a last group.
+ *
+ * @param members - The members in the frame, by machine.
+ * @param changes - The changes up to the frame.
+ */
+export function groupByCluster(
+  machines: readonly string[],
+  members: ReadonlyMap<string, ObservedMember>,
+  changes: readonly ClusterChange[],
+): readonly MachineGroup[] {
+  const latest = new Map(changes.map(({ machine, clusterId }) => [machine, clusterId]))
+  const machinesIn = (clusterId: string): readonly string[] =>
+    machines.filter(
+      (name) => (hasLog(members.get(name)) ? (latest.get(name) ?? '') : '') === clusterId,
+    )
+  const clusters = [...new Set(changes.map(({ clusterId }) => clusterId))]
+    .filter((clusterId) => clusterId !== '')
+    .map(machinesIn)
+    .filter(({ length }) => length > 0)
+  if (clusters.length < 2) return [{ label: null, machines }]
+  return [
+    ...clusters.map((names, position) => ({ label: `cluster ${position + 1}`, machines: names })),
+    { label: 'no cluster', machines: machinesIn('') },
+  ].filter((group) => group.machines.length > 0)
+}
+
+/** Returns false if the machine has never run a member, or has stopped and lost its disk. */
+export const hasLog = (member: ObservedMember | undefined): member is ObservedMember =>
+  member !== undefined && (member.isRunning || member.log.length > 0)
+
+/** The log indexes of a column. Only the column of the bootstrap has more than one. */
+export interface LogColumn {
+  readonly first: number
+  readonly last: number
+}
+
+/**
+ * Chooses up to `count` columns for the members of one cluster, in ascending order. The members take
+ * turns contributing their newest entries, so that a lagging member is represented too. Periodic
+ * entries get no column, and the committed entries of the bootstrap share one.
+ */
+export function chooseColumns(
+  members: readonly ObservedMember[],
+  count: number,
+): readonly LogColumn[] {
+  const bootstrapEnd = Math.min(
+    Math.max(0, ...members.map(findBootstrapEnd)),
+    ...members.flatMap(({ overwritten }) => overwritten.map(({ index }) => index - 1)),
+  )
+  const candidates = members.map(({ log, overwritten }) =>
+    [...log.filter(({ kind }) => kind !== 'periodic'), ...overwritten]
+      .map(({ index }) => Math.max(index, bootstrapEnd))
+      .sort((a, b) => b - a),
+  )
+  const depth = Math.max(0, ...candidates.map(({ length }) => length))
+  const inTurn = Array.from({ length: depth }, (_, rank) =>
+    candidates.flatMap((indexes) => indexes[rank] ?? []),
+  )
+  return [...new Set(inTurn.flat())]
+    .slice(0, count)
+    .sort((a, b) => a - b)
+    .map((last) => ({ first: last === bootstrapEnd ? 1 : last, last }))
+}
+
+/**
+ * Returns the index of the last committed entry of the bootstrap, or 0. The bootstrap consists of
+ * the initial members and of the entries that the first leader appends for etcd itself. It ends at
+ * the first client request, membership change or new leader.
+ */
+function findBootstrapEnd({ log, commitIndex }: ObservedMember): number {
+  if (log[0]?.index !== 1) return 0
+  let end = 0
+  let firstLeaderTerm: number | undefined
+  for (const { index, kind, term } of log) {
+    if (kind === 'periodic') continue
+    if (kind === 'internal') firstLeaderTerm ??= term
+    const isBootstrap =
+      firstLeaderTerm === undefined
+        ? kind === 'config'
+        : kind === 'internal' && term === firstLeaderTerm
+    if (!isBootstrap || index > commitIndex) break
+    end = index
+  }
+  return end
+}
