@@ -6,13 +6,15 @@ import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Browser } from 'playwright-core'
 import sharp from 'sharp'
-import { openPage, startBrowser } from '../test/page/browser.ts'
+import { openPage, pickFile, startBrowser } from '../test/page/browser.ts'
 
 const FOLDER = resolve(import.meta.dirname, '../docs/images')
 
 interface Screenshot {
   readonly name: string
   readonly hash?: string
+  /** The text of a scenario to open instead. */
+  readonly scenario?: string
   /** How many times to advance to the next step. */
   readonly steps: number
   readonly isDark?: boolean
@@ -21,12 +23,26 @@ interface Screenshot {
 
 const PHONE = { width: 390, height: 844 }
 
+const LOST_LEASE = `title: A lock survives a partition
+cluster: 3
+steps:
+  - { at: 10s, etcdctl: lease grant 5, as: lease }
+  - { at: 11s, etcdctl: put /lock me --lease=$lease }
+  - { at: 12s, etcdctl: { run: lease keep-alive $lease, to: m1 } }
+  - { at: 13s, isolate: m1, duration: 12s }
+  - { at: 28s, etcdctl: get /lock, as: read }
+expect:
+  - { at: 30s, response: read, output: { contains: me } }
+  - { at: 39s, healthy: true }
+duration: 40s
+`
+
 const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'playground-light', steps: 4 },
   { name: 'playground-dark', steps: 4, isDark: true },
   { name: 'playground/split-brain', hash: '#s=split-brain&w=raft', steps: 12 },
   { name: 'playground/raft-uncommitted', hash: '#s=leader-partition', steps: 4 },
-  { name: 'playground/failure', hash: '#s=stale-token&b=assume-dead-means-new', steps: 0 },
+  { name: 'playground/failure', scenario: LOST_LEASE, steps: 0 },
   {
     name: 'playground/sandbox',
     hash: `#s=sandbox&steps=${JSON.stringify([
@@ -40,12 +56,17 @@ const SCREENSHOTS: readonly Screenshot[] = [
 ]
 
 async function capture(browser: Browser, screenshot: Screenshot): Promise<void> {
-  const { name, hash, steps, isDark, size = { width: 1440, height: 900 } } = screenshot
+  const { name, hash, scenario, steps, isDark, size = { width: 1440, height: 900 } } = screenshot
   const { page } = await openPage(browser, hash, {
     viewport: size,
     colorScheme: isDark === true ? 'dark' : 'light',
   })
   await page.addStyleTag({ content: ':root { --text: Inter, system-ui, sans-serif }' })
+  if (scenario !== undefined) {
+    await pickFile(page, 'lock.yaml', Buffer.from(scenario))
+    await page.getByTestId('verdict').waitFor()
+    await page.locator('.title button:focus').blur()
+  }
   for (let step = 0; step < steps; step += 1) await page.keyboard.press('ArrowRight')
   await page.locator('[aria-busy=true]').waitFor({ state: 'detached' })
   const image = await page.screenshot()

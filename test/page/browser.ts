@@ -106,6 +106,14 @@ export async function choose(page: Page, name: string): Promise<void> {
   throw new Error(`"${name}" cannot be reached with the Tab key.`)
 }
 
+/** Opens a file through the scenario menu. */
+export async function pickFile(page: Page, name: string, buffer: Buffer): Promise<void> {
+  if (!(await page.getByRole('dialog').isVisible())) await page.locator('.title button').click()
+  const chooser = page.waitForEvent('filechooser')
+  await page.getByRole('button', { name: 'Open a scenario or trace' }).press('Enter')
+  await (await chooser).setFiles({ name, mimeType: 'text/plain', buffer })
+}
+
 /** Clicks the named button and returns the downloaded file. */
 export async function saveBy(page: Page, name: RegExp): Promise<Buffer> {
   const download = page.waitForEvent('download')

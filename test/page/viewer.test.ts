@@ -11,7 +11,7 @@ import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import { FAILING_SCENARIO } from '../frontends/web/library.ts'
 import { findAxeViolations } from './axe.ts'
-import { choose, openPage, saveBy, settled, shownRun, startBrowser } from './browser.ts'
+import { choose, openPage, pickFile, saveBy, settled, shownRun, startBrowser } from './browser.ts'
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' } as const
 const MARKUP = '</script><img src=x onerror=alert(1)>'
@@ -35,13 +35,6 @@ afterAll(async () => {
   await browser.close()
   rmSync(folder, { recursive: true })
 })
-
-async function pickFile(page: Page, name: string, buffer: Buffer): Promise<void> {
-  if (!(await page.getByRole('dialog').isVisible())) await page.locator('.title button').click()
-  const chooser = page.waitForEvent('filechooser')
-  await page.getByRole('button', { name: 'Open a scenario or trace' }).press('Enter')
-  await (await chooser).setFiles({ name, mimeType: 'text/plain', buffer })
-}
 
 async function expectFailureOfLine7(page: Page): Promise<void> {
   await page.getByTestId('caption').getByText('The assertion on line 7 fails').waitFor()
