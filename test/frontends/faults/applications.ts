@@ -34,7 +34,11 @@ const registration = (ttl: number): Application => ({
       setInterval(ignore, 60_000)
       const lease = connect(world).lease(ttl)
       if (isCorrected) lease.on('lost', () => process.exit(1))
-      await lease.put('svc/a').value('').exec()
+      // With a shared key, a put of the previous process could arrive late and attach it to the old lease.
+      await lease
+        .put(`svc/${await lease.grant()}`)
+        .value('')
+        .exec()
     }
     world.start('a', register, { restartsOnExit: true })
     await world.advance('60s')
@@ -42,7 +46,10 @@ const registration = (ttl: number): Application => ({
     await world.advance('45s')
     await world.eventually(
       passes(async () =>
-        expect((await world.v3('m1').get('svc/a')).count, 'not registered').toBe(1),
+        expect(
+          (await world.v3('m1').get('svc/', { prefix: true })).count,
+          'not registered',
+        ).not.toBe(0),
       ),
     )
   },
