@@ -57,7 +57,7 @@ test("shows the old leader's uncommitted entry, the election, and the entry over
   await pressUntil(page, 'ArrowRight', '.overwritten[role=img]')
   const after = await logOf(page, 'm1')
   expect(after).toContain(`Overwritten: entry ${index}, term ${term}, put /colour red`)
-  expect(after.filter((entry) => entry.startsWith('Entry'))).toEqual(await logOf(page, 'm2'))
+  expect(after.filter((entry) => !entry.startsWith('Overwritten'))).toEqual(await logOf(page, 'm2'))
   await stage.getByRole('img', { name: /red, via m1, request timed out/ }).waitFor()
   expect(errors).toEqual([])
 })
