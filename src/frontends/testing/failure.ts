@@ -183,7 +183,7 @@ function formatFailureReport(
   const hasApps = timeline.rows.some(({ kind }) => kind === 'process')
   const rows =
     isTestAssertion && hasApps
-      ? timeline.format(isReplay)
+      ? timeline.format(isReplay, run.trace)
       : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, since: timeline.origin, ...upTo })
   const hasValues =
     expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)

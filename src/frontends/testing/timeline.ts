@@ -1,5 +1,7 @@
 import { foldNumber, hashText } from '../../base/hash.ts'
 import type { SimTime } from '../../base/time.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { UnansweredWrites } from './unanswered-writes.ts'
 
 /**
  * An event in the timeline: a fault, a change in the cluster, or something that an application did.
@@ -8,7 +10,7 @@ export interface TimelineRow {
   readonly at: SimTime
   /** Empty if the row concerns no single host. */
   readonly host: string
-  readonly kind: 'fault' | 'cluster' | 'expiry' | 'process' | 'log' | 'call' | 'failed'
+  readonly kind: 'fault' | 'cluster' | 'expiry' | 'write' | 'process' | 'log' | 'call' | 'failed'
   readonly text: string
 }
 
@@ -17,6 +19,7 @@ const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   fault: Number.POSITIVE_INFINITY,
   cluster: 3,
   expiry: 3,
+  write: 3,
   process: 6,
   log: 15,
   call: 6,
@@ -29,6 +32,7 @@ const MAX_TEXT_LENGTH = 160
 /** Records what the applications of one world saw and did, for failure reports. */
 export class Timeline {
   readonly rows: TimelineRow[] = []
+  readonly writes = new UnansweredWrites()
   /** The time from which the times of rows and faults are measured. */
   origin: SimTime = 0
   private hash = 0
@@ -71,11 +75,14 @@ export class Timeline {
     this.hash = foldNumber(hashText(host, this.hash), this.clock.now)
   }
 
-  /** Formats the rows that best explain a failure or, with `isComplete`, all of them. */
-  format(isComplete: boolean): readonly string[] {
-    const rows = isComplete
-      ? this.rows
-      : collapseRepeatedCalls(this.rows.filter((row) => !isStackFrame(row)))
+  /**
+   * Formats the rows that best explain a failure or, with `isComplete`, all of them unabridged.
+   * @param trace The run's events, which show the unanswered writes that took effect.
+   */
+  format(isComplete: boolean, trace: Iterable<TraceRecord>): readonly string[] {
+    const writes = this.writes.listApplied(trace).map((row) => ({ ...row, kind: 'write' as const }))
+    const all = [...writes, ...this.rows].sort((a, b) => a.at - b.at)
+    const rows = isComplete ? all : collapseRepeatedCalls(all.filter((row) => !isStackFrame(row)))
     // The test's own clients run on `operator`, and must not displace the calls of applications.
     const left = { operator: { ...MAX_SHOWN_ROWS }, others: { ...MAX_SHOWN_ROWS } }
     const shown = rows
@@ -90,13 +97,14 @@ export class Timeline {
     const omitted = rows.length - shown.length
     return [
       `Timeline${omitted === 0 ? '' : ` (${omitted} earlier rows omitted)`}:`,
-      ...shown.map((row) => this.formatRow(row, width)),
+      ...shown.map((row) => this.formatRow(row, width, isComplete)),
     ]
   }
 
-  formatRow({ at, host, kind, text }: TimelineRow, hostWidth = 0): string {
+  formatRow({ at, host, kind, text }: TimelineRow, hostWidth = 0, isComplete = false): string {
     const time = `${((at - this.origin) / 1e6).toFixed(3)}s`.padStart(9)
-    const short = text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
+    const isCut = !isComplete && text.length > MAX_TEXT_LENGTH
+    const short = isCut ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
     const label = kind === 'fault' || kind === 'failed' ? kind.toUpperCase() : kind
     return `${time}  ${host.padEnd(hostWidth)}  ${label.padEnd(7)}  ${short}`
   }

@@ -172,6 +172,8 @@ export class SimulatedPorts {
       isDelayed: false,
     }
     this.requests.set(id, request)
+    if (typeof body !== 'string')
+      this.runtime.timeline.writes.request(id, path, body.messages[0], this.runtime.scheduler.now)
     const to = { host: local.address, port: local.port }
     this.runtime.scheduler.apply({
       kind: 'raw-request',
@@ -253,6 +255,8 @@ export class SimulatedPorts {
     const faultEffect = network.calls.respond(call)
     const { text, isFailure } = describeResponse(call, request.status, event)
     const row = `${describeCall(call, upstream.request.body)}: ${text}`
+    const [response] = event.grpc?.messages ?? []
+    if (response !== undefined && !isFailure) timeline.writes.succeed(request.id, response)
     if (answers?.has('success') === false)
       answers.set(classifyAnswer(call, request.status, event), row)
     if (faultEffect === 'lost') timeline.add('failed', call.caller, `${row} (the response is lost)`)

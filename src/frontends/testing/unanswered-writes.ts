@@ -1,0 +1,81 @@
+import type { SimTime } from '../../base/time.ts'
+import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
+import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+
+/** The fields of the KV service's messages that say what was, or would be, written. */
+interface KvMessage {
+  readonly key?: string
+  readonly success?: readonly Operation[]
+  readonly failure?: readonly Operation[]
+  readonly responses?: readonly Operation[]
+  readonly deleted?: number
+  readonly header?: { readonly revision?: number }
+}
+
+type OperationName = `${'request' | 'response'}${'Put' | 'DeleteRange' | 'Txn'}`
+type Operation = { readonly [K in OperationName]?: KvMessage }
+
+/** A change of a key, as the first member applied it. */
+interface AppliedWrite {
+  readonly at: SimTime
+  readonly host: string
+  readonly text: string
+}
+
+const WRITE_PATH = /^\/etcdserverpb\.KV\/(Put|DeleteRange|Txn)$/
+
+/**
+ * Finds the gRPC writes that etcd applied although the application gave up or received an error.
+ * Neither the call nor the application's log shows that outcome.
+ */
+export class UnansweredWrites {
+  /** The writes without a successful response, by request ID. */
+  private readonly open = new Map<string, { path: string; keys: string[]; at: SimTime }>()
+  /** The revisions that a successful response has reported as its own. */
+  private readonly answered = new Set<number>()
+
+  /** Records a request. Any call other than a write is ignored. */
+  request(id: string, path: string, message: object | undefined, at: SimTime): void {
+    if (message === undefined || !WRITE_PATH.test(path)) return
+    this.open.set(id, { path, keys: listWrittenKeys(message), at })
+  }
+
+  /** Records the successful response to a request. */
+  succeed(id: string, response: KvMessage): void {
+    const path = this.open.get(id)?.path
+    if (path === undefined) return
+    this.open.delete(id)
+    if (path.endsWith('/Put') || hasWritten(response))
+      this.answered.add(Number(response.header?.revision))
+  }
+
+  /** Returns each change of an unanswered write's key that no other response explains. */
+  listApplied(trace: Iterable<TraceRecord>): readonly AppliedWrite[] {
+    const writes = [...this.open.values()]
+    const rows = new Map<string, AppliedWrite>()
+    for (const { t, machine, event } of writes.length === 0 ? [] : trace) {
+      if (event.kind !== 'kv.changed' || isDiscoveryHost(machine)) continue
+      const { operation, key, revision } = event
+      if (this.answered.has(revision)) continue
+      if (!writes.some(({ keys, at }) => at <= t && keys.includes(key))) continue
+      const text = `applies a ${operation} of ${JSON.stringify(key)} (revision ${revision}) that no application saw succeed`
+      // Every member applies the change. Keep the first.
+      if (!rows.has(text)) rows.set(text, { at: t, host: machine ?? '', text })
+    }
+    return [...rows.values()]
+  }
+}
+
+function listWrittenKeys({ key, success = [], failure = [] }: KvMessage): string[] {
+  if (key !== undefined) return [key]
+  return [...success, ...failure].flatMap(({ requestPut, requestDeleteRange, requestTxn }) =>
+    listWrittenKeys(requestPut ?? requestDeleteRange ?? requestTxn ?? {}),
+  )
+}
+
+const hasWritten = ({ deleted = 0, responses = [] }: KvMessage): boolean =>
+  Number(deleted) > 0 ||
+  responses.some(
+    ({ responsePut, responseDeleteRange, responseTxn }) =>
+      responsePut !== undefined || hasWritten(responseDeleteRange ?? responseTxn ?? {}),
+  )
