@@ -46,10 +46,7 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
     format: ({ from, to, perMillion, byUs }) =>
       `${from} to ${to}: ${perMillion / 10_000}% of packets are delayed by up to ${formatElapsed(byUs)}`,
   },
-  partition: {
-    shows: 'note',
-    format: ({ groups }) => `partition: ${groups.map((group) => group.join(', ')).join(' | ')}`,
-  },
+  partition: { shows: 'note', format: formatPartition },
   firewall: { shows: 'note', format: formatFirewall },
   'tamper-response': {
     shows: 'note',
@@ -188,6 +185,19 @@ const OTHER_ACTIONS: {
         : `${machines[0] ?? 'no machine'} is ${role === 'leader' ? 'the leader' : 'a follower'}`,
   },
   bug: { shows: 'note', format: ({ name }) => `bug "${name}" is injected` },
+}
+
+/**
+ * A host in several groups is cut off from all the others, so it is shown once, as a group of its
+ * own. This happens when a trigger's machine is also listed by name.
+ */
+function formatPartition({ groups }: Of<'partition'>): string {
+  const isShared = (host: string) => groups.filter((group) => group.includes(host)).length > 1
+  const sides = groups.flatMap((group) => {
+    const [shared, others] = [group.filter(isShared), group.filter((host) => !isShared(host))]
+    return others.length === 0 ? shared : [...shared, others.join(', ')]
+  })
+  return `partition: ${[...new Set(sides)].join(' | ')}`
 }
 
 const FORMATS = { ...FAULTS, ...OTHER_ACTIONS }

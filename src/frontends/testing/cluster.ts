@@ -1,3 +1,4 @@
+import { formatRole } from '../../analysis/render/format-role.ts'
 import { describeArgument } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { seconds } from '../../base/time.ts'
@@ -106,7 +107,7 @@ export function formatClusterStatus(run: Simulation): string {
       const view = members.find(({ machine }) => machine === name)?.view
       if (view === undefined) return `${name} is not running etcd`
       const { role, term, leader } = view
-      if (role !== 'follower') return `${name} is ${role} in term ${term}`
+      if (role !== 'follower') return `${name} is ${formatRole(view)}`
       if (leader === '') return `${name} has no leader in term ${term}`
       const followed = run.machineOf(leader)
       return `${name} follows ${followed} in term ${term}`

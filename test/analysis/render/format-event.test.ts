@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatAction } from '../../../src/analysis/render/format-action.ts'
 import { formatRecord } from '../../../src/analysis/render/format-event.ts'
+import { formatRole } from '../../../src/analysis/render/format-role.ts'
 import { toLaneMarker } from '../../../src/analysis/render/lane-marker.ts'
 import { formatElapsed, formatTime } from '../../../src/base/text/format-time.ts'
 import { days, seconds } from '../../../src/base/time.ts'
@@ -69,4 +70,23 @@ test('formats timestamps and durations', () => {
     '7d',
     'forever',
   ])
+})
+
+test.each([
+  [[['m1'], ['m1', 'm2', 'm3']], 'm1 | m2, m3'],
+  [
+    [
+      ['m1', 'm2'],
+      ['m1', 'm3'],
+    ],
+    'm1 | m2 | m3',
+  ],
+  [[['m1', 'm2'], ['m3']], 'm1, m2 | m3'],
+])('shows each host of the partition %j on one side', (groups, sides) => {
+  expect(formatAction({ kind: 'partition', groups })).toBe(`partition: ${sides}`)
+})
+
+test('gives no term for a proxy', () => {
+  expect(formatRole({ role: 'proxy', term: 0 })).toBe('a proxy')
+  expect(formatRole({ role: 'candidate', term: 4 })).toBe('candidate in term 4')
 })

@@ -50,15 +50,19 @@ export function planLanes(
   const end = Math.min(layout.width, MAX_WIDTH)
   const spacing = Math.floor((end - left) / names.length)
   if (spacing < MIN_SPACING) return undefined
+  // Hosts in different subnets can have the same last octet, which would then identify neither.
+  const octets = machines.map(({ ip }) => abbreviateHost(ip))
+  const labelOf = ({ name, ip }: WalkMachine): string => {
+    if (ip === '') return name.replace(/^.*-/, '-')
+    const octet = abbreviateHost(ip)
+    return octets.indexOf(octet) === octets.lastIndexOf(octet) ? `${name} ${octet}` : name
+  }
   return {
     layout,
     columns: new Map(names.map((name, position) => [name, left + position * spacing])),
     labels: new Map([
       [OPERATOR, 'client'],
-      ...machines.map(
-        ({ name, ip }) =>
-          [name, ip === '' ? name.replace(/^.*-/, '-') : `${name} ${abbreviateHost(ip)}`] as const,
-      ),
+      ...machines.map((machine) => [machine.name, labelOf(machine)] as const),
     ]),
     end,
     maxTime,

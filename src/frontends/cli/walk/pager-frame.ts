@@ -1,3 +1,4 @@
+import { formatRole } from '../../../analysis/render/format-role.ts'
 import type { WalkSections } from '../../../analysis/render/walk/walk.ts'
 import type { MachineView, RunningMember } from '../../../world/runtime/view.ts'
 
@@ -73,6 +74,6 @@ function formatMachineDetails(machine: MachineView, members: readonly RunningMem
   const processes = programs.length === 0 ? 'no processes' : `running ${programs.join(', ')}`
   const prefix = `   ${name} ${ip}  ${power}, boot ${boot}, ${processes}`
   if (view === undefined) return prefix
-  const { role, term, lastIndex, commitIndex } = view
-  return `${prefix}; ${role} in term ${term}, last index ${lastIndex}, commit index ${commitIndex}`
+  const { lastIndex, commitIndex } = view
+  return `${prefix}; ${formatRole(view)}, last index ${lastIndex}, commit index ${commitIndex}`
 }

@@ -5,6 +5,7 @@
 // histories. For a failed assertion, actual.ts describes what happened.
 
 import { formatProblems } from '../../../analysis/health/health-problems.ts'
+import { formatRole } from '../../../analysis/render/format-role.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { findLeader } from '../../../sim/host/cluster-status.ts'
 import type { MemberRole, MemberView } from '../../../sim/host/member-view.ts'
@@ -271,9 +272,7 @@ function describeRoles(view: RunView): string {
   const roles = view
     .members()
     .map(({ machine, view: member }) =>
-      isPaused(view, machine)
-        ? `${machine} is paused`
-        : `${machine} is ${member.role} in term ${member.term}`,
+      isPaused(view, machine) ? `${machine} is paused` : `${machine} is ${formatRole(member)}`,
     )
   if (roles.length > 0) return roles.join(', ')
   const failures = describeEtcdFailures(view)

@@ -235,3 +235,13 @@ longTest('renders the same text with and without colour', () => {
     }),
   )
 })
+
+test('omits the last octet from the headers of lanes that share it', () => {
+  const machines = [
+    { name: 'm1', ip: '10.10.10.1' },
+    { name: 'm2', ip: '10.10.10.2' },
+    { name: 'app', ip: '10.10.20.1' },
+  ]
+
+  expect(textOf({ ...OPTIONS, machines })).toMatch(/ m1 +m2 \.2 +app$/m)
+})
