@@ -39,7 +39,7 @@ import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeWithDirectory } from '../write-file.ts'
 import { type Execution, execute, hasFailed, overlap, type Pool } from './execution.ts'
 import { OTHER_FATAL_SIGNALS } from './process-tree.ts'
-import { createReport, formatOutput, formatSteps } from './report.ts'
+import { createReport, formatFaults, formatOutput, formatSteps } from './report.ts'
 import { drawFaults, type Faults, shrinkFaults } from './shrink.ts'
 
 export interface ExecCommandOptions extends ShrinkOptions {
@@ -161,7 +161,7 @@ class ExecJob {
       const { execution, faults } = finished
       const { seed } = execution.run
       const repro = this.formatCommand(['--seeds', `${seed}..${seed}`, ...this.clusterArgs()])
-      const report = createReport(execution, repro, formatSteps(faults.value))
+      const report = createReport(execution, repro, formatFaults(execution, faults.value))
       reporter.add(report)
       tally.add({ ...report, coverage: collectSituations(execution.simulation, profile) })
       if (hasFailed(execution)) failure ??= finished

@@ -14,6 +14,15 @@ export const formatSteps = (steps: readonly Step[]): readonly string[] =>
     steps.map((step) => `- ${formatLiteral(step)}`),
   )
 
+/** Formats the faults that were drawn for a run. Its summary counts only those that started. */
+export function formatFaults({ run }: Execution, steps: readonly Step[]): readonly string[] {
+  const hasUnstarted = (run.evidence?.faults.generated.applied ?? 0) < steps.length
+  return [
+    ...formatSteps(steps),
+    ...(hasUnstarted ? ['Not every fault started before the run ended.'] : []),
+  ]
+}
+
 /** Formats the last lines that the command printed. */
 export function formatOutput({ output }: Execution): readonly string[] {
   const lines = output.split(/\r?\n/).filter((line) => line !== '')
