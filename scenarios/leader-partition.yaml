@@ -46,7 +46,7 @@ narration:
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
-    text: $others miss $old's heartbeats. Two of three is a majority (a quorum), so they elect a leader for a new term. $old hears from no quorum and steps down.
+    text: $others miss $old's heartbeats. Two of three is a majority (a quorum), so they elect a leader for a new term. The new leader begins it with an empty entry. $old hears from no quorum and steps down.
     when: { kind: raft.became-candidate }
     clauses:
       - { text: they elect a leader for a new term, when: { kind: raft.became-leader } }
@@ -62,13 +62,13 @@ narration:
     clauses:
       - { text: times out, when: { kind: etcdctl.exited, id: red, code: 1 } }
   - step: 7
-    text: The partition heals. Any append that still arrives from the old term is ignored. $old sees the higher term and follows the new leader.
+    text: The partition heals, but TCP may take seconds to retransmit. Any append that still arrives from the old term is ignored. $old sees the higher term and follows the new leader.
     when: { kind: action.applied, action.kind: heal }
     replication: true
     clauses:
       - { text: follows the new leader, when: { kind: raft.became-follower, machine: old } }
   - step: 8
-    text: The leader has a different entry at the index of red. $old discards red, and the leader's entries overwrite it.
+    text: The leader has its empty entry at the index of red. $old discards red, and the leader's entries overwrite it.
     when: { kind: raft.truncated, machine: old }
     replication: true
     clauses:

@@ -66,7 +66,7 @@ narration:
       - { text: The _state key already exists, when: { kind: discovery.state-found, machine: m2 } }
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    text: m2 asks to join. m1 appends the request to its Raft log, which so far holds mostly clock ticks, and commits it alone. m2 becomes a follower and receives the log. From now on, a commit needs a majority (the quorum) of two.
+    text: m2 asks to join. m1 appends the request to its Raft log and commits it alone. (Most earlier entries carry the leader's time, which expires keys.) m2 becomes a follower and receives the log. From now on, a commit needs a majority (the quorum) of two.
     when: { kind: http.requested, machine: m2, path: /join }
     replication: true
     claims: [coreos/second-machine-follows]

@@ -44,7 +44,7 @@ narration:
     text: What if etcd assumed that unreachable peers are dead? Real etcd does not, so we inject that bug before systemd restarts etcd.
     when: { kind: action.applied, action.kind: bug }
   - step: 5
-    text: m4 bootstraps a second cluster with the same token. This is a split-brain.
+    text: m4 bootstraps a second cluster with the same token. This is a split-brain. It violates two invariants, as this scenario expects.
     when: { kind: cluster.created, machine: m4 }
   - step: 6
     text: m5 boots on the same side, reaches only m4 and joins the second cluster.
