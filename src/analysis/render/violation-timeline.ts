@@ -56,24 +56,32 @@ export const TIMELINE_KINDS: ReadonlySet<string> = new Set(Object.keys(WEIGHTS))
 
 /**
  * Selects the events most relevant to a violation, in trace order: those that demonstrate it, then
- * earlier events that involve the same machines, term, log index or request.
+ * earlier events that involve the same machines, term, log index or request. If the failure has no
+ * `data`, the machines are those of the events that demonstrate it.
  */
 export function buildTimeline(
   events: Iterable<TraceRecord>,
   { data = {}, at, causes }: TimelineFailure,
 ): readonly TimelineEvent[] {
   const shown = new Set(causes)
-  const weighed: { readonly recorded: TraceRecord; readonly weight: number }[] = []
-  const kinds = new Set<string>()
+  const candidates: TraceRecord[] = []
   for (const recorded of events) {
     if (recorded.t > at) break
     // Skip the discovery service, which is a separate cluster.
     if (isDiscoveryHost(recorded.machine)) continue
+    if (shown.has(recorded.seq) || TIMELINE_KINDS.has(recorded.event.kind))
+      candidates.push(recorded)
+  }
+  const machines = candidates.flatMap(({ seq, machine }) => (shown.has(seq) && machine) || [])
+  const subject = Object.keys(data).length === 0 ? { machines } : data
+  const weighed: { readonly recorded: TraceRecord; readonly weight: number }[] = []
+  const kinds = new Set<string>()
+  for (const recorded of candidates) {
     // If a machine retries, give only the first event of each kind top priority.
     const kind = `${recorded.event.kind} ${recorded.machine}`
     const isShown = shown.has(recorded.seq) && !kinds.has(kind)
     if (isShown) kinds.add(kind)
-    const weight = isShown ? 1000 : scoreRelevance(recorded, data)
+    const weight = isShown ? 1000 : scoreRelevance(recorded, subject)
     if (weight > 0) weighed.push({ recorded, weight })
   }
   // Break ties in favour of later events.

@@ -162,6 +162,12 @@ const reporterOption = (): Option =>
     `output format, optionally written to a file: ${REPORTERS.join(', ')} (repeatable)`,
   ).argParser(parseReporter)
 
+const moduleOption = (): Option =>
+  new Option(
+    '--module <FILE>',
+    'add the `invariants` and `bugs` that this JavaScript or TypeScript file exports',
+  )
+
 /** Adds the options that `run` and `fuzz` share. */
 function addJobOptions(command: Command): Command {
   return command
@@ -188,10 +194,7 @@ function addJobOptions(command: Command): Command {
       ),
     )
     .addOption(bugOption())
-    .option(
-      '--module <FILE>',
-      'add the `invariants` and `bugs` that this JavaScript or TypeScript file exports',
-    )
+    .addOption(moduleOption())
     .option('--fail-on-known-bugs', 'fail a run that hits a known upstream bug')
 }
 
@@ -246,6 +249,7 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
   addStyleOptions(command)
     .addOption(seedOption())
     .addOption(bugOption())
+    .addOption(moduleOption())
     .action(async (file: string, options) => {
       const { walkCommand } = await import('./walk/command.ts')
       setExitCode(await walkCommand(file, options, terminal))

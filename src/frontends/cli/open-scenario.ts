@@ -1,5 +1,6 @@
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
+import type { Extensions } from '../../harness/explore/failure.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { findAssumptions } from '../../harness/scenario/warnings.ts'
 import { formatWarnings } from './error-handler.ts'
@@ -18,20 +19,20 @@ import type { Terminal } from './terminal.ts'
  * @param terminal If given, its stderr receives the scenario's assumptions, and a warning if the
  *   scenario names an etcd patch release that is not simulated.
  * @param seed The seed that the scenario will run with. Default: its own.
- * @param bugs The bugs that will be injected. A generated scenario can depend on them.
+ * @param extensions The bugs and invariants of the run. A generated scenario can depend on them.
  * @throws {SimError} CLI_NO_SCENARIO and all codes of `loadScenario`.
  */
 export async function openScenario(
   arg: string,
   terminal?: Terminal,
   seed?: string,
-  bugs: readonly string[] = [],
+  extensions: Extensions = {},
 ): Promise<Scenario> {
   const { scenario, warnings } = await loadResolvedFile(resolveScenarioFile(arg))
   const notices = warnings.filter(({ code }) => code === 'SCENARIO_OTHER_RELEASE')
   const shown = [...notices, ...findAssumptions(arg, scenario)]
   if (shown.length > 0) terminal?.err(formatWarnings(shown))
-  return seed === undefined ? scenario : (await loadScenarioSource(scenario))(seed, { bugs })
+  return seed === undefined ? scenario : (await loadScenarioSource(scenario))(seed, extensions)
 }
 
 /** The result of loading the scenarios named on the command line. */

@@ -29,7 +29,7 @@ export async function runScenarioUntil(
   const { bug: bugs = [] } = options
   findBugs(bugs)
   rejectTraceFile(file)
-  const scenario = await openScenario(file, terminal, options.seed, bugs)
+  const scenario = await openScenario(file, terminal, options.seed, { bugs })
   const at = resolveTime(scenario, options.at)
   const simulation = Simulation.start(scenario, { seed: options.seed ?? scenario.seed, bugs })
   simulation.runUntil(at)

@@ -8,20 +8,24 @@ import { pathKind } from './path-kind.ts'
 export interface RunOverrides {
   readonly seed?: string
   readonly bug?: readonly string[]
+  readonly module?: string
 }
 
 /**
  * Loads a run from a trace file written by `--trace`, optionally gzipped. Returns undefined if
  * `path` is not a trace file.
- * @throws {SimError} CLI_TRACE_OPTION_CONFLICT if a seed or bug is given; the codes of `readTrace`.
+ * @throws {SimError} CLI_TRACE_OPTION_CONFLICT if a seed, bug or module is given; the codes of `readTrace`.
  */
-export function loadTraceFile(path: string, { seed, bug = [] }: RunOverrides): Run | undefined {
+export function loadTraceFile(
+  path: string,
+  { seed, bug = [], module }: RunOverrides,
+): Run | undefined {
   if (!isTraceFile(path)) return undefined
-  if (seed !== undefined || bug.length > 0) {
+  if (seed !== undefined || bug.length > 0 || module !== undefined) {
     throwIssue({
       code: 'CLI_TRACE_OPTION_CONFLICT',
       message: `"${path}" is a trace of a finished run, so its seed and injected bugs cannot be changed.`,
-      hint: 'Remove --seed and --bug, or pass the scenario instead.',
+      hint: 'Remove --seed, --bug and --module, or pass the scenario instead.',
     })
   }
   return parseSavedRun(readTraceText(path), path)

@@ -7,12 +7,14 @@ import type { Step } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { longTest } from '../../support/long-suite.ts'
+import { etcdsim } from '../cli/run-cli.ts'
 
 const SAVED_SCENARIO = '.etcdsim/two-clients.yaml'
 
 afterAll(() => {
-  for (const file of [SAVED_SCENARIO, '.etcdsim/two-clients.json', '.etcdsim/two-clients.ndjson'])
-    rmSync(file, { force: true })
+  for (const name of ['two-clients', 'abandoned'])
+    for (const type of ['yaml', 'json', 'ndjson'])
+      rmSync(`.etcdsim/${name}.${type}`, { force: true })
 })
 
 const outage = (machine: string, kind: 'stop' | 'crash', at: number, duration: number): Step => ({
@@ -285,3 +287,40 @@ test('every member rejects a token after `expire: auth-tokens`, and accepts a ne
       { on: ['operator'] },
     )
   }))
+
+test('the report of a failure shows that an abandoned write was applied', async () => {
+  const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '500ms' }]
+  const run = simulate(3, { seed: 1, name: 'abandoned', faults }, async (world) => {
+    await world.runApp(
+      async () => {
+        const etcd = new Etcd3({ hosts: world.url('m1') })
+        const create = (value: string) =>
+          etcd.if('k', 'Version', '<', 2).then(etcd.put('k').value(value))
+        await create('first').commit()
+        await sleep(1100)
+        await errorOf(() =>
+          create('second')
+            .options({ deadline: Date.now() + 200 })
+            .commit(),
+        )
+        await sleep(1000)
+        await create('refused').commit()
+        await etcd.put('k').value('last')
+        etcd.close()
+      },
+      { on: ['m1'] },
+    )
+    throw new Error('Wrong value.')
+  })
+
+  const message = await run.then(String, (error: Error) => error.message)
+
+  expect(message).toContain('abandoned without a response')
+  expect(message.match(/applies a .*/g), message).toEqual([
+    'applies a put of "k" (revision 3) that no application saw succeed',
+  ])
+  // The trace names no scenario file, so no command can run it again.
+  const { code, out, err } = await etcdsim('walk', '.etcdsim/abandoned.ndjson')
+  expect([code, err]).toEqual([1, expect.stringContaining('Rerun the test with')])
+  expect(out + err).not.toContain('runScenario')
+})

@@ -38,7 +38,7 @@ export async function journalCommand(
   findBugs(bugs)
   const match = parseMatches(matches, options)
   const saved = loadTraceFile(file, options)
-  const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, bugs))
+  const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, { bugs }))
   const machine = selectMachine(scenario, options.machine, terminal)
   const run = saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs })
   const lines = renderRunJournal(run, {

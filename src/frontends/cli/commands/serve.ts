@@ -105,7 +105,7 @@ export async function openServedScenario(
   }
   return file === undefined
     ? createDefaultScenario(options.etcdVersion)
-    : await openScenario(file, terminal, options.seed, options.bug)
+    : await openScenario(file, terminal, options.seed, { bugs: options.bug ?? [] })
 }
 
 function readTlsOptions(options: ServeCommandOptions): TlsOptions | undefined {

@@ -52,7 +52,7 @@ async function runFile(
   bugs: readonly string[],
   terminal: Terminal,
 ): Promise<Run> {
-  const scenario = await openScenario(file, terminal, seed, bugs)
+  const scenario = await openScenario(file, terminal, seed, { bugs })
   return runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
 }
 

@@ -96,6 +96,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
     },
     end(end) {
       for (const warning of checks.warnings) out(`warning: ${warning}\n`)
+      for (const line of checks.formatCustomInvariants()) out(`${line}\n`)
       const idle = job.isVerbose === true ? (checks.totals?.idleInvariants ?? []) : []
       if (idle.length > 0) out(`Nothing to check for ${idle.join(', ')}.\n`)
       // The line of a single scenario is its own summary. If every file is invalid, the errors on

@@ -1,3 +1,4 @@
+import { INVARIANT_NAMES } from '../../../analysis/invariants/registry.ts'
 import { renderDivergence } from '../../../analysis/render/divergence.ts'
 import { type DiagnosisText, formatDiagnosis } from '../../../analysis/render/format-diagnosis.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
@@ -7,7 +8,7 @@ import type { DeterminismResult } from '../../../harness/run/determinism-check.t
 import { type FaultCounts, isIdleFault } from '../../../harness/run/evidence/faults.ts'
 import type { RunFailure } from '../../../harness/run/failure.ts'
 import { formatFailures } from '../../../harness/run/format-failures.ts'
-import type { Run } from '../../../harness/run/run.ts'
+import type { Run, RunCheck } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import { NO_ASSERTIONS } from '../../../harness/run/totals.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
@@ -36,6 +37,8 @@ export interface RunReport {
   readonly generatedFaults?: FaultCounts | undefined
   /** For `fuzz FILE`, the invariants of `--module` that had nothing to check. */
   readonly idleInvariants?: readonly string[]
+  /** The results of the invariants of `--module`. Absent without any, and for `fuzz FILE`. */
+  readonly customChecks?: readonly RunCheck[]
   /** The bugs of `--module` that had changed no decision in this run's process. Absent without such bugs. */
   readonly idleBugs?: readonly string[]
   /** For `fuzz FILE`, the name of the check that failed, or of the cause of a stuck cluster. */
@@ -103,7 +106,12 @@ async function diagnose(run: Run): Promise<readonly DiagnosisText[]> {
   await loadDiagnosis()
   // That nothing explains a failure is not worth a line in its report.
   const explained = run.verifyFixes().filter(({ name }) => name !== 'unexplained')
-  return explained.map(({ cause, effects, fix }) => ({ cause, effects, fix }))
+  // A run continues after a violation, and a problem that begins later cannot have caused it.
+  const isOnlyViolated = run.failures.every(({ kind }) => kind === 'invariant')
+  const lastSeq = (isOnlyViolated ? run.violations.at(-1)?.seq : undefined) ?? Infinity
+  return explained
+    .filter(({ evidence: [firstSeq = 0] }) => firstSeq <= lastSeq)
+    .map(({ cause, effects, fix }) => ({ cause, effects, fix }))
 }
 
 /** Completes the report that `createBareReport` began. */
@@ -123,8 +131,10 @@ export async function createRunReport(
   // If the run failed only because a fault touched nothing, a diagnosis would wrongly blame that fault.
   const isOnlyIdle = run.failures.length > 0 && run.failures.every(isIdleFault)
   const diagnoses = reasons.length === 0 || isExpected || isOnlyIdle ? [] : await diagnose(run)
+  const customChecks = run.checks.filter(({ name }) => !INVARIANT_NAMES.includes(name))
   return {
     ...bare,
+    ...(customChecks.length === 0 ? {} : { customChecks }),
     verdict: details.length === 0 ? verdict.kind : 'failed',
     ...(knownBugs === undefined ? {} : { knownBugs }),
     stats: {
@@ -196,8 +206,15 @@ export class CheckTally {
   private invariantCount = 0
   /** The distinct warnings, each prefixed with its scenario. */
   readonly warnings = new Set<string>()
+  /** The invariants of `--module` by name, with their results over all runs. */
+  private readonly custom = new Map<string, RunCheck>()
 
-  add({ name, totals, evidence, warnings }: RunReport): void {
+  add({ name, totals, evidence, warnings, customChecks = [] }: RunReport): void {
+    for (const check of customChecks) {
+      const { checked = 0, holds = true } = this.custom.get(check.name) ?? {}
+      const sum = { checked: checked + check.checked, holds: holds && check.holds }
+      this.custom.set(check.name, { ...check, ...sum })
+    }
     for (const warning of warnings) this.warnings.add(`${name}: ${warning}`)
     if (totals === null) return
     const { assertions, operations, invariants, idleInvariants } = totals
@@ -206,6 +223,13 @@ export class CheckTally {
     this.faults += evidence?.faults.effective ?? 0
     this.invariantCount = invariants + idleInvariants.length
     this.idle = idleInvariants.filter((idle) => this.idle?.includes(idle) ?? true)
+  }
+
+  /** Returns a line for each invariant of `--module` that checked something and always held. */
+  formatCustomInvariants(): readonly string[] {
+    return [...this.custom.values()]
+      .filter(({ checked, holds }) => holds && checked > 0)
+      .map(({ name, checked, unit }) => `Invariant ${name} held (${unit} checked: ${checked}).`)
   }
 
   /** The counts of what all runs so far have checked. Null before the first run. */

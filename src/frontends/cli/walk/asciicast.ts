@@ -1,17 +1,14 @@
 import { renderAsciicast } from '../../../analysis/render/walk/asciicast.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { type Run, runScenario } from '../../../harness/run/run.ts'
+import type { Run } from '../../../harness/run/run.ts'
 import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
-import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { reportVerdict } from '../failure-report.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
+import { simulateWalk, type WalkedRun } from './print.ts'
 
-export interface AsciicastOptions {
-  readonly scenario: Scenario
-  readonly seed: string
-  readonly bugs: readonly string[]
+export interface AsciicastOptions extends WalkedRun {
   readonly style: WalkthroughOptions & { readonly width: number }
   /** Output path, or `-` for stdout. */
   readonly file: string
@@ -24,8 +21,8 @@ export interface AsciicastOptions {
  * @throws {SimError} CLI_CANNOT_WRITE.
  */
 export function writeAsciicast(options: AsciicastOptions, terminal: Terminal): ExitCode {
-  const { scenario, seed, bugs, style, file } = options
-  const run = options.saved ?? runScenario(scenario, { seed, bugs })
+  const { scenario, seed, style, file } = options
+  const run = options.saved ?? simulateWalk(options)
   const sections = renderWalkthroughSections(run, style)
   const { title } = scenario
   const command = run.reproCommand.replace(/^etcdsim run /, 'etcdsim walk ')

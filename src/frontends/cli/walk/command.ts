@@ -21,6 +21,8 @@ export interface WalkOptions extends StyleOptions {
   readonly explain?: boolean
   readonly seed?: string
   readonly bug?: readonly string[]
+  /** See `ExtensionOptions`. */
+  readonly module?: string
 }
 
 /**
@@ -33,7 +35,7 @@ export async function walkCommand(
   options: WalkOptions,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { explain = false, bug: bugs = [] } = options
+  const { explain = false, bug: bugs = [], module } = options
   findBugs(bugs)
   const style = {
     ...resolveOutputStyle(terminal, options),
@@ -43,7 +45,11 @@ export async function walkCommand(
   const saved = /\.ndjson(\.gz)?$/.test(file)
     ? (await import('../saved-trace.ts')).loadTraceFile(file, options)
     : undefined
-  const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, bugs))
+  const extensions =
+    module === undefined
+      ? { bugs }
+      : (await import('../run/extensions.ts')).loadExtensions({ module }, bugs)
+  const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, extensions))
   const seed = options.seed ?? scenario.seed
   if (options.cast !== undefined) {
     const { writeAsciicast } = await import('./asciicast.ts')
@@ -57,6 +63,7 @@ export async function walkCommand(
       scenario,
       seed,
       bugs,
+      module,
       style: { ...castStyle, color },
       file: options.cast,
       saved,
@@ -71,13 +78,17 @@ export async function walkCommand(
     terminal.isTerminal
   ) {
     const { runPager } = await import('./pager.ts')
-    return runPager({ scenario, seed, bugs, style, width: options.width }, terminal, keyboard)
+    return runPager(
+      { scenario, seed, bugs, module, style, width: options.width },
+      terminal,
+      keyboard,
+    )
   }
   const title = renderWalkthroughTitle(scenario, seed, style)
   terminal.outStyled(`${title.join('\n')}\n`)
   const { printWalkthrough } = await import('./print.ts')
   return printWalkthrough(
-    { scenario, seed, bugs, style, printedLines: title.length, saved },
+    { scenario, seed, bugs, module, style, printedLines: title.length, saved },
     terminal,
   )
 }

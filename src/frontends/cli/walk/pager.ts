@@ -1,19 +1,14 @@
 import { Replay } from '../../../harness/run/replay.ts'
-import { runScenario } from '../../../harness/run/run.ts'
 import { renderWalkthroughSections } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
-import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
 import { type ExitCode, type Keyboard, resolveOutputWidth, type Terminal } from '../terminal.ts'
 import { actionForKey, moveCursor, type PagerAction, translateCursor } from './pager-cursor.ts'
 import { renderPagerFrame } from './pager-frame.ts'
-import { suggestNextCommands } from './print.ts'
+import { simulateWalk, suggestNextCommands, toSimulationOptions, type WalkedRun } from './print.ts'
 
-export interface PagerOptions {
-  readonly scenario: Scenario
-  readonly seed: string
-  readonly bugs: readonly string[]
+export interface PagerOptions extends WalkedRun {
   readonly style: WalkthroughOptions
   /** The value of `--width`. If undefined, the pager follows the terminal's width. */
   readonly width: number | undefined
@@ -25,9 +20,9 @@ export async function runPager(
   terminal: Terminal,
   keyboard: Keyboard,
 ): Promise<ExitCode> {
-  const { scenario, seed, bugs, style } = options
-  const run = runScenario(scenario, { seed, bugs })
-  const replay = new Replay(scenario, { seed, bugs })
+  const { scenario, style } = options
+  const run = simulateWalk(options)
+  const replay = new Replay(scenario, toSimulationOptions(options))
   let opener = style.expandHint === null ? null : 'o'
   const next = suggestNextCommands(run, terminal.name)
   const renderAtWidth = (width: number) =>

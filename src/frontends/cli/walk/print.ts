@@ -1,16 +1,36 @@
-import { type Run, runScenario } from '../../../harness/run/run.ts'
+import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import { renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
 import { findNextScenario, findVersionCounterpart } from '../../../harness/scenario/lessons.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { reportVerdict } from '../failure-report.ts'
+import { listReproCommand, reportVerdict } from '../failure-report.ts'
 import { withProgramName } from '../program-name.ts'
+import { formatExtensionArgs, loadExtensions } from '../run/extensions.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
-export interface PrintWalkthroughOptions {
+/** The run that a walkthrough shows. */
+export interface WalkedRun {
   readonly scenario: Scenario
   readonly seed: string
   readonly bugs: readonly string[]
+  /** The value of `--module`. */
+  readonly module?: string | undefined
+}
+
+export const toSimulationOptions = ({ seed, bugs, module }: WalkedRun) =>
+  module === undefined ? { seed, bugs } : { seed, ...loadExtensions({ module }, bugs) }
+
+/** Runs the scenario. The command that reproduces the run repeats `--module`. */
+export function simulateWalk(walked: WalkedRun): Run {
+  const { scenario, seed, bugs, module } = walked
+  const command = [formatReproCommand(scenario, seed, bugs), ...formatExtensionArgs({ module })]
+  // Use `Object.assign`: spreading the run would call the getter that computes its diagnoses.
+  return Object.assign(runScenario(scenario, toSimulationOptions(walked)), {
+    reproCommand: command.join(' '),
+  })
+}
+
+export interface PrintWalkthroughOptions extends WalkedRun {
   readonly style: WalkthroughOptions
   /** Number of title lines that have already been printed. */
   readonly printedLines: number
@@ -20,8 +40,8 @@ export interface PrintWalkthroughOptions {
 
 /** Runs the scenario and prints its walkthrough, except for the title. */
 export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Terminal): ExitCode {
-  const { scenario, seed, bugs, style, printedLines } = options
-  const run = options.saved ?? runScenario(scenario, { seed, bugs })
+  const { style, printedLines } = options
+  const run = options.saved ?? simulateWalk(options)
   const next = suggestNextCommands(run, terminal.name)
   terminal.outStyled(
     `${renderWalkthrough(run, { ...style, next })
@@ -38,11 +58,13 @@ export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Ter
  */
 export function suggestNextCommands(run: Run, program: string): readonly string[] {
   const next = findNextScenario(run.scenario.name)
-  const isCommand = run.reproCommand.startsWith('etcdsim run ') && run.bugs.length === 0
+  // The playground has neither of these options.
+  const isCommand =
+    run.reproCommand.startsWith('etcdsim run ') && !/ --(bug|module) /.test(run.reproCommand)
   const playback = isCommand ? [run.reproCommand.replace('run', 'playground')] : []
   const counterpart = findVersionCounterpart(run.scenario.name)
   const commands = [
-    next === undefined ? run.reproCommand : `etcdsim walk ${next}`,
+    ...(next === undefined ? listReproCommand(run) : [`etcdsim walk ${next}`]),
     ...(counterpart === undefined || counterpart === next ? [] : [`etcdsim walk ${counterpart}`]),
     ...playback,
   ]

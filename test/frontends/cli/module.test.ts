@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest'
+import { etcdsim, writeTempFile } from './run-cli.ts'
+
+/** Writes a module whose invariant is violated by each event for which `condition` is true. */
+const writeModule = (name: string, condition: string): string =>
+  writeTempFile(
+    `${name}.ts`,
+    `export const invariants = [{
+      name: '${name}', description: 'A test.', kinds: ['raft.became-leader', 'raft.truncated'],
+      create: () => null, clone: () => null,
+      onEvent: (_, { event, t, seq }) =>
+        ${condition} ? { message: 'It happened.', at: t, seq, causes: [seq] } : undefined,
+    }]`,
+  )
+
+const scenario = writeTempFile(
+  'two-stops.yaml',
+  `title: The cluster loses its quorum long after its first election
+cluster: 3
+steps:
+  - { at: 10s, crash: [m1, m2] }
+  - { at: 15s, etcdctl: { run: put k v, from: m3 }, allow-failure: true }
+  - { at: 30s, boot: [m1, m2] }
+duration: 45s
+`,
+)
+
+test.each([
+  ['omits a problem that began after the violation', 't < 5e6', false],
+  ['keeps a problem that began before the violation', 't > 30e6', true],
+])('the diagnosis %s', async (_, condition, isDiagnosed) => {
+  const module = writeModule(`election-${isDiagnosed}`, condition)
+
+  const { out } = await etcdsim('run', scenario, '--module', module)
+
+  expect(out).toContain('was violated: It happened.')
+  expect(out.includes('Diagnosis:')).toBe(isDiagnosed)
+})
+
+test('the events before a violation without data prefer the machine of its cause', async () => {
+  const module = writeModule('no-truncation', `event.kind === 'raft.truncated'`)
+
+  const { out } = await etcdsim('run', 'fuzz:3.6:kv', '--seed', '2', '--module', module)
+
+  const machine = /(m\d) truncates its log/.exec(out)?.[1]
+  expect(out).toContain(`${machine} becomes leader`)
+})
+
+test('a pass names the invariants of the module', async () => {
+  const module = writeModule('always', 'false')
+
+  const { out } = await etcdsim('run', 'leader-partition', '--module', module)
+
+  expect(out).toContain('Invariant always held (events checked: 3).')
+})
+
+test('walk checks the invariants of a module, and repeats it in the command', async () => {
+  const module = writeModule('no-election', 'true')
+
+  const { code, out, err } = await etcdsim('walk', scenario, '--module', module)
+
+  expect(code).toBe(1)
+  expect(err).toMatch(/no-election was violated.*Reproduce: .*etcdsim run .* --module /s)
+  expect(out).not.toContain('playground')
+})
