@@ -2,6 +2,8 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import type { Execution } from '../../../src/frontends/cli/exec/execution.ts'
+import { formatFaults } from '../../../src/frontends/cli/exec/report.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { etcdsim, writeTempFile } from './run-cli.ts'
 
@@ -57,3 +59,14 @@ longTest(
     expect(idle).toMatchObject({ code: 1, err: expect.stringContaining('tested nothing') })
   },
 )
+
+test.each([
+  [1, true],
+  [2, false],
+])('says whether a listed fault never started, with %i of 2 applied', (applied, isSaid) => {
+  const execution = { run: { evidence: { faults: { generated: { applied } } } } } as Execution
+
+  const lines = formatFaults(execution, [{ crash: 'm1' }, { crash: 'm2' }])
+
+  expect(lines.includes('Not every fault started before the run ended.')).toBe(isSaid)
+})
