@@ -5,9 +5,12 @@ import {
 } from '../../analysis/render/playback/client-operations.ts'
 import type { RunPoint } from '../../analysis/render/playback/frames.ts'
 import { REQUEST_EVENT_KINDS } from '../../analysis/requests/outcome.ts'
+import type { RunFailure } from '../../harness/run/failure.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { isRequestAction } from '../../world/runtime/action-properties.ts'
-import type { ShownFailure } from './result.ts'
+
+/** A failure and its place in the run. */
+type PlacedFailure = Pick<RunFailure, 'kind' | 'name'> & RunPoint
 
 /** A step that ran, an assertion or a failure. */
 export interface StepResult extends RunPoint {
@@ -26,7 +29,7 @@ export interface StepResult extends RunPoint {
  */
 export function listStepResults(
   run: Run,
-  failures: readonly ShownFailure[],
+  failures: readonly PlacedFailure[],
 ): readonly StepResult[] {
   const steps = listSteps(run, failures)
   const assertions = run.expectations.flatMap(({ holds, at, expectation }): StepResult[] => {
@@ -42,7 +45,7 @@ export function listStepResults(
   return [...steps, ...assertions, ...others].sort((a, b) => a.at - b.at)
 }
 
-function listSteps({ trace }: Run, failures: readonly ShownFailure[]): readonly StepResult[] {
+function listSteps({ trace }: Run, failures: readonly PlacedFailure[]): readonly StepResult[] {
   const events = [...trace.of(new Set([...REQUEST_EVENT_KINDS, 'action.applied']))]
   const operations = new Map(findClientOperations(events, []).map((one) => [one.id, one]))
   return events.flatMap(({ t: at, seq, event }): StepResult[] => {
