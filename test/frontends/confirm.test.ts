@@ -58,7 +58,7 @@ describe('a plan', () => {
     const { operations } = planSteps({ at: '6s', crash: 'leader' })
 
     const kinds = operations.filter(({ at }) => at === 6_000_000).map(({ kind }) => kind)
-    expect(kinds).toEqual(['await-leader', 'network', 'signal-host', 'await-end'])
+    expect(kinds).toEqual(['await-leader', 'network', 'power-off', 'await-end'])
   })
 
   test('marks what follows a fault within a request as a race, and nothing before it', () => {

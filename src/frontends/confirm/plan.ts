@@ -90,6 +90,7 @@ export type Operation =
   | { readonly kind: 'signal'; readonly subject: Subject; readonly signal: NodeJS.Signals }
   | { readonly kind: 'signal-host'; readonly host: number; readonly signal: NodeJS.Signals }
   | { readonly kind: 'network'; readonly rules: readonly string[] }
+  | { readonly kind: 'power-off'; readonly host: number }
   | { readonly kind: 'wipe'; readonly host: number }
   | { readonly kind: 'backup-disk'; readonly host: number }
   | { readonly kind: 'restore-disk'; readonly host: number; readonly of: number }
@@ -318,7 +319,7 @@ class Planner {
         return
       case 'machine.crashed':
       case 'machine.powered-off':
-        this.pending.push({ kind: 'signal-host', host, signal: 'SIGKILL' })
+        this.pending.push({ kind: 'power-off', host })
         for (const [id, subject] of this.running) if (subject.host === host) this.end(id, 'SIGKILL')
         if ('disk' in event && event.disk === 'wiped') this.pending.push({ kind: 'wipe', host })
         return

@@ -139,6 +139,9 @@ class Replay {
         return this.processes.get(operation.subject)?.signal(operation.signal)
       case 'signal-host':
         return this.signalHost(operation.host, operation.signal)
+      case 'power-off':
+        await this.signalHost(operation.host, 'SIGKILL')
+        return sandbox.destroySockets(operation.host)
       case 'network':
         return sandbox.filter(operation.rules)
       case 'wipe':

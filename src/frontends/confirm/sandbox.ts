@@ -215,6 +215,15 @@ export class Sandbox {
     )
   }
 
+  /**
+   * Makes a host's kernel forget its TCP connections, as a power loss does. It would otherwise go on
+   * retransmitting their FINs, which would reach the peers after a boot. Has no effect on a kernel
+   * without CONFIG_INET_DIAG_DESTROY.
+   */
+  destroySockets(host: number): Promise<void> {
+    return this.run(`nsenter --net=${TEMP_DIR}/${host}.net ss --kill --tcp`, '')
+  }
+
   async writeFile(host: number, path: string, content: string): Promise<void> {
     await mkdir(dirname(this.locate(host, path)), { recursive: true })
     await writeFile(this.locate(host, path), content)

@@ -65,6 +65,23 @@ const removalAfterPowerLoss = (version: EtcdVersion): Scenario =>
     duration: '34s',
   })
 
+/** From 3.5 on, m1 notices the power loss only 30 s later, and then counts m2 as newly connected. */
+const additionAfterPowerLoss = (version: EtcdVersion): Scenario =>
+  scenario({
+    'etcd-version': version,
+    cluster: 3,
+    steps: [
+      { at: '8s', etcdctl: { run: 'move-leader $m1', to: 'leader' } },
+      { at: '12s', crash: 'm2', duration: '5s' },
+      {
+        at: '44s',
+        etcdctl: { run: 'member add m4 --peer-urls=http://10.10.10.4:2380', to: 'm1' },
+        'allow-failure': true,
+      },
+    ],
+    duration: '46s',
+  })
+
 /** A scenario for a version of which Debian has no build runs as 3.5. */
 async function loadBuiltin(name: string): Promise<Scenario> {
   const file = { path: builtinPath(name), displayName: name }
@@ -105,6 +122,13 @@ describe.concurrent('the simulator and real etcd', () => {
         expect(removal?.real).toContain(version === '3.4' ? 'unhealthy cluster' : 'removed from')
       },
     )
+
+    test(`agree on adding a member after a power loss, with etcd ${release}`, TIMEOUT, async () => {
+      const rows = await expectNoDifference(mustPrepare(additionAfterPowerLoss(version)))
+
+      const addition = rows.find(({ label }) => label.includes('member add'))
+      expect(addition?.real).toContain(version === '3.4' ? 'added to' : 'unhealthy cluster')
+    })
 
     test.for(RUNBOOK_NAMES)(
       `agree on the runbook %s while a client writes, with etcd ${release}`,
