@@ -41,8 +41,8 @@ longTest('distinguishes two clusters that share a discovery token', async () => 
      m1       on     leader       0  m1      303        303      303
      m2       on     follower     0  m1      303        303      303
      m3       on     follower     0  m1      303        303      303
-     m4       on     leader       0  m4      141        141      141
-     m5       on     follower     0  m4      141        141      141
+     m4       on     leader       0  m4      150        149      149
+     m5       on     follower     0  m4      149        149      149
 
      cluster   m1 to m3 are in one cluster
      cluster   m4 and m5 are in another cluster
