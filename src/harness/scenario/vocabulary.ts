@@ -349,7 +349,7 @@ export class Vocabulary {
     if (format === 'key') return this.hasAction('workload') && WORKLOAD_KEY.test(value)
     if (format === 'setting') return this.words.some((word) => word.endsWith(`=${value}`))
     // User-data builds URLs from variables.
-    const isUrl = format === 'url' && value.includes('://')
+    const isUrl = format === 'url' && /^https?:\/\/[^/:]+(:\d+)?(\/|$)/.test(value)
     return isUrl && this.has('user-data') && this.words.includes(hostOf(value))
   }
 
