@@ -10,7 +10,8 @@ steps:
   - { at: 9s, select: { role: leader, as: old } }
   - { at: 9s, select: { role: followers, as: others } }
   - { at: 10s, crash: old }
-  - { at: 14s, etcdctl: { run: put /colour blue, to: leader, from: operator }, as: meanwhile }
+  - { at: 14s, select: { role: leader, as: new } }
+  - { at: 14s, etcdctl: { run: put /colour blue, to: new, from: operator }, as: meanwhile }
   - { at: 16s, boot: old }
 expect:
   - { at: 9s, leader: old, followers: [others] }
