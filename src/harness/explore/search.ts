@@ -18,7 +18,7 @@ interface SearchedRun {
   readonly generatedFaults?: FaultCounts | undefined
   /** The invariants that had nothing to check. Default: those in `totals`. */
   readonly idleInvariants?: readonly string[]
-  /** See `watchBugs`. */
+  /** The custom bugs that changed no decision in the run. */
   readonly idleBugs?: readonly string[]
   /** The result of `collectCoverage`. */
   readonly coverage?: readonly string[]

@@ -63,7 +63,7 @@ export class StepMonitor implements WorldSink {
     this.reported = new Set(from?.reported)
   }
 
-  /** Monitors a step that is not in the scenario. */
+  /** Monitors a step that was applied during the run, instead of being written in the scenario. */
   add(step: ScenarioStep): void {
     this.added.push(step)
     const name = responseNameOf(step)

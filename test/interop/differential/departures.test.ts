@@ -44,3 +44,16 @@ test('missing keys are excused only on 3.4, after --force-new-cluster', () => {
   expect(remaining('3.5', ['--force-new-cluster'])).toEqual([missing, KEYS])
   expect(remaining('3.4', [])).toEqual([missing, KEYS])
 })
+
+test('a member that outlives SIGTERM is excused only if a machine has crashed', () => {
+  const hanging = row('etcd on m1, started at 0.0s', 'ended by SIGTERM', 'still running')
+  const crash = scenario({
+    'etcd-version': '3.5',
+    cluster: 3,
+    steps: [{ at: '10s', crash: 'm2' }],
+    duration: '20s',
+  })
+
+  expect(excuseDepartures([EXIT, hanging, KEYS], crash).rows.filter(differs)).toEqual([EXIT])
+  expect(excuseDepartures([hanging], startWith('3.5', [])).rows.filter(differs)).toEqual([hanging])
+})
