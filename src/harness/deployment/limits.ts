@@ -1,4 +1,4 @@
-// The limits of a verdict: whatever the files contain that is not simulated and could matter.
+// The limits of a verdict: the parts of the files that are not simulated and could affect it.
 
 import { DIAGNOSIS_NAMES } from '../../analysis/diagnosis/names.ts'
 import type { Deployment, Limit, Member, Position, Word } from './deployment.ts'

@@ -11,7 +11,7 @@ import type { PlacedMember } from './topology.ts'
 /** A reason why a healthy cluster does not survive some restarts. */
 export interface RestartWarning {
   readonly at: Position | null
-  /** Complete sentences. */
+  /** The warning, in complete sentences. */
   readonly text: string
 }
 

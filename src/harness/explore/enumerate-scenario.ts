@@ -53,7 +53,10 @@ export interface ScenarioSearchOptions
 
 const DEFAULT_FAULT_DURATION_US = seconds(10)
 
-/** How long a cluster may take to recover, after the scenario, the faults and their stalls. */
+/**
+ * How long a cluster may take to recover, once the scenario and the faults have ended and stalled
+ * connections carry data again.
+ */
 const RECOVERY_US = seconds(60)
 const POLL_US = ms(500)
 

@@ -8,7 +8,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 /** Event limit for one attempt. A minute of a healthy cluster takes tens of thousands. */
 const MAX_EVENTS = 1_000_000
 
-/** What a run needs besides its scenario to fail in the same way, and a file cannot contain. */
+/** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
 export type Extensions = Pick<
   SimulationOptions,
   'invariants' | 'bugs' | 'failOnKnownBugs' | 'allowIdleInvariants'
@@ -32,8 +32,9 @@ export function attempt(
 }
 
 /**
- * Returns the most specific failure: the earliest violation, a failure of etcd, or an expectation.
- * One that a known upstream bug explains is chosen only if there is no other.
+ * Returns the earliest invariant violation, or else the first failure of etcd or of an expectation,
+ * or else the first failure. A failure that a known upstream bug explains is chosen only if there
+ * is no other.
  */
 export function findMainFailure(all: readonly FailureFacts[]): FailureFacts | undefined {
   const unexplained = all.filter(({ knownBug }) => knownBug === undefined)

@@ -24,18 +24,19 @@ interface SearchedRun {
   readonly coverage?: readonly string[]
 }
 
-/** The real time in which a search shrinks its failures. It is enough for a typical fuzz run. */
+/** The default wall-clock time for shrinking a search's failures. Enough for a typical fuzz run. */
 export const DEFAULT_SHRINK_TIME_US = 30_000_000
 
-/** A situation is rare if fewer than this share of the runs reach it. */
+/** A coverage point is rare if less than this fraction of the runs reach it. */
 const RARE_SHARE = 0.2
 
 const listCustomBugs = (bugs: Extensions['bugs'] = []): readonly string[] =>
   bugs.flatMap((bug) => (typeof bug === 'string' ? [] : bug.name))
 
 /**
- * Returns bugs that behave like the given ones, and a function that lists the custom bugs that have
- * changed no decision so far. Reading a constant cannot be observed, so changing one always counts.
+ * Wraps the custom bugs to observe their hooks. `listIdleBugs` returns those whose hooks have so
+ * far always decided as correct etcd would. A bug that overrides a constant is never idle, because
+ * reads of a constant cannot be observed.
  */
 export function watchBugs(given: Extensions['bugs'] = []) {
   const idle = new Set(listCustomBugs(given))
@@ -65,8 +66,8 @@ export class SearchTally {
   private idleBugs: readonly string[]
 
   /**
-   * @param extensions The user's invariants must each check something, and the bugs must each act.
-   * @param points The situations to count. Default: those of the fuzzer.
+   * @param extensions The custom invariants and bugs, each of which some run must exercise.
+   * @param points The coverage points to count. Default: those of the fuzzer.
    */
   constructor({ invariants = [], bugs }: Extensions = {}, points = COVERAGE_POINTS) {
     this.idleInvariants = invariants.map(({ name }) => name)
@@ -116,7 +117,9 @@ export class SearchTally {
     return [...(isIdle ? [IDLE_FAULTS] : []), ...this.describeIdleExtensions()]
   }
 
-  /** Returns lines that say how many runs reached each rare situation. Empty without fuzz runs. */
+  /**
+   * Returns lines that say how many runs reached each rare coverage point. Empty without fuzz runs.
+   */
   formatSituations(): readonly string[] {
     const counts = Object.entries(this.situations)
     const reached = counts.filter(([, runs]) => runs > 0)

@@ -33,7 +33,8 @@ export function withFixedSteps(
     if (isJoinAction(event.action)) joining.add(event.action.machine)
     else if (isPartOfJoin(event.action, joining)) continue
     if (t === 0 && event.action.kind === 'boot' && bootsAtStart.has(event.action.machine)) continue
-    // Roles can resolve to a fault that a scenario file would reject.
+    // Once its roles are resolved, a network fault may affect no link. A scenario file would reject
+    // such a fault.
     if (!hasNoLink(event.action)) steps.push({ at: t, actions: [event.action] })
   }
   const { endsWithWorkload, ...fixed } = {

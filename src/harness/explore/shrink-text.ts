@@ -1,5 +1,5 @@
-// Shrinks a scenario that someone wrote, by deleting parts of its text. What remains keeps its
-// spelling, roles, aliases and comments. Generated scenarios have no such text; see shrink.ts.
+// Shrinks a hand-written scenario by deleting parts of its text. What remains keeps its spelling,
+// roles, aliases and comments. Generated scenarios have no such text; see shrink.ts.
 
 import { unlessInvalid } from '../../base/errors.ts'
 import { formatDuration } from '../../base/text/duration.ts'
@@ -63,9 +63,9 @@ export function includeOverrides(
 
 /**
  * Deletes as much of a scenario's text as possible, and lowers its size and duration. The result
- * has the same main failure, and no failure that the original lacks. If that failure needs the
- * scenario's faults or injected bugs, it still does. Returns undefined if the text is invalid or
- * nothing fails.
+ * has the same main failure, and no failure that the original lacks. If the original fails in that
+ * way only with its faults or injected bugs, so does the result. Returns undefined if the text is
+ * invalid or nothing fails.
  */
 export function shrinkText(
   source: ScenarioText,
@@ -82,7 +82,8 @@ export function shrinkText(
     (one: Scenario) => listFailures(withoutFaults(one), extensions),
     (one: Scenario) => listFailures({ ...one, bugs: [] }, { ...extensions, bugs: [] }),
   ].filter((control) => !hasTarget(control(scenario)))
-  // The same assertion could fail for another reason if etcd no longer failed as it did.
+  // Also preserve the first failure of etcd. Without it, the same assertion could fail for another
+  // reason.
   const required = [target, ...failures.filter(({ facts }) => facts.kind === 'system').slice(0, 1)]
   const isAccepted = (candidate: Scenario): boolean => {
     const found = listFailures(candidate, extensions)
@@ -124,7 +125,7 @@ function listFailures(scenario: Scenario, extensions: Extensions): readonly Keye
 const KEPT_KEYS = ['etcd-version', 'seed', 'bugs', 'cluster', 'duration']
 const LISTS: readonly YamlPath[] = [['expect'], ['steps'], ['machines'], ['cluster', 'flags']]
 const CLUSTER_SIZES = [1, 3, 5]
-/** The times to try between the failure and the end of the run, in seconds. */
+/** The margins to try between the failure and the end of the shrunk run, in seconds. */
 const MARGINS = [0, 1, 5, 15]
 
 class TextShrinker {
@@ -221,8 +222,8 @@ class TextShrinker {
   }
 
   /**
-   * Removes machines from a step's list, and a name that nothing refers to. A fault that never ends
-   * fails many assertions by itself, so its `duration` is removed only for an invariant.
+   * Removes a step's optional keys and items of its lists. A fault that never ends fails many
+   * assertions by itself, so `duration` is removed only if the failure is an invariant violation.
    */
   private simplifyStep(path: YamlPath, { kind }: FailureFacts): void {
     const optional = ['as', 'allow-failure', ...(kind === 'invariant' ? ['duration'] : [])]

@@ -1,7 +1,7 @@
 // Analysis of fuzz runs. `shrink` reduces a failing scenario to a minimal one that fails the same
 // check, by delta debugging. shrinker.ts drives the search, shrink-steps.ts has the
 // transformations, scenario-size.ts defines the size to minimize, and failure.ts decides whether
-// two runs fail in the same way. A scenario that someone wrote is shrunk as text instead, by
+// two runs fail in the same way. A hand-written scenario is shrunk as text instead, by
 // shrink-text.ts.
 //
 // search.ts adds up the runs of a search, and coverage.ts lists the faults and events that it counts.
@@ -53,10 +53,11 @@ export function shrink(scenario: Scenario, options: ShrinkOptions = {}): ShrinkR
   ]
   const extensions = extensionsOf(options)
   const { fuzz, ...original } = { ...withoutImpossibleSteps(scenario), seed, bugs }
-  // Without `fuzz`, a generated expectation that could not have failed would count as a failure.
+  // Keep `fuzz` for this run. Without it, a generated expectation that had nothing to check would
+  // count as a failure.
   const isFuzzRun = fuzz !== undefined && seed === scenario.seed
   const { run, failures } = attempt(isFuzzRun ? { ...original, fuzz } : original, extensions)
-  // A violation of the user's own invariant is what the user was looking for.
+  // Prefer the violation of a custom invariant, since the user is searching for it.
   const isOwn = ({ name }: FailureFacts) => options.invariants?.some((own) => own.name === name)
   const first = failures.find(isOwn) ?? findMainFailure(failures)
   if (first === undefined) {
@@ -103,9 +104,9 @@ function withoutImpossibleSteps(scenario: Scenario): Scenario {
 }
 
 /**
- * Restores the checks that shrinking has turned off, so that the result fails if a step or etcd
- * does. A step or etcd stays allowed to fail if it fails in the shrunk scenario, with or without
- * the injected bugs, and its failure is not the one that was shrunk.
+ * Restores the checks for failed steps and failures of etcd, which shrinking has turned off. A
+ * check stays off if it reports a failure other than `failure` in the shrunk scenario, with or
+ * without the injected bugs.
  */
 function withChecks(scenario: Scenario, failure: FailureFacts, extensions: Extensions): Scenario {
   if (failure.kind === 'system') return scenario

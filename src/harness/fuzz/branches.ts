@@ -132,7 +132,7 @@ function drawFault(
     durationUs,
   })
   const actions = random.weighted<readonly Action[]>([
-    // The machine resumes with requests from clients, and then receives its peers' old messages.
+    // When the machine resumes, it handles its clients' requests before its peers' held messages.
     [3, [{ kind: 'pause', machine, durationUs }, ...inbound.map(hold)]],
     [3, links.map(hold)],
     [3, links.map((link) => ({ kind: 'partition-oneway', ...link, durationUs }))],
@@ -143,8 +143,9 @@ function drawFault(
 }
 
 /**
- * After each of the next elections, writes through the winner, and on its response reads from every
- * machine. A member that has missed the election and answers by itself returns a stale value.
+ * After each of the next two elections, sends a put to the new leader and, once the put is
+ * answered, a read to every machine. A member that has missed the election and serves the read
+ * without a quorum returns a stale value.
  */
 function probeElections(machines: readonly string[], withinUs: Micros): readonly ScheduledStep[] {
   return [1, 2].flatMap((nth) => {

@@ -3,8 +3,8 @@
 // are injected (schedule.ts, faults.ts, sequences.ts). Other runs only bootstrap a cluster
 // (bootstrap.ts), or have one fault (single-fault.ts) or none (no-faults.ts), which allows stricter
 // expectations. Once all faults have ended, the cluster must pass an audit, and the run ends as
-// soon as the audit passes. The exception is a run that a search of forks has chosen (branches.ts).
-// kinds.ts decides how often each kind of run occurs.
+// soon as the audit passes. Only `branches` runs (branches.ts) have no audit. kinds.ts decides how
+// often each kind of run occurs.
 //
 // The result is an ordinary `Scenario`, so it can be replayed, saved and shrunk.
 
@@ -148,7 +148,8 @@ function drawCluster(
   if (!hasV3Api(etcdVersion)) return drawCoreOsCluster(random, size)
   const spares = mix.membership ? random.between(1, 3) : 0
   const flags = drawFlagsFor(random, mix, etcdVersion)
-  // Administrative state is rarely changed, so snapshots must be frequent to carry a change.
+  // Auth, alarms and membership change rarely, so a snapshot is likely to include such a change
+  // only if snapshots are frequent.
   const shortLogsPercent = mix.auth || mix.alarm || mix.membership ? 40 : 25
   const tuning = drawTuning(random, size, { shortLogsPercent, ...odds })
   return createStaticCluster({ etcdVersion, size, spares, flags }, tuning)
@@ -172,15 +173,15 @@ const drawSize = (random: Random, mix: Mix): number =>
         ],
   )
 
-/** Generates a trunk with clients and without faults, and returns the result of its search. */
+/** Generates a run without faults (the trunk), and adds the branch that `searchBranches` picks. */
 function generateBranch(
   random: Random,
   options: FuzzOptions,
   start: (plan: FuzzPlan) => Simulation,
 ): FuzzPlan {
   const mix = drawMix(random, options.etcdVersion, false)
-  // With a short timeout, an election always overtakes etcd's fixed timers, such as the retry of a
-  // ReadIndex after 500 ms.
+  // Prefer the longest election timeout. With a short one, an election always ends before etcd's
+  // fixed timers fire, such as the retry of a ReadIndex after 500 ms.
   const cluster = drawCluster(random, options, mix, { timeoutWeights: [1, 1, 3] })
   const { electionUs, formedAt } = cluster
   const lengthUs = (TRUNK_ELECTIONS + MAX_BRANCH_ELECTIONS) * electionUs

@@ -152,8 +152,8 @@ function generateSequences(
 ): readonly ScheduledStep[] {
   // A single member can only be crashed. All other sequences need followers.
   const kinds = cluster.members.length + cluster.spares.length === 1 ? [crashAllMembers] : SEQUENCES
-  // A run that has only one kind of sequence may never depose a stuck leader, which lets the final
-  // audit detect that leader.
+  // Use only one or two kinds of sequence, so that some runs never depose the leader. Only then can
+  // the final audit detect a leader that is stuck.
   const mix = cluster.hasShortLogs
     ? SNAPSHOT_SEQUENCES
     : Array.from({ length: random.between(1, 2) }, () => random.pick(kinds))
@@ -176,7 +176,7 @@ function generateInterruptions(
   return starts.flatMap((at) => delayBy(at, interruptReconfiguration({ random, cluster }, '')))
 }
 
-/** For groups of operations that change administrative state: the commands of their log entries. */
+/** For auth, alarms and membership: a pattern that matches the commands of their log entries. */
 const ADMINISTRATIVE_COMMANDS = [
   ['auth', 'auth|user|role'],
   ['alarm', 'alarm'],
@@ -184,8 +184,8 @@ const ADMINISTRATIVE_COMMANDS = [
 ] as const
 
 /**
- * Restarts a member soon after a change of administrative state, which the member must then
- * recover from its disk, before a later change can repair it.
+ * Restarts a member soon after a change of auth, alarms or membership. The member must recover that
+ * change from its disk, before a later change can hide its loss.
  */
 function generateRestartsAfterChanges(
   random: Random,

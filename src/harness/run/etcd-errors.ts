@@ -6,7 +6,7 @@ import { isEtcd } from '../../world/runtime/is-etcd.ts'
 import type { TraceEvent } from '../../world/runtime/trace-record.ts'
 import type { RunView } from './run-view.ts'
 
-/** etcd logs most errors of its start as "discovery failed", even if it does not use discovery. */
+/** etcd logs most start-up errors as "discovery failed", even if it does not use discovery. */
 const START_FAILURE = /^discovery failed \((.*)\)$/s
 
 /**

@@ -10,7 +10,7 @@ import type { RunFailure } from './failure.ts'
 export type PrintedFailure = Omit<RunFailure, 'events' | 'signature'> &
   Partial<Pick<RunFailure, 'events'>>
 
-/** Further failures are only listed. */
+/** The number of failures shown in detail. Further failures get one line each. */
 const MAX_DETAILED = 3
 const MAX_LISTED = 5
 const LABEL_WIDTH = 'Expected: '.length
@@ -34,7 +34,8 @@ export function formatFailures(
   const sorted = failures.toSorted((a, b) => Number(isRoot(b)) - Number(isRoot(a)) || a.at - b.at)
   // After a root cause, one assertion is enough to show the effect on the test.
   const firstAssertion = sorted.find(({ kind }) => kind === 'expectation' || kind === 'test')
-  // A cluster that is down is noticed only at the end, after its consequences.
+  // A `system` failure, such as an outage, may be detected only at the end, after its consequences,
+  // so treat it as the earliest.
   const rootAt = Math.min(
     ...sorted.filter(isRoot).map(({ kind, at }) => (kind === 'system' ? 0 : at)),
   )
@@ -46,7 +47,8 @@ export function formatFailures(
     if (isVerbose || isShown) detailed.push(failure)
   }
   const printed = new Set<string>()
-  // A row for several machines has the `seq` of the first, but does not replace its own row.
+  // A row that merges several machines has the same `seq` as the first machine's own row, so the
+  // key includes the text.
   const keyOf = ({ seq, text }: RunFailure['events'][number]): string => `${seq} ${text}`
   const blocks = detailed.flatMap((failure, index) => {
     const events = (failure.events ?? []).filter((row) => !printed.has(keyOf(row)))

@@ -62,8 +62,8 @@ export interface SimulationOptions extends CompileOptions {
    */
   readonly failOnKnownBugs?: boolean
   /**
-   * Accepts invariants whose events the scenario cannot produce. A search requires them of its runs
-   * as a whole.
+   * Accepts invariants whose events the scenario cannot produce. A search sets this, and instead
+   * requires each invariant to check something in at least one run.
    *
    * @internal
    */

@@ -50,7 +50,10 @@ export class StepMonitor implements WorldSink {
   readonly failedJoins: FailureFacts[]
   /** The `join` and `replace-member` actions that have not ended. */
   private readonly joins: AppliedAction[]
-  /** The failures that a test has received as errors: request names, or else messages. */
+  /**
+   * The failures that were already thrown to a test as errors. A failed request is identified by
+   * its name, and any other failure by its message.
+   */
   readonly reported: Set<string>
 
   constructor(scenario: Scenario, view: RunView, from?: StepMonitor) {

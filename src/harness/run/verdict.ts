@@ -135,7 +135,8 @@ export function toVerdict(
     return { kind, reasons: [...reasons, mismatch ?? remark], ...known }
   }
   if (failures.length === 0) return { kind: 'passed', ...known }
-  // A scenario that someone wrote asserts what must hold in spite of etcd's bugs.
+  // Known upstream bugs excuse only fuzz runs. A hand-written scenario asserts what must hold in
+  // spite of them.
   const isExcused =
     scenario.fuzz !== undefined &&
     simulation?.options.failOnKnownBugs !== true &&
@@ -143,7 +144,9 @@ export function toVerdict(
   return { kind: isExcused ? 'expected-failure' : 'failed', reasons, ...known }
 }
 
-/** Describes the known bugs of a run, so that a reader cannot blame them for other failures. */
+/**
+ * Describes the known bugs that a run hit, and names the failures that those bugs do not explain.
+ */
 function describeKnownBugs(names: readonly string[], failures: readonly FailureFacts[]): string[] {
   const unexplained = failures.filter(({ knownBug }) => knownBug === undefined)
   if (unexplained.length === 0 || names.length === 0)

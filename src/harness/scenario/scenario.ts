@@ -36,7 +36,10 @@ export interface Scenario {
    * seed.
    */
   readonly fixedSeed: boolean
-  /** The checks that must fail, or the known upstream bugs that must occur. Null if it should pass. */
+  /**
+   * The checks that must fail, or the known upstream bugs that must occur. Null if the run should
+   * pass.
+   */
   readonly expectedFailure: readonly string[] | null
   /** If true, the run can pass although etcd exits, never forms a cluster, or is down at the end. */
   readonly allowsEtcdFailure?: boolean

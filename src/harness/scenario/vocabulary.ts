@@ -57,8 +57,9 @@ export interface Impossibility {
 type Configuration = Pick<Scenario, 'etcdVersion' | 'discovery' | 'machines' | 'steps'>
 
 /**
- * How much is known. An `open` scenario may get further steps. A `closed` one may only get requests
- * from outside. After the run, a function returns the events of the given kinds.
+ * How much is known about the run. An `open` scenario may get further steps. A `closed` one has all
+ * its steps, but may still get requests from external clients. After the run, this is a function
+ * that returns the recorded events of the given kinds.
  */
 type Knowledge = 'open' | 'closed' | ((kinds: ReadonlySet<string>) => Iterable<TraceRecord>)
 
@@ -110,7 +111,7 @@ const FORMAT_NAMES: Readonly<Record<Format, string>> = {
   setting: 'a value that occurs in this scenario',
 }
 
-/** What every string of a format looks like, and how to say so. */
+/** The pattern that every string of a format matches, and the hint for a string that does not. */
 const SYNTAX: Readonly<Partial<Record<Format, readonly [RegExp, string]>>> = {
   id: [/^[\da-f]{1,16}$/, 'An ID is hexadecimal. Select a member with "machine" or "peerMachine".'],
   unit: [/\.[a-z]+$/, 'Include the suffix, as in etcd.service.'],
@@ -119,7 +120,7 @@ const SYNTAX: Readonly<Partial<Record<Format, readonly [RegExp, string]>>> = {
 
 /** The keys of a workload, with either API. */
 const WORKLOAD_KEY = /^\/?k(\/|$)/
-/** The kinds of event that need a machine that boots, which the operator's host is not. */
+/** The event kinds that only a simulated machine emits. The operator's host never does. */
 const MACHINE_KIND = /^(machine|config|datasource|unit)\./
 const MAX_LISTED = 12
 
@@ -168,8 +169,8 @@ export class Vocabulary {
   }
 
   /**
-   * Explains why a watch or a read can never find its key. Returns undefined if it can. A read of a
-   * missing key is a test of its own, so it is reported only if the key looks misspelt.
+   * Explains why a watch or a read can never find its key. Returns undefined if it can. Reading a
+   * missing key can be intentional, so it is reported only if the key looks misspelt.
    */
   checkRead({ key, isPrefix, isWatch }: ReadKey): Impossibility | undefined {
     const keys = [...this.listed('key'), ...this.observed('key')]
@@ -272,7 +273,10 @@ export class Vocabulary {
     return { reason, hint: suggest(value, [...observed, ...likely]) }
   }
 
-  /** Returns the strings of a format that the configuration has. It may return others too. */
+  /**
+   * Returns the strings of a format that occur in the configuration. The result may include strings
+   * of other formats.
+   */
   private listed(format: Format): readonly string[] {
     const { machines, discovery } = this.configuration
     const names = machines.map(({ name }) => name)

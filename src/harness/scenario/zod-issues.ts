@@ -158,7 +158,10 @@ function missingKeyIssue(path: DocumentPath): ScenarioIssue {
   })
 }
 
-/** Returns an example value for a key. `start` and `to` each have a second meaning in a step. */
+/**
+ * Returns an example value for a key. In a step, `start` and the `to` of `upgrade` mean something
+ * else than elsewhere, and so have their own examples.
+ */
 function findExample(path: DocumentPath): string | undefined {
   const key = String(path.at(-1) ?? 'title')
   if (key === 'start' && isStepPath(path.slice(0, -1))) return '{ machine: m1 }'

@@ -117,7 +117,7 @@ const BITNAMI_DEFAULTS = {
   ETCD_ADVERTISE_CLIENT_URLS: 'http://127.0.0.1:2379',
 }
 
-/** Milvus builds its etcd image from Bitnami's. */
+/** Whether Bitnami's start script runs. Milvus builds its etcd image from Bitnami's. */
 const runsBitnamiScript = (image: Word, command: readonly Word[]): boolean =>
   command.length === 0 && /(^|\/)(bitnami\w*|milvusdb)\//.test(image.text)
 

@@ -40,7 +40,8 @@ export function importHostFiles(files: HostFiles): Deployment {
   const findFiles: FindFiles = (kind, path, from) => {
     const named = files[kind].filter(({ file }) => baseName(file) === baseName(path))
     const beside = named.filter(({ file }) => directoryOf(file) === directoryOf(from.file))
-    // If no file has the name in `path`, each given file of that kind is taken to be one member's copy.
+    // If no given file has the base name of `path`, each file of that kind is taken to be one
+    // member's copy.
     const found = [beside, named, files[kind]].find(({ length }) => length > 0) ?? []
     for (const source of found) used.add(source)
     return found

@@ -493,8 +493,8 @@ function findProbePort(container: Field, probe: Field): string | undefined {
 }
 
 /**
- * Whether the readiness probe needs a response that etcd gives only after it has first had a
- * quorum.
+ * Whether the readiness or startup probe needs a response that etcd gives only once the cluster has
+ * reached a quorum.
  */
 const hasServingProbe = ({ container }: Workload, member: Member): boolean =>
   ['readinessProbe', 'startupProbe'].some((key) => {

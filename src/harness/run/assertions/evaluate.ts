@@ -86,8 +86,8 @@ export const needsWholeTrace = ({ kind }: Assertion): boolean =>
 
 /**
  * Returns true if the assertion is evaluated only at the deadline. Either evaluating it is
- * expensive, or under `by` it could hold early and be false later, as an exact event count can.
- * The absence of a key waits only until the key has been present.
+ * expensive, or under `by` it could hold early and be false later, as an exact event count can. An
+ * assertion that a key is absent is deferred only until the key has been present.
  */
 export function waitsForDeadline(assertion: Assertion, timing: Timing, history: History): boolean {
   if (needsWholeTrace(assertion)) return true

@@ -28,7 +28,8 @@ export function checkNeverWritten(
   const applied = listApplied(view).filter(({ t }) => t <= until)
   if (applied.some(({ action }) => isOpaqueTraffic(action))) return undefined
   const assertions = view.scenario.expect.flatMap((expectation) => expectation.assertions)
-  // If another assertion expects a value for the key, this one checks the state before the write.
+  // If another assertion expects a value for the key, the assertion that the key is absent is taken
+  // to check the state before the write.
   if (assertions.some((one) => one.kind === 'store' && one.key === key && one.value !== null))
     return undefined
   const writes = [...collectOutcomes(view.eventsOfKind(REQUEST_EVENT_KINDS)).values()].filter(

@@ -1,5 +1,6 @@
-// Free text cannot be checked against a list of what programs print. A misspelling under `never`
-// does harm only if the intended text occurs, though, and then the run shows the right spelling.
+// Detects misspellings in the free text of `never` assertions. No list of all possible output
+// exists to check such text against. However, a misspelling hides a failure only if the intended
+// text occurs in the run, so the run's own output is enough.
 
 /**
  * Matches a word of at least five letters. A typo in a shorter word too often gives another word.
@@ -29,7 +30,11 @@ export function findIntendedText(
   return undefined
 }
 
-/** A difference in the first or last letter often makes another word, as in `remove` and `removed`. */
+/**
+ * Returns true if two words differ by one added, missing or swapped letter. A different first
+ * letter or an added last letter does not count, because that often makes another word, as in
+ * `remove` and `removed`.
+ */
 function isTypoOf(word: string, other: string): boolean {
   const index = [...word].findIndex((letter, position) => letter !== other[position])
   if (index <= 0 || index === other.length) return false

@@ -179,7 +179,7 @@ function describeHealth(view: RunView): string {
 
 const isPaused = (view: RunView, machine: string): boolean => view.machine(machine)?.paused === true
 
-/** Returns the members that can satisfy an assertion. A paused member only remembers a past state. */
+/** Returns the members that are not paused. The state of a paused member may be out of date. */
 export const activeMembers = (view: RunView): readonly RunningMember[] =>
   view.members().filter(({ machine }) => !isPaused(view, machine))
 

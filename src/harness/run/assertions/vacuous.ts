@@ -208,7 +208,8 @@ function checkAbsence(
       const { request } = history
       const hint = 'Send the request while the cluster is reachable, and before the window ends.'
       if (request === null) return { reason: `"${assertion.id}" was not sent`, hint }
-      // An assertion about the status or the exit code is also about a failure to connect.
+      // An assertion about only the status or the exit code is meaningful even if the client never
+      // connected.
       const content =
         assertion.value ?? (assertion.kind === 'command' ? assertion.output : assertion.body)
       if (content === null) return undefined
@@ -285,7 +286,10 @@ const CONNECTION_KINDS = new Set([
   'machine.crashed',
 ])
 
-/** Returns false if a client's machine was off, or every dial has failed. Follows the causes of the events. */
+/**
+ * Returns false if the client's machine was off, or if every dial of the request failed. The dials
+ * are found by following the `cause` of each event.
+ */
 export function hasConnected({ action }: RequestOutcome, until: SimTime, view: RunView): boolean {
   const caused = new Set<number>()
   let hasFailed = false

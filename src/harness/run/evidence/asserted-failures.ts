@@ -1,4 +1,5 @@
-// A scenario allows a failure of etcd by asserting it. This file decides whether it does.
+// Decides whether a scenario's expectations assert an exit or outage of etcd, which then does not
+// fail the run.
 
 import { hasFailed, isSuccessStatus } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
@@ -42,7 +43,7 @@ const listAssertions = (results: readonly ExpectationResult[], isNever = false):
 export function assertsExit(input: EvidenceInput, exit: EtcdExit): boolean {
   const aliases = listAliases(input)
   const records = exit.listRecords().filter(reportsError)
-  // A `by` is decided at its first match, but describes every exit up to its deadline.
+  // A `by` expectation is decided at its first match, but covers every exit up to its deadline.
   const open = input.expectations.filter(
     ({ expectation }) => deadlineOf(expectation.timing) >= exit.at,
   )

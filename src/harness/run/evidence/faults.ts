@@ -22,7 +22,7 @@ export const NO_FAULTS: FaultCounts = { applied: 0, effective: 0 }
 
 /** Evidence that every fault touched something. */
 export interface FaultEvidence extends FaultCounts {
-  /** The share of the faults that a search has generated. */
+  /** The counts for only those faults that a search has generated. */
   readonly generated: FaultCounts
 }
 
@@ -100,9 +100,9 @@ const countFaults = (faults: readonly EffectGroup[]): FaultCounts => ({
 })
 
 /**
- * Each action on a machine must have an effect of its own. The other actions of a step form one
- * group, because a list of hosts also stands for links that carry nothing, such as those between
- * the followers of etcd 0.4.
+ * Groups the effects by step, except that each action on a machine forms its own group. A network
+ * fault needs to touch only one of its links, because some links carry no traffic, such as those
+ * between the followers of etcd 0.4.
  */
 function groupEffects(
   effects: readonly Effect[],

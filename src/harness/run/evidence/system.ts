@@ -68,7 +68,7 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
   const suspects = exits.filter(({ code }) => !hasGeneratedFaults || code === PANIC_CODE)
   const unexpected = scenario.allowsEtcdFailure ? [] : listUnexpectedExits(input, suspects)
   const electedAt = elections.at(-1)?.t
-  // An exit has been either reported or allowed, and explains an outage that follows it.
+  // An exit since the last election explains the outage, and is itself either reported or allowed.
   const isExplained = scenario.allowsEtcdFailure || exits.some(({ at }) => at >= (electedAt ?? 0))
   return {
     counts,
@@ -106,7 +106,10 @@ function toExit({ trace }: Simulation, record: TraceRecord): readonly EtcdExit[]
   return [{ machine, at, seq, code: event.code, listRecords }]
 }
 
-/** An asserted exit also accounts for the machine's other exits with that code, such as restarts. */
+/**
+ * Returns the exits that the scenario neither asserts nor allows. An asserted exit also covers the
+ * machine's other exits with the same code, as in a restart loop.
+ */
 function listUnexpectedExits(input: EvidenceInput, exits: readonly EtcdExit[]) {
   const allowedToFail = input.simulation.steps
     .filter(({ check, isGenerated }) => check === undefined && isGenerated !== true)
@@ -201,7 +204,10 @@ function checkCluster(
   ]
 }
 
-/** Reports members that formed several clusters, which satisfy `never` as well as one would. */
+/**
+ * Reports members that formed separate clusters by mistake. Expectations such as `never` would pass
+ * without noticing that.
+ */
 function checkSeparateClusters(input: EvidenceInput): readonly FailureFacts[] {
   const { simulation, expectations, hasTestBody } = input
   const leaders = simulation.members().filter(({ view }) => view.role === 'leader')

@@ -143,7 +143,7 @@ function listAssertionsAfter(
     .map((assertion) => ({ assertion, isNegative: isNegative(assertion, timing) }))
 }
 
-/** Returns false for an assertion that the stale state of a cluster without a quorum satisfies. */
+/** Returns false for an assertion that can still hold after the cluster has lost its quorum. */
 function noticesLostQuorum({ assertion: { kind }, isNegative }: LaterAssertion): boolean {
   if (kind === 'journal' || kind === 'exit') return !isNegative
   return !['store', 'members', 'registry', 'state', 'linearizable', 'holds'].includes(kind)

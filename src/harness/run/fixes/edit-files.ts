@@ -168,7 +168,10 @@ function listUserDataSections(text: string): readonly Section[] {
 
 type FileSetting = WrittenSetting & { readonly file: string }
 
-/** Within a section, a later setting overrides an earlier one, such as a `--name` of `docker run`. */
+/**
+ * Returns the settings in a machine's sections. If a section has a setting twice, the last one
+ * wins: an earlier `--name` may be that of `docker run`.
+ */
 const listSettings = ({ read }: ClusterText, { sections }: MachineText): readonly FileSetting[] =>
   sections.flatMap(({ file, from, to, hasKeys = false }) =>
     listWrittenSettings(read(file))

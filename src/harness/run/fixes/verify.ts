@@ -29,7 +29,7 @@ export interface EditableFiles extends ClusterText {
   /** Returns a file exactly as it is on disk. */
   readonly readOriginal: (file: string) => string
   /**
-   * Imports the files again, with these in place of the originals, and runs the result.
+   * Imports the files again, with `patched` in place of the originals, and runs the result.
    * @throws {SimError} if the patched files are invalid.
    */
   readonly rerun: (patched: ReadonlyMap<string, string>) => Rerun

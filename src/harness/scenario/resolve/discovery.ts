@@ -93,8 +93,8 @@ const V2_KEYS = ['url', 'service', 'public-url'] as const
 const V3_KEYS = ['token', 'endpoint'] as const
 
 /**
- * Returns true if the service is for v3 discovery. If several settings bear on this, the most
- * explicit one wins.
+ * Returns true if the service is for v3 discovery. If the settings disagree, the most explicit one
+ * wins.
  */
 function selectsV3(
   { etcdVersion }: DiscoveryContext,

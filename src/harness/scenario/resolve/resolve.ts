@@ -128,7 +128,8 @@ export function resolveScenario(
     steps: steps.map(({ step }) => step),
   }
   const open = new Vocabulary(configuration, 'open')
-  // A scenario that is built in TypeScript usually gets further steps, and one with errors has lost some.
+  // Do not assume that all steps are known if the scenario is built in TypeScript, where a test
+  // usually applies more, or if errors have caused steps to be dropped.
   const vocabulary =
     options.file === null || errors.length > 0 ? open : new Vocabulary(configuration, 'closed')
   const triggered = steps.map(({ step }, index) => ({
@@ -138,7 +139,7 @@ export function resolveScenario(
         context: stepContext,
         path: ['steps', index],
         name: `step-${index + 1}`,
-        // A generated or recorded step may wait for something that was shrunk away.
+        // A generated or recorded step may wait for an event whose cause the shrinker has removed.
         vocabulary: stepShapes[index]?.['allow-failure'] === true ? open : vocabulary,
       },
       stepShapes[index] ?? {},

@@ -175,7 +175,7 @@ function validateNever(
   }
 }
 
-/** Returns true if `other` cannot hold while an assertion about the leaders does. */
+/** Returns true if `assertion` is about the leaders, and `other` cannot hold at the same time. */
 function excludes(assertion: Assertion, other: Assertion): boolean {
   const isHealthy = other.kind === 'healthy' && other.expected
   if (assertion.kind === 'leaders') {

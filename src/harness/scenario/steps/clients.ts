@@ -60,7 +60,7 @@ export function resolveCurl(step: StepContext, input: z.output<typeof curl>): Ac
       createIssue('SCENARIO_BAD_URL', [...path, 'url'], { text: input.url, reason }),
     )
   }
-  // Only the text after a space can be a shell command.
+  // Look for shell operators only after the first space, because a URL may contain such characters.
   const operator = findShellOperator(/\s.*/s.exec(input.url)?.[0] ?? '')
   if (operator !== undefined) {
     context.errors.push(createIssue('SCENARIO_SHELL_OPERATOR', [...path, 'url'], { operator }))
