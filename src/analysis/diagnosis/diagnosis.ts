@@ -132,8 +132,9 @@ function formatEffects(effects: readonly Symptom[], since: SimTime): readonly st
 }
 
 /**
- * If etcd had already exited for another reason, dates the symptom by its first exit after the
- * cause. Without such an exit, the effect is that the etcd that has started since does not serve.
+ * Adjusts an `exited` symptom that began before its cause (`since`), because etcd had already
+ * exited for another reason. The symptom is dated by the first exit after the cause. If there is
+ * none and etcd has started since then, the symptom becomes `waiting`.
  */
 function dateFromCause(symptom: Symptom, since: SimTime): Symptom {
   if (symptom.kind !== 'exited' || symptom.at >= since) return symptom

@@ -320,7 +320,8 @@ function detectClusterSymptoms(facts: RunFacts, clusterId: string): readonly Sym
       : [{ ...start, ...waitingSymptom(start) }]
   }
   const machine = start?.machine ?? lostBy.machine ?? ''
-  // A later removal was still committed, and is what cost the quorum.
+  // A removal after the loss of that member was still committed, so the quorum was lost only with
+  // the removal.
   const { at, seq } = findRemovedMembers(facts, clusterId).reduce(
     (latest, removed) => (removed.at > latest.at ? removed : latest),
     lostBy,

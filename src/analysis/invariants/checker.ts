@@ -142,7 +142,8 @@ export class Checker implements WorldSink {
   }
 
   private recordViolation(violation: Violation): void {
-    // A client has seen a stale read, so it remains a violation even if its cause is known.
+    // A violation of `revisions-increase` means that a client saw a stale read, so it is never
+    // exempt, even if a known bug caused it.
     const isExempt =
       violation.knownBug !== undefined && violation.invariant !== 'revisions-increase'
     if (isExempt) this.exempted.push(violation)

@@ -19,7 +19,9 @@ interface Registry {
 
 interface State {
   checked: number
-  /** By token. A token is dropped once anything but a registration may have changed it. */
+  /**
+   * The registry of each token. It is dropped once anything but a registration may have changed it.
+   */
   readonly registries: Map<string, Registry>
   /** The first bootstrap under each token. */
   readonly bootstraps: Map<string, Bootstrap>
@@ -28,9 +30,9 @@ interface State {
 }
 
 /**
- * All machines that bootstrap through v2 or v3 discovery with one token use the same member list, of
- * the token's size. Each of them is a distinct member of it, and holds one of the first `size`
- * registrations in the store of the discovery service.
+ * All machines that bootstrap through v2 or v3 discovery with one token use the same member list,
+ * of the token's size. Each machine is a distinct member of that list, and holds one of the first
+ * `size` registrations in the store of the discovery service.
  *
  * Source: etcd v3.4.23, etcdserver/api/v2discovery/discovery.go, joinCluster.
  */
@@ -117,7 +119,8 @@ function compareWithRegistry(
   id: string,
   members: number,
 ): string | undefined {
-  // Without registrations, the machine has used another service with a token of the same name.
+  // If the token has no registrations here, the machine must have used the same token on another
+  // discovery service.
   if (registry === undefined || registry.ids.length === 0) return undefined
   const { size, ids } = registry
   if (members !== size) return `${machine} bootstrapped with ${members} members instead of ${size}`

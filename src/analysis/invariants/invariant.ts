@@ -153,7 +153,10 @@ export function toGroup<S>(
   }
 }
 
-/** An invariant in JavaScript can return anything. Only `true` and null mean that it holds. */
+/**
+ * Converts a result of `onEvent` other than undefined. A custom invariant in JavaScript can return
+ * any value: `true` and null mean that the invariant holds, and anything else is a violation.
+ */
 function toViolation(
   invariant: string,
   result: unknown,

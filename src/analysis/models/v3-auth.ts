@@ -62,7 +62,10 @@ const withoutRole = (user: User, role: string): User => ({
   roles: user.roles.filter((other) => other !== role),
 })
 
-/** @param refusesEmptyPassword Whether nobody can log in after a change to the empty password. */
+/**
+ * @param refusesEmptyPassword If true, a user whose password is changed to the empty string can no
+ *   longer log in.
+ */
 export function changeAuth(
   auth: AuthModel,
   change: AuthChange,

@@ -61,7 +61,10 @@ function findExchanges(rows: readonly WalkRow[]): ReadonlyMap<WalkRow, Exchange>
   return exchanges
 }
 
-/** Uses the shortest labels, because the longer ones list peers in a random order. */
+/**
+ * Returns a key that is equal for an exchange and its retries. It uses the shortest labels, because
+ * the longer ones list peers in a random order.
+ */
 const keyOf = (exchange: Exchange): string =>
   exchange.map(({ from, to, label }) => `${from} ${to} ${label.at(-1)}`).join('\n')
 

@@ -72,7 +72,8 @@ function findLeaseAnomalies({ events }: RunFacts): readonly LifetimeAnomaly[] {
 }
 
 /**
- * Compares what a command saw of a lease with the time at which the lease was due to expire.
+ * Compares a lease's state, as a command observed it, with the time at which the lease was due to
+ * expire.
  * @param report Undefined if the command read a key that is attached to the lease.
  */
 function classifyLease(

@@ -15,8 +15,8 @@ import {
 } from './state.ts'
 
 /**
- * The leader scans for expired leases every 500 ms, so an action that is `SCAN_DEADLINE_US` late is
- * overdue. It retries a revocation after `RETRY_US`.
+ * The leader scans for expired leases every 500 ms, so a revocation or checkpoint that is
+ * `SCAN_DEADLINE_US` late is overdue. The leader retries a revocation after `RETRY_US`.
  */
 const SCAN_DEADLINE_US = seconds(1)
 const RETRY_US = seconds(3)
@@ -128,7 +128,10 @@ export function checkExpirations(context: Context, ids: readonly string[]): void
   for (const id of ids) checkExpiration(context, id)
 }
 
-/** Recognizes a member that has stepped down, but led when it last handled a `Ready`. */
+/**
+ * Returns the known bug `stalled-leader-keeps-leases` if the member's release has it, and the
+ * member has stepped down since it last handled a `Ready`.
+ */
 const findStalledLeader = ({ profile, source, shadow }: Context): KnownBugName | undefined =>
   !profile.confirmsLeadershipForLeases && source.leaderTerm === 0 && shadow.raft.leaderTerm !== 0
     ? 'stalled-leader-keeps-leases'

@@ -44,7 +44,10 @@ export function applyMemberChange(
   return isValid ? typedMessage('MembersResponse', {}) : undefined
 }
 
-/** Checks that a learner accepts only serializable reads, Status and, if its release does, Snapshot. */
+/**
+ * Checks that a learner accepts only serializable reads, Status and, in releases that allow it,
+ * Snapshot.
+ */
 export function checkLearnerCall(context: Context, call: Call): void {
   const { history, shadow, profile } = context
   const isAllowed =

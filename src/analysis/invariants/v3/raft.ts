@@ -293,7 +293,8 @@ function checkProgress(
 
 /**
  * Checks that a candidate has applied every membership change that it knows to be committed. etcd
- * changes its configuration only then, so the candidate would count the votes of outdated voters.
+ * changes its configuration only when it applies the entry, so the candidate would otherwise count
+ * votes against an outdated set of voters.
  *
  * Source: etcd-io/raft, doc.go, "Implementation notes".
  */

@@ -35,7 +35,9 @@ export function trackReadRequest(
   if (readRequests.size > MAX_REQUESTS) readRequests.delete(readRequests.keys().next().value ?? '')
 }
 
-/** Records when the heartbeat response that a leader has received was sent. */
+/**
+ * Handles a heartbeat response that has reached the leader: records the time at which it was sent.
+ */
 export function trackConfirmation(
   context: Context,
   { message }: ApiEventOf<'raft.confirmation-received'>,
@@ -43,7 +45,8 @@ export function trackConfirmation(
   const { state, source, now } = context
   if (message.term !== source.leaderTerm) return
   updateSupport(context, message.term, state.memberIds.get(message.from) ?? '', (given) => {
-    // Members share the message object, which tells apart the responses that have the same context.
+    // Compare by identity, because several responses can have the same context. The sender and the
+    // receiver see the same message object.
     const sentAt = given.confirmations.findLast((sent) => sent.message === message)?.at ?? now
     return { confirmedAt: Math.max(given.confirmedAt, sentAt) }
   })
@@ -135,7 +138,8 @@ function findCause(
   if (rule !== 'unconfirmed') return undefined
   if (soleVoter !== undefined && history.model.members.get(id) === null)
     return 'read-from-removed-leader'
-  // The retry was queued behind newer reads, and responses to its first attempt released them all.
+  // In etcd issue 20418, a retry is queued behind newer reads, and the heartbeat responses to its
+  // first attempt release all of those reads.
   const isConfirmed = (token: string) =>
     hasQuorum(context, (given) => given.confirmations.some((one) => one.message.context === token))
   return repeated.some(isConfirmed) ? 'read-index-retry' : undefined

@@ -86,8 +86,8 @@ export interface Call {
 export interface Watcher {
   readonly request: Message<'WatchCreateRequest'>
   /**
-   * The earliest revision to which a known upstream bug can take the watcher back: its start
-   * revision, or the first one after its creation if that is earlier.
+   * The earliest revision from which a known upstream bug can make the watcher resend events: its
+   * start revision, or the first revision after its creation if that is earlier.
    */
   readonly earliest: number
   /**
@@ -103,7 +103,10 @@ export interface Watcher {
   skipped: { readonly event: KeyEvent; readonly at: SimTime } | undefined
   /** True if events that the watcher needs have been compacted, so the member must cancel it. */
   isCompacted: boolean
-  /** True from a snapshot until the next event, on a release that then restarts its watchers. */
+  /**
+   * True from a snapshot until the next event, if the release restarts its watchers after a
+   * snapshot.
+   */
   mayRestart: boolean
   /** The events of a fragmented response that is not complete yet. */
   fragments: readonly MessageInit<'Event'>[]

@@ -259,7 +259,8 @@ function onApiEvent(
   let violation: Violation | undefined
   const report: Context['report'] = (invariant, problem, data, knownBug) => {
     const reportKey = `${invariant} ${machine} ${knownBug}`
-    // An event yields one violation, and a known bug must not hide another one.
+    // An event yields at most one violation: the first, except that an unexplained violation
+    // replaces one that a known bug explains.
     const isTaken = violation !== undefined && (!violation.knownBug || knownBug !== undefined)
     if (isTaken || state.reported.has(reportKey)) return
     state.reported.add(reportKey)

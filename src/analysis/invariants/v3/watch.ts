@@ -49,7 +49,8 @@ export function checkWatchResponse(
     context.history.model.kv.compacted === 0 &&
     events.length === 0
   ) {
-    // A cancellation is marked only by its compact revision, which is 0 here.
+    // A cancellation due to compaction is marked only by its compact revision. After a compaction
+    // at revision 0, it therefore looks like an empty response.
     watchers.delete(watchId)
   } else if (response.canceled) {
     watchers.delete(watchId)

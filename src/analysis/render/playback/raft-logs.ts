@@ -4,7 +4,10 @@
 import type { ObservedMember } from '../../../world/runtime/raft-history.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 
-/** From the event `seq` on, the member on `machine` is in this cluster. Empty if it is unknown. */
+/**
+ * From the event `seq` on, the member on `machine` is in the cluster `clusterId`, which is empty if
+ * unknown.
+ */
 export interface ClusterChange {
   readonly seq: number
   readonly machine: string

@@ -56,7 +56,10 @@ interface RowState {
    * True if the discovery service is a multi-member cluster, whose machines get their own lanes.
    */
   readonly isServiceShown: boolean
-  /** True if there is a narration, which names the machines that have a role. */
+  /**
+   * True if the scenario has a narration. It names the selected machines, so `select` actions get
+   * no row.
+   */
   readonly hasNarration: boolean
   readonly v3Discovery: V3DiscoveryMessages
   /** The last marker on each lane, used to suppress repeats. */

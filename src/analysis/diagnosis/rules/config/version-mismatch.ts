@@ -86,7 +86,8 @@ function findIgnoredDiscovery(facts: RunFacts, symptoms: readonly Symptom[]): re
     const isAlone = discovery === '' && cluster !== '' && !cluster.includes(',')
     if (!isAlone || runningEtcdOn(facts, machine)?.clusterId !== start.clusterId) return []
     if (membersOf(facts, start.clusterId).length > 1) return []
-    // A version that has the flag ignores it only as a key of the configuration file.
+    // etcd 3.6 and later have this flag, and ignore it only as a top-level key of the configuration
+    // file.
     const isMisplaced = flag === 'discovery-token' && etcdVersion >= '3.6'
     return [
       {
