@@ -24,7 +24,7 @@ export type ActionProperty =
   | 'request'
   /** Ordinary client traffic, as opposed to a fault or a change of the cluster. */
   | 'traffic'
-  /** Changes something that an etcd finds when it starts: its files or its code. */
+  /** Changes etcd's files or code, and so has an effect once an etcd process starts. */
   | 'awaits-etcd'
   /**
    * What the action does is decided during the run: it causes further actions, or selects the

@@ -103,7 +103,7 @@ function handlePacket(core: Core, rank: number, serial: number, packet: Packet):
 
 /**
  * Peers of etcd 3.x poll these paths every few seconds, some on a new connection each time. A fault
- * of new connections that meets only those requests leaves the cluster as it was.
+ * that affects only those polls does not change the cluster, and so does not count as effective.
  */
 const POLLED_PATHS: ReadonlySet<string> = new Set(['/raft/probing', '/version'])
 

@@ -41,7 +41,7 @@ export interface CountedPacket {
   readonly isClose?: boolean
 }
 
-/** The parts of `Core` that decide which faults a packet or process meets. */
+/** The parts of `Core` that decide which faults affect a packet or process. */
 interface FaultState {
   readonly network: Network
   readonly faults: readonly ActiveFault[]
@@ -74,19 +74,19 @@ export class Effects {
     return this.all.map((effect) => ({ ...effect }))
   }
 
-  /** Counts one more thing for the effect with this number. */
+  /** Increments `touched` of the effect with this number. */
   count(number: number): void {
     const effect = this.all[number - 1]
     if (effect !== undefined) effect.touched += 1
   }
 
-  /** Counts things that an applied action has touched outside the simulation. */
+  /** Adds to an applied action's count whatever it has touched outside the simulation. */
   countFor(action: Action, touched: number): void {
     const effect = this.all.findLast((one) => one.action === action)
     if (effect !== undefined) effect.touched += touched
   }
 
-  /** Counts one more thing for each active fault that satisfies a predicate. */
+  /** Increments the count of each active fault that satisfies a predicate. */
   countActive(predicate: (fault: Fault) => boolean): void {
     for (const { number, action } of this.state.faults) if (predicate(action)) this.count(number)
   }
@@ -124,7 +124,10 @@ export class Effects {
     }
   }
 
-  /** Counts a process that starts, and so finds the machine's disk, clock and version of etcd. */
+  /**
+   * Counts a starting process for the earlier actions that affect it: those that changed its
+   * machine's clock or, for etcd, its files or code.
+   */
   countProcess(machine: string, program: string): void {
     for (const [index, { action, isFinal }] of this.all.entries()) {
       if (isFinal || ('machine' in action && action.machine !== machine)) continue
@@ -156,8 +159,8 @@ function meetsPacket(fault: Fault, packet: CountedPacket, { hosts }: Network): b
       matchesDial(fault, { from, to, port })
     )
   }
-  // The members of the service's own cluster always exchange packets, and closing a connection
-  // that is left from the bootstrap is no use of the service.
+  // Only traffic between the discovery service and other hosts counts as a use of the service,
+  // since its own members always exchange packets. Closing a leftover connection does not count.
   const isUse = isDiscoveryHost(from) !== isDiscoveryHost(to) && packet.isClose !== true
   if (fault.kind === 'discovery' && !isUse) return false
   const host = fault.kind === 'host' ? fault.host : DISCOVERY_HOST
@@ -170,7 +173,7 @@ function meetsPacket(fault: Fault, packet: CountedPacket, { hosts }: Network): b
     case 'refusing':
       return to === host && port !== undefined
     case 'hanging':
-      // The requests of an application are not packets, but its connection hangs from the start.
+      // A test application's requests are not simulated packets, so its dial counts instead.
       return to === host && (port !== undefined || packet.isRequest === true)
     case 'storage-down':
       return true

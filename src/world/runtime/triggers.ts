@@ -86,7 +86,8 @@ export class Triggers {
       )
       const bound = bindEventHosts(core, action, machine ?? 'operator', peer)
       if (bound === undefined) return []
-      // A test's own clients run on the operator's host, which is not a machine to pause or crash.
+      // A test's own clients run on the operator's host, which cannot be paused or crashed, so skip
+      // an action that would target that host.
       const isSpared = isAppCall(event) && 'machine' in bound && bound.machine === 'operator'
       if (!isSpared) steps.push({ at, action: bound, trigger: armed.trigger })
       return []

@@ -50,8 +50,8 @@ type FieldTypeOf<V> = [V] extends [string]
                   : 'object'
 
 /**
- * What the strings of a field are. `vocabulary.ts` in harness/scenario knows which of them a
- * scenario can produce.
+ * The kinds of string that an event field can hold. `vocabulary.ts` in harness/scenario knows which
+ * strings of each format a scenario can produce.
  */
 export type Format =
   | 'host'
@@ -79,7 +79,10 @@ export type Domain = Format | readonly string[]
 
 /** A property of a scenario without which some kinds of events cannot occur. */
 export type Feature =
-  /** Any etcd process. The next three features also mean that etcd emits the event. */
+  /**
+   * Any etcd process. An event that needs this feature, `etcd-0.4`, `etcd-3` or `v2-api` is emitted
+   * by etcd itself.
+   */
   | 'etcd'
   | 'etcd-0.4'
   | 'etcd-3'
@@ -149,7 +152,10 @@ const METHOD = [
 ] as const
 const SIGNAL = ['text?', allOf<Signal>()('SIGTERM', 'SIGINT', 'SIGKILL')] as const
 
-/** The kinds of log entry. A new leader's entry is `raft:nop` on etcd 0.4, and has none on 3.x. */
+/**
+ * The kinds of log entry. A new leader's first entry is `raft:nop` on etcd 0.4, and has an empty
+ * command on 3.x.
+ */
 const COMMAND = [
   'text',
   [

@@ -1,5 +1,6 @@
-// What each kind of action must touch to have an effect. A rule is evaluated just before its action
-// is applied. Things that the action touches later are counted where they meet it: see effects.ts.
+// Defines what each kind of action must touch to have an effect. A rule is evaluated just before
+// its action is applied. Packets, processes and disk operations that the action affects later are
+// counted as they occur: see effects.ts.
 
 import { capabilitiesOf } from '../../../base/version.ts'
 import {
@@ -21,14 +22,14 @@ import { listExpiringProcesses } from './expire.ts'
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 type InitialEffect = Pick<Effect, 'touched' | 'reason' | 'isFinal'>
 
-/** The action touches `touched` things as it is applied, and nothing afterwards. */
+/** An effect that is final: the action touches `touched` targets at once, and none afterwards. */
 const now = (touched: number | boolean, reason: string): InitialEffect => ({
   touched: Number(touched),
   reason,
   isFinal: true,
 })
 
-/** The action can still touch things after it has been applied. */
+/** An effect that is not final: the action can still touch targets after it has been applied. */
 const later = (reason: string, touched = 0): InitialEffect => ({ touched, reason, isFinal: false })
 
 const impossible = (reason: string): InitialEffect => now(0, reason)
@@ -155,7 +156,8 @@ const RULES: {
   'replace-member'(core, { machine }) {
     const members = listRunningMembers(core)
     const isListed = members.some((one) => findEntry(core.machineByName(machine), one))
-    // Without a running member, the operator waits for the member list.
+    // Without a running member there is no member list to check yet, so assume that the machine is
+    // on it unless the machine has never been used.
     const mayBeListed = members.length === 0 && !isUnused(core, machine)
     return now(isListed || mayBeListed, `${machine} was not a member`)
   },
@@ -173,7 +175,7 @@ export function initialEffectOf(core: Core, action: Action): InitialEffect {
   return rule(core, action as never)
 }
 
-/** What a host in each state treats differently. */
+/** The kind of traffic that a `host` fault affects, by the state that it sets. */
 const HOST_TRAFFIC = {
   silent: 'packet',
   absent: 'packet',
@@ -189,14 +191,19 @@ const NOTHING_TO_EXPIRE = {
 
 const isOff = (core: Core, host: string): boolean => core.machineByName(host).power === 'off'
 
-/** Returns true for a bare machine that has run nothing. The test library counts its applications. */
+/**
+ * Returns true for a bare machine that has run no program and has no files. A test's applications
+ * are not visible here; the test library counts them separately.
+ */
 function isUnused(core: Core, name: string): boolean {
   const { config, lastStart } = core.machineByName(name)
   if (config?.bare !== true || lastStart !== null) return false
   return processesOn(core, name).length === 0 && listFiles(core, name).length === 0
 }
 
-/** Returns the end of a reason, which names the hosts that cannot take part in any traffic. */
+/**
+ * Returns the suffix for an effect's `reason`. It names those hosts that are powered off or paused.
+ */
 function whileActive(core: Core, hosts: readonly string[]): string {
   const notes = hosts.flatMap((host) => {
     if (host === '*' || core.machineByName(host).config === null) return []

@@ -4,8 +4,9 @@ import type { ProcessId } from '../../../sim/host/program.ts'
 import type { Core } from '../core.ts'
 
 /**
- * Returns the processes on which an `expire` action ends something. Each member has its own auth
- * tokens, whereas leases and the history end through the leader. A paused process does nothing.
+ * Returns the processes that have something for an `expire` action to expire. Each member has its
+ * own auth tokens, whereas only the leader revokes leases and compacts. Paused processes are
+ * skipped.
  */
 export function listExpiringProcesses(core: Core, target: Expirable): readonly ProcessId[] {
   const members = [...core.processes.values()].flatMap((process) => {

@@ -42,7 +42,10 @@ export function restorePower(core: Core, { machine: name }: Of<'stop' | 'crash'>
   else machine.rebooting = true
 }
 
-/** Returns true if other faults continue an outage that would end now, which is their effect. */
+/**
+ * Returns true if other active faults prolong an outage that would otherwise end now. Also counts
+ * that as an effect of each of those faults.
+ */
 function isProlonged(core: Core, continues: (fault: ActiveFault) => boolean): boolean {
   const others = core.faults.filter(continues)
   for (const { number } of others) core.effects.count(number)
