@@ -41,7 +41,10 @@ export interface Issue {
   readonly hint: string
   /** An edit of the input that resolves the issue, if the intent can be guessed. */
   readonly fix?: TextEdit
-  /** A printable code frame: the offending line, the line before it and a caret. Or a command's output. */
+  /**
+   * Text to print below the message: a code frame (the offending line, the line before it and a
+   * caret), or the output of a failed command.
+   */
   readonly excerpt?: string
 }
 

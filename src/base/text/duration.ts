@@ -20,7 +20,7 @@ const PART = /^(\d{1,15})(?:\.(\d{1,9}))?(us|µs|ms|s|m|h|d)/
  */
 export type Duration = `${string}${'s' | 'm' | 'h' | 'd'}`
 
-/** 100 years. Beyond that, timestamps in microseconds lose precision. */
+/** The longest duration: 100 years. Much larger times in microseconds would lose precision. */
 export const MAX_DURATION_US = days(36_500)
 
 /** An inclusive range in microseconds, with `from <= to`. */
