@@ -463,7 +463,8 @@ function defineServe({ program, terminal, setExitCode }: CommandContext): void {
 }
 
 function defineExec({ program, terminal, setExitCode }: CommandContext): void {
-  // The options after the name of the user's program are that program's, even without `--`.
+  // Options that follow the name of the user's program are passed to that program, even without
+  // `--`.
   const command = program
     .enablePositionalOptions()
     .command('exec')

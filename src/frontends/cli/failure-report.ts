@@ -3,7 +3,10 @@ import type { Run } from '../../harness/run/run.ts'
 import { withProgramName } from './program-name.ts'
 import type { ExitCode, Terminal } from './terminal.ts'
 
-/** Empty for the trace of a test, whose scenario has no file that a command could name. */
+/**
+ * Returns the command that reproduces a run, or an empty list if the scenario has no file, as in
+ * the trace of a test.
+ */
 export const listReproCommand = ({ scenario, reproCommand }: Run): readonly string[] =>
   scenario.file === null ? [] : [reproCommand]
 

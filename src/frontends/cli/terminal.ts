@@ -26,8 +26,8 @@ export interface ProcessIo {
   /** Undefined if the session is not interactive. */
   readonly keyboard?: Keyboard | undefined
   /**
-   * Resolves on SIGINT, SIGTERM, SIGHUP or one of the other signals. Only long-running commands call
-   * it, because it installs signal handlers.
+   * Resolves on SIGINT, SIGTERM, SIGHUP or a signal in `others`. Only long-running commands call
+   * this function, because it installs signal handlers.
    */
   readonly interrupted?: ((others?: readonly NodeJS.Signals[]) => Promise<void>) | undefined
   /** Number of CPU cores available to worker processes. Default: 1. */

@@ -15,7 +15,7 @@ import {
 import type { Plan, PlannedRequest } from './plan.ts'
 import { type Command, ignoreFileError, type Sandbox, type SandboxProcess } from './sandbox.ts'
 
-/** What a client saw. */
+/** The outcome of a request, as the client reports it. */
 export interface Response {
   /** The exit code of etcdctl, the HTTP status, or why there is neither. */
   readonly status: number | string
@@ -38,7 +38,10 @@ const CURL_FAILURES: Readonly<Record<string, string>> = {
   56: 'reset',
 }
 
-/** Finds the ID of a new member or lease in a command's output. The key of a lock ends with one. */
+/**
+ * Matches the ID of a new member or lease in a command's output, including the lease ID at the end
+ * of a lock's key.
+ */
 const GENERATED_ID = /(?<=^Member +|^lease )[0-9a-f]+(?= added| granted)|(?<=\/)[0-9a-f]{13,16}$/m
 
 type ActionOf<K> = Extract<PlannedRequest['action'], { readonly kind: K }>
@@ -142,7 +145,8 @@ export class Clients {
         ),
       )
     const args = action.args.map(expand)
-    // As in the simulator, a machine's name is looked up in the member list of the same endpoints.
+    // As in the simulator, resolve `$machine` to a member ID with `member list` on the same
+    // endpoints.
     for (const [index, arg] of args.entries()) {
       const reference = parseMemberReference(arg)
       if (reference === undefined) continue

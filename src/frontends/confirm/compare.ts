@@ -38,7 +38,8 @@ function simulatedResponse(subject: Subject): Response {
 function describe(subject: Subject, { status, text }: Response): string {
   if (subject.kind === 'process') {
     if (status === 'running') return 'still running'
-    // A server that stops before it was ready exits with 0 or 1, whichever goroutine is first.
+    // A server that stops before it is ready exits with 0 or 1, depending on a race between
+    // goroutines.
     if (status === 1 && /"listener failed".*server is stopping/.test(text)) return 'exit code 0'
     return typeof status === 'number' ? `exit code ${status}` : `ended by ${status}`
   }
@@ -79,14 +80,14 @@ function normalize({ action }: PlannedRequest, text: string): string {
   const command = action.kind === 'etcdctl' ? action.args.join(' ') : ''
   let result = text
   for (const [pattern, replacement] of REPLACEMENTS) result = result.replace(pattern, replacement)
-  // The checks of a health endpoint, and the keys of a lease, come in the order of a Go map.
+  // The checks of a health endpoint and the keys of a lease are listed in Go's random map order.
   if (action.kind === 'request' && /\/(readyz|livez)\b/.test(action.url))
     return result.trim().split('\n').sort().join('\n')
   if (action.kind === 'request') return sortLeaseKeys(sortMembers(result.trim()))
   result = result.replace(/(?<=attached keys\(\[).*(?=\]\))/, (keys) =>
     keys.split(' ').sort().join(' '),
   )
-  // Of a status, only the endpoint and the roles remain: the rest are sizes, terms and indexes.
+  // Keep only the endpoint and the roles of a status. Sizes, terms and indexes vary between runs.
   if (command.startsWith('endpoint status'))
     result = result.replace(/^(\S+), .*?B, (\w+, \w+), .*/gm, '$1, $2')
   if (/^(snapshot status|endpoint hashkv)/.test(command))

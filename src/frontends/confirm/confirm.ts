@@ -16,7 +16,7 @@ import { type CannotRun, createPlan, type Plan, type PlanOptions } from './plan.
 import { type RealRun, replay } from './replay.ts'
 import { requireSandbox } from './sandbox.ts'
 
-/** A scenario that has been simulated and can run on the real etcd at hand. */
+/** A scenario that has been simulated and can run on the installed etcd releases. */
 export interface Prepared {
   readonly plan: Plan
   readonly installations: ReadonlyMap<EtcdVersion, Installation>

@@ -10,7 +10,10 @@ import type { Action } from '../../world/runtime/action.ts'
 
 const MAX_DURATION_US = seconds(3600)
 const MAX_MACHINES = 12
-/** Real links and disks are not slowed down. Smaller delays than this are lost in the noise. */
+/**
+ * The longest link or fsync latency that a scenario may have. The sandbox adds no latency, and a
+ * delay up to this size is within the timing noise of a real host.
+ */
 const MAX_DELAY_US = ms(20)
 
 export function findScenarioLimit(scenario: Scenario): string | undefined {

@@ -170,7 +170,7 @@ class Planner {
   private readonly interrupted = new Set<Subject>()
   /** The times at which a peer has been active for long enough to count as healthy. */
   private readonly healthyAt: SimTime[] = []
-  /** Set once a fault has needed exact timing, on which every later outcome can depend. */
+  /** Why all later outcomes count as races. Set at the first fault that needs exact timing. */
   private race: string | undefined
   private cannotRunReason: string | undefined
   private mayHaveChangedNetwork = false
@@ -193,7 +193,8 @@ class Planner {
     this.probe()
     if (this.cannotRunReason !== undefined) return { reason: this.cannotRunReason }
     for (const subject of this.running.values()) subject.race ??= this.race
-    // The attempts of a join that came too early have no counterpart in the real run.
+    // Join attempts that etcd rejected as too early are not subjects, so their operations are
+    // dropped.
     const subjects = [...this.ended, ...this.running.values()]
     const isPlanned = (operation: Operation) =>
       !('subject' in operation) || subjects.includes(operation.subject)
@@ -217,7 +218,8 @@ class Planner {
     const { network, now: at } = this.simulation
     const rules = toNetworkRules(network)
     const [first] = this.pending
-    // The leader has to be in place before the fault that is aimed at it.
+    // Change the network after `await-leader`, so that a fault hits the same leader as in the
+    // simulation.
     const position = first?.kind === 'await-leader' ? 1 : 0
     if (rules.join() !== this.lastRules)
       this.pending.splice(position, 0, { kind: 'network', rules })

@@ -1,8 +1,9 @@
 // Executes a plan on real etcd, in a sandbox.
 //
 // Steps at fixed wall-clock times would give false differences on a busy host. The replay therefore
-// keeps the order of the simulated run: it waits for every start, exit and response that came before
-// an operation, keeps the pause after them, and moves the leadership to the simulated leader.
+// keeps the order of the simulated run: it waits for every start, exit and response that came
+// before an operation, lets the same time pass after them as in the simulation, and moves the
+// leadership to the simulated leader.
 
 import { existsSync } from 'node:fs'
 import { isIPv4 } from 'node:net'
@@ -102,7 +103,8 @@ class Replay {
   }
 
   async run(): Promise<RealRun> {
-    // The wall-clock time that corresponds to virtual time 0. Every delay moves it.
+    // The wall-clock time that corresponds to virtual time 0. It moves forward whenever the real
+    // run falls behind.
     let originMs = performance.now()
     for (const operation of this.plan.operations) {
       const dueMs = originMs + operation.at / 1000
@@ -234,7 +236,7 @@ class Replay {
     )
   }
 
-  /** Sends a request. A request of a join is repeated for as long as it is too early. */
+  /** Sends a request. Retries a request of a join while etcd rejects it as too early. */
   private async send(request: PlannedRequest): Promise<Response> {
     const deadline = performance.now() + WAIT_TIMEOUT_MS / 2
     for (;;) {

@@ -1,9 +1,10 @@
 // Runs real programs on private hosts, without privileges.
 //
 // A sandbox has its own user, mount, PID and network namespaces. Its temporary directory is a file
-// system in memory, mounted only there. Each host has a network namespace, and a root directory that
-// holds nothing of the real host but read-only mounts of the programs and their libraries. Whatever
-// paths a scenario names, a program can therefore reach nothing else. It has no capabilities.
+// system in memory, mounted only there. Each host has a network namespace, and a root directory
+// that holds nothing of the real host but read-only mounts of the programs and their libraries. A
+// program therefore cannot reach the real host's other files, whatever paths a scenario names.
+// Programs run without capabilities.
 //
 // The first process of the PID namespace reads a pipe from this process. When the pipe closes, even
 // after SIGKILL, the kernel ends the other processes and frees the namespaces and the files.
@@ -17,7 +18,10 @@ import { delimiter, dirname, join, posix, relative } from 'node:path'
 import type { Readable } from 'node:stream'
 import { throwIssue } from '../../base/errors.ts'
 
-/** The mount point of the temporary directory. Every Linux has it, and no program is below it. */
+/**
+ * The mount point of the temporary directory. /sys exists on every Linux system and contains no
+ * programs, so the mount hides nothing that the sandbox needs.
+ */
 const TEMP_DIR = '/sys'
 
 /** The system's programs that a sandbox needs, each with its Debian package. */
@@ -82,8 +86,8 @@ export class SandboxProcess {
   private readonly pid: Promise<number>
 
   /**
-   * @param wrapper The `nsenter` that is the parent of the process, and stops and exits with it.
-   * Descriptor 3 delivers the ID of the process.
+   * @param wrapper The `nsenter` process that is the parent of the program, and stops and exits
+   *   with it. The program's process ID is read from the wrapper's file descriptor 3.
    */
   constructor(wrapper: ChildProcess, input: string, onOutput: (text: string) => void) {
     this.wrapper = wrapper
@@ -177,7 +181,8 @@ export class Sandbox {
 
   start(host: number, { program, args, env, input = '', onOutput }: Command): SandboxProcess {
     const variables = [...(env ?? [])].filter(([name]) => PASSED_VARIABLES.test(name))
-    // /proc is that of the real host, so it has the ID by which this process can send signals.
+    // Read the process ID from the real host's /proc, because signals are sent from outside the PID
+    // namespace.
     const report = 'read -r pid _ </proc/self/stat; echo $pid >&3'
     // In a nested user namespace that maps no user, a program starts without capabilities.
     const script = `${report}; exec unshare --user --root=${TEMP_DIR}/${host} --wd=/ -- "$@" 2>&1 3>&-`
@@ -340,8 +345,8 @@ export class Sandbox {
 }
 
 /**
- * Rethrows any error but one of the file system. A scenario may name an unusable path, and the
- * reaction of etcd to the missing file is then compared like any other outcome.
+ * Ignores a file system error, and rethrows any other. A scenario may name an unusable path, and
+ * etcd's reaction to the missing file is then compared like any other outcome.
  */
 export function ignoreFileError(error: unknown): void {
   if (!(error instanceof Error && 'code' in error)) throw error

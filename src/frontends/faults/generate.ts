@@ -212,8 +212,9 @@ export function createFaultArbitrary(
 }
 
 /**
- * The gateway responds to a real client's keepalive pings itself, so even a correct client would
- * never notice a silent connection. Replacing a member takes longer than most commands run.
+ * The faults that `exec` does not generate by default. The gateway responds to a real client's
+ * keepalive pings itself, so even a correct client would never notice a silent connection.
+ * Replacing a member takes longer than most commands run.
  */
 const UNFAIR_IN_REAL_TIME: readonly FaultKind[] = ['half-open', 'idle-drop', 'replace-member']
 
@@ -326,7 +327,10 @@ function listChoices(
 const withoutUnsafeTrigger = <F extends EncodedFault & Choice>(fault: F): F =>
   fault.spec.keepsQuorum ? fault : { ...fault, trigger: AT_TIME }
 
-/** The kinds of target for which a triggered fault hits a side of the call, instead of a named host. */
+/**
+ * The values of `FaultSpec.on` for which a triggered fault targets the client or the server of the
+ * triggering call, instead of a named host.
+ */
 const FOLLOWS_CALL: readonly FaultSpec['on'][] = ['network', 'machine', 'etcd', 'app']
 
 function decode(

@@ -81,7 +81,10 @@ export interface FaultSpec {
   readonly keepsQuorum?: true
   /** True if the fault soon forces a client to reconnect. */
   readonly breaksConnections?: true
-  /** True if the fault keeps a client on its host from renewing a lease, without ending the client. */
+  /**
+   * True if the fault prevents the clients on its host from renewing their leases, but does not
+   * kill them.
+   */
   readonly silencesHost?: true
   readonly needsV3?: true
   /**
@@ -106,12 +109,12 @@ export interface Choice {
 const COMPACTION_US = ms(100)
 
 /**
- * Keeps the events of a watch from its client until the history has been compacted, and then makes
- * the client reconnect. Unlike a partition, this lets writers on the same host continue.
+ * Withholds the events of a watch until the history has been compacted, and then makes the client
+ * reconnect. Unlike a partition, this lets writers on the same host continue.
  *
- * Under `serve`, each request has a simulated connection of its own, so a half-open watch stays
- * silent. In the sandbox, the next request would reveal that the shared connection is half-open, so
- * the watch is restarted with a delayed response instead.
+ * Under `exec`, each request has its own simulated connection, so a half-open watch stays silent.
+ * Under `check`, the next request would reveal that the shared connection is half-open, so the
+ * watch is restarted with a delayed response instead.
  */
 function compactBehindWatcher(parameters: FaultParameters): readonly Step[] {
   const { host, duration, profile, isRealTime } = parameters

@@ -1,8 +1,8 @@
 // Draws the faults of one run: when they start, and how long they last.
 //
 // Faults that are drawn independently rarely outlast the lease of the right client, or compact the
-// history at the moment when a watcher is away. Most runs therefore have one aimed fault, which
-// produces such a situation for a client of the profile, beside the random ones.
+// history while a watcher is disconnected. In addition to the random faults, most runs therefore
+// have one aimed fault, which produces such a situation for a client in the profile.
 
 import fc from 'fast-check'
 import { assertDefined } from '../../base/assert.ts'
@@ -62,12 +62,14 @@ export function drawFaults(placement: Placement): Faults {
       .flat()
       .slice(0, max)
       .map((one) => ({ ...one, duration: Math.min(one.duration, maxDurationMs) }))
-  // Few watchers rely on timely events, so this fault only fills a list that has room for it.
+  // Few watchers rely on timely events, so the fault that delays them is appended last, and is
+  // dropped if the list is full.
   const lag = lagBehindWatcher(placement)
   const random = lag === undefined ? unaimed : fc.tuple(unaimed, lag).map(limit)
   const aims = AIMS.flatMap((aim) => aim(placement) ?? [])
   if (aims.length === 0) return random
-  // Other faults can hide the aimed one, for example by restarting its client, so they are fewer.
+  // Add fewer random faults to an aimed one, because they can mask it, for example by restarting
+  // its client.
   const aimed = fc
     .tuple(fc.oneof(...aims), fc.array(fault, { maxLength: max - 1, size: 'max' }))
     .map(limit)
@@ -87,7 +89,10 @@ function drawFault(
     .map(([when, what]) => ({ ...when, ...what }))
 }
 
-/** Half of the durations are on the scale of timeouts, and the others on that of the test. */
+/**
+ * Draws a fault's duration, usually up to `TIMEOUT_SCALE_MS`. If the test or a TTL is long, half of
+ * the durations are scaled to that length instead.
+ */
 function drawDuration({ profile, maxDurationMs, isRealTime }: Placement): fc.Arbitrary<number> {
   if (maxDurationMs !== undefined) return between(1, maxDurationMs)
   if (isRealTime) return between(1, REAL_TIME_SCALE_MS)
@@ -137,8 +142,8 @@ function drawStartBetween(calls: readonly ProfiledCall[], fromMs: number, toMs: 
 }
 
 /**
- * Draws one of the targets for which a choice exists, and then a fault for it. Returns undefined if
- * there is no such target.
+ * Draws one of the targets to which some fault in `choicesFor` applies, and then a fault for that
+ * target. Returns undefined if there is no such target.
  */
 function aimAt<T>(
   targets: readonly T[],
@@ -150,7 +155,10 @@ function aimAt<T>(
   return drawFrom(possible).chain((target) => fc.tuple(draw(target, choicesFor(target))))
 }
 
-/** Returns a function that selects the choices on a call's client that satisfy a predicate. */
+/**
+ * Returns a function that, given a call, lists the choices that target the call's client and
+ * satisfy `matches`.
+ */
 function onClient(choices: Placement['choices'], matches: (spec: Choice['spec']) => unknown) {
   const matching = choices.filter(({ spec }) => matches(spec))
   return ({ client }: ProfiledCall) => matching.filter(({ host }) => host === client)
@@ -172,7 +180,10 @@ function outlastLease({ profile, choices, isRealTime }: Placement): Faults | und
   })
 }
 
-/** Outlasts two leases, so that a lock or an election changes hands while a waiter has lost its own. */
+/**
+ * Draws two `outlastLease` faults, so that a lock or an election gets a new holder while a waiter's
+ * lease has expired too.
+ */
 function outlastTwoLeases(placement: Placement): Faults | undefined {
   const one = outlastLease(placement)
   return one && fc.tuple(one, one).map((lists) => lists.flat())
@@ -190,7 +201,7 @@ function revokeLease({ profile, choices }: Placement): Faults | undefined {
 }
 
 /**
- * Revokes a lease while a write of a lease's holder is held up. To the other clients, that looks like
+ * Revokes a lease while a write by a lease holder is delayed. To the other clients, that looks like
  * a holder that was paused for longer than its TTL just before it wrote.
  */
 function revokeLeaseBeforeWrite({ profile, choices }: Placement): Faults | undefined {
@@ -211,8 +222,8 @@ function revokeLeaseBeforeWrite({ profile, choices }: Placement): Faults | undef
 }
 
 /**
- * Keeps a watcher away until it has missed several revisions, and compacts them. A watch can still
- * resume at the compacted revision, so it has to miss two.
+ * Withholds events from a watcher until it has missed several revisions, and compacts them. A watch
+ * can still resume at the compacted revision, so the watcher has to miss at least two.
  */
 function compactBehindWatcher({ profile, choices }: Placement): Faults | undefined {
   const { watches, revisionsMs, calls, lengthMs } = profile
@@ -230,9 +241,9 @@ function compactBehindWatcher({ profile, choices }: Placement): Faults | undefin
 }
 
 /**
- * Separates a member from its peers before a change, until after one of the times at which a client
- * looks for that change. The member still serves its clients. Any member may be the one, because a
- * client can choose another endpoint in each run.
+ * Partitions a member from its peers, from before a write until after one of `timesMs`, the times
+ * at which a client expects to see that write. The member still serves its clients. The member is
+ * drawn at random, because a client can choose a different endpoint in each run.
  */
 function lagMember(placement: Placement, timesMs: readonly number[]): Faults | undefined {
   const { profile, choices, isRealTime } = placement
@@ -277,7 +288,9 @@ function expireTokens({ profile, choices }: Placement): Faults | undefined {
 /** Drops the response to a write, so that its client does not know whether it was applied. */
 const loseWriteResponse = (placement: Placement) => interruptWrite(placement, 'drop-response')
 
-/** Closes a connection silently during a write, for which a client without a deadline waits for ever. */
+/**
+ * Makes a connection half-open during a write, so that a client without a deadline waits forever.
+ */
 const abandonWrite = (placement: Placement) => interruptWrite(placement, 'half-open')
 
 function interruptWrite({ profile, choices }: Placement, kind: FaultKind): Faults | undefined {

@@ -1,4 +1,5 @@
-// Derives a profile of the clients from a run without faults, by which faults are placed and sized.
+// Derives a profile of the clients from a run without faults. The profile determines when generated
+// faults start and how long they last.
 
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { SimTime } from '../../base/time.ts'
@@ -41,7 +42,7 @@ export interface ProfiledCall {
 
 /** Times count from the start of the test. Every list is in order of time. */
 export interface Profile {
-  /** The time during which a fault can start and still meet a client. */
+  /** The length of the period in which a new fault can still affect a client. */
   readonly lengthMs: number
   readonly calls: readonly ProfiledCall[]
   /** The calls that may change something, so that repeating one may be wrong. */
@@ -50,7 +51,7 @@ export interface Profile {
   readonly localReads: readonly ProfiledCall[]
   /** The calls that grant a v3 lease or give a v2 key a TTL. */
   readonly leases: readonly (ProfiledCall & { readonly ttlMs: number })[]
-  /** The keys with a lease, each up to its last slash. */
+  /** The prefixes, up to the last slash, of the keys that are attached to a lease. */
   readonly leasedPrefixes: readonly string[]
   /** The calls that open a v3 watch stream. */
   readonly watches: readonly ProfiledCall[]
@@ -187,7 +188,10 @@ function listLeasedKeys(call: ClientCall): readonly string[] {
   return puts.flatMap((put) => (put === undefined || put.lease === '0' ? [] : put.key))
 }
 
-/** The rest of a key is often a lease ID or a client's name, which differs between runs. */
+/**
+ * Cuts a key after its last slash. The rest is often a lease ID or a client's name, which differs
+ * between runs.
+ */
 const toPrefix = (key: string): string => decodeUtf8(key.slice(0, key.lastIndexOf('/') + 1) || key)
 
 function listRevisionTimes(simulation: Simulation): readonly SimTime[] {

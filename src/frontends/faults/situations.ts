@@ -1,5 +1,6 @@
-// The situations that break clients. A search counts the runs that reach each, with `SearchTally`,
-// so that its user can distinguish a property that holds from one that was never tested.
+// Situations that clients often mishandle, such as an expired lease. `SearchTally` counts the runs
+// that reach each one, so that the user can distinguish a property that holds from one that was
+// never tested.
 
 import { formatCount } from '../../base/text/format-count.ts'
 import type { SearchTally } from '../../harness/explore/search.ts'

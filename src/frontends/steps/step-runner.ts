@@ -1,5 +1,5 @@
-// Applies the steps of a test, and reports those of the test or its scenario that fail. `World` and
-// `serve` share this class, and each gives it its own clock.
+// Applies the steps of a test, and reports failed steps of the test or its scenario. `World` and
+// `serve` both use `StepRunner`, each with its own `StepClock`.
 
 import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcome.ts'
 import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
@@ -32,7 +32,10 @@ export interface StepClock {
   readonly now: SimTime
   /** The simulation at `now`. */
   readonly simulation: Simulation
-  /** `simulation`, except that it may be behind `now` if no event is due in between. */
+  /**
+   * The same object as `simulation`, but its clock may be behind `now` if no event is due in
+   * between.
+   */
   readonly lagging: Simulation
   /** Resolves at a time, or earlier once `isDone` holds. */
   runUntil(time: SimTime, isDone?: () => boolean): Promise<unknown>

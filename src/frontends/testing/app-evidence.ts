@@ -1,5 +1,5 @@
-// Evidence that the applications of a test ran. It joins the verdict beside the kinds of evidence
-// in harness/run/evidence, which cannot see applications.
+// Evidence that the applications of a test ran. The verdict uses it in addition to the evidence
+// from harness/run/evidence, which has no access to applications.
 
 import { basename } from 'node:path'
 import { seconds } from '../../base/time.ts'
@@ -25,15 +25,23 @@ export interface AppEvidence {
   readonly connections: number
 }
 
-/** Fewer crashes than this are what `restartsOnExit` is for. */
+/**
+ * The number of unexplained crashes that counts as a crash loop. `restartsOnExit` tolerates fewer.
+ */
 const MIN_CRASH_LOOP = 3
-/** A fault still explains a crash this long afterwards: etcd restarts and elects a leader. */
+/**
+ * A crash is attributed to a fault for this long afterwards, while etcd restarts and elects a
+ * leader.
+ */
 const RECOVERY_US = seconds(15)
 
 export interface AppEvidenceOptions {
   /** If true, only the problems that no fault can cause are failures. */
   readonly hasGeneratedFaults: boolean
-  /** True under `check`, whose faults test nothing of applications that use no network. */
+  /**
+   * True under `check`, which fails if no application uses the network, because its faults would
+   * then test nothing.
+   */
   readonly isSearch: boolean
 }
 
@@ -93,7 +101,7 @@ interface Problem extends Required<Pick<FailureFacts, 'name' | 'expected' | 'rec
 const hasCrashed = ({ exit, wasSignalled }: ProcessRecord): boolean =>
   !wasSignalled && (exit?.kind === 'threw' || (exit?.kind === 'exited' && exit.code !== 0))
 
-/** Finds an application that never got past its start, although it had not used the network. */
+/** Reports an application that crashed and never finished loading or used the network. */
 function findLoadFailure({ processes, contacts, spec }: RunningApp): Problem | undefined {
   const exit = processes.findLast(hasCrashed)?.exit
   const hasWorked = contacts.firstTarget !== undefined || processes.some((one) => one.hasLoaded)
@@ -125,7 +133,10 @@ function findExit({ processes, spec }: RunningApp): Problem | undefined {
   }
 }
 
-/** Finds repeated crashes that no fault explains, after which no process has lived any longer. */
+/**
+ * Reports an application that crashed repeatedly without a fault, unless it recovered: a later
+ * process did not crash and ran longer than those that did.
+ */
 function findCrashLoop(
   { processes, spec }: RunningApp,
   { scheduler, timeline }: Runtime,
@@ -171,8 +182,8 @@ function hasReachedEtcd({ spec, contacts }: RunningApp, rules: ContactRules): bo
 }
 
 /**
- * Finds an application that took no part in the test. It must reach etcd or, as a helper, connect
- * to another application. Accepting a connection is enough only if it tried to open none.
+ * Reports an application that took no part in the test. An application must reach etcd or connect
+ * to another application. Accepting a connection is enough only if it never tried to open one.
  */
 function findMissingContact(app: RunningApp, rules: ContactRules): Problem | undefined {
   const { spec, contacts, processes } = app

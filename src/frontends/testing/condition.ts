@@ -20,8 +20,9 @@ import { currentSandbox } from './runtime/process.ts'
 export type Condition = () => NonNullable<unknown> | null | undefined
 
 /**
- * Converts an assertion into a condition, which holds unless the assertion throws or returns an
- * error, or a result that does not hold, such as `false` or `null`. It may return nothing.
+ * Converts an assertion into a condition, which holds unless the assertion throws, returns an
+ * error, or returns a result that does not hold, such as `false` or `null`. The assertion may
+ * return nothing.
  * @param assertion May be asynchronous, for `eventually`.
  * @example
  * ```ts
@@ -47,7 +48,10 @@ export function passes(assertion: () => unknown): Condition {
   }
 }
 
-/** Calls an assertion. If it is over when the call returns, it must leave no promise pending. */
+/**
+ * Calls an assertion, and fails the test if the assertion finishes synchronously but leaves a
+ * promise pending.
+ */
 function callWithoutLoosePromise(assertion: () => unknown): unknown {
   const pending = new Set<unknown>()
   const settled = new Set<unknown>()
@@ -71,7 +75,10 @@ function callWithoutLoosePromise(assertion: () => unknown): unknown {
   )
 }
 
-/** Fails the test with the error of a function, even if `eventually` or an application catches it. */
+/**
+ * Fails the test with the error that `raise` throws, even if `eventually` or an application catches
+ * that error.
+ */
 function failTest(raise: () => never): never {
   try {
     return raise()
@@ -82,8 +89,8 @@ function failTest(raise: () => never): never {
 }
 
 /**
- * Describes the result of a body or an application's function if it fails the test.
- * @param mayBeFunction False if nobody will call a function that is returned.
+ * Returns a message if the return value of a test body or an application function fails the test.
+ * @param mayBeFunction Whether a function is an acceptable return value.
  */
 export function describeBadResult(result: unknown, mayBeFunction = false): string | undefined {
   if (isFalse(result)) return `returned ${formatResult(result)}.`
@@ -130,7 +137,10 @@ export function requireHolds(method: string, result: unknown, error: Error): voi
   })
 }
 
-/** Returns whether the result of a condition means that it holds, or undefined if it does not say. */
+/**
+ * Converts the result of a condition to a boolean. Returns undefined for an object that has no
+ * boolean `ok`.
+ */
 function readTruth(result: unknown): boolean | undefined {
   if (Object(result) !== result) return Boolean(result)
   if (result instanceof Response) return result.ok

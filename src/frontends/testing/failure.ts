@@ -99,7 +99,7 @@ export class VerdictError extends Error {
 
   constructor({ verdict, failures }: Decision, simulation: Simulation) {
     const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
-    // The report of a test has a timeline of its own.
+    // Omit the events of each failure, because the test's report already has a timeline.
     const described = addLeadingEvents(failures, simulation).map((one) => ({
       ...one,
       message:

@@ -332,8 +332,9 @@ function createRuntime(run: Simulation, options: WorldOptions): Runtime {
 }
 
 /**
- * Starts the simulation. Custom invariants create their state before the world exists, so a
- * temporary world without them provides their clock and refuses their connections.
+ * Starts the simulation. Custom invariants create their state before the world exists, so the
+ * simulation is started inside a temporary world, which gives that code a virtual clock and rejects
+ * its network connections.
  */
 function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simulation {
   const { invariants = [], ...others } = options

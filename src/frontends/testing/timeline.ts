@@ -25,7 +25,10 @@ const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   call: 6,
   failed: 10,
 }
-/** Fewer identical calls than this stay separate rows, since their order may be the point. */
+/**
+ * Identical calls are collapsed only if there are at least this many, because their order may
+ * matter.
+ */
 const MIN_COLLAPSED_CALLS = 4
 const MAX_TEXT_LENGTH = 160
 

@@ -2,7 +2,7 @@ import type { SimTime } from '../../base/time.ts'
 import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 
-/** The fields of the KV service's messages that say what was, or would be, written. */
+/** The fields of KV requests and responses that identify the written keys and the revision. */
 interface KvMessage {
   readonly key?: string
   readonly success?: readonly Operation[]
@@ -31,7 +31,7 @@ const WRITE_PATH = /^\/etcdserverpb\.KV\/(Put|DeleteRange|Txn)$/
 export class UnansweredWrites {
   /** The writes without a successful response, by request ID. */
   private readonly open = new Map<string, { path: string; keys: string[]; at: SimTime }>()
-  /** The revisions that a successful response has reported as its own. */
+  /** The revisions created by writes that got a successful response. */
   private readonly answered = new Set<number>()
 
   /** Records a request. Any call other than a write is ignored. */
@@ -49,7 +49,10 @@ export class UnansweredWrites {
       this.answered.add(Number(response.header?.revision))
   }
 
-  /** Returns each change of an unanswered write's key that no other response explains. */
+  /**
+   * Returns the changes to the keys of unanswered writes, except at revisions that a successful
+   * write created.
+   */
   listApplied(trace: Iterable<TraceRecord>): readonly AppliedWrite[] {
     const writes = [...this.open.values()]
     const rows = new Map<string, AppliedWrite>()

@@ -79,7 +79,10 @@ function createStepRunner(scheduler: Scheduler): StepRunner {
   return runner
 }
 
-/** Schedules an empty task at some events, because the scheduler tests conditions after a task. */
+/**
+ * Schedules an empty task at each event of the given kinds, because the scheduler checks conditions
+ * only after a task.
+ */
 function wakeOn(scheduler: Scheduler, kinds: readonly EventKind[]): void {
   for (const kind of kinds) scheduler.on(kind, () => scheduler.after(0, () => undefined))
 }

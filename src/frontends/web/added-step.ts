@@ -54,7 +54,10 @@ export function appendStep(
 /** Returns the name of a partition between two machines, which is the same in both directions. */
 export const linkFaultName = (from: string, to: string): string => [from, to].sort().join('-')
 
-/** Formats a step as a label, such as `m1 loses power`. A step that no button creates is quoted. */
+/**
+ * Formats a step as a label, such as `m1 loses power`. A step that no button creates is shown as
+ * its YAML fields.
+ */
 export function formatStep(step: UntimedStep): string {
   const { at: _at, as: _as, ...rest }: Partial<AddedStep> = step
   return (Object.keys(rest).length === 1 ? describeStep(rest) : undefined) ?? formatFields(rest)

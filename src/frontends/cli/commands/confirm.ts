@@ -94,7 +94,10 @@ async function runWithProgress(
   }
 }
 
-/** Formats the rows of one real run, which is the first that differs, and then the answer. */
+/**
+ * Formats the rows of the first real run that differs from the simulation, or of the first run if
+ * none differs, and then the conclusion.
+ */
 function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirmation): string {
   const { runs } = confirmation
   const rows = runs.find((one) => one.some(differs)) ?? runs[0] ?? []

@@ -65,7 +65,7 @@ export interface NewCommandOptions {
   readonly from?: string
   /** The version to simulate, unless `from` is given. */
   readonly etcdVersion?: EtcdVersion
-  /** Write out the flags of each member. */
+  /** If true, the new scenario lists the flags of each member. */
   readonly static?: boolean
 }
 

@@ -168,7 +168,7 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
     simulation.runUntil(Math.min(endsAt, lastAt + BOOT_TIME_US))
     return toIssues(file, simulation.warnings)
   } catch (thrown) {
-    // The linter has reported the errors of the file.
+    // The linter has already reported why the file is invalid.
     if (thrown instanceof SimError) return []
     throw thrown
   }

@@ -45,7 +45,7 @@ import { drawFaults, type Faults, shrinkFaults } from './shrink.ts'
 export interface ExecCommandOptions extends ShrinkOptions {
   /** The scenario to which faults are added. */
   readonly scenario?: string
-  /** A scenario to repeat as it is. */
+  /** A saved scenario to rerun without adding faults. */
   readonly replay?: string
   readonly etcdVersion?: EtcdVersion | undefined
   readonly seeds?: SeedRange
@@ -60,11 +60,17 @@ export interface ExecCommandOptions extends ShrinkOptions {
 const DEFAULT_SEEDS: SeedRange = { from: 1, to: 30, step: 1 }
 const DEFAULT_JOBS = 10
 const REPLAYS = 10
-/** The number of clients with a host of their own. The requests of any others come from `operator`. */
+/**
+ * The number of clients that each get a simulated host. The requests of additional clients come
+ * from the host `operator`.
+ */
 const CLIENTS = 8
 /** The time limit if the length of a run without faults is not known. */
 const DEFAULT_TIMEOUT_US = minutes(5)
-/** Enough for the faults of a run, the restart of a killed member and the backoff of a client. */
+/**
+ * Extra time for a run with faults. It covers the faults themselves, the restart of a killed member
+ * and the backoff of a client.
+ */
 const RECOVERY_US = seconds(30)
 
 /**

@@ -18,7 +18,7 @@ import { type ProcessEnd, runProcessTree } from './process-tree.ts'
 export interface ExecutionSettings {
   readonly command: readonly string[]
   readonly env: Readonly<Record<string, string | undefined>>
-  /** The limit on the real time of the command. */
+  /** The command is killed after this much real time. */
   readonly timeoutUs: Micros
   /** See `VerdictOptions`. */
   readonly hasGeneratedFaults: boolean
@@ -30,7 +30,7 @@ export interface Execution extends ProcessEnd {
   readonly calls: readonly ClientCall[]
   /** The virtual time at which the command ended. */
   readonly endedAt: SimTime
-  /** The real time of the command. */
+  /** How long the command ran, in real time. */
   readonly seconds: number
 }
 
@@ -123,8 +123,9 @@ export interface Pool {
 }
 
 /**
- * Runs up to `jobs` tasks at once, and yields their results in order. A task mostly waits, so all
- * share this process. When the caller stops early, the remaining tasks are aborted and awaited.
+ * Runs up to `jobs` tasks at once, and yields their results in order. The tasks mostly wait, so
+ * they all run in this process. When the caller stops early, the remaining tasks are aborted and
+ * awaited.
  * @param items Read only when there is room for another task.
  */
 export async function* overlap<I, R>(

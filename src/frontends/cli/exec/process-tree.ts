@@ -10,28 +10,32 @@ import { throwIssue } from '../../../base/errors.ts'
 export interface ProcessOptions {
   readonly env: Readonly<Record<string, string | undefined>>
   readonly timeoutMs: number
-  /** Kills the processes. */
+  /** Aborting this signal kills the command and its descendants. */
   readonly signal: AbortSignal
 }
 
 export interface ProcessEnd {
   /** The exit status, the name of the fatal signal, or `timeout`. */
   readonly status: number | NodeJS.Signals | 'timeout'
-  /** The end of standard output and standard error, interleaved. */
+  /** The last part of the interleaved standard output and standard error. */
   readonly output: string
 }
 
 const MAX_OUTPUT_LENGTH = 64 * 1024
 /** The longest delay that `setTimeout` accepts. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1
-/** How long to wait for the rest of the output, if a process that was not found keeps a pipe open. */
+/**
+ * How long to wait for the rest of the output if a descendant that `killTree` missed keeps a pipe
+ * open.
+ */
 const OUTPUT_TIMEOUT_MS = 2000
 /** Descendants inherit this variable, which identifies them even after they leave the process group. */
 const MARKER_VARIABLE = 'ETCDSIM_RUN_ID'
 
 /**
- * The signals beside SIGINT, SIGTERM and SIGHUP that would end etcdsim before it has killed the
- * commands. Omits those of a crash, and SIGPROF, which V8's profiler uses.
+ * The signals other than SIGINT, SIGTERM and SIGHUP that would terminate etcdsim before it has
+ * killed its commands. Omits the signals that indicate a crash, and SIGPROF, which V8's profiler
+ * uses.
  */
 export const OTHER_FATAL_SIGNALS: readonly NodeJS.Signals[] = [
   'SIGQUIT',
@@ -45,18 +49,18 @@ export const OTHER_FATAL_SIGNALS: readonly NodeJS.Signals[] = [
   'SIGSTKFLT',
 ]
 
-/** A command, with the traits by which its descendants are recognized after it has ended. */
+/** The properties of a command's process by which its descendants are found after it has exited. */
 interface Ancestor {
-  /** Also the ID of its process group and of its session. */
+  /** The process ID, which is also the ID of the process group and of the session. */
   readonly pid: number
   readonly startTime: number
-  /** An entry of its environment. */
+  /** The `MARKER_VARIABLE` entry in the command's environment. */
   readonly marker: string
   /** The sockets that are its standard output and standard error, as /proc names them. */
   readonly outputs: readonly string[]
 }
 
-/** The numbers of fields in proc_pid_stat(5). */
+/** The position of each field in /proc/PID/stat, from 1. See proc_pid_stat(5). */
 const STAT_FIELDS = { session: 6, startTime: 22 }
 
 const IS_WINDOWS = process.platform === 'win32'
@@ -140,7 +144,7 @@ function killTree(ancestor: Ancestor): void {
     return
   }
   const killed = new Set<number>()
-  // A process can start another one between the search and the signal.
+  // Repeat until no new descendant is found, because a process can fork just before it is killed.
   for (let found = [-pid]; found.length > 0; ) {
     for (const target of found) {
       killed.add(target)
@@ -150,7 +154,10 @@ function killTree(ancestor: Ancestor): void {
   }
 }
 
-/** Returns the processes that have inherited a trait of a command. Empty on systems without /proc. */
+/**
+ * Returns the processes that have inherited a command's session, marker variable or output sockets.
+ * Returns an empty list on systems without /proc.
+ */
 function listDescendants({
   pid: session,
   startTime,

@@ -14,7 +14,7 @@ export const formatSteps = (steps: readonly Step[]): readonly string[] =>
     steps.map((step) => `- ${formatLiteral(step)}`),
   )
 
-/** Formats the faults that were drawn for a run. Its summary counts only those that started. */
+/** Formats the faults that were generated for a run, with a note if some of them never started. */
 export function formatFaults({ run }: Execution, steps: readonly Step[]): readonly string[] {
   const hasUnstarted = (run.evidence?.faults.generated.applied ?? 0) < steps.length
   return [

@@ -58,12 +58,14 @@ interface ShrinkHooks {
 }
 
 const TRIES = 3
-/** A list that fails less often would make a poor replay. */
+/**
+ * A candidate must fail this many times in `TRIES` runs. Otherwise its replay would be unreliable.
+ */
 const MIN_FAILURES = 2
 
 /**
- * Removes faults for as long as the command fails. The remaining ones are not made shorter or
- * earlier, since that would move them to the edge at which a replay no longer fails.
+ * Removes faults as long as the command still fails. The remaining faults are not made shorter or
+ * earlier, because a fault that barely causes the failure would not reproduce it reliably.
  */
 export async function shrinkFaults(
   faults: Faults,

@@ -99,8 +99,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       for (const line of checks.formatCustomInvariants()) out(`${line}\n`)
       const idle = job.isVerbose === true ? (checks.totals?.idleInvariants ?? []) : []
       if (idle.length > 0) out(`Nothing to check for ${idle.join(', ')}.\n`)
-      // The line of a single scenario is its own summary. If every file is invalid, the errors on
-      // stderr are the only output.
+      // A job with one scenario needs no summary beyond that scenario's line. If every file is
+      // invalid, the errors on stderr are the only output.
       const isSummarized =
         groupCount === 1 && job.invalidFiles.length === 0 && baseline.summary === ''
       const hasOutput = job.count > 0 || job.invalidFiles.length === 0

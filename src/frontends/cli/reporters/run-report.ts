@@ -104,7 +104,7 @@ export interface RunReportInputs {
 
 async function diagnose(run: Run): Promise<readonly DiagnosisText[]> {
   await loadDiagnosis()
-  // That nothing explains a failure is not worth a line in its report.
+  // Omit the `unexplained` diagnosis, which adds nothing to the report of a failure.
   const explained = run.verifyFixes().filter(({ name }) => name !== 'unexplained')
   // A run continues after a violation, and a problem that begins later cannot have caused it.
   const isOnlyViolated = run.failures.every(({ kind }) => kind === 'invariant')

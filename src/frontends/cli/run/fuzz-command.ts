@@ -12,7 +12,7 @@ export interface FuzzCommandOptions extends RunCommandOptions {
   readonly allowQuorumLoss?: boolean
   readonly faults?: '1' | '2'
   readonly kind?: readonly string[]
-  /** Virtual times, in microseconds. */
+  /** `duration`, `from` and `to` are in microseconds of virtual time. */
   readonly duration?: number
   readonly from?: number
   readonly to?: number

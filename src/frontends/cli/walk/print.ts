@@ -58,7 +58,7 @@ export function printWalkthrough(options: PrintWalkthroughOptions, terminal: Ter
  */
 export function suggestNextCommands(run: Run, program: string): readonly string[] {
   const next = findNextScenario(run.scenario.name)
-  // The playground has neither of these options.
+  // `etcdsim playground` accepts neither `--bug` nor `--module`.
   const isCommand =
     run.reproCommand.startsWith('etcdsim run ') && !/ --(bug|module) /.test(run.reproCommand)
   const playback = isCommand ? [run.reproCommand.replace('run', 'playground')] : []

@@ -57,7 +57,7 @@ export function extendStepsToApps(runtime: Runtime, apps: Apps): void {
   })
 }
 
-/** Shows the ID in decimal, as the rows of calls do. */
+/** Formats the timeline row of an expired lease. The ID is decimal, as in the rows of calls. */
 function formatExpiredLease(hexId: string, keys: readonly string[]): string {
   const id = hexId.replace(/[\da-f]+/, (digits) => String(BigInt(`0x${digits}`)))
   return `lease ${id} expires${keys.length === 0 ? '' : `, with the keys ${JSON.stringify(keys)}`}`

@@ -25,7 +25,10 @@ export class FaultSchedule {
   cancelledAt: SimTime | undefined
   readonly areGenerated: boolean
   private readonly waiting = new Set<Step>()
-  /** Starts the generated steps that are due at once, unless the body begins with `heal: true`. */
+  /**
+   * The callbacks that start the generated steps that are due at once. They are deferred so that a
+   * body that begins with `heal: true` can cancel them.
+   */
   private readonly first: (() => void)[] = []
   private extraUs = 0
   private longestUs = 0

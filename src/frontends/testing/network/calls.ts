@@ -33,7 +33,7 @@ export class Calls {
 
   constructor(scheduler: Scheduler) {
     this.scheduler = scheduler
-    // An action is recorded before it takes effect.
+    // This event precedes the action's effect, so `heal: true` has not yet cleared the triggers.
     scheduler.on('action.applied', ({ event: { action } }) => {
       if (action.kind === 'heal' && action.id === undefined)
         this.cancelled.push(...scheduler.lagging.armedTriggers)

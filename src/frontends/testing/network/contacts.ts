@@ -8,7 +8,7 @@ export interface Contacts {
   hasDialled: boolean
   /** The number of its requests that reached a simulated program. */
   etcdCalls: number
-  /** The last answer of each kind that those requests got until one succeeded, described as in the timeline. */
+  /** The timeline text of the last response of each kind, recorded until a request succeeds. */
   readonly answers: Map<AnswerKind, string>
   /** True once it has asked the world for a URL of etcd. */
   hasReadUrl: boolean

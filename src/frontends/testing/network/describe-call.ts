@@ -7,7 +7,7 @@ import type { AnswerKind } from './contacts.ts'
 const MAX_BODY_LENGTH = 200
 const MAX_REQUEST_LENGTH = 60
 const OMITTED_FIELDS: ReadonlySet<string> = new Set(['header', 'password', 'token'])
-/** The header of a response of the JSON gateway, which would fill the whole row. */
+/** Matches the `header` field of a JSON gateway response, which would fill a whole timeline row. */
 const JSON_HEADER = /"header":\s*\{[^{}]*\},?/g
 
 function rpcOf({ path }: Call): MethodName | undefined {

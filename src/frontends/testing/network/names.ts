@@ -49,7 +49,10 @@ export class DeploymentNames {
     return [...hosts.slice(first), ...hosts.slice(0, first)]
   }
 
-  /** Returns the host to which a new connection to an IP address is forwarded, if it is. */
+  /**
+   * Returns the host to which a new connection to an IP address is forwarded, or undefined if it is
+   * not forwarded.
+   */
   forward(from: string, address: string, port: number): string | undefined {
     if (!isLoopbackAddress(address)) return isIpv4(address) ? this.resolve(address)?.[0] : undefined
     const isForwarded = port === this.clientPort && this.appHosts.includes(from)

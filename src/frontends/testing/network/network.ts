@@ -87,7 +87,10 @@ export class AppNetwork {
     return tls === 'on' || tls === 'mutual' ? tls : undefined
   }
 
-  /** Whether a machine's client port requires TLS or, while it is closed, that of another member. */
+  /**
+   * Returns true if a machine's client port requires TLS. If that port is closed, the client port
+   * of another member decides.
+   */
   usesTls(host: string): boolean {
     const { lagging } = this.scheduler
     const { clientPort } = capabilitiesOf(lagging.scenario.etcdVersion)
@@ -278,7 +281,7 @@ export class AppNetwork {
         if (state.hosts[to]?.powered !== true) return false
         if (from === to) return true
         const { cut, isHeld, losePerMillion = 0 } = findLink(state, from, to) ?? {}
-        // An application's packets are not kept, but retransmitted until the hold has ended.
+        // A held link drops an application's packets, and TCP retransmits them until the hold ends.
         if (isHeld) effects.countHeld({ from, to })
         if (cut || isHeld || isSilent(from) || isSilent(to)) return false
         return losePerMillion === 0 || random() * 1_000_000 >= losePerMillion

@@ -247,7 +247,7 @@ export class SimulatedPorts {
     const answers = request.connection.socket.peer?.contacts?.answers
     if (event.kind === 'client.head') {
       request.status = event.status
-      // A v2 watch sends its head long before any chunk.
+      // Record a success on the headers already, because a v2 watch may send its body much later.
       if (classifyAnswer(call, event.status, { body: '' }) === 'success')
         answers?.set('success', '')
     }

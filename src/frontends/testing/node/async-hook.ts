@@ -167,7 +167,8 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
     if (timer._onTimeout === null) process.handles.delete(handle)
     return timer._onTimeout === null
   }
-  // Code that the world has only woken outlives the test, so its timer returns to the real clock.
+  // Code that was started outside the sandbox (see `setActiveTest`) outlives the test, so its timer
+  // is moved back to the real clock when the process exits.
   const restore = () => Object.assign(timer, { _idleTimeout: delayMs, refresh }).refresh()
   const isOwn = hasAsyncContext()
   let dueAt = 0

@@ -42,7 +42,8 @@ export function compileModule(file: string): CompiledModule {
 }
 
 function compile(file: string, text: string): CompiledModule {
-  // The outer function has the global object, so that the module can declare `global` itself.
+  // `globalThis` and `global` are parameters of an outer function, so that the module can declare
+  // these names itself.
   const toFunction = (code: string): Callback =>
     compileFunction(`return function (${PARAMETERS}) {${code}\n}`, ['globalThis', 'global'], {
       filename: file,

@@ -1,7 +1,10 @@
 import { currentProcess } from '../runtime/process.ts'
 import { mainGlobal } from './shim.ts'
 
-/** Returns the object that has a global property for the calling code. */
+/**
+ * Returns the object that stores a global property: the real global object, or the calling
+ * process's own object for a new symbol key.
+ */
 function holderOf(key: PropertyKey): object {
   if (typeof key !== 'symbol' || key in mainGlobal) return mainGlobal
   return currentProcess()?.local(appGlobal, () => Object.create(null)) ?? mainGlobal

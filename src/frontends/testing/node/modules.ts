@@ -266,8 +266,9 @@ function requireExports(
 }
 
 /**
- * Whether Node, which finds exports before it evaluates anything, may know a name that a module has
- * not defined yet: through `export *` in a cycle, or an assignment in a function of a CommonJS file.
+ * Returns true if a module may still define an export that it lacks now: through `export *` in a
+ * cycle, or through an assignment inside a function of a CommonJS file. Node accepts an import of
+ * such a name, because it finds exports by static analysis.
  */
 function mayExportLater({ id, isEsModule, loaded }: Module, name: string): boolean {
   if (isBuiltin(id)) return false

@@ -142,7 +142,10 @@ function shimGarbageCollection(global: typeof globalThis): void {
   })
 }
 
-/** A tool such as esbuild waits without a timeout for a worker that it started before the test. */
+/**
+ * The real time for which `Atomics.wait` without a timeout may block. Tools such as esbuild wait in
+ * this way for a worker that they started before the test.
+ */
 const MAX_WORKER_WAIT_MS = 5000
 
 function shimAtomics({ Atomics: atomics }: typeof globalThis): void {
@@ -176,8 +179,9 @@ function shimRealWork(holder: object, name: string): void {
 }
 
 /**
- * `Math.random`, UUIDs, integers and each length of random bytes have streams of their own. A
- * library that fills a pool only in the first run of a test then shifts no other draws.
+ * `Math.random`, UUIDs, integers and each length of random bytes use separate PRNG streams. A
+ * library that fills a pool of random bytes only in the first run of a test therefore does not
+ * change the other random values.
  */
 function shimRandomness(global: typeof globalThis): void {
   shim(global.Math, 'random', ({ process }) => process.random())

@@ -62,7 +62,8 @@ function connectTls({ process }: InterceptedCall<unknown>, ...args: unknown[]): 
   const protocols = Array.isArray(offered) ? offered.map(String) : []
   const hello: TlsHello = {
     mode: isIdentified ? 'certificate' : 'anonymous',
-    // HTTP/2 carries only gRPC on a member's port, and gRPC clients offer nothing else.
+    // Prefer HTTP/1.1: a member's port serves only gRPC over HTTP/2, and gRPC clients never offer
+    // HTTP/1.1.
     protocol: protocols.includes('http/1.1') ? 'http/1.1' : protocols[0],
     servername,
   }
@@ -85,7 +86,7 @@ export function acceptTls(server: Server, socket: Socket, tcp: TcpSocket): void 
     if (hello === undefined || (needsCertificate && hello.mode === 'anonymous')) socket.destroy()
     else server.emit('secureConnection', addTlsMembers(socket, hello))
   }
-  // Node reports the errors of a connection that is not yet secure to nobody by default.
+  // By default, Node ignores the errors of a connection whose handshake has not completed.
   socket.on('error', () => undefined)
   // A client such as grpc-js starts TLS only after it has connected.
   if (tcp.peer?.tls === undefined) socket.once('readable', () => process.nextTick(finish))

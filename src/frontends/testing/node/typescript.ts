@@ -13,7 +13,10 @@ import { throwIssue } from '../../../base/errors.ts'
 
 export const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
 
-/** These may also match in a string or comment, which costs only the file's line numbers. */
+/**
+ * These patterns may also match in a string or comment. The only consequence is that esbuild
+ * compiles the file, which changes its line numbers.
+ */
 const DECORATOR = /(?:^|[(,;}]|\{\s|\b(?:export|default)\s|=\s)[ \t]*@[\w$(]/m
 const NAMESPACE = /(?:^|;)[ \t]*(?:export\s+)?(?:namespace|module)\s+[\w$.]+\s*\{/m
 
@@ -95,8 +98,9 @@ function compileWithMetadata(source: string, file: string, options: object): str
       module: compiler.ModuleKind.Preserve ?? compiler.ModuleKind.ESNext,
     },
   })
-  // Metadata reads imported classes at once. In a cycle, a class that is not yet defined must be
-  // undefined, as in CommonJS, for NestJS's `forwardRef` to work.
+  // Decorator metadata reads imported classes at load time. In an import cycle, NestJS's
+  // `forwardRef` needs a class that is not yet initialized to read as undefined, as in CommonJS, so
+  // declare classes with `var`.
   return output?.outputText.replace(/^let(?= [\w$]+ = (?:[\w$]+ = )?class\b)/gm, 'var')
 }
 

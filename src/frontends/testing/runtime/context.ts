@@ -15,9 +15,10 @@ const storage = new AsyncLocalStorage<TaskOwner | null>()
 let activeTest: TaskOwner | undefined
 
 /**
- * Names the test whose world caused the current callback of the event loop, or undefined for any
- * other callback. Code without an async context that runs before the next callback, such as a queue
- * that began before the test, can only have been woken by that world, and so belongs to its test.
+ * Sets the test whose world triggered the current event loop callback; undefined for any other
+ * callback. Until the next callback, code without an async context, such as a queue that was
+ * started before the test, is attributed to this test, because only its world can have resumed that
+ * code.
  */
 export function setActiveTest(test: TaskOwner | undefined): void {
   activeTest = test
@@ -30,7 +31,10 @@ export function currentOwner(): TaskOwner | undefined {
   return activeTest?.isAlive === true ? activeTest : undefined
 }
 
-/** Whether the calling code began in a process, instead of merely being woken by one. */
+/**
+ * Returns false if the calling code has never run in the sandbox, and so can belong to a test only
+ * through `setActiveTest`.
+ */
 export const hasAsyncContext = (): boolean => storage.getStore() !== undefined
 
 /** Runs code, and everything asynchronous that it starts, as a process. */

@@ -31,7 +31,10 @@ export interface Handle {
   hasRef(): boolean
   /** Frees the resource when the process exits, without running any application code. */
   release(): void
-  /** When the resource is due, if it is a timeout that began in the process and keeps it alive. */
+  /**
+   * Returns when a referenced `setTimeout` timer of this process fires, or undefined for other
+   * resources.
+   */
   dueAt?(): SimTime | undefined
   /** Describes the call that is pending on the resource, if any. */
   describeCall?(): string | undefined
@@ -255,7 +258,7 @@ export function currentProcess(): AppProcess | undefined {
   return process?.isTest === true ? undefined : process
 }
 
-/** Runs code as the test, also when an application calls it. */
+/** Runs code in the test's process, even if the caller is an application. */
 export const outsideApps = <T>(code: () => T): T =>
   runAs(currentSandbox()?.runtime.scheduler.test, code)
 

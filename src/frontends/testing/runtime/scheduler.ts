@@ -167,7 +167,10 @@ export class Scheduler {
     }
   }
 
-  /** Resolves when the event loop is quiet. The code that runs next is caused by this world. */
+  /**
+   * Resolves when the event loop is quiet, and attributes the code that runs next to this world's
+   * test.
+   */
   async settle(): Promise<void> {
     await this.eventLoop.settle()
     setActiveTest(this.test)

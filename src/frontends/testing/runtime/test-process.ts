@@ -15,10 +15,13 @@ const STEP_FRACTION = 0.05
  */
 export class TestProcess extends AppProcess {
   override readonly isTest = true
-  /** The start of the body, so that `performance.now()` agrees with applications that start then. */
+  /**
+   * The time at which the body started, so that its `performance.now()` agrees with that of
+   * applications that start at the same time.
+   */
   override startedAt: SimTime = Number.POSITIVE_INFINITY
   private runningCalls = 0
-  /** The time at which the last call of the world ended. */
+  /** The time at which the last call of a `World` method ended. */
   private waitingSince: SimTime = 0
   private longestTimerUs: Micros = 0
 
@@ -43,15 +46,17 @@ export class TestProcess extends AppProcess {
   }
 
   /**
-   * Runs the body of the test. Virtual time passes whatever the body awaits: a call of the world, a
-   * timer, or a promise of an application.
-   * @param limitUs How long the body may wait without a call of the world, beyond its longest timer.
+   * Runs the body of the test. Virtual time passes while the body awaits a `World` method, a timer
+   * or a promise of an application.
+   * @param limitUs How long the body may wait without calling a `World` method, in addition to its
+   *   longest timer.
    * @throws {SimError} TESTING_BODY_STUCK.
    * @throws The error of `body`, or the test's failure if `body` is still waiting.
    */
   async run<T>(body: () => T | Promise<T>, limitUs: Micros): Promise<T> {
     const { scheduler } = this.runtime
-    // Start in a callback of this world, so that the runner's own code is not taken for the test's.
+    // Start in a new event loop callback, so that the test runner's code is not attributed to the
+    // test.
     await scheduler.settle()
     this.startedAt = this.monotonic()
     this.waitingSince = scheduler.now
@@ -65,7 +70,7 @@ export class TestProcess extends AppProcess {
     })
     const interrupted = this.passTime(() => isDone, limitUs).catch(async (value) => {
       scheduler.fail(value)
-      // Let the body handle the failure first, if it is awaiting a call of the world.
+      // Let the body handle the failure first, if it is awaiting a `World` method.
       await scheduler.settle()
       throw value
     })
@@ -73,8 +78,8 @@ export class TestProcess extends AppProcess {
   }
 
   /**
-   * Lets the code that the body has left behind finish, since it may still assert something: its
-   * promises, and its timeouts that are due within `limitUs`.
+   * Waits for the body's remaining promises, and for its timeouts that are due within `limitUs`,
+   * because they may still assert something.
    */
   async drain(limitUs: Micros): Promise<void> {
     const { scheduler } = this.runtime
@@ -128,7 +133,10 @@ export function currentTest(): TestProcess | undefined {
 export const hasPassed = ({ isTest, isAlive, runtime }: AppProcess): boolean =>
   isTest && !isAlive && runtime.scheduler.failure === undefined
 
-/** vitest loads a module through its main process, which no async resource reveals. */
+/**
+ * Returns true while vitest imports a module. It does so through its main process, so no async
+ * resource shows that the import is pending.
+ */
 const isVitestImporting = (): boolean =>
   Reflect.get(globalThis, '__vitest_worker__')?.resolvingModules?.size > 0
 

@@ -125,7 +125,9 @@ function LeadingEvents({ failure: { events } }: { failure: ShownFailure }) {
 
 const STEP_MARKS = { ...OPERATION_MARKS, applied: '•' }
 
-/** Lists the steps and assertions with their results. Only a failure of the run is red. */
+/**
+ * Lists the steps and assertions with their results. A row is red only if it makes the run fail.
+ */
 function StepResults() {
   const { result, isLesson } = currentRun.value
   if (result.steps.length === 0) return null

@@ -1,8 +1,8 @@
 import { playback } from '../state.ts'
 
 /**
- * Truncates long hex IDs to eight characters, and names the machine after a member's ID. CSS does
- * both, so that copying still yields the original line.
+ * Truncates long hex IDs to eight characters, and appends the machine's name to a member ID. CSS
+ * does both, so that copying still yields the original line.
  */
 export function JournalText({ text }: { text: string }) {
   // etcd prints a 64-bit ID without its leading zeros.

@@ -44,7 +44,10 @@ export interface RaftStageInput {
   readonly height: number
   readonly groups: readonly MachineGroup[]
   readonly hasClients: boolean
-  /** A banner replaces the footer. It is at the top, so that it is in view even if rows are not. */
+  /**
+   * Whether a violation banner replaces the footer. The banner is at the top, so that it is visible
+   * without scrolling.
+   */
   readonly hasBanner: boolean
 }
 
@@ -65,7 +68,8 @@ export function layoutRaft(input: RaftStageInput): RaftLayout {
   const used = fixed + pitch * rowCount
   const top = Math.max(0, Math.floor((height - used) / 2))
 
-  // A row has text above its log on a phone and below it otherwise, which must stay in the outline.
+  // Shift the rows so that their text stays inside the outline. The text is above the log on a
+  // phone, and below it otherwise.
   const shift = isCompact ? 3 : gap > 0 && !isPhone ? -6 : 0
   const rows = new Map<string, number>()
   let y = top + aboveGroups
