@@ -59,8 +59,8 @@ export function deleteUser(auth: AuthStore, name: string): AuthError | undefined
 }
 
 /**
- * A user who was added without a password does not get one.
- * @param password Null for an empty hash.
+ * Changes a user's password. A user who was added without a password remains without one.
+ * @param password Null stores an empty hash, which no password matches.
  */
 export function changePassword(
   auth: AuthStore,

@@ -35,7 +35,9 @@ export interface AuthStore {
   revision: number
   readonly users: Map<string, User>
   readonly roles: Map<string, readonly Permission[]>
-  /** What key permissions are checked against. Rebuilt whenever users or roles change. */
+  /**
+   * The cache against which key permissions are checked. Rebuilt whenever users or roles change.
+   */
   granted: PermissionCache
 }
 
@@ -58,7 +60,7 @@ export type AuthError =
   | 'invalid-auth-management'
   | 'old-auth-revision'
 
-/** bcrypt reads no further. */
+/** The longest password that bcrypt hashes in full. */
 export const MAX_PASSWORD_BYTES = 72
 
 /** Name of the superuser and of its role. */

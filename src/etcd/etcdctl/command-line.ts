@@ -93,7 +93,10 @@ export function parseEtcdctlArgs(
   return { ...parsed, name, command }
 }
 
-/** Returns the exit task of a command line whose command or flag this version of etcdctl lacks. */
+/**
+ * Returns an exit task if this version of etcdctl lacks the command or one of its flags, and
+ * otherwise undefined.
+ */
 export function rejectUnavailable(
   { name, flags }: CommandLine,
   etcdVersion: EtcdVersion,

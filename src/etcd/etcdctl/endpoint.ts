@@ -64,7 +64,10 @@ const appendError = (output: Output, reason: string, errors: string): Output => 
   reason,
 })
 
-/** Reads a key and, from 3.5 on, the alarms. A denied read has passed through Raft too. */
+/**
+ * Checks an endpoint by reading a key and, from 3.5 on, the alarms. A "permission denied" error
+ * counts as healthy, because that read has also gone through Raft.
+ */
 function checkHealth(invocation: Invocation): EndpointVisitor {
   const { checksAlarms, healthyStream } = etcdctlProfileOf(invocation)
   return (endpoint, output, next) => {

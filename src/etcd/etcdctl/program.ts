@@ -230,7 +230,8 @@ function shouldRetry(
 ): boolean {
   const isStream = pending.method === 'etcdserverpb.Maintenance/Snapshot'
   if (attempts >= MAX_ATTEMPTS && !isStream) return false
-  // The client recognizes the error only with the code that its own release gives it.
+  // The gRPC code of the learner error differs between releases, and etcdctl recognizes only the
+  // code of its own release.
   const isLearner =
     failure.text === LEARNER_ERROR && failure.code === profileOf(options).learnerCode
   const skipsLearner = etcdctlProfileOf(options).skipsLearners && endpointsOf(options).length > 1

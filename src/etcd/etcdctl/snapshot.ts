@@ -162,7 +162,9 @@ export const ETCDUTL_COMMANDS = {
   'snapshot status': offline({}, status),
 } as const satisfies Readonly<Record<string, Command>>
 
-/** Adds the pointer to etcdutl, in the versions of etcdctl that print one. */
+/**
+ * Wraps a command so that it prints a notice to use etcdutl instead, in the versions that do so.
+ */
 const deprecated = (name: string, { flags, run }: Command): Command => ({
   flags,
   run: (invocation) =>

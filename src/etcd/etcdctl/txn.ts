@@ -48,8 +48,9 @@ interface RequestLine {
 }
 
 /**
- * Splits a line as etcdctl 3.4 does: the number of words in the line, not the closing quote, ends an
- * argument in single quotes. Returns an exit task if that position is outside the argument.
+ * Splits a line into arguments, with the bug of etcdctl 3.4: a single-quoted argument is cut at an
+ * offset that is computed from the number of words in the line, instead of at its closing quote.
+ * Returns an exit task for the panic if that offset is beyond the end of the argument.
  *
  * Source: etcd v3.4.23, etcdctl/ctlv3/command/util.go, argify.
  */

@@ -1,5 +1,7 @@
-// The differences between the releases of etcdctl and etcdutl. Those of 3.6 and 3.7 are read in the
-// source: etcdctl/ctlv3 and etcdutl/etcdutl at v3.4.23, v3.5.30, v3.6.14 and v3.7.1.
+// The differences between the releases of etcdctl and etcdutl. The behaviour of 3.6 and 3.7 is
+// taken from etcd's source code.
+//
+// Source: etcdctl/ctlv3 and etcdutl/etcdutl at v3.4.23, v3.5.30, v3.6.14 and v3.7.1.
 
 import { assert } from '../../base/assert.ts'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../base/version.ts'

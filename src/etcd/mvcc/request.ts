@@ -88,7 +88,10 @@ export const DEFAULT_RANGE_REQUEST: RangeRequest = {
 
 /** The differences between releases in how they execute KV requests. */
 export interface KvRules {
-  /** Whether a transaction reports its first invalid operation. Otherwise puts come before ranges. */
+  /**
+   * Whether a transaction's operations are checked in order. Otherwise all puts are checked before
+   * the ranges, which can change the error that is reported.
+   */
   readonly checksTxnInOrder: boolean
   /** Whether a put in a transaction reports a missing lease before a missing key. */
   readonly checksLeaseBeforeKey: boolean

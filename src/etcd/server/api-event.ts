@@ -111,7 +111,7 @@ type ApiEventDetails =
   /** The member received the response to a heartbeat that was sent for a ReadIndex request. */
   | { readonly kind: 'raft.confirmation-received'; readonly message: Message }
   | { readonly kind: 'lease.renewed'; readonly lease: string }
-  /** The member proposes a periodic checkpoint. */
+  /** The member proposes a periodic checkpoint of a lease's remaining TTL. */
   | { readonly kind: 'lease.checkpointed'; readonly lease: string; readonly seconds: number }
   /** The member scanned for expired leases, and proposes to revoke these. */
   | { readonly kind: 'lease.scanned'; readonly leases: readonly string[] }
@@ -122,7 +122,10 @@ interface Source {
   readonly leaderTerm: number
   /** Whether the member is transferring leadership, during which it drops all proposals. */
   readonly isTransferring: boolean
-  /** Whether Raft's configuration has one voter, so that a leader asks nobody about a read. */
+  /**
+   * Whether Raft's configuration has one voter, so that the leader answers a ReadIndex without a
+   * round of heartbeats.
+   */
   readonly hasSingleVoter: boolean
   /** The machine's monotonic clock. */
   readonly clockUs: Micros

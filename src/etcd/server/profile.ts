@@ -48,7 +48,10 @@ interface Startup {
   readonly requiresCompactionMode: boolean
   /** Whether an advertised URL can be the path of a Unix socket. */
   readonly advertisesSockets: boolean
-  /** How the error about one URL for both gRPC and HTTP spells `--listen-client`. */
+  /**
+   * The flag prefix, `client-listen` or `listen-client`, in the error for a URL that is configured
+   * for both gRPC and HTTP.
+   */
   readonly listenFlagInErrors: string
   /**
    * The storage version that the release reports until it has migrated the data, or null if the
@@ -155,8 +158,8 @@ interface ClientApi {
   /** Whether Authenticate ignores an attached token, which may be outdated. */
   readonly ignoresTokenAtLogin: boolean
   /**
-   * How many entries before the one that issued a token a member must have applied before it looks
-   * the token up. With 1, a member that is one entry behind rejects a valid token.
+   * A member validates a token once it has applied the entry that issued the token, minus this many
+   * entries. With 1, a member that is one entry behind therefore rejects a valid token.
    * Source: etcd v3.5.30, etcdserver/apply.go, Authenticate, which reads the consistent index early.
    */
   readonly tokenIndexLag: 0 | 1
@@ -174,7 +177,9 @@ interface ClientApi {
   readonly translatesAlarmErrors: boolean
   /** Whether the CORRUPT alarm of the periodic check has the ID of the differing member, or 0. */
   readonly namesCorruptMember: boolean
-  /** Whether a member refuses to tell its KV hash to a member of another cluster. */
+  /**
+   * Whether a member rejects a peer's request for its KV hash if the peer is in another cluster.
+   */
   readonly checksClusterOfHashRequest: boolean
   /** Whether puts in nested transactions count towards the quota. */
   readonly countsNestedPuts: boolean

@@ -21,7 +21,8 @@ export interface Server extends ApiMember, V2SyncMember, VersionMonitorMember {
   pollsLeft: number
   /**
    * The keys that the backend database had at start-up, if it was ahead of the commit index in the
-   * WAL. The simulated backend is rebuilt from the log, and lacks them until it has applied `index`.
+   * WAL. The simulated backend is rebuilt from the log, and lacks those keys until the member has
+   * applied the entry at `index`.
    */
   readonly stored: { readonly index: number; readonly keys: Mvcc } | null
 }

@@ -43,8 +43,8 @@ export type EtcdEvent =
    */
   | { readonly kind: 'etcd.failed'; readonly error: string }
   /**
-   * A variable sets a flag that only other etcd versions have, or a configuration file has the name of
-   * a flag as a key that this version does not read.
+   * A variable sets a flag that only other etcd versions have, or a configuration file has a key
+   * that is named after a flag but that this version does not read.
    */
   | { readonly kind: 'etcd.setting-ignored'; readonly flag: string; readonly etcdVersion: string }
   /** etcd 3.x: this process started as a proxy, which forwards requests and is not a member. */

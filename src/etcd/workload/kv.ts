@@ -167,7 +167,8 @@ export const KV_CALLS = oneOf([5, put], [5, range], [1, deleteRange])
 const randomTxn: CallGenerator = (context) => {
   const keys = new Set(Array.from({ length: 6 }, () => drawKey(context)))
   const { compare, success = [], failure = [] } = drawTxn(context, [...keys], 2)
-  // Before etcd 3.7, a read that fails splits the members unless it is in a nested txn.
+  // Before etcd 3.7, a top-level read that fails makes the members diverge (etcd issue 18667), so
+  // move the reads that may fail into a nested txn.
   const nestRead = (op: MessageInit<'RequestOp'>) =>
     op.requestRange && (op.requestRange.revision || context.config.mix.auth)
       ? { requestTxn: { success: [op] } }

@@ -345,7 +345,8 @@ function waitForPeers(
     fields,
     capnslog: [['N', LOG_PACKAGE, `found ${size} needed peer(s)`]],
   })
-  // With size 0, a joining member accesses the first member of an empty cluster. A proxy does not.
+  // With size 0, etcd panics because it accesses the first member of an empty cluster. A proxy does
+  // not access it.
   if (size === 0 && client.options.purpose === 'join') return NIL_POINTER_PANIC
   return toInitialCluster(found, size, countNames)
 }

@@ -81,8 +81,8 @@ function keysReadBy({ method, collection, name }: V2AuthRequest): readonly strin
 }
 
 /**
- * Proposes to delete a user or role that does not exist. The first such request creates their
- * directories and the flag, which advances the store index.
+ * Proposes to delete a user or role that does not exist. The first such request creates the `users`
+ * and `roles` directories and the auth-enabled key, which advances the store index.
  * Source: etcd v3.4.23, v2auth/auth_requests.go, deleteResource and ensureAuthDirectories.
  */
 function proposeDeletion(

@@ -72,7 +72,7 @@ function canApplyV2Request({ method, path }: V2LogRequest, system: System): bool
 
 /**
  * Returns the error for a snapshot with v2 keys, if the member's `--v2-deprecation` stage forbids
- * them. A release without the v2 API reads every stage that checks as `write-only`.
+ * them. In a release without the v2 API, the message always names the stage `write-only`.
  *
  * Source: etcd v3.5.30, etcdserver/server.go, assertNoV2StoreContent; v3.6.14, etcdmain/config.go.
  */

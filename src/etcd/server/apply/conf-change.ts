@@ -152,7 +152,8 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
     }
     case 'update': {
       const existing = membership.members.get(id) ?? member
-      // Only the member list loses the flag. Raft still gives the member no vote.
+      // Without `keepsLearnerOnUpdate`, the member list now shows a learner as a voter, although it
+      // is still a learner in Raft.
       const isLearner = existing.isLearner && applyingProfile(replica).keepsLearnerOnUpdate
       updateRaftAttributes(membership, store, { ...existing, peerUrls, isLearner })
       const urls = peerUrls.join(' ')
@@ -207,8 +208,8 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
 }
 
 /**
- * Decides whether the dials to a peer, which the replay of the log has just added, are answered
- * before the replay removes the peer again. Replay takes no simulated time, so the outcome is drawn.
+ * When WAL replay adds a peer and later removes it, decides whether the dials to that peer get a
+ * response in between. Replay takes no simulated time, so the outcome is random.
  *
  * Source: measured with etcd 3.4.23 and 3.5.16 on a busy machine: 4 of 6 runs.
  */

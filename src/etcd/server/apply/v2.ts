@@ -147,8 +147,9 @@ export function applyV2Request(
 }
 
 /**
- * Fails the update of a directory's TTL where the release cannot do it. The statistics count a
- * success. Source: etcd v3.5.30, v2store/store.go, Update.
+ * Returns an error for an update of a directory's TTL, in releases without `updatesV2Directories`.
+ * As upstream, the store statistics still count a success.
+ * Source: etcd v3.5.30, v2store/store.go, Update.
  */
 function rejectDirectoryUpdate(
   store: Store,

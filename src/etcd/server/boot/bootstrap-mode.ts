@@ -110,7 +110,7 @@ export function validateJoinExisting(config: Config, urls: UrlsMap): string | un
   const error = validateLocalName(config, urls)
   if (error !== undefined) return error
   if (hasDuplicateUrl(urls)) return `initial cluster ${formatUrlsMap(urls)} has duplicate url`
-  // A release that has both kinds of discovery checks only the URL.
+  // A release that has both v2 and v3 discovery checks only `--discovery`.
   if (profileOf(config).hasV2Discovery ? config.discovery !== '' : config.v3Discovery !== null) {
     return 'discovery URL should not be set when joining existing initial cluster'
   }

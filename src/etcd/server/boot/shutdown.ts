@@ -141,9 +141,10 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
 /**
  * Continues a shutdown: exits after a removal, or polls for the end of a leadership transfer.
  *
- * A removed member exits only when its background tasks have ended. If it has led, one of them may
- * be waiting for the version of a silent peer, without a timeout before 3.6. Until then, the member
- * serves serializable reads, and requests that need Raft time out.
+ * A removed member exits only when its background tasks have ended. If it was the leader, its
+ * version monitor may be waiting for the `/version` response of an unresponsive peer, a request
+ * that has no timeout before 3.6. While it waits, the member serves serializable reads, and
+ * requests that need Raft time out.
  *
  * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
  */

@@ -40,7 +40,8 @@ export function exitIfDataIsUnsupported(config: Config, system: System): boolean
 
 /**
  * Returns an error message if this version may not join a cluster. During a downgrade, the cluster
- * version must be above the member's, so no binary can join once it has been lowered.
+ * version must be above the member's, so no member can join once the cluster version has been
+ * lowered.
  *
  * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster and allowedVersionRange.
  */

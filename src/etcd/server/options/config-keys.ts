@@ -8,7 +8,7 @@ import { memoize } from '../../../base/memoize.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { type FlagSpec, type FlagTable, flagsOf } from './flag-table.ts'
 
-/** The Go type of a key that has no keys of its own. */
+/** The Go type of a key that is not a section. */
 export type GoType =
   | 'string'
   | '[]string'
@@ -44,7 +44,10 @@ const EMBEDDING_FIELDS =
   'LPUrls LCUrls APUrls ACUrls ListenPeerUrls ListenClientUrls ListenClientHttpUrls ' +
   'AdvertisePeerUrls AdvertiseClientUrls SnapshotCatchUpEntries'
 
-/** Keys that can set something that is not simulated, without containing the name of a flag. */
+/**
+ * Keys that can set something that is not simulated, and whose names do not contain a flag's name.
+ * `mentionsNotSimulated` therefore searches for them separately.
+ */
 export const KEYS_UNLIKE_FLAGS: readonly string[] = [
   ...EMBEDDING_FIELDS.split(' '),
   'socket-options',
@@ -140,7 +143,8 @@ export const configFieldsOf = memoize(
         : []),
       ...(flags.has('discovery-token') ? [discoverySection(flags)] : []),
     ])
-    // This flag got a key only with its new spelling.
+    // The configuration file accepts this key only in releases that also have the flag without the
+    // `experimental-` prefix.
     if (!flags.has('peer-skip-client-san-verification'))
       server.delete('experimental-peer-skip-client-san-verification')
     const proxyNames = flags.has('proxy') ? names.filter((name) => PROXY_FLAG.test(name)) : []

@@ -6,7 +6,7 @@ import { parseGoBool } from '../../../base/go/number.ts'
 import { goQuote } from '../../../base/go/quote.ts'
 import { ALL_FLAGS, ALL_GATES, type GateSpec } from './flag-table.ts'
 
-/** The pseudo-gates that set every gate of a stage that is not named itself. */
+/** The pseudo-gates that set all gates of a stage, except those that are set by name. */
 const STAGE_GATES = { alpha: 'AllAlpha', beta: 'AllBeta' }
 
 /** Returns the gate that replaces a flag, or undefined if there is none. */

@@ -54,7 +54,7 @@ export function formatPeerFailure(
   return formatConnectionFailure(link.urls[link.picked] ?? '', failure, view.dialer)
 }
 
-/** Formats Go's error for a read that timed out, by default at its deadline. */
+/** Formats Go's error for a read that timed out. The default `cause` is that of a read deadline. */
 export function formatReadTimeout(
   link: RemoteLink,
   exchange: ExchangeId,

@@ -172,8 +172,9 @@ export function handlePostInput(
   const { message } = call
   const response = completedResponse(call, input)
   const isFailed = input.kind === 'failed'
-  // Go gives a connection that becomes idle to a request that is still dialling, so that request
-  // would not have failed. Departure: its message is sent only now.
+  // If another POST has finished since this one started dialling, Go would have given its idle
+  // connection to this request, so resend it. Departure: the message leaves only now, at the dial
+  // timeout.
   const isOvertaken = isFailed && input.failure === 'dial-timeout' && link.postedUs > call.sentUs
   if (isOvertaken && post(transport, link, message, system)) return NO_REPORTS
   if (!isFailed) link.postedUs = system.monotonic()

@@ -138,7 +138,7 @@ export function handleStreamInput(
 ): readonly TransportReport[] {
   const link = findPeerByNumber(transport, call.link)
   if (link === undefined) {
-    // The dial has outlived its peer; see `releaseStreamDials`.
+    // The peer was removed while this dial was in flight; see `releaseStreamDials`.
     system.abort(input.exchange)
     transport.calls.delete(input.exchange)
     return input.kind === 'head' && input.head.status === 410 ? [{ kind: 'removed' }] : NO_REPORTS

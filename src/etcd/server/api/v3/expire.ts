@@ -1,5 +1,6 @@
-// The `expire` step, which ends a lease, the history or the auth tokens without waiting. Leases and
-// the history end through the Raft entries that the lessor and the compactor would propose.
+// The `expire` step, which immediately revokes a lease, compacts the history or invalidates the
+// auth tokens. Revocation and compaction use the Raft entries that the lessor and the compactor
+// would propose.
 
 import type { Expirable } from '../../../../sim/host/member-view.ts'
 import type { System } from '../../../../sim/host/system.ts'
@@ -8,7 +9,7 @@ import type { ApiMember } from '../state.ts'
 import { emitLeaseExpired, proposeRevoke } from './lease-expiry.ts'
 import { proposeInternal } from './propose.ts'
 
-/** Returns true if `expire` would find something to end. */
+/** Returns true if `expire` would have an effect. */
 export function canExpire(backend: Backend, target: Expirable): boolean {
   switch (target.kind) {
     case 'lease':

@@ -72,7 +72,8 @@ export function leaseTimeToLive(
 export function syncLessorWithLeadership(server: ApiMember, system: System): void {
   const { backend, leadership, raft, applied, calls, driver } = server
   const { leases } = backend
-  // During an fsync, the server does not learn that Raft has entered a later term.
+  // While the Raft loop waits for an fsync, the server does not learn that Raft has entered a later
+  // term, so its lessor stays primary.
   const isUnaware =
     leases.isPrimary &&
     driver.pendingSync !== null &&

@@ -210,7 +210,7 @@ function parseUnary(name: MessageName, body: string): ReturnType<typeof parseJso
     : { messages: [], error: parsed.error }
 }
 
-/** The calls that look up their token on arrival in every release. */
+/** The methods for which every release validates the auth token as soon as the call arrives. */
 const CHECKS_TOKEN = /\.(KV|Watch)\/|\/Lease(Grant|Revoke)$/
 
 /**

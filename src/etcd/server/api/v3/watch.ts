@@ -150,7 +150,8 @@ function toWatcher(
     rangeEnd,
     isWithoutPuts: filters.includes(FILTER.NOPUT),
     isWithoutDeletes: filters.includes(FILTER.NODELETE),
-    // A negative revision is looked up as an unsigned one, so it has no past events.
+    // etcd converts a negative start revision to an unsigned one, so the watcher gets no past
+    // events.
     next:
       startRevision === 0 || (startRevision < 0 && startRevision >= compacted)
         ? revision + 1

@@ -18,7 +18,8 @@ const withoutReads = (operations: readonly Message<'RequestOp'>[]) =>
   operations.filter(({ requestRange }) => requestRange === undefined)
 
 /**
- * Returns the request as this member applies it. The reads are removed only where that matters.
+ * Returns the request as this member applies it. The reads of a transaction are removed only if it
+ * fails with them and succeeds without them, and this member does not respond to it.
  * @param isAwaited Whether a call on this member waits for the result.
  */
 export function skipNeedlessReads(
