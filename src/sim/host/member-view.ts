@@ -48,7 +48,7 @@ export interface KeyRevision {
   readonly value: string | null
 }
 
-/** Something that an `expire` step ends before its time. */
+/** The target of an `expire` step. */
 export type Expirable =
   | { readonly kind: 'history' }
   | { readonly kind: 'auth-tokens' }

@@ -68,7 +68,9 @@ export function idleConnectionsOf(
 export const connectionsOf = (network: Network, host: number): readonly Connection[] =>
   establishedOn(network, host).filter(({ serverOpen }) => serverOpen)
 
-/** Returns the connections from and to a host that only their client still takes to be open. */
+/**
+ * Returns the connections from and to a host that the server has closed without the client knowing.
+ */
 export const halfOpenConnectionsOf = (network: Network, host: number): readonly Connection[] =>
   establishedOn(network, host).filter(({ serverOpen, clientOpen }) => clientOpen && !serverOpen)
 

@@ -8,8 +8,9 @@ import { type Connection, NO_PACKETS } from './state.ts'
  * these packets as sent. It retries with exponential backoff, and immediately when the program
  * writes again. The whole buffer is then sent at once.
  *
- * A connection with `Timeouts.hasKeepAlive` outlives long outages, so its packets are modelled as
- * lost on the way, also to a host without power. Only the next retry ends such a stall.
+ * A connection with `Timeouts.hasKeepAlive` outlives long outages, so its packets are instead
+ * modelled as lost in transit, also when the receiver is powered off. Only the next retransmission
+ * ends such a stall, and a write does not.
  *
  * Source: Linux, net/ipv4/tcp_output.c, tcp_write_xmit; measured with a filter on both machines: a
  * 7.35 s stall ended with the next write, not with the next retry.

@@ -119,8 +119,8 @@ export function isConnectionSevered(network: Network, connection: Connection): b
 }
 
 /**
- * Returns the time, at least `now`, by which the responses that a healed outage has stalled will
- * flow again.
+ * Returns the time, at least `now`, by which all responses that are still stalled after a healed
+ * outage will have resumed.
  */
 export function stallsEndAt(network: Network, now: SimTime): SimTime {
   const stalled = network.connections.matching(
@@ -228,7 +228,7 @@ export function nextSerial(link: Link): number {
 export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): boolean {
   const link = getOrCreateLink(network, env.prng, packet.from, packet.to)
   if (network.forgotten.length > 0 && isForgotten(network, packet.connection)) {
-    // The link itself works, so no drop period starts.
+    // Only this connection's packets are dropped, so do not record the link as dropping packets.
     env.recordPacket(packet, 'blocked')
     retransmit(network, env, packet, link)
     return false
