@@ -25,7 +25,10 @@ const BUNDLES = join(ROOT, '.start')
 /** Together with src/, these determine the bundle. The lock file has the version of esbuild. */
 const CONFIGURATION = ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/start.js']
 
-/** A command that started before an edit may still load chunks from its own bundle. */
+/**
+ * The number of bundles to keep. A command that started before an edit may still load chunks from
+ * an older bundle.
+ */
 const MAX_BUNDLES = 10
 
 /** A file in each bundle, with the hash of the bundle's other files. */
@@ -66,7 +69,9 @@ function isDamaged(bundle) {
   return !existsSync(file) || readFileSync(file, 'utf8') !== checksumOf(bundle)
 }
 
-/** Creates `bundle` in one step, unless the sources change in the meantime. */
+/**
+ * Creates `bundle` atomically. Discards the result if the sources have changed during the build.
+ */
 async function createBundle(bundle) {
   const { build } = await import('esbuild')
   mkdirSync(BUNDLES, { recursive: true })

@@ -75,8 +75,9 @@ export function shrinkDetectedBug(
 }
 
 /**
- * The injected bugs that etcd 3.4 cannot show, or that need one group of operations and many runs.
- * The others are sought in all kinds of run on 3.4, which also has the v2 API and v2 discovery.
+ * The fuzz options for injected bugs that need another version than 3.4, or many runs of one kind.
+ * All other bugs are searched for with every kind of run on 3.4, which also has the v2 API and v2
+ * discovery.
  */
 const RUNS_BY_BUG: Readonly<Record<string, Partial<FuzzOptions>>> = {
   'assume-dead-means-new': { etcdVersion: '0.4' },

@@ -30,7 +30,7 @@ const readFlag = (flags: readonly string[], name: string): string | undefined =>
 interface Search {
   readonly name: string
   readonly bug: SoughtBug
-  /** The runs that the track record names. Absent for the default runs. */
+  /** The fuzz options from docs/track-record.md. Absent for a search with the default options. */
   readonly fuzz?: FuzzOptions
 }
 

@@ -116,7 +116,8 @@ const responseBody = ({ trace }: Run, step: string): string =>
  * user-data needs that URL in advance, so a preliminary run with the same seed obtains it.
  */
 function bootWithNewUrl({ version, discovery, userData }: Platform, path: string) {
-  // The service of the guide's time: only the later one gives a token a size by default.
+  // Use the discovery service that existed when the guide was written. Only the service of 2019
+  // gives a token a size by default.
   const service = version === '0.4' ? 'public-2014' : 'public-2019'
   const build = (config: string) => ({
     discovery: { ...discovery, service } as const,

@@ -25,7 +25,7 @@ export function runExperiment(
   const { expect: setUp = [], ...input } = build(createPlatform(version), capabilities)
   const toScenario = (expect: ExpectationInput[]) =>
     scenario({ ...input, title: name, 'etcd-version': version, expect })
-  // A condition about something that this version does not have is false.
+  // A condition is false if it refers to a feature that this etcd version lacks.
   const isPossible = (condition: ExpectationInput): boolean => {
     try {
       toScenario([condition])
