@@ -7,7 +7,10 @@ import { fileURLToPath } from 'node:url'
  */
 export const PACKAGE_FOLDER: string = findPackageFolder(dirname(fileURLToPath(import.meta.url)))
 
-/** Searches upwards, because this code runs from src/, from dist/ and from other bundles. */
+/**
+ * Returns the nearest folder, from `folder` upwards, that has a package.json. Its distance varies,
+ * because this code runs from src/, from dist/ and from other bundles.
+ */
 function findPackageFolder(folder: string): string {
   const isFound = existsSync(join(folder, 'package.json')) || dirname(folder) === folder
   return isFound ? folder : findPackageFolder(dirname(folder))

@@ -80,8 +80,8 @@ export type Domain = Format | readonly string[]
 /** A property of a scenario without which some kinds of events cannot occur. */
 export type Feature =
   /**
-   * Any etcd process. An event that needs this feature, `etcd-0.4`, `etcd-3` or `v2-api` is emitted
-   * by etcd itself.
+   * Any etcd process. An event that needs this feature, `etcd-0.4` or `etcd-3` is emitted by etcd
+   * itself.
    */
   | 'etcd'
   | 'etcd-0.4'
