@@ -3,10 +3,9 @@
 //
 // v2-history.ts extracts a history from a trace, and this file replays it on the model in
 // `analysis/models/v2.ts`. Responses carry an index that fixes their order, so the search only has
-// to place requests with an unknown outcome; observed-values.ts prunes it. v3-checker.ts needs no
-// search at all.
+// to decide which write with an unknown outcome made each remaining change; indeterminate-writes.ts
+// and observed-values.ts prune it. v3-checker.ts needs no search at all.
 
-import { pathOf } from '../../base/address.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { ViolationData } from '../invariants/invariant.ts'
 import {
@@ -17,10 +16,16 @@ import {
   type V2Model,
   type V2Response,
 } from '../models/v2.ts'
+import {
+  type IndeterminateWrite,
+  IndeterminateWrites,
+  type TtlDeadline,
+} from './indeterminate-writes.ts'
 import { ObservedValues } from './observed-values.ts'
 import type { ClientHistory, ClientOperation, KnownChange } from './v2-history.ts'
 import {
   extractObservations,
+  findDifferentKey,
   findWrittenValue,
   formatV2Response,
   parseRemainingTtl,
@@ -74,7 +79,7 @@ export function checkV2Linearizability(
 ): LinearizabilityResult {
   const plan = prepareSearch(history)
   const early = findRealTimeViolation(plan) ?? findWrongWatchEvent(history.operations, plan)
-  return early ?? search(plan, maxSteps)
+  return early ?? new Search(plan).run(maxSteps)
 }
 
 /** A request whose response gives its store index. */
@@ -88,16 +93,10 @@ interface CompletedRequest {
   readonly ttlSeconds: number
 }
 
-/** A write that may or may not have taken effect. */
-interface IndeterminateWrite {
-  readonly operation: ClientOperation
-  readonly parsed: V2ModelRequest
-}
-
 interface SearchInput {
   /** In the order in which they took effect. */
   readonly completed: readonly CompletedRequest[]
-  readonly indeterminate: readonly IndeterminateWrite[]
+  readonly indeterminate: IndeterminateWrites
   /** For each position in `completed`: the earliest response time from that position onwards. */
   readonly endedBy: readonly number[]
   readonly changes: ClientHistory['changes']
@@ -109,14 +108,14 @@ interface SearchInput {
 function prepareSearch(history: ClientHistory): SearchInput {
   const { operations, changes, isV04 = false, disturbances } = history
   let completed: CompletedRequest[] = []
-  const indeterminate: IndeterminateWrite[] = []
+  const writes: Pick<CompletedRequest, 'operation' | 'parsed'>[] = []
   for (const operation of operations) {
     const parsed = parseV2Operation(operation, isV04)
     if (parsed === undefined) continue
     const { outcome } = operation
     const isRead = parsed.request.method === 'GET'
     if (outcome.kind === 'unknown') {
-      if (!isRead) indeterminate.push({ operation, parsed })
+      if (!isRead) writes.push({ operation, parsed })
       continue
     }
     const { index, status, body } = outcome
@@ -131,10 +130,15 @@ function prepareSearch(history: ClientHistory): SearchInput {
     endedBy.push(Math.min(operation.endedAt, endedBy[endedBy.length - 1] ?? Infinity))
   }
   const shown = completed.flatMap(({ response }) => extractObservations(response))
-  const written = [...completed, ...indeterminate].flatMap(
-    ({ parsed }) => findWrittenValue(parsed) ?? [],
-  )
+  const written = [...completed, ...writes].flatMap(({ parsed }) => findWrittenValue(parsed) ?? [])
   const observed = new ObservedValues(shown, written)
+  const indeterminate = new IndeterminateWrites(writes, {
+    values: [
+      ...shown.map(({ value }) => value),
+      ...[...completed, ...writes].map(({ parsed }) => parsed.request.prevValue),
+    ],
+    deadlines: listTtlDeadlines(completed, changes),
+  })
   return {
     completed,
     indeterminate,
@@ -144,6 +148,26 @@ function prepareSearch(history: ClientHistory): SearchInput {
     isV04,
     disturbances,
   }
+}
+
+/**
+ * Returns every time with which the search compares the end of an indeterminate write's TTL: the
+ * expiries, and the remaining TTLs that reads returned. The response to a write has its own TTL.
+ */
+function listTtlDeadlines(
+  completed: readonly CompletedRequest[],
+  changes: ClientHistory['changes'],
+): TtlDeadline[] {
+  const expiries = [...changes.values()].filter(({ action }) => action === 'expire')
+  const reads = completed.filter(({ parsed }) => parsed.request.method === 'GET')
+  return [
+    ...expiries.map(({ key, at = Infinity }) => ({ key, at })),
+    ...reads.flatMap(({ operation, response, ttlSeconds }) =>
+      'errorCode' in response || !response.node?.expires
+        ? []
+        : { key: response.node.key, at: operation.endedAt + seconds(ttlSeconds) },
+    ),
+  ]
 }
 
 /**
@@ -220,84 +244,130 @@ interface Branch {
   readonly store: V2Model
   /** Position of the next completed request. */
   next: number
-  /** Positions of the indeterminate writes that took effect. */
-  readonly used: readonly number[]
+  /** The indeterminate writes that took effect. */
+  readonly used: ReadonlySet<IndeterminateWrite>
 }
 
-function search(plan: SearchInput, maxSteps: number): LinearizabilityResult {
-  const work = new Search(plan)
-  while (work.branches.length > 0) {
-    if (work.steps > maxSteps) return { kind: 'unknown', steps: work.steps }
-    const branch = work.branches.pop()
-    if (branch !== undefined && work.follow(branch)) {
-      return { kind: 'linearizable', operations: plan.completed.length }
-    }
-  }
-  const { message, operation, data } = work.furthest
-  return { kind: 'violated', message, operation, data }
+/** A change that no response accounts for, with a branch for each write that may have made it. */
+interface Fork {
+  readonly group: string
+  /** The state of the group before the change. */
+  readonly state: string
+  readonly untried: Iterator<Branch, undefined>
 }
 
+interface Failure {
+  /** The group of keys whose choices led to the failure. */
+  readonly group: string
+  /** The number of requests and changes that the branch had applied. */
+  readonly progress: number
+  readonly message: string
+  readonly operation: string
+  readonly data: ViolationData
+}
+
+/**
+ * A depth-first search with backjumping. Groups of keys are independent (see
+ * `IndeterminateWrites.groupOf`), so a failure revises only the choices in its own group, and the
+ * costs of the groups add up instead of multiplying.
+ */
 class Search {
-  readonly branches: Branch[]
-  steps = 0
-  /** The failure of the branch that got furthest. */
-  furthest = { position: -1, message: '', operation: '', data: {} as ViolationData }
-  private readonly seen = new Set<string>()
+  private steps = 0
+  /** The forks on the way to the current branch. */
+  private readonly forks: Fork[] = []
+  /** The states of the forks whose branches have all failed. */
+  private readonly deadEnds = new Set<string>()
+  /** For each group, the failure of the branch that got furthest. */
+  private readonly furthest = new Map<string, Failure>()
   private readonly plan: SearchInput
 
   constructor(plan: SearchInput) {
     this.plan = plan
-    this.branches = [{ store: createV2Model(plan.isV04 ? 1 : 20), next: 0, used: [] }]
   }
 
-  /** Advances a branch until it fails or forks. Returns true if it linearizes the whole history. */
-  follow(branch: Branch): boolean {
-    const { store } = branch
+  run(maxSteps: number): LinearizabilityResult {
+    const { completed, isV04 } = this.plan
+    let branch: Branch = { store: createV2Model(isV04 ? 1 : 20), next: 0, used: new Set() }
+    while (this.steps <= maxSteps) {
+      const failure = this.follow(branch)
+      if (failure === undefined) return { kind: 'linearizable', operations: completed.length }
+      const { group, progress } = failure
+      const earlier = this.furthest.get(group)
+      const furthest = earlier !== undefined && earlier.progress >= progress ? earlier : failure
+      this.furthest.set(group, furthest)
+      const alternative = this.backjump(group)
+      if (alternative === undefined) {
+        const { message, operation, data } = furthest
+        return { kind: 'violated', message, operation, data }
+      }
+      branch = alternative
+    }
+    return { kind: 'unknown', steps: this.steps }
+  }
+
+  /** Returns the next branch of the latest fork in `group` that has one, and drops later forks. */
+  private backjump(group: string): Branch | undefined {
+    for (let fork = this.forks.at(-1); fork !== undefined; fork = this.forks.at(-1)) {
+      if (fork.group === group) {
+        const branch = fork.untried.next().value
+        if (branch !== undefined) return branch
+        this.deadEnds.add(fork.state)
+      }
+      this.forks.pop()
+    }
+    return undefined
+  }
+
+  /** Advances a branch until it fails. Returns undefined if it linearizes the whole history. */
+  private follow(branch: Branch): Failure | undefined {
     for (;;) {
       const completed = this.plan.completed[branch.next]
-      if (completed === undefined) return true
-      const isNext = completed.index === store.index + Number(completed.isChange)
-      if (isNext) {
-        if (!this.matchesModel(branch, completed)) return false
-        branch.next += 1
-      } else if (completed.index <= store.index) {
-        const message = `${formatOperation(completed.operation)} wrote index ${completed.index}, which another request also wrote.`
-        return this.fail(branch, completed, message, {})
-      } else if (!this.fillGap(branch, completed)) return false
+      if (completed === undefined) return undefined
+      const hasGap = completed.index > branch.store.index + Number(completed.isChange)
+      const failure = hasGap ? this.fillGap(branch, completed) : this.replay(branch, completed)
+      if (failure !== undefined) return failure
+      if (!hasGap) branch.next += 1
     }
   }
 
-  private matchesModel(branch: Branch, completed: CompletedRequest): boolean {
+  /** Applies a completed request, and compares its response with the model's. */
+  private replay(branch: Branch, completed: CompletedRequest): Failure | undefined {
     this.steps += 1
     const { store } = branch
-    const { operation, parsed, index } = completed
+    const { operation, parsed, index, isChange, response } = completed
+    if (index < store.index + Number(isChange)) {
+      const message = `${formatOperation(operation)} wrote index ${index}, which another request also wrote.`
+      return this.fail(branch, completed, parsed.request.key, message, {})
+    }
     const overdue = this.findOverdueKey(store, completed)
     if (overdue !== undefined) {
       const message = `${overdue} had not expired when ${formatOperation(operation)} took effect, long after its TTL.`
-      return this.fail(branch, completed, message, { keys: [overdue] })
+      return this.fail(branch, completed, overdue, message)
     }
-    const expected = formatV2Response(executeV2(store, parsed.request), parsed.isSilent)
-    const actual = formatV2Response(completed.response)
-    if (expected === actual && store.index === index) return this.matchesTtl(branch, completed)
+    const result = executeV2(store, parsed.request)
+    const expected = formatV2Response(result, parsed.isSilent)
+    const actual = formatV2Response(response)
+    if (expected === actual && store.index === index) return this.checkTtl(branch, completed)
+    const key = findDifferentKey(result, response) ?? parsed.request.key
     const message = `${formatOperation(operation)} returned ${actual} at index ${index}, but the model returns ${expected}.`
-    return this.fail(branch, completed, message, { index })
+    return this.fail(branch, completed, key, message, { index })
   }
 
   /**
-   * Returns true if the remaining TTL in a response is possible. etcd computes it at some time
-   * during the request, and rounds it up.
+   * Checks that the remaining TTL in a response is possible. etcd computes it at some time during
+   * the request, and rounds it up.
    */
-  private matchesTtl(branch: Branch, completed: CompletedRequest): boolean {
+  private checkTtl(branch: Branch, completed: CompletedRequest): Failure | undefined {
     const { operation, response, ttlSeconds } = completed
-    if (this.plan.disturbances === undefined || 'errorCode' in response) return true
+    if (this.plan.disturbances === undefined || 'errorCode' in response) return undefined
     const key = response.node?.key ?? ''
     const ttl = branch.store.nodes.get(key)?.ttl
-    if (ttl === undefined) return true
+    if (ttl === undefined) return undefined
     const least = Math.ceil((ttl.earliestAt - operation.endedAt) / seconds(1))
     const most = Math.ceil((ttl.latestAt - operation.calledAt) / seconds(1))
-    if (ttlSeconds >= least && ttlSeconds <= most) return true
+    if (ttlSeconds >= least && ttlSeconds <= most) return undefined
     const message = `${formatOperation(operation)} returned a TTL of ${ttlSeconds} s, but ${key} had ${least} to ${most} s left.`
-    return this.fail(branch, completed, message, { keys: [key] })
+    return this.fail(branch, completed, key, message)
   }
 
   /**
@@ -316,101 +386,65 @@ class Search {
   }
 
   /**
-   * Applies the next change, which no response accounts for. Returns false if the branch fails or
-   * forks.
+   * Applies the next change, which no response accounts for. If that takes an indeterminate write,
+   * the branch itself fails, and leaves a fork from which the search continues.
    */
-  private fillGap(branch: Branch, completed: CompletedRequest): boolean {
-    const { store } = branch
-    const { changes } = this.plan
-    if (changes === null) return this.forkOnUnknownChange(branch)
+  private fillGap(branch: Branch, completed: CompletedRequest): Failure | undefined {
+    const { store, used } = branch
+    const { changes, disturbances, indeterminate } = this.plan
     const change = changes.get(store.index + 1)
     if (change === undefined) {
       store.index += 1
-      return true
+      return undefined
     }
-    const ttl = change.action === 'expire' ? expireKey(store, change.key) : undefined
+    const { action, key, at = Infinity } = change
+    const ttl = action === 'expire' ? expireKey(store, key) : undefined
     if (ttl !== undefined) {
-      const earlyUs = this.plan.disturbances ? ttl.earliestAt - (change.at ?? Infinity) : 0
-      const message = `${change.key} expired at least ${earlyUs} us before its TTL had elapsed.`
-      return earlyUs <= 0 || this.fail(branch, completed, message, { keys: [change.key] })
+      if (disturbances === undefined || ttl.earliestAt <= at) return undefined
+      const message = `${key} expired at least ${ttl.earliestAt - at} us before its TTL had elapsed.`
+      return this.fail(branch, completed, key, message)
     }
-    if (this.checkVisited(branch)) return false
-    const before = this.branches.length
-    if (change.action !== 'expire') this.forkOnIndeterminate(branch, change)
-    if (this.branches.length > before) return false
-    const { action, key } = change
+    const group = indeterminate.groupOf(key)
+    const state = indeterminate.describeGroup(group, store, used)
+    if (action !== 'expire' && !this.deadEnds.has(state))
+      this.forks.push({ group, state, untried: this.explainChange(branch, change) })
     const message = `No request accounts for the change at index ${store.index + 1} (${action} ${key}).`
-    return this.fail(branch, completed, message, { keys: [key] })
+    return this.fail(branch, completed, key, message)
   }
 
-  /** Marks the state as visited. Returns true if another branch has already reached it. */
-  private checkVisited({ store, next, used }: Branch): boolean {
-    const taken = [...used].sort((a, b) => a - b).join()
-    const state = `${next} ${store.index} ${JSON.stringify([...store.nodes])} ${taken}`
-    if (this.seen.has(state)) return true
-    this.seen.add(state)
-    return false
-  }
-
-  /**
-   * Without recorded store changes, forks on every possibility: a write, a TTL expiry, or an
-   * internal change.
-   */
-  private forkOnUnknownChange(branch: Branch): false {
-    const { store, next, used } = branch
-    if (this.checkVisited(branch)) return false
-    this.steps += 1
-    const unseen = cloneV2Model(store)
-    unseen.index += 1
-    // Branches are a stack. Before the first response an internal change is most likely, so it is
-    // pushed last.
-    if (next > 0) this.branches.push({ store: unseen, next, used })
-    for (const [key, { ttl }] of store.nodes) {
-      if (ttl === undefined) continue
-      const copy = cloneV2Model(store)
-      expireKey(copy, key)
-      this.branches.push({ store: copy, next, used })
-    }
-    this.forkOnIndeterminate(branch, null)
-    if (next === 0) this.branches.push({ store: unseen, next, used })
-    return false
-  }
-
-  private forkOnIndeterminate({ store, next, used }: Branch, change: KnownChange | null): void {
+  /** Yields a branch for each indeterminate write that can make the next change. */
+  private *explainChange(
+    { store, next, used }: Branch,
+    change: KnownChange,
+  ): Iterator<Branch, undefined> {
     const { endedBy, indeterminate, observed } = this.plan
-    const by = Math.min(endedBy[next] ?? Infinity, change?.at ?? Infinity)
+    const by = Math.min(endedBy[next] ?? Infinity, change.at ?? Infinity)
     const at = store.index + 1
-    const tried = new Set<string>()
-    for (const [position, { operation, parsed }] of indeterminate.entries()) {
-      if (operation.calledAt > by || used.includes(position)) continue
-      const value = findWrittenValue(parsed)
-      if (change !== null && !change.key.startsWith(parsed.request.key)) continue
+    for (const write of indeterminate.candidatesFor(change.key, by, used)) {
+      const value = findWrittenValue(write.parsed)
       if (value !== undefined && observed.isWrittenElsewhere({ ...value, at })) continue
-      // Among identical requests, the earliest can stand in for any other.
-      const { method, url, body } = operation
-      const same = `${method} ${pathOf(url)} ${body}`
-      if (tried.has(same)) continue
-      tried.add(same)
       this.steps += 1
       const copy = cloneV2Model(store)
-      const result = executeV2(copy, parsed.request)
-      if ('errorCode' in result || result.node === undefined) continue
-      const { action, node } = result
-      if (change !== null && (action !== change.action || node.key !== change.key)) continue
-      if (!observed.isConsistent(at, valuesWrittenTo(node))) continue
-      this.branches.push({ store: copy, next, used: [...used, position] })
+      const result = executeV2(copy, write.parsed.request)
+      if ('errorCode' in result || result.node?.key !== change.key) continue
+      if (
+        result.action === change.action &&
+        observed.isConsistent(at, valuesWrittenTo(result.node))
+      )
+        yield { store: copy, next, used: new Set(used).add(write) }
     }
   }
 
+  /** @param key The key whose state in the branch contradicts the history. */
   private fail(
-    { next }: Branch,
+    { store, next }: Branch,
     { operation }: CompletedRequest,
+    key: string,
     message: string,
-    data: ViolationData,
-  ): false {
-    if (next > this.furthest.position)
-      this.furthest = { position: next, message, operation: operation.id, data }
-    return false
+    data: ViolationData = { keys: [key] },
+  ): Failure {
+    const group = this.plan.indeterminate.groupOf(key)
+    return { group, progress: next + store.index, message, operation: operation.id, data }
   }
 }
 

@@ -51,9 +51,9 @@ export interface ClientHistory {
   readonly operations: readonly ClientOperation[]
   /**
    * The store changes that members reported, by index. Missing indexes are internal changes that
-   * clients cannot see. If null, the checker must guess every unknown outcome.
+   * clients cannot see.
    */
-  readonly changes: ReadonlyMap<number, KnownChange> | null
+  readonly changes: ReadonlyMap<number, KnownChange>
   /** True for etcd 0.4, whose API differs in a few details. Default: false. */
   readonly isV04?: boolean
   /**

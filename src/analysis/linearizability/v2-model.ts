@@ -126,6 +126,20 @@ export function formatV2Response(response: V2Response, isSilent = false): string
   ].join(' ')
 }
 
+/** Returns the key of the deepest node that two directory listings show differently, if any. */
+export function findDifferentKey(a: V2Response, b: V2Response): string | undefined {
+  return 'errorCode' in a || 'errorCode' in b ? undefined : findDifferentChild(a.node, b.node)
+}
+
+function findDifferentChild(a: V2Node | undefined, b: V2Node | undefined): string | undefined {
+  for (const child of a?.nodes ?? []) {
+    const other = b?.nodes.find(({ key }) => key === child.key)
+    if (JSON.stringify(child) !== JSON.stringify(other))
+      return findDifferentChild(child, other) ?? child.key
+  }
+  return undefined
+}
+
 /** Returns every value in a response, with the index that wrote it. */
 export function extractObservations(response: V2Response): readonly Observation[] {
   return 'errorCode' in response ? [] : [response.node, response.prevNode].flatMap(valuesBelow)
@@ -138,11 +152,12 @@ function valuesBelow(node: V2Node | undefined): readonly Observation[] {
 
 /**
  * Returns the key and value that a request writes, or undefined if it writes none. The value is
- * null for a TTL refresh.
+ * null for a TTL refresh. A request with `dir=true` counts, because an update of a file
+ * ignores `dir`.
  */
 export function findWrittenValue({ request }: V2ModelRequest): Omit<Observation, 'at'> | undefined {
-  const { method, key, value, refresh, dir } = request
-  if (dir || (method !== 'PUT' && method !== 'POST')) return undefined
+  const { method, key, value, refresh } = request
+  if (method !== 'PUT' && method !== 'POST') return undefined
   return {
     key: method === 'POST' ? `${key}/` : stripInOrderSuffix(key),
     value: refresh ? null : value,

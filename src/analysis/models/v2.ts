@@ -81,7 +81,7 @@ const DIRECTORY_NOT_EMPTY = { errorCode: 108 }
 const asPrefix = (key: string): string => (key === '/' ? key : `${key}/`)
 
 /** Returns the directories above a key, except the root. */
-const ancestorsOf = (key: string): readonly string[] =>
+export const ancestorsOf = (key: string): readonly string[] =>
   [...key.matchAll(/(?<!^)\//g)].map(({ index }) => key.slice(0, index))
 
 const descendantsOf = ({ nodes }: V2Model, key: string): string[] =>

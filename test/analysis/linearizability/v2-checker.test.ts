@@ -26,7 +26,7 @@ type Line = readonly [
  */
 function historyOf(
   lines: readonly Line[],
-  changes: readonly (readonly [number, KnownChange])[] | null = null,
+  changes: readonly (readonly [number, KnownChange])[] = [],
 ): ClientHistory {
   const operations = lines.map(
     ([calledAt, endedAt, request, response], position): ClientOperation => {
@@ -39,7 +39,7 @@ function historyOf(
       return { ...call, endedAt, outcome: { kind: 'responded', status, index, body: text } }
     },
   )
-  return { operations, changes: changes === null ? null : new Map(changes) }
+  return { operations, changes: new Map(changes) }
 }
 
 const node = (value: string, modifiedIndex: number) =>
@@ -59,8 +59,13 @@ const SET_WITH_TTL = [
 ] as const
 
 const READ = 'GET /a?quorum=true'
+const SET_A: KnownChange = { action: 'set', key: '/a' }
 
-test.each<readonly [string, readonly Line[]]>([
+/** Numbers the changes from index 1. */
+const inOrder = (changes: readonly KnownChange[]) =>
+  changes.map((change, position) => [position + 1, change] as const)
+
+test.each<[string, readonly Line[], (readonly KnownChange[])?]>([
   ['there are no requests', []],
   [
     'two write at once and a third reads the later one',
@@ -76,6 +81,7 @@ test.each<readonly [string, readonly Line[]]>([
       [0, 0, 'PUT /a value=x', null],
       [20, 30, READ, got('x', 1)],
     ],
+    [SET_A],
   ],
   [
     'a write without a response never took effect',
@@ -91,6 +97,7 @@ test.each<readonly [string, readonly Line[]]>([
       [20, 30, READ, missing(0)],
       [40, 50, READ, got('x', 1)],
     ],
+    [SET_A],
   ],
   [
     'a key expired',
@@ -98,6 +105,47 @@ test.each<readonly [string, readonly Line[]]>([
       [0, 10, 'PUT /a value=x&ttl=1', SET_WITH_TTL],
       [5000, 5010, READ, missing(2)],
     ],
+    [SET_A, { action: 'expire', key: '/a' }],
+  ],
+  [
+    'the earlier of two identical writes must be the one that expired',
+    [
+      [0, 0, 'PUT /a value=x&ttl=1', null],
+      [ms(500), 0, 'PUT /a value=x&ttl=1', null],
+      [ms(1200), ms(1201), READ, missing(3)],
+    ],
+    [SET_A, SET_A, { action: 'expire', key: '/a', at: ms(1100) }],
+  ],
+  [
+    'the earlier of two identical writes must be the one whose TTL a read returns',
+    [
+      [0, 0, 'PUT /a value=x&ttl=1', null],
+      [ms(500), 0, 'PUT /a value=x&ttl=1', null],
+      [ms(1200), ms(1201), READ, [2, got('x', 2)[1].replace('"value"', '"expiration":"","value"')]],
+    ],
+    [SET_A, SET_A],
+  ],
+  [
+    'the earlier of two identical POST requests must be the one whose key expired',
+    [
+      [0, 0, 'POST /q value=x&ttl=1', null],
+      [ms(500), 0, 'POST /q value=x&ttl=1', null],
+      [ms(1200), ms(1201), READ, missing(3)],
+    ],
+    [
+      { action: 'create', key: '/q/00000000000000000001' },
+      { action: 'create', key: '/q/00000000000000000002' },
+      { action: 'expire', key: '/q/00000000000000000002', at: ms(1100) },
+    ],
+  ],
+  [
+    'an update with dir=true writes the empty value again',
+    [
+      [0, 0, 'PUT /a value=', null],
+      [0, 0, 'PUT /a dir=true&prevExist=true', null],
+      [20, 30, READ, [2, got('', 2)[1].replace('"createdIndex":2', '"createdIndex":1')]],
+    ],
+    [SET_A, { action: 'update', key: '/a' }],
   ],
   [
     'a non-quorum read is stale',
@@ -107,10 +155,12 @@ test.each<readonly [string, readonly Line[]]>([
       [40, 50, 'GET /a', got('x', 1)],
     ],
   ],
-])('a history is linearizable where %s', (_, lines) => {
+])('a history is linearizable where %s', (_, lines, changes = []) => {
   const expected = { kind: 'linearizable', operations: lines.filter((line) => line[3]).length }
+  const history = historyOf(lines, inOrder(changes))
+  const disturbances = lines.map(([calledAt]) => calledAt)
 
-  expect(checkV2Linearizability(historyOf(lines))).toEqual(expected)
+  expect(checkV2Linearizability({ ...history, disturbances })).toEqual(expected)
 })
 
 test.each<readonly [string, readonly Line[], string]>([
@@ -244,11 +294,38 @@ test('places a quorum read of etcd 0.4, which reports the index of its key', () 
   expect(check([20, 30, 'PUT /a value=y', set('y', 2, ['x', 1])])).toBe('violated')
 })
 
-test('returns unknown when the search exceeds maxSteps', () => {
-  const writes = Array.from({ length: 20 }, (_, n): Line => [0, 0, `PUT /a value=${n}`, null])
-  const lines: readonly Line[] = [...writes, [20, 30, READ, got('never written', 15, 15)]]
+describe('after 120 writes to six keys time out, and half of them take effect', () => {
+  const keys = [...'abcdef'].map((name) => `/${name}`)
+  const rounds = (count: number) => Array.from({ length: count }, () => keys).flat()
+  // Only the first write to each key has a TTL, and it must be the last to take effect.
+  const writes = rounds(20).map(
+    (key, n): Line => [n, 0, `PUT ${key} value=v${n}${n < keys.length ? '&ttl=1' : ''}`, null],
+  )
+  const check = (lastExpiryAt: number, maxSteps: number) => {
+    const changes = inOrder([
+      ...rounds(10).map((key) => ({ action: 'set', key })),
+      ...keys.map((key) => ({
+        action: 'expire',
+        key,
+        at: key === '/f' ? lastExpiryAt : seconds(2),
+      })),
+    ])
+    const read: Line = [seconds(3), seconds(3), READ, missing(changes.length)]
+    const history = { ...historyOf([...writes, read], changes), disturbances: [] }
+    return checkV2Linearizability(history, { maxSteps })
+  }
 
-  expect(checkV2Linearizability(historyOf(lines), { maxSteps: 1000 }).kind).toBe('unknown')
+  test('finds the order in few steps', () => {
+    expect(check(seconds(2), 10_000).kind).toBe('linearizable')
+  })
+
+  test('finds in few steps that no order explains an early expiry', () => {
+    expect(check(ms(900), 10_000)).toMatchObject({ kind: 'violated', data: { keys: ['/f'] } })
+  })
+
+  test('returns unknown when the search exceeds maxSteps', () => {
+    expect(check(seconds(2), 100).kind).toBe('unknown')
+  })
 })
 
 /**
