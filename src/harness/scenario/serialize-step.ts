@@ -1,9 +1,12 @@
 import { formatDuration } from '../../base/text/duration.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { canFail, isFault, isRequestAction } from '../../world/runtime/action-properties.ts'
+import { renameMachines } from '../../world/runtime/pattern.ts'
+import { renameHosts } from '../../world/runtime/role-aliases.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
 import { namesDefinedBy } from './parse-steps.ts'
-import { serializeTrigger } from './resolve/triggers.ts'
+import { nameRoles } from './resolve/steps.ts'
+import { nameRoleInTrigger, serializeTrigger } from './resolve/triggers.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
 import type { SerializeContext } from './steps/define-step.ts'
@@ -22,10 +25,16 @@ export function serializeStep(
   step: ScenarioStep,
   index = 0,
 ): readonly StepInput[] {
-  const { at, actions, check } = step
-  const time = formatDuration(at)
-  const written = restoreWrittenStep(step, index)
-  if (written !== undefined) return [{ at: time, ...written }]
+  const at = formatDuration(step.at)
+  const whole = restoreWrittenStep(step, index) ?? restoreRoles(context, step, index)
+  const items = whole === undefined ? serializeActions(context, step) : [whole]
+  return items.map((item) => ({ at, ...item }))
+}
+
+function serializeActions(
+  context: SerializeContext,
+  { actions, check }: ScenarioStep,
+): readonly UntimedStep[] {
   const items = actions.map((outer) => {
     const action = withoutTrigger(outer)
     return {
@@ -35,7 +44,7 @@ export function serializeStep(
       ...(check === undefined && canFail(action) ? { 'allow-failure': true } : {}),
     } as const
   })
-  return (mergeByMachine(actions, items) ?? items).map((item) => ({ at: time, ...item }))
+  return mergeByMachine(actions, items) ?? items
 }
 
 /** A step without its time. */
@@ -58,6 +67,57 @@ function restoreWrittenStep(
   const generated = actions.flatMap(namesDefinedBy).filter((name) => name.includes(defaultName))
   if (generated.length === 0 || defaultName === `step-${index + 1}`) return step
   return generated.includes(defaultName) ? { ...step, as: defaultName } : undefined
+}
+
+/**
+ * Returns a step that selects machines by role as one item, such as `crash: leader`. Returns
+ * undefined if parsing that item would generate other aliases, which are part of the trace. The
+ * `select` actions then become steps of their own.
+ */
+function restoreRoles(
+  context: SerializeContext,
+  step: ScenarioStep,
+  index: number,
+): UntimedStep | undefined {
+  const selects = step.actions.map(withoutTrigger).filter((action) => action.kind === 'select')
+  const others = step.actions.slice(selects.length)
+  if (selects.length === 0 || others.length === 0) return undefined
+  const used = new Set<string>()
+  const toRole = (name: string): string => {
+    used.add(name)
+    return selects.find((select) => select.name === name)?.role ?? name
+  }
+  const actions = others.map((action) => renameAliases(action, toRole))
+  const [item, ...rest] = serializeActions(context, { ...step, actions })
+  if (item === undefined || rest.length > 0) return undefined
+
+  // The roles in `when` are selected at once, and the others when the trigger fires.
+  const inWhen = item.when === undefined ? [] : selects.filter((one) => step.actions.includes(one))
+  const inAction = selects.slice(inWhen.length)
+  const defaultName = `step-${index + 1}`
+  const keepsAliases = (as: string | undefined): boolean => {
+    const roles = inAction.map(({ role }) => role)
+    const aliases = [
+      ...inWhen.map(({ role }) => nameRoleInTrigger(role, defaultName)),
+      ...nameRoles(roles, actions.map(withoutTrigger), { as, name: as ?? defaultName }).values(),
+    ]
+    return selects.every(({ name }, position) => used.has(name) && name === aliases[position])
+  }
+  if (keepsAliases(item.as?.toString())) return item
+  // An action that is neither a fault nor a request does not keep its `as`. Only the alias does.
+  const as = inAction[0]?.name
+  const isUnnamed = item.as === undefined && !actions.map(withoutTrigger).some(isFault)
+  return isUnnamed && keepsAliases(as) ? { ...item, as } : undefined
+}
+
+function renameAliases(action: Action, rename: (name: string) => string): Action {
+  if (action.kind !== 'trigger') {
+    return renameHosts(action, (name) =>
+      rename(name) === name ? undefined : { name: rename(name), ip: rename(name) },
+    )
+  }
+  const when = action.when.map((pattern) => renameMachines(pattern, rename))
+  return { ...action, when, action: renameAliases(action.action, rename) }
 }
 
 /** Returns the `as` and `duration` keys of an action. */

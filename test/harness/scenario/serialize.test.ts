@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { builtinScenarios } from '../../../src/package.ts'
@@ -10,6 +11,35 @@ describe('serializeScenario', () => {
     const scenario = loadScenario(`scenarios/${name}.yaml`)
 
     expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
+  })
+
+  const withSteps = (...steps: readonly string[]) =>
+    parseScenario(
+      `{ etcd-version: "3.6", cluster: 3, duration: 9s, steps: [{ ${steps.join(' }, { ')} }] }`,
+      { file: 'roles.yaml', read: () => undefined },
+    )
+
+  test.each([
+    'etcdctl: { run: put a b, to: leader, from: operator }, as: write',
+    'etcdctl: { run: move-leader $follower, to: leader }',
+    'put: { key: a, value: b, to: leader }',
+    'crash: leader',
+    'crash: leader, as: old',
+    'crash: [leader, m2], duration: 1s',
+    'reboot: leader, as: old',
+    'partition: [[leader], [followers]], as: split',
+    'when: { kind: raft.appended, machine: leader }, pause: follower',
+  ])('keeps a step with a role in one piece: %s', (step) => {
+    const scenario = withSteps(`at: 5s, ${step}`)
+
+    expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
+  })
+
+  test('keeps the alias of a role when its step gets another index', () => {
+    const scenario = withSteps('at: 6s, crash: leader', 'at: 5s, pause: follower')
+    const actionsOf = ({ steps }: typeof scenario) => steps.flatMap(({ actions }) => actions)
+
+    expect(actionsOf(roundTrip(scenario))).toEqual(actionsOf(scenario))
   })
 
   longTest('moves thousands of steps to a steps file', () => {

@@ -262,23 +262,35 @@ function validateSingleRequest(
   }
 }
 
+interface StepNames {
+  readonly as: string | undefined
+  /** The value of `as`, or else the default name, such as `step-3`. */
+  readonly name: string
+}
+
 /**
- * Prepends a `select` action for each role that the step uses. The step's `as` becomes an alias for
- * the selected machine, unless the step is a request, in which case `as` names the response.
+ * Returns an alias for each role that a step uses. The step's `as` becomes the alias of the first
+ * role, unless the step is a request, in which case `as` names the response.
  */
+export function nameRoles(
+  roles: readonly MachineRole[],
+  actions: readonly Action[],
+  { as, name }: StepNames,
+): ReadonlyMap<MachineRole, string> {
+  const alias = actions.some(isRequestAction) ? undefined : as
+  return new Map(
+    roles.map((role, index) => [role, (index === 0 ? alias : undefined) ?? `${role}-${name}`]),
+  )
+}
+
+/** Prepends a `select` action for each role that the step uses. */
 function withRoleSelection(
   { roles }: ResolveContext,
   actions: readonly Action[],
-  { as, name }: { readonly as: string | undefined; readonly name: string },
+  stepNames: StepNames,
 ): readonly Action[] {
   if (roles === null || roles.used.size === 0) return actions
-  const alias = actions.some(isRequestAction) ? undefined : as
-  const names = new Map(
-    [...roles.used].map((role, index) => [
-      role,
-      (index === 0 ? alias : undefined) ?? `${role}-${name}`,
-    ]),
-  )
+  const names = nameRoles([...roles.used], actions, stepNames)
   roles.used.clear()
   for (const [role, selected] of names) declareAlias(roles, selected, role)
   const renameRole = (type: string) => {

@@ -19,6 +19,9 @@ interface TriggeredStep {
   readonly vocabulary: Vocabulary
 }
 
+/** Returns the alias of a role in the `when` of the step with the default name `step`. */
+export const nameRoleInTrigger = (role: string, step: string): string => `${role}-when-${step}`
+
 /**
  * Wraps each action of a step in a trigger if the step has `when`. A role in `when` is selected
  * when the step begins to wait.
@@ -39,7 +42,7 @@ export function resolveTrigger(
   }
   const roles = createRoleScope(context.roles?.aliases)
   for (const alias of [EVENT_MACHINE, EVENT_PEER]) roles.aliases.delete(alias)
-  const aliasOf = (role: string): string => `${role}-when-${name}`
+  const aliasOf = (role: string): string => nameRoleInTrigger(role, name)
   const resolvePattern = (at: DocumentPath, pattern: PatternShape): EventPattern =>
     renameMachines(
       resolveEventPattern({ ...context, roles }, at, pattern, vocabulary),
