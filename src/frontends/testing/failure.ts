@@ -212,7 +212,11 @@ function formatFailureReport(
     const file = usesCustomCode(run) ? trace : writeScenario(failed, options)
     lines.push(`Open in the browser: npx etcdsim playground ${trace}`)
     const label = isTestAssertion ? "The cluster's side, without the test's code" : 'Full run'
-    lines.push(`${label}: npx etcdsim walk ${file}`)
+    // Only the trace has the applications' log, which says who sent each request.
+    if (hasApps) {
+      lines.push(`Every call and log line: npx etcdsim walk ${trace}`)
+      if (file !== trace) lines.push(`${label}: npx etcdsim run ${file}`)
+    } else lines.push(`${label}: npx etcdsim walk ${file}`)
     lines.push(`Rerun the test in this world: ${rerun}`)
   } catch (thrown) {
     lines.push(`Could not save the run: ${errorMessage(thrown)}`)
@@ -336,7 +340,8 @@ function writeTrace(failed: FailedRun, options: SaveOptions, error: TestError | 
   ]
   // Use `Object.assign`: spreading `result` would run the getter that computes its diagnoses.
   const saved = Object.assign(result, { scenario, failures })
-  const lines = serializeTrace(saved, { version: packageVersion(), applicationLog: timeline.rows })
+  const applicationLog = timeline.list(run.trace)
+  const lines = serializeTrace(saved, { version: packageVersion(), applicationLog })
   return writeOutput(`${baseName}.ndjson`, `${[...lines].join('\n')}\n`)
 }
 

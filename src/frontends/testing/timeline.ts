@@ -78,13 +78,15 @@ export class Timeline {
     this.hash = foldNumber(hashText(host, this.hash), this.clock.now)
   }
 
-  /**
-   * Formats the rows that best explain a failure or, with `isComplete`, all of them unabridged.
-   * @param trace The run's events, which show the unanswered writes that took effect.
-   */
-  format(isComplete: boolean, trace: Iterable<TraceRecord>): readonly string[] {
+  /** Returns all rows, with the unanswered writes that took effect according to the run's events. */
+  list(trace: Iterable<TraceRecord>): readonly TimelineRow[] {
     const writes = this.writes.listApplied(trace).map((row) => ({ ...row, kind: 'write' as const }))
-    const all = [...writes, ...this.rows].sort((a, b) => a.at - b.at)
+    return [...writes, ...this.rows].sort((a, b) => a.at - b.at)
+  }
+
+  /** Formats the rows that best explain a failure or, with `isComplete`, all of them unabridged. */
+  format(isComplete: boolean, trace: Iterable<TraceRecord>): readonly string[] {
+    const all = this.list(trace)
     const rows = isComplete ? all : collapseRepeatedCalls(all.filter((row) => !isStackFrame(row)))
     // The test's own clients run on `operator`, and must not displace the calls of applications.
     const left = { operator: { ...MAX_SHOWN_ROWS }, others: { ...MAX_SHOWN_ROWS } }

@@ -3,8 +3,8 @@ import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import { Checker } from '../../analysis/invariants/checker.ts'
 import { INVARIANT_NAMES, startChecks } from '../../analysis/invariants/registry.ts'
 import { bindNarration, type NarrationStep } from '../../analysis/render/narration.ts'
+import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
 import { throwIssue } from '../../base/errors.ts'
-import type { SimTime } from '../../base/time.ts'
 import { ETCD_VERSIONS } from '../../base/version.ts'
 import type { WorldConfig } from '../../world/runtime/config.ts'
 import { hashEvents, type TraceFile } from '../../world/trace/ndjson.ts'
@@ -55,18 +55,6 @@ const savedScenarioSchema = z.object({
 
 const EDITED_WARNING =
   'The events do not match the hash in the footer, so the trace has been edited or damaged.'
-
-/** A row in the timeline of an application test: a log line, a call or a fault. */
-export interface ApplicationLogRow {
-  /** Virtual time, in microseconds since the start of the run. */
-  readonly at: SimTime
-  /** Empty if the row concerns no single host. */
-  readonly host: string
-  /** Such as `log`, `call` or `fault`. */
-  readonly kind: string
-  /** One line. */
-  readonly text: string
-}
 
 /** A run that was read from a trace file. */
 export interface SavedRun extends Run {

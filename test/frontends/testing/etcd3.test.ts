@@ -12,7 +12,7 @@ import { etcdsim } from '../cli/run-cli.ts'
 const SAVED_SCENARIO = '.etcdsim/two-clients.yaml'
 
 afterAll(() => {
-  for (const name of ['two-clients', 'abandoned'])
+  for (const name of ['two-clients', 'abandoned', 'late'])
     for (const type of ['yaml', 'json', 'ndjson'])
       rmSync(`.etcdsim/${name}.${type}`, { force: true })
 })
@@ -288,6 +288,40 @@ test('every member rejects a token after `expire: auth-tokens`, and accepts a ne
     )
   }))
 
+test('the suggested walkthrough shows who sent each call, and a put that arrives late', async () => {
+  const faults: Step[] = [{ at: '1s', delay: { from: 'slow', to: 'm1', by: '500ms' } }]
+  const options = { seed: 1, name: 'late', hosts: ['slow', 'fast'], faults, echo: false }
+  const run = simulate(1, options, async (world) => {
+    await world.runApp(
+      async (host) => {
+        const etcd = new Etcd3({ hosts: world.url('m1') })
+        await etcd.get('k')
+        await sleep(host === 'slow' ? 1100 : 1400)
+        const put = etcd.put('k').value(host)
+        console.log(await errorOf(() => put.options({ deadline: Date.now() + 200 })))
+        await sleep(1000)
+        etcd.close()
+      },
+      { on: ['slow', 'fast'] },
+    )
+    throw new Error('Wrong value.')
+  })
+  const message = await run.then(String, (error: Error) => error.message)
+  const [, file = ''] = /npx etcdsim walk (\S+)/.exec(message) ?? []
+
+  // At this width each row is a line of text that begins with its lane.
+  const { out, err } = await etcdsim('walk', file, '--width', '59')
+
+  const rows = out.replace(/\n {6,}/g, ' ').match(/(?<=s +)\w+ . .*(Put|put|writes|logs).*/g)
+  expect(rows, out).toEqual([
+    expect.stringMatching(/^slow · logs .*DEADLINE_EXCEEDED/),
+    'fast · calls m1 KV/Put {key: "k", value: "fast"}: {}',
+    'fast · logs ok',
+    'slow · calls m1 KV/Put {key: "k", value: "slow"}: {}',
+  ])
+  expect(err).toContain('Wrong value.')
+})
+
 test('the report of a failure shows that an abandoned write was applied', async () => {
   const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '500ms' }]
   const run = simulate(3, { seed: 1, name: 'abandoned', faults }, async (world) => {
@@ -322,5 +356,6 @@ test('the report of a failure shows that an abandoned write was applied', async 
   // The trace names no scenario file, so no command can run it again.
   const { code, out, err } = await etcdsim('walk', '.etcdsim/abandoned.ndjson')
   expect([code, err]).toEqual([1, expect.stringContaining('Rerun the test with')])
+  expect(out).toMatch(/✗ m1 KV\/Txn[\s\S]+· applies a put of "k" \(revision 3\)/)
   expect(out + err).not.toContain('runScenario')
 })

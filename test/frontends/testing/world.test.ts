@@ -50,7 +50,8 @@ describe('a failed test saves', () => {
       /^expected .*\n {2}Expected: ''\n {2}Received: '\w+'\nTimeline.*\n( .*\n)+ {2}Source: +test.*world.test.ts:\d+:\d+\n( .*\n)+Scenario: \{ seed: '4', steps: \[\] \}/,
     )
     expect(message).toMatch(/m3 +FAILED +m3 GET \/v2\/keys\/m3: 404 .*Key not found/)
-    expect(message).toContain('npx etcdsim walk .etcdsim/assertion.yaml')
+    expect(message).toContain('npx etcdsim walk .etcdsim/assertion.ndjson')
+    expect(message).toContain('npx etcdsim run .etcdsim/assertion.yaml')
     const saved = loadScenario('.etcdsim/assertion.yaml')
     expect(saved.narration.description).toContain("does not include the test's assertions")
     expect(runScenario(saved).fingerprint).toBe(fingerprint)

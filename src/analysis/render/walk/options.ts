@@ -2,6 +2,7 @@ import type { SimTime } from '../../../base/time.ts'
 import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import type { DiagnosisText } from '../format-diagnosis.ts'
+import type { ApplicationLogRow } from './application-rows.ts'
 
 /** Rendering options. The CLI detects the terminal's capabilities; the renderer does no I/O. */
 export interface WalkOptions {
@@ -24,6 +25,8 @@ export interface WalkOptions {
   readonly discovery: boolean
   /** Drawn in the steps that show replication. Default: none. */
   readonly raftMessages?: readonly ObservedMessage[]
+  /** The log of a test's applications, from a saved trace. Default: none. */
+  readonly applicationLog?: readonly ApplicationLogRow[]
   /** Shown at the right of the title line. */
   readonly etcdVersion: string
   readonly seed: string

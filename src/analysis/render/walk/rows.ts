@@ -32,6 +32,7 @@ import { formatNarratedEvent, toLaneMarker } from '../lane-marker.ts'
 import type { BoundStep } from '../narration.ts'
 import { collapseRepeatedAttempts } from '../repeated-attempts.ts'
 import { V3DiscoveryMessages } from '../v3-discovery-messages.ts'
+import { type ApplicationLogRow, createApplicationRows, findCaller } from './application-rows.ts'
 import { createRaftArrows } from './raft-arrows.ts'
 import { ReplicationRows } from './replication-rows.ts'
 import { type ArrowRow, type MarkerRow, OPERATOR, type WalkRow } from './row.ts'
@@ -42,6 +43,8 @@ interface RowState {
   readonly requests: Map<number, HttpRequested>
   /** The final outcome of each client request, by request ID. */
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
+  /** The hosts whose requests are shown from the application log. */
+  readonly callers: ReadonlySet<string>
   /** Running etcdctl commands, by ID. */
   readonly commands: Map<string, EtcdctlCall>
   /** IDs of `lease keep-alive` commands whose first renewal has been shown. */
@@ -70,7 +73,7 @@ interface RowState {
   isReplicationShown: boolean
 }
 
-/** Further rows are only counted. */
+/** Further rows are only counted, except for a failed test, whose last rows matter most. */
 const MAX_ROWS = 2000
 
 /** A request that takes longer than this gets a "pending" row before its result. */
@@ -92,11 +95,13 @@ export function buildWalkRows(
   steps: readonly BoundStep[],
   violations: readonly Violation[],
   raftMessages: readonly ObservedMessage[] = [],
+  applicationLog: readonly ApplicationLogRow[] = [],
 ): readonly WalkRow[] {
   const rows: WalkRow[] = []
   const state: RowState = {
     requests: new Map(),
     outcomes: collectOutcomes(events),
+    callers: new Set(applicationLog.map(({ host }) => host)),
     commands: new Map(),
     renewing: new Set(),
     owners: new Map(),
@@ -116,9 +121,10 @@ export function buildWalkRows(
   const stepsBySeq = groupBySeq(steps)
   const narrated = new Set(steps.flatMap(({ seq, clauseSeqs }) => [seq, ...clauseSeqs]))
   const violationsBySeq = groupBySeq(violations)
+  const maxRows = applicationLog.length > 0 ? Number.POSITIVE_INFINITY : MAX_ROWS
   let omitted = 0
   const add = (row: WalkRow | undefined): void => {
-    if (row !== undefined && rows.length < MAX_ROWS) rows.push(row)
+    if (row !== undefined && rows.length < maxRows) rows.push(row)
     else if (row !== undefined) omitted += 1
   }
   const pendingArrows = createRaftArrows(raftMessages).toReversed()
@@ -128,7 +134,12 @@ export function buildWalkRows(
       if (state.isReplicationShown) add(row)
     }
   }
+  const pendingLog = createApplicationRows(applicationLog).toReversed()
+  const addLogBefore = (time: SimTime): void => {
+    while ((pendingLog.at(-1)?.t ?? time) < time) add(pendingLog.pop())
+  }
   for (const recorded of events) {
+    addLogBefore(recorded.t)
     addArrowsBefore(recorded.t)
     for (const step of stepsBySeq.get(recorded.seq) ?? []) {
       rows.push({ kind: 'step', step })
@@ -147,6 +158,7 @@ export function buildWalkRows(
     for (const violation of violationsBySeq.get(recorded.seq) ?? [])
       rows.push(violationRow(violation))
   }
+  addLogBefore(Number.POSITIVE_INFINITY)
   addArrowsBefore(Number.POSITIVE_INFINITY)
   if (omitted > 0) rows.push(overflowRow(rows, omitted))
   return collapseRepeatedAttempts(rows.filter((row, index) => !isPassingRole(row, rows[index + 1])))
@@ -226,7 +238,8 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
       const outcome = state.outcomes.get(event.id)
       if (!isSlow(outcome, t)) return undefined
       const text = formatPendingCall(describeHttpRequest(state, event.id))
-      return clientMarker(recorded, { text, isFault: false })
+      const sender = findCaller(event.id, state.callers) ?? machine
+      return clientMarker({ ...recorded, machine: sender }, { text, isFault: false })
     }
     case 'client.responded':
     case 'client.failed':
@@ -395,13 +408,17 @@ function failureLabel(failure: ConnectionFailure): Label {
   }
 }
 
-/** External clients often poll, so their rows are suppressed until the result changes. */
+/**
+ * External clients often poll, so their rows are suppressed until the result changes. The result of
+ * an application's request is always suppressed, because it repeats a row of the application log.
+ */
 function unlessRepeated(
   state: RowState,
   id: string,
   row: MarkerRow | undefined,
 ): MarkerRow | undefined {
   if (row === undefined || state.outcomes.get(id)?.action.kind !== 'raw-request') return row
+  if (findCaller(id, state.callers) !== undefined) return undefined
   const lane = `client on ${row.actor}`
   if (state.lastMarkers.get(lane) === row.label[0]) return undefined
   state.lastMarkers.set(lane, row.label[0])

@@ -1,9 +1,9 @@
 // Renders a trace as a walkthrough: a text sequence diagram with one lane per machine and the
 // scenario's narration as headings.
 //
-// `rows.ts`, `replication-rows.ts` and `raft-arrows.ts` turn a run into `WalkRow`s, which the Mermaid
-// diagrams also use. `lanes.ts` draws them, or `text-rows.ts` if the lanes do not fit.
-// `title.ts` and `footer.ts` add the rest.
+// `rows.ts`, `replication-rows.ts`, `raft-arrows.ts` and `application-rows.ts` turn a run into
+// `WalkRow`s, which the Mermaid diagrams also use. `lanes.ts` draws them, or `text-rows.ts` if the
+// lanes do not fit. `title.ts` and `footer.ts` add the rest.
 //
 // The parent folder holds the shared parts (`format-*.ts` for wording, `line.ts` for terminal
 // layout) and the journal, state and reachability views. All renderers are pure functions;
@@ -85,8 +85,8 @@ export function renderWalkSections(
   const all = [...events]
   const { bound, unbound } = bindNarration(narration, all)
   const maxTime = Math.max(summary.endedAt, all.at(-1)?.t ?? 0)
-  const { machines, discovery } = options
-  const rows = buildWalkRows(all, bound, summary.violations, options.raftMessages)
+  const { machines, discovery, raftMessages, applicationLog } = options
+  const rows = buildWalkRows(all, bound, summary.violations, raftMessages, applicationLog)
   const hasClient = rows.some((row) => 'actor' in row && row.actor === OPERATOR)
   const plan = { machines, discovery, maxTime }
   const lanes =

@@ -160,6 +160,7 @@ export class SimulatedPorts {
       isStream: upstream.isWatch,
     })
     this.requestCount += 1
+    // A walkthrough reads the sender from this ID; see `findCaller`.
     const id = `${remote.host}-${this.requestCount}`
     const request = {
       id,

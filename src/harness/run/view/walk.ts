@@ -19,6 +19,7 @@ import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { enableDiagnosis } from '../fixes/enable-diagnosis.ts'
 import { formatHealth } from '../fixes/health.ts'
 import type { Run } from '../run.ts'
+import type { SavedRun } from '../saved-run.ts'
 import { explainFirstFailure } from './violation-timeline.ts'
 import { DEFAULT_WIDTH, type WalkthroughOptions } from './walk-style.ts'
 
@@ -38,7 +39,7 @@ export function renderWalkthroughSections(
   return renderWalkSections(run.trace, run.scenario.narration, resolveOptions(run, options))
 }
 
-function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
+function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
   const isExplained = options.explain === true
   if (isExplained) enableDiagnosis()
@@ -57,6 +58,7 @@ function resolveOptions(run: Run, options: WalkthroughOptions): WalkOptions {
     ],
     discovery: scenario.discovery !== null,
     raftMessages: run.narratedMessages(),
+    applicationLog: 'applicationLog' in run ? run.applicationLog : [],
     etcdVersion: scenario.etcdVersion,
     seed: run.seed,
     summary: {
