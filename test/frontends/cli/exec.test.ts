@@ -56,7 +56,8 @@ longTest(
     const idle = await replay('at: 15s, drop-response: { from: operator }')
 
     expect(lost).toMatchObject({ code: 1, out: expect.stringContaining('10 of 10 replays failed') })
-    expect(idle).toMatchObject({ code: 1, err: expect.stringContaining('tested nothing') })
+    expect(idle).toMatchObject({ code: 1, out: expect.stringMatching(/^FAILED.*tested nothing/s) })
+    expect(idle.out).not.toContain('0 of 10 replays failed')
   },
 )
 

@@ -39,7 +39,7 @@ import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeWithDirectory } from '../write-file.ts'
 import { type Execution, execute, hasFailed, overlap, type Pool } from './execution.ts'
 import { OTHER_FATAL_SIGNALS } from './process-tree.ts'
-import { createReport, formatFaults, formatOutput, formatSteps } from './report.ts'
+import { createReport, failAsIdle, formatFaults, formatOutput, formatSteps } from './report.ts'
 import { drawFaults, type Faults, shrinkFaults } from './shrink.ts'
 
 export interface ExecCommandOptions extends ShrinkOptions {
@@ -194,23 +194,22 @@ class ExecJob {
     const shown = executions.find(hasFailed) ?? executions[0]
     if (shown === undefined) return endWithoutRuns(reporter)
     if (executions.every(({ calls }) => calls.length === 0)) requirePassWithoutFaults(shown)
-    const summary = formatReplays(executions)
+    const report = createReport(shown, this.formatCommand(['--replay', file]), [])
+    const isIdle =
+      !hasFailed(shown) && executions.every(({ run }) => !run.evidence?.faults.effective)
     const group = {
       name: 'exec',
       file,
       range: null,
       unit: 'seed',
       count: 1,
-      note: summary,
+      note: isIdle ? null : formatReplays(executions),
     } as const
     reporter.begin?.(group)
-    reporter.add(createReport(shown, this.formatCommand(['--replay', file]), []))
+    reporter.add(isIdle ? failAsIdle(report) : report)
     reporter.close?.(group)
     reporter.end({ completed: 1, stoppedEarly: false })
-    if (hasFailed(shown)) return false
-    if (executions.some(({ run }) => (run.evidence?.faults.effective ?? 0) > 0)) return true
-    this.terminal.err('The replay tested nothing, because none of its faults had an effect.\n')
-    return false
+    return !isIdle && !hasFailed(shown)
   }
 
   private async shrink({ run: { seed, failures } }: Execution, faults: Faults): Promise<void> {

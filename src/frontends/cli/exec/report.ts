@@ -1,4 +1,5 @@
 import { formatLiteral } from '../../../base/text/format-literal.ts'
+import { signatureOf } from '../../../harness/run/failure.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { type Execution, hasFailed } from './execution.ts'
@@ -58,4 +59,12 @@ export function createReport(
     comparison: null,
     reproCommand,
   }
+}
+
+/** Turns the report of a replay that passed into a failure, because its faults touched nothing. */
+export function failAsIdle(report: RunReport): RunReport {
+  const message = 'The replay tested nothing, because none of its faults had an effect.'
+  const facts = { kind: 'test', name: 'replay', message, at: 0, location: null } as const
+  const failure = { ...facts, signature: signatureOf(facts), events: [] }
+  return { ...report, verdict: 'failed', reasons: [message], failures: [failure] }
 }
