@@ -6,7 +6,6 @@
 // run (`run/assertions/vacuous.ts`), when all steps and generated names are known.
 
 import type { ReadKey } from '../../analysis/requests/outcome.ts'
-import { hostOf } from '../../base/address.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import {
@@ -352,9 +351,19 @@ export class Vocabulary {
     if (typeof value !== 'string') return false
     if (format === 'key') return this.hasAction('workload') && WORKLOAD_KEY.test(value)
     if (format === 'setting') return this.words.some((word) => word.endsWith(`=${value}`))
-    // User-data builds URLs from variables.
-    const isUrl = format === 'url' && /^https?:\/\/[^/:]+(:\d+)?(\/|$)/.test(value)
-    return isUrl && this.has('user-data') && this.words.includes(hostOf(value))
+    return format === 'url' && this.has('user-data') && this.canBuildUrl(value)
+  }
+
+  /**
+   * Returns true if user-data could build the URL from a variable such as `$private_ipv4`. The
+   * variable gives only the host, so the port and the path must be written out or be a default.
+   */
+  private canBuildUrl(url: string): boolean {
+    const [, host = '', rest] = /^https?:\/\/([^/:]+)([/:].*)$/.exec(url) ?? []
+    if (rest === undefined || !this.words.includes(host)) return false
+    const { clientPort, peerPort } = capabilitiesOf(this.configuration.etcdVersion)
+    const isDefault = [`:${clientPort}`, `:${peerPort}`].includes(rest)
+    return isDefault || this.words.some((word) => word.endsWith(rest))
   }
 
   /** Returns the strings of a format that occur in the events of the run. */

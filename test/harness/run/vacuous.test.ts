@@ -202,6 +202,25 @@ cluster:
   ],
 )
 
+const neverAdded = (url: string): string => never(`member.added, peerUrl: "${url}"`, ', since: 20s')
+
+describeCases(
+  'user-data that builds URLs from variables',
+  `etcd-version: "0.4"
+cluster:
+  size: 1
+  user-data: "#cloud-config\\ncoreos: { etcd: { peer-addr: '$private_ipv4:7002' }, units: [{ name: etcd.service, command: start }] }"
+machines: [{ name: spare, private-ipv4: 10.10.10.9, bare: true }]`,
+  [
+    [neverAdded('http://10.10.10.9:7002'), PASSED],
+    [neverAdded('http://10.10.10.9:7001'), PASSED],
+    [neverAdded('http://10.10.10.9:7020'), /^failed.*not a URL of this scenario/],
+    [neverAdded('http://10.10.10.9:7002/raft'), /^failed.*not a URL of this scenario/],
+    [neverAdded('http://10.10.10.9:7002/'), /^failed.*not a URL of this scenario/],
+    [neverAdded('http://10.10.10.9'), /^failed.*not a URL of this scenario/],
+  ],
+)
+
 describeCases(
   'a paused cluster',
   `cluster: 3
