@@ -23,6 +23,10 @@ const MAX_FILE_SIZE = 4 * MEBIBYTE
 /** In bytes. The limit for steps files and request bodies, which can be large. */
 const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
 
+const CLI_HINT = 'Check the path, or use a built-in scenario such as new-cluster.'
+const LIBRARY_HINT =
+  'Check the path. Only the command line accepts a name such as new-cluster or fuzz:3.6. In code, load node_modules/etcdsim/scenarios/new-cluster.yaml, or call `fuzz` from etcdsim/testing.'
+
 /**
  * Loads a scenario file. The files it refers to, such as user-data, are resolved relative to it.
  * They must be in its directory or the working directory, and not hidden, unless the environment
@@ -42,6 +46,7 @@ const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
 export function loadScenario(path: string, displayName: string = path): Scenario {
   requireArgument('path', path, STRING)
   requireArgument('display name', displayName, STRING)
+  statFile(path, displayName, LIBRARY_HINT)
   return loadScenarioWithWarnings(path, displayName).scenario
 }
 
@@ -127,14 +132,14 @@ function readStream(path: string): string | undefined {
   }
 }
 
-function statFile(path: string, displayName: string): Stats {
+function statFile(path: string, displayName: string, hintIfMissing = CLI_HINT): Stats {
   const stats = tryStat(path)
   if (stats === undefined) {
     return throwIssue({
       code: 'FILE_MISSING',
       file: displayName,
       message: 'File not found.',
-      hint: 'Check the path, or use a built-in scenario such as new-cluster.',
+      hint: hintIfMissing,
     })
   }
   if (stats.isDirectory()) {
