@@ -18,6 +18,7 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { PACKAGE_FOLDER, packageVersion } from '../src/package.ts'
+import { findDeadLinks } from './docs/links.ts'
 import { runPage } from './docs/run-page.ts'
 
 const EXAMPLES = join(PACKAGE_FOLDER, 'docs/examples')
@@ -132,6 +133,19 @@ function checkTimeline(project: string): void {
   assert.deepEqual(timedRows(output), timedRows(golden))
 }
 
+function checkLinks(project: string): void {
+  const root = join(project, 'node_modules/etcdsim')
+  const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
+  const pages = files.filter((file) => file.endsWith('.md') && !file.startsWith('node_modules'))
+  const dead = pages.flatMap((page) =>
+    findDeadLinks(root, page, readFileSync(join(root, page), 'utf8')).map(
+      (link) => `${page}: ${link}`,
+    ),
+  )
+  assert.ok(pages.includes('docs/README.md'))
+  assert.deepEqual(dead, [])
+}
+
 function checkStackTrace(project: string): void {
   writeFileSync(join(project, 'stack.js'), STACK_TRACE_PROGRAM)
   // A minified bundle would have lost the function name and would have long lines.
@@ -224,6 +238,7 @@ step('install into an empty project', () => {
   writeFileSync(join(emptyProject, 'package.json'), '{ "private": true, "type": "module" }')
   install(emptyProject, tarball)
 })
+step('no page has a dead link', () => checkLinks(emptyProject))
 step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
 step('stack traces are readable', () => checkStackTrace(emptyProject))
 step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))

@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
+import { findDeadLinks, toPlainProse } from '../scripts/docs/links.ts'
 
 const ROOT = resolve(import.meta.dirname, '..')
 
@@ -30,8 +31,6 @@ const CITED_PATH =
 const UPSTREAM_CITATION = /Source: [\w-]+ v?\d[^;\n]*/g
 
 const COMMENT = /^\s*(?:\/\*|\*|#).*|(?<=^|\s)\/\/ .*/gm
-const CODE_BLOCK = /^```[\s\S]*?^```$/gm
-const LINK = /\]\(([^)\s]+)\)|\b(?:src|srcset|href)="([^"]+)"/g
 
 const read = (file: string): string => readFileSync(resolve(ROOT, file), 'utf8')
 
@@ -46,33 +45,9 @@ function missingInComments(file: string, code: string): string[] {
   return missingPaths(file, (code.match(COMMENT) ?? []).join('\n'))
 }
 
-/** Returns the anchors that GitHub generates for a page's headings. */
-function anchors(markdown: string): string[] {
-  const headings = markdown.replace(CODE_BLOCK, '').match(/(?<=^#+ ).*/gm) ?? []
-  return headings.map((heading) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  )
-}
-
-function linkResolves(file: string, link: string): boolean {
-  if (/^https?:/.test(link)) return true
-  const [path, anchor] = link.split('#')
-  const target = path ? join(dirname(file), path) : file
-  if (target.startsWith('..') || !existsSync(resolve(ROOT, target))) return false
-  return anchor === undefined || anchors(read(target)).includes(anchor)
-}
-
 /** Code blocks are skipped: their paths are often in the reader's project. */
 function missingInMarkdown(file: string, markdown: string): string[] {
-  const prose = markdown.replace(CODE_BLOCK, '')
-  const links = [...prose.matchAll(LINK)].map((match) => match[1] ?? match[2] ?? '')
-  return [
-    ...links.filter((link) => !linkResolves(file, link)),
-    ...missingPaths(file, prose.replace(LINK, ' ')),
-  ]
+  return [...findDeadLinks(ROOT, file, markdown), ...missingPaths(file, toPlainProse(markdown))]
 }
 
 function findAll(files: readonly string[], find: typeof missingPaths): string[] {

@@ -19,7 +19,7 @@ const toIndex = (path: string): string => path.replace(/README\.md(?=$|#)/, 'ind
 const titleOf = (page: string): string =>
   /^# (.*)/.exec(readFileSync(join(DOCS, page), 'utf8'))?.[1] ?? page
 
-/** The sidebar has the sections of docs/README.md, and the pages that each one lists. */
+/** The sidebar has the sections of docs/README.md, and the pages that each one links to or names. */
 function readSidebar(): DefaultTheme.SidebarItem[] {
   const [, ...sections] = readFileSync(join(DOCS, 'README.md'), 'utf8').split(/^## /m)
   const itemOf = (page: string) => ({ text: titleOf(page), link: `/${toIndex(page)}` })
@@ -27,7 +27,7 @@ function readSidebar(): DefaultTheme.SidebarItem[] {
     { items: [itemOf('install.md')] },
     ...sections.map((section) => ({
       text: section.slice(0, section.indexOf('\n')),
-      items: [...section.matchAll(/\]\((.*?\.md)\)/g)].map(([, page = '']) => itemOf(page)),
+      items: [...section.matchAll(/[(`]([\w/-]+\.md)[)`]/g)].map(([, page = '']) => itemOf(page)),
     })),
   ]
 }

@@ -28,7 +28,7 @@ verdict is in bold. \`etcdsim walk NAME --explain\` prints the walkthrough that 
 
 const EXPERIMENTS_INTRODUCTION = `## Experiments
 
-They are defined in [scripts/claims/experiments.ts](../scripts/claims/experiments.ts). In a checkout,
+They are defined in \`scripts/claims/experiments.ts\`. In a checkout,
 \`npm run claims -- timeline 3.6\` prints the run of one experiment on one version, with its verdicts.
 
 The simulator has no SSH server, console or kernel options, so no experiment logs in to a machine.`
