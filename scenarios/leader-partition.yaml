@@ -19,7 +19,7 @@ steps:
 expect:
   - { at: 14s, leader: old, followers: [others] }
   - { by: 16s, since: 15s, event: { kind: raft.appended, machine: old } }
-  - { by: 18s, since: 15s, on: old, journal: stepped down to follower since quorum is not active }
+  - { by: 17.1s, since: 15.1s, on: old, journal: stepped down to follower since quorum is not active }
   - { by: 20s, since: 15s, event: { kind: raft.became-leader, machine: others } }
   - { at: 21s, response: blue, output: OK }
   - { at: 24s, response: red, exit-code: 1, output: { contains: request timed out } }
@@ -40,13 +40,13 @@ narration:
     text: A network partition separates $old from the other two. Clients can still reach all three.
     when: { kind: action.applied, action.kind: partition }
   - step: 3
-    text: A client writes red through $old, which appends it to its log. No follower receives the entry, so it stays uncommitted.
+    text: A client writes red through $old, which appends it to its log. No follower receives the entry, so it stays uncommitted. Within two seconds, $old notices that it has lost the majority (the quorum) and steps down.
     when: { kind: action.applied, action.id: red }
     replication: true
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
-    text: $others miss $old's heartbeats. Two of three is a majority (a quorum), so they elect a leader for a new term. The new leader begins it with an empty entry. $old hears from no quorum and steps down.
+    text: Meanwhile, $others miss $old's heartbeats. Two of three is a quorum, so they elect a leader for a new term. The new leader begins it with an empty entry.
     when: { kind: raft.became-candidate }
     clauses:
       - { text: they elect a leader for a new term, when: { kind: raft.became-leader } }

@@ -92,3 +92,25 @@ describe.each(SCENARIOS)('%s', (name) => {
     expect(run.reproCommand).toBe(`etcdsim run ${name} --seed ${scenario.seed}`)
   })
 })
+
+test('ttl-expiry calls every successful registration "registered"', () => {
+  const lines = renderWalkthrough(runScenario(loadScenario('scenarios/ttl-expiry.yaml')))
+
+  expect(lines.filter((line) => /stored|─ registered/.test(line))).toEqual([
+    expect.stringContaining('registered'),
+    expect.stringContaining('registered'),
+  ])
+})
+
+// The old leader steps down before the next election with seed 4, and after it with seed 9.
+test.each(['4', '9'])('leader-partition announces the step-down in time with seed %s', (seed) => {
+  const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
+
+  const text = renderWalkthrough(run).join(' ').replace(/ +/g, ' ')
+
+  expect(text).toMatch(/steps down.*○ FOLLOWER term 2.*writes blue/)
+})
+
+test.each(['fuzz:3.6', 'new-cluster'])('loadScenario says what to use instead of %s', (name) => {
+  expect(() => loadScenario(name)).toThrow(/Only the command line accepts.*etcdsim\/testing/)
+})

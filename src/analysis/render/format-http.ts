@@ -74,7 +74,7 @@ export function createResponseLabel(request: HttpRequested, response: HttpRespon
   switch (classifyExchange(request)) {
     case 'register':
       if (status === 412) return ['already registered', 'exists']
-      return status < 300 ? ['registered', 'stored'] : createErrorLabel(status, body)
+      return status < 300 ? ['registered'] : createErrorLabel(status, body)
     case 'create-state':
       if (status === 201) return ['_state created', 'created']
       return status === 412 ? ['_state exists', 'exists'] : createErrorLabel(status, body)
