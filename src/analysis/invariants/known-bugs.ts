@@ -53,7 +53,7 @@ export const KNOWN_BUGS = {
   'stuck-snapshotting':
     'an etcd 0.4 member that has accepted a snapshot ignores the offer of another one until the next election',
   'snapshot-from-deposed-leader':
-    'an etcd 0.4 member installs an outdated snapshot from a deposed leader, and then panics or loses data',
+    'an etcd 0.4 member installs the snapshot and the term of a deposed leader, so that members panic, lose data or commit different entries',
 } as const
 
 export type KnownBugName = keyof typeof KNOWN_BUGS

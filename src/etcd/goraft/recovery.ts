@@ -34,7 +34,8 @@ export function handleSnapshotRequest(
 /**
  * Installs a snapshot with its members and term. The member stays in the snapshotting state until
  * it sees a higher term. Nothing checks the sender's term or the snapshot's age, so a deposed
- * leader can roll back a follower's state or make the follower panic.
+ * leader can roll back a follower's state, make the follower panic, or lower its term and then
+ * commit entries with its acknowledgement.
  *
  * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest and snapshotLoop.
  */

@@ -78,6 +78,77 @@ test('stuck-snapshotting: the leader may take the next snapshot before its next 
   })
 })
 
+test('told-it-was-removed: the peer may learn of the candidate after its reply', () => {
+  const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8301891')
+
+  expect(runScenario(scenario).verdict).toMatchObject({
+    kind: 'expected-failure',
+    knownBugs: ['told-it-was-removed'],
+  })
+})
+
+describe('snapshot-from-deposed-leader: a fork of the log', () => {
+  const BUG = 'snapshot-from-deposed-leader'
+  const listCauses = ({ failures }: Run) =>
+    failures.map(({ signature, knownBug }) => [signature.split(' ')[1], knownBug])
+
+  /**
+   * m3 falls behind and votes for m2. Then only m1, the deposed leader, reaches it for a while.
+   * @param successorWrites The number of writes that m2 receives when it is elected.
+   */
+  function runFork(successorWrites: number) {
+    const write = (to: string) => `put: { key: /a, value: v, to: ${to} }, allow-failure: true`
+    const elected = 'at: 17s, when: { kind: raft.became-leader, machine: m2 }'
+    const steps = withSteps(
+      '{ at: 10s, partition: [[m1], [m3]] }',
+      '{ at: 10s, pause: m3, duration: 8s }',
+      '{ at: 17s, partition: [[m1], [m2]] }',
+      `{ ${elected}, heal: true }`,
+      `{ ${elected}, partition: [[m2], [m1, m3]], duration: 200ms }`,
+      `{ at: 17.5s, ${write('m1')} }`,
+      ...Array<string>(successorWrites).fill(`{ ${elected}, ${write('m2')} }`),
+      '{ at: 30s, workload: { for: 100ms }, allow-failure: true }',
+    )
+    const audit = 'expect: [{ at: 40s, event: { kind: workload.finished } }]'
+    return runEdited(BUG, [NOT_EXPECTED, steps, [/^duration:/m, `${audit}\nduration:`]])
+  }
+
+  test('explains a panic, that members differ, and that clients see both branches', () => {
+    const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8300616')
+
+    expect(listCauses(runScenario(scenario))).toEqual([
+      ['linearizable', BUG],
+      ['event', BUG],
+      ['committed-entries-durable', BUG],
+      ['state-machine-safety', BUG],
+    ])
+  })
+
+  test('explains the panic of a successor with a shorter log', () => {
+    expect(listCauses(runFork(0))).toEqual([['exit', BUG]])
+  })
+
+  test('explains that a successor with a longer log cannot commit', () => {
+    expect(listCauses(runFork(8))).toEqual([['event', BUG]])
+  })
+
+  test('is not excused if the receiver of the snapshot never knew of the successor', () => {
+    const steps = withSteps(
+      '{ at: 10s, stop: m3, duration: 7.5s }',
+      '{ at: 17s, when: { kind: raft.snapshot-awaited }, isolate: m2, duration: 4s }',
+      '{ at: 19s, put: { key: /a, value: v, to: m1 } }',
+      '{ at: 19s, put: { key: /b, value: v, to: m1 } }',
+    )
+    const bugs = [defect('goraft', { winsElection: () => true })]
+    const run = runEdited(BUG, [NOT_EXPECTED, steps], { bugs })
+    const snapshots = [...run.trace.of(new Set(['raft.snapshot-sent']))]
+
+    expect(snapshots.filter(({ t }) => t > ms(17_500) && t < ms(19_000))).toHaveLength(1)
+    expect(run.failures[0]?.message).toMatch(/Index is beyond end of log/)
+    expect(run.verdict.knownBugs).toBeUndefined()
+  })
+})
+
 test('read-from-removed-leader: a read is not excused if Raft still has several voters', () => {
   const text = `cluster: 3
 steps:

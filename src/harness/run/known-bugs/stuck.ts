@@ -194,7 +194,7 @@ function findMembersInRemovedTerm(run: Simulation): readonly string[] {
     const start = recordsOf(run, 'etcd.configured', peerMachine).findLast(isEarlier)
     if (start === undefined || peerMachine === first.machine) return false
     // The reply was made after the candidacy began, so what the peer learned later does not count.
-    const candidacy = recordsOf(run, 'raft.term-started', first.machine).findLast(isEarlier)
+    const candidacy = recordsOf(run, 'raft.became-candidate', first.machine).findLast(isEarlier)
     const joins = recordsOf(run, 'member.added', peerMachine).filter(isCandidate)
     return !joins.some(between(start.seq, candidacy?.seq))
   })

@@ -17,11 +17,8 @@ export const UNSAFE_RULES: readonly KnownBugRule[] = [
   {
     name: 'snapshot-from-deposed-leader',
     affects: (version) => version === '0.4',
-    explains: isDamageByOutdatedSnapshot,
-    findVictims: (run) =>
-      listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
-        recordsOf(run, 'raft.became-follower', peerMachine).some(between(seq)) ? [] : peerMachine,
-      ),
+    explains: isDamageBySnapshot,
+    findVictims: findMembersDamagedBySnapshot,
   },
 ]
 
@@ -68,21 +65,100 @@ function listOutdatedSnapshots(run: Simulation): readonly RecordOf<'raft.snapsho
   })
 }
 
+/** A deposed leader has committed entries from `index` on, where a later leader has its own. */
+interface LogFork {
+  readonly index: number
+  /** The term of the deposed leader. */
+  readonly term: number
+  /** The snapshot that made the commit possible. */
+  readonly snapshot: RecordOf<'raft.snapshot-sent'>
+}
+
+/**
+ * A member that is already in a later term installs a deposed leader's snapshot, and goes back to
+ * the term of that snapshot. It then acknowledges the deposed leader's entries, which that leader
+ * commits. A commit of nothing but SYNC entries is not recognized, since the trace omits those.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processSnapshotRecoveryRequest. Not compared with a run
+ * of real etcd.
+ */
+function listLogForks(run: Simulation): readonly LogFork[] {
+  return recordsOf(run, 'raft.snapshot-sent').flatMap((snapshot) => {
+    const { machine, seq, event } = snapshot
+    const own = recordsOf(run, 'raft.became-leader', machine).findLast(between(0, seq))?.event
+    if (own === undefined || findTerm(run, event.peerMachine, seq) <= own.term) return []
+    const index = recordsOf(run, 'raft.appended').find(
+      (entry) => entry.event.clusterId === own.clusterId && entry.event.term > own.term,
+    )?.event.index
+    if (index === undefined) return []
+    const commit = recordsOf(run, 'raft.applied', machine).find((one) => one.event.index >= index)
+    const isCommittedBySender =
+      commit !== undefined && commit.seq > seq && findTerm(run, machine, commit.seq) === own.term
+    return isCommittedBySender ? [{ index, term: own.term, snapshot }] : []
+  })
+}
+
+/** Returns the last term that a member of etcd 0.4 adopted or campaigned in before an event. */
+function findTerm(run: Simulation, machine: string | null, seq: number): number {
+  const changes = [
+    ...recordsOf(run, 'raft.term-started', machine),
+    ...recordsOf(run, 'raft.became-candidate', machine),
+    ...recordsOf(run, 'raft.became-follower', machine),
+  ].sort((a, b) => a.seq - b.seq)
+  return changes.findLast(between(0, seq))?.event.term ?? 0
+}
+
+/**
+ * Returns the members that have stayed on an outdated snapshot, or on a deposed leader's branch of
+ * the log. The latter reject the current leader's entries, since their own are committed.
+ */
+function findMembersDamagedBySnapshot(run: Simulation): readonly string[] {
+  const rolledBack = listOutdatedSnapshots(run).flatMap(({ seq, event: { peerMachine } }) =>
+    recordsOf(run, 'raft.became-follower', peerMachine).some(between(seq)) ? [] : peerMachine,
+  )
+  const forks = listLogForks(run)
+  const forked = run.members().flatMap(({ machine }) => {
+    const last = recordsOf(run, 'raft.applied', machine).at(-1)?.event
+    const isForked = forks.some(({ index, term }) => last?.term === term && last.index >= index)
+    return isForked ? machine : []
+  })
+  return [...rolledBack, ...forked]
+}
+
 /** The invariants that a member violates when its log and store go back to an earlier index. */
 const ROLLBACK_INVARIANTS = ['committed-entries-durable', 'indexes-increase', 'v2-watch-reliable']
 
+/** The invariants that compare the members at one log index. */
+const FORK_INVARIANTS = ['committed-entries-durable', 'state-machine-safety']
+
+/** The panic of a leader whose peer reports a commit index beyond its log. Captures that index. */
+const BEYOND_LOG_PANIC = /Index is beyond end of log: \d+ (\d+)/
+
 /**
- * Returns true if a member failed because it received an outdated snapshot: it either panicked, or
- * rolled its state back to that snapshot.
+ * Returns true if a deposed leader's snapshot caused the failure. An outdated snapshot makes its
+ * receiver panic or roll back. After a fork of the log, the members differ from that index on,
+ * clients see both branches, and a leader panics if the other branch is longer than its own.
  */
-function isDamageByOutdatedSnapshot(run: Simulation, failure: FailureFacts): boolean {
+function isDamageBySnapshot(run: Simulation, failure: FailureFacts): boolean {
   const { kind, name, data, at, expectation, signature } = failure
-  const snapshots = listOutdatedSnapshots(run)
+  const outdated = listOutdatedSnapshots(run)
+  const forks = listLogForks(run)
   const hasReceived = (machine: string | null, by: number): boolean =>
-    snapshots.some(({ t, event }) => event.peerMachine === machine && t <= by)
+    outdated.some(({ t, event }) => event.peerMachine === machine && t <= by)
+  const isForkedAt = (index: number, by: number): boolean =>
+    forks.some((fork) => fork.index <= index && fork.snapshot.t <= by)
   if (kind === 'invariant') {
-    const machines = data?.machines ?? []
-    return ROLLBACK_INVARIANTS.includes(name) && machines.some((one) => hasReceived(one, at))
+    const { machines = [], index = 0 } = data ?? {}
+    return (
+      (ROLLBACK_INVARIANTS.includes(name) && machines.some((one) => hasReceived(one, at))) ||
+      (FORK_INVARIANTS.includes(name) && isForkedAt(index, at))
+    )
+  }
+  if (expectation?.assertions.every((one) => one.kind === 'linearizable')) {
+    const response = recordsOf(run, 'client.responded').find(
+      ({ event }) => event.id === data?.requests?.[0],
+    )
+    return response !== undefined && forks.some(({ snapshot }) => snapshot.seq < response.seq)
   }
   const forbidsPanic = expectation?.assertions.every(
     (one) => one.kind === 'event' && one.pattern.kind === 'process.exited' && one.count === 0,
@@ -91,8 +167,10 @@ function isDamageByOutdatedSnapshot(run: Simulation, failure: FailureFacts): boo
   const panics = recordsOf(run, 'etcd.failed').filter(({ event }) => /^panic/.test(event.error))
   return (
     panics.length > 0 &&
-    panics.every(
-      ({ machine, t, event }) => event.error.includes('slice bounds') && hasReceived(machine, t),
+    panics.every(({ machine, t, event: { error } }) =>
+      error.includes('slice bounds')
+        ? hasReceived(machine, t)
+        : isForkedAt(Number(BEYOND_LOG_PANIC.exec(error)?.[1] ?? 0), t),
     )
   )
 }
