@@ -57,7 +57,7 @@ test('the HTML report opens a failure by keyboard, and saving keeps the assertio
   const atFailure = await shownRun(page)
   expect(await page.locator('.lanes .on-now').textContent()).toBe('39.000 s')
   expect(await page.getByRole('link', { name: 'Docs' }).count()).toBe(0)
-  await choose(page, 'put /job w')
+  await page.locator('.step-results').getByRole('button', { name: 'put /job w' }).press('Enter')
   expect(await page.locator('.lanes .on-now').textContent()).toMatch(/^21\./)
   await choose(page, 'expect at: 39s')
   expect(await shownRun(page)).toEqual(atFailure)
