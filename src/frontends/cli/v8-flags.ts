@@ -30,6 +30,9 @@ export function tuneV8ForServer(): void {
   setFlagsFromString(`--heap-growing-percent=${MAX_GARBAGE_PERCENT}`)
   // Few young objects survive a request, so collecting them on several threads only adds CPU time.
   setFlagsFromString('--no-parallel-scavenge')
+  // After one burst, V8 would allocate some per-request objects in the old generation for good. Each
+  // of those keeps its whole request alive until the next major collection.
+  setFlagsFromString('--no-allocation-site-pretenuring')
   // Restore the default budget. With the larger one, much of the request-handling code is still
   // unoptimized after 20,000 requests.
   if (IS_NODE_20) setFlagsFromString(`--interrupt-budget=${DEFAULT_INTERRUPT_BUDGET}`)

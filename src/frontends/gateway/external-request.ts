@@ -1,7 +1,6 @@
 import {
   maxMessageBytesOn,
   type RequestChunk,
-  type ResponseProgress,
   type Upstream,
   type UpstreamRequest,
 } from '../wire/upstream.ts'
@@ -15,9 +14,6 @@ export interface ExternalRequest {
   readonly path: string
   /** True for a watch or stream, which is not expected to complete. */
   readonly isWatch: boolean
-  received: ResponseProgress
-  /** Resets the client's connection, for example because the simulation was reset. */
-  readonly abort: () => void
 }
 
 /** The gateway's hooks for the lifecycle of external requests. */
@@ -34,8 +30,6 @@ export interface BridgeContext {
   readonly translateUrls: (sender: string, text: string) => string
   /** Called after an action was scheduled for the request: its start, a chunk or a disconnect. */
   readonly onScheduled: (request: ExternalRequest) => void
-  /** Called when the response is complete or has failed. */
-  readonly onComplete: (request: ExternalRequest) => void
 }
 
 /** Creates the `Upstream` that submits requests from a host to a simulated port. */
@@ -60,28 +54,24 @@ export function createUpstream(
 }
 
 function submitRequest(
-  { session, onScheduled, onComplete }: BridgeContext,
+  { session, onScheduled }: BridgeContext,
   from: string,
   { address, port }: SimulatedPort,
   { isWatch, request, onEvent, reset }: UpstreamRequest,
 ): ExternalRequest {
-  const id = session.nextId()
-  const abort = (): void => {
-    external.received = 'all'
-    reset()
-  }
-  const external: ExternalRequest = { id, path: request.path, isWatch, received: 'none', abort }
-  session.subscribe(id, ({ event }) => {
-    try {
-      external.received = onEvent(event)
-    } catch {
-      // Node rejects some headers that a simulated server can send.
-      external.abort()
-    }
-    if (external.received !== 'all') return
-    session.unsubscribe(id)
-    onComplete(external)
+  const id = session.openRequest({
+    onEvent(event) {
+      try {
+        if (onEvent(event) === 'all') session.closeRequest(id)
+      } catch {
+        // Node rejects some headers that a simulated server can send.
+        session.closeRequest(id)
+        reset()
+      }
+    },
+    onReset: reset,
   })
+  const external = { id, path: request.path, isWatch }
   const to = { host: address, port }
   session.apply({ kind: 'raw-request', id, from, to, ...request })
   onScheduled(external)
@@ -89,7 +79,7 @@ function submitRequest(
 }
 
 function sendChunk(context: BridgeContext, external: ExternalRequest, body: RequestChunk): void {
-  if (external.received === 'all') return
+  if (!context.session.isOpen(external.id)) return
   context.catchUp('more')
   context.session.apply({ kind: 'send', id: external.id, body })
   context.onScheduled(external)
@@ -97,9 +87,8 @@ function sendChunk(context: BridgeContext, external: ExternalRequest, body: Requ
 
 /** Handles a client disconnect. Does nothing if the response is already complete. */
 function cancelRequest({ session, onScheduled }: BridgeContext, external: ExternalRequest): void {
-  if (external.received === 'all') return
-  external.received = 'all'
-  session.unsubscribe(external.id)
+  if (!session.isOpen(external.id)) return
+  session.closeRequest(external.id)
   session.apply({ kind: 'disconnect', id: external.id })
   onScheduled(external)
 }

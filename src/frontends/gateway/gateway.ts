@@ -92,7 +92,6 @@ export class Gateway {
   private readonly ticker: Ticker
   private readonly listeners: Listeners
   private readonly ports = new Map<string, RealPort>()
-  private readonly open = new Set<ExternalRequest>()
   private currentSpeed: Speed
   private lastSyncMs = 0
 
@@ -170,9 +169,9 @@ export class Gateway {
   /** Stops virtual time and closes all ports and connections. */
   close(): Promise<void> {
     this.ticker.stop()
-    // Mark the open requests as complete, so that closing them adds no `disconnect` actions to a
+    // Close the requests first, so that closing their connections adds no `disconnect` actions to a
     // recording.
-    for (const request of this.open) request.received = 'all'
+    this.session.closeAllRequests()
     return this.listeners.close()
   }
 
@@ -196,8 +195,6 @@ export class Gateway {
    */
   async reset(forkId?: number): Promise<boolean> {
     if (!this.session.reset(forkId)) return false
-    for (const request of this.open) request.abort()
-    this.open.clear()
     this.clients.forgetLeases()
     this.ticker.anchor()
     await this.syncListeners()
@@ -265,7 +262,6 @@ export class Gateway {
       catchUp: (input) => this.catchUp(input),
       translateUrls: (sender, text) => router.translateUrls(session.run, sender, text),
       onScheduled: (request) => this.handleScheduled(request),
-      onComplete: (request) => void this.open.delete(request),
     }
     const upstreamFrom = (host: string) => createUpstream(context, host, to)
     const server = createWireServer({
@@ -295,8 +291,6 @@ export class Gateway {
   }
 
   private handleScheduled(request: ExternalRequest): void {
-    if (request.received === 'all') this.open.delete(request)
-    else this.open.add(request)
     if (this.speed.kind === 'scaled') this.ticker.kick()
     else this.runUntilComplete(request)
   }
@@ -306,11 +300,12 @@ export class Gateway {
    * reached.
    */
   private runUntilComplete(request: ExternalRequest): void {
-    const { run } = this.session
+    const { session } = this
+    const { run } = session
     const streamUs = /\/watch$/i.test(request.path) ? V3_WATCH_REQUEST_US : STREAM_REQUEST_US
     const by = run.now + (request.isWatch ? streamUs : MAX_REQUEST_US)
-    this.session.runGuarded(() => run.runUntil(() => request.received === 'all', { by }))
-    if (this.open.size > 0) this.advanceBy(PROPAGATION_US)
+    session.runGuarded(() => run.runUntil(() => !session.isOpen(request.id), { by }))
+    if (session.hasOpenRequests) this.advanceBy(PROPAGATION_US)
     void this.syncListeners()
   }
 

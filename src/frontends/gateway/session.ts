@@ -5,6 +5,7 @@ import { Simulation } from '../../harness/run/simulation.ts'
 import type { SimulationLimits } from '../../harness/run/simulation-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import { InFlightMap } from '../../sim/network/in-flight.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import type { TraceRecordOf } from '../../world/trace/emitter.ts'
 import { listClientHosts } from './clients.ts'
@@ -13,8 +14,22 @@ const RESPONSE_KINDS = ['client.head', 'client.chunk', 'client.responded', 'clie
 
 type ResponseRecord = TraceRecordOf<(typeof RESPONSE_KINDS)[number]>
 
-/** Receives the `client.*` events of one external request, in order. */
-export type ResponseListener = (record: ResponseRecord) => void
+/** The receiver of the response to one external request. */
+export interface ResponseListener {
+  /** Receives the request's `client.*` events, in order. */
+  readonly onEvent: (event: ResponseRecord['event']) => void
+  /** Called if the session is reset before the response is complete. */
+  readonly onReset: () => void
+}
+
+/** The ID of an external request is this prefix and the request's number. */
+const ID_PREFIX = 'outside-'
+
+const idOfRequest = (number: number): string => `${ID_PREFIX}${number}`
+
+/** Returns 0, which no external request has, for the ID of a step. */
+const numberOfRequest = (id: string): number =>
+  id.startsWith(ID_PREFIX) ? Number(id.slice(ID_PREFIX.length)) : 0
 
 export interface SessionOptions {
   /**
@@ -54,7 +69,8 @@ export class Session {
   private readonly options: SessionOptions
   private current: Simulation
   private requestCount = 0
-  private readonly listeners = new Map<string, ResponseListener>()
+  /** The listeners of the external requests in flight, by request number. */
+  private readonly listeners = new InFlightMap<ResponseListener>()
   /** The response events that `runTo` has yet to deliver. Undefined outside that method. */
   private heldResponses: ResponseRecord[] | undefined
   private start: SavedFork
@@ -118,21 +134,31 @@ export class Session {
   }
 
   /**
-   * Returns a unique ID for an external request. IDs affect the fingerprint, so they are
-   * deterministic and are restored with a fork.
+   * Returns the ID for a new external request, and sends the request's events to `listener` until
+   * `closeRequest` is called. IDs affect the fingerprint, so they are deterministic and are restored
+   * with a fork.
    */
-  nextId(): string {
+  openRequest(listener: ResponseListener): string {
     this.requestCount += 1
-    return `outside-${this.requestCount}`
+    this.listeners.set(this.requestCount, listener)
+    return idOfRequest(this.requestCount)
   }
 
-  /** Subscribes to the events of the request with this ID. */
-  subscribe(id: string, listener: ResponseListener): void {
-    this.listeners.set(id, listener)
+  closeRequest(id: string): void {
+    this.listeners.delete(numberOfRequest(id))
   }
 
-  unsubscribe(id: string): void {
-    this.listeners.delete(id)
+  isOpen(id: string): boolean {
+    return this.listeners.has(numberOfRequest(id))
+  }
+
+  /** Closes all external requests, without disconnecting them in the simulation. */
+  closeAllRequests(): void {
+    this.listeners.clear()
+  }
+
+  get hasOpenRequests(): boolean {
+    return this.listeners.size > 0
   }
 
   /** Saves a fork of the simulation and returns its ID, for `reset`. */
@@ -141,17 +167,19 @@ export class Session {
   }
 
   /**
-   * Returns to the start of the session or to a fork.
+   * Returns to the start of the session or to a fork, and closes all external requests.
    * @param forkId An ID returned by `fork`, or undefined for the start.
    * @returns False, without changing anything, if the fork does not exist.
    */
   reset(forkId?: number): boolean {
     const saved = forkId === undefined ? this.start : this.forks[forkId - 1]
     if (saved === undefined) return false
-    this.listeners.clear()
+    const interrupted = this.listeners.all()
+    this.closeAllRequests()
     this.current = this.attachListeners(saved.run.fork())
     this.requestCount = saved.requestCount
     for (const id of saved.openRequests) this.apply({ kind: 'disconnect', id })
+    for (const listener of interrupted) listener.onReset()
     return true
   }
 
@@ -162,7 +190,7 @@ export class Session {
 
   private save(): SavedFork {
     const { current, requestCount, listeners } = this
-    return { run: current.fork(), requestCount, openRequests: [...listeners.keys()] }
+    return { run: current.fork(), requestCount, openRequests: listeners.keys().map(idOfRequest) }
   }
 
   private startSimulation(seed: string): Simulation {
@@ -200,7 +228,7 @@ export class Session {
     for (const record of this.heldResponses?.splice(0) ?? []) this.deliver(record)
   }
 
-  private deliver(record: ResponseRecord): void {
-    this.listeners.get(record.event.id)?.(record)
+  private deliver({ event }: ResponseRecord): void {
+    this.listeners.get(numberOfRequest(event.id))?.onEvent(event)
   }
 }

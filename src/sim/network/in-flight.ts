@@ -14,7 +14,8 @@ const { imul } = Math
  * factor of at most 1/2.
  *
  * Entries are few and short-lived. Under that churn a `Map` rehashes constantly, which took 10% of
- * the time of an idle simulation.
+ * the time of an idle simulation. The discarded tables of a long-lived `Map` also keep its deleted
+ * values alive until the next major garbage collection.
  */
 export class InFlightMap<V> {
   private ids: number[]

@@ -90,8 +90,8 @@ test.each([
 test('a recording includes the remaining events of the timestamp at which the session stopped', () => {
   const session = startSession('new-cluster')
   let hasResponse = false
-  session.subscribe('read', ({ event }) => {
-    hasResponse ||= event.kind === 'client.responded'
+  session.run.on('client.responded', ({ event }) => {
+    hasResponse ||= event.id === 'read'
   })
   session.apply(rawRequest('read', {}))
   session.run.runUntil(() => hasResponse, { by: seconds(30) })

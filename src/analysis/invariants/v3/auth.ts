@@ -227,7 +227,7 @@ export function trackAuthChange(context: Context, operation: V3Request, index: n
  * against any state since its arrival.
  */
 export function trackLogins({ shadow, history }: Context): void {
-  for (const call of shadow.calls.values()) {
+  for (const call of shadow.calls.all()) {
     if (call.auths.length > 0) call.auths = [...call.auths, history.model.auth]
   }
 }

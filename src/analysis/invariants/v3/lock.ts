@@ -164,7 +164,7 @@ export function markDueCalls(context: Context): void {
     if (!holders.has(name)) holders.set(name, findHolder(context, name))
     return holders.get(name)
   }
-  for (const call of context.shadow.calls.values()) {
+  for (const call of context.shadow.calls.all()) {
     if (!call.method.startsWith('v3')) continue
     const modRevision = findAnswer(call, holderOf)?.modRevision
     if (modRevision === call.due?.modRevision) continue
@@ -181,7 +181,7 @@ export function markDueCalls(context: Context): void {
 export function checkHandOver(context: Context, read: Call): void {
   const { shadow } = context
   if (!shadow.isWaiterDue) return
-  const waiters = [...shadow.calls.values()].filter(({ due }) => due !== undefined)
+  const waiters = shadow.calls.matching(({ due }) => due !== undefined)
   shadow.isWaiterDue = waiters.length > 0
   for (const call of waiters) {
     if (call.due === undefined || call.due.since >= read.at) continue

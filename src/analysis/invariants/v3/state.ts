@@ -5,6 +5,7 @@ import type { Message, MessageInit } from '../../../etcd/api/schema.ts'
 import type { RpcResult, TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { Message as RaftMessage } from '../../../etcd/raft/message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
+import type { InFlightMap } from '../../../sim/network/in-flight.ts'
 import { cloneV3Model, type V3Model, type V3Request } from '../../models/v3.ts'
 import type { AuthModel } from '../../models/v3-auth.ts'
 import type { KeyEvent, KeyValue } from '../../models/v3-kv.ts'
@@ -236,7 +237,7 @@ export interface Shadow {
   /** Undefined if the member loaded a state that no member saved, such as a restored backup. */
   history: History | undefined
   readonly raft: RaftTrack
-  readonly calls: Map<number, Call>
+  readonly calls: InFlightMap<Call>
   /** The watchers, by the exchange ID of their stream and then by watch ID. */
   readonly streams: Map<number, Map<string, Watcher>>
   /**
@@ -346,7 +347,7 @@ export const cloneV3State = (state: V3State): V3State => ({
     ...shadow,
     history: shadow.history && cloneHistory(shadow.history),
     raft: { ...shadow.raft },
-    calls: mapValues(shadow.calls, shallowCopy),
+    calls: shadow.calls.clone(shallowCopy),
     streams: mapValues(shadow.streams, (watchers) => mapValues(watchers, shallowCopy)),
     timers: new Map(shadow.timers),
   })),

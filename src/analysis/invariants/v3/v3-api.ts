@@ -17,6 +17,7 @@ import { ms, seconds } from '../../../base/time.ts'
 import { METHODS } from '../../../etcd/api/methods.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import type { ApiEvent } from '../../../etcd/server/api-event.ts'
+import { InFlightMap } from '../../../sim/network/in-flight.ts'
 import { hasProperty } from '../../../world/runtime/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { createV3Model, execute, type V3Request } from '../../models/v3.ts'
@@ -346,7 +347,12 @@ function createShadow(state: V3State, machine: string, settings: Shadow['setting
   const before = state.shadows.get(memberKey(machine, member))
   const isResumed = settings.reason === 'restart' && before?.settings.dataDir === settings.dataDir
   const raft = startRaftTrack(state, settings, isResumed ? before.raft.promised : NO_PROMISES)
-  const open = { calls: new Map(), streams: new Map(), timers: new Map(), isWaiterDue: false }
+  const open = {
+    calls: new InFlightMap<Call>(),
+    streams: new Map(),
+    timers: new Map(),
+    isWaiterDue: false,
+  }
   const times = { timerTerm: 0, fullScanUs: 0, activeAt: 0, deadlinesCheckedAt: 0, resumedAt: 0 }
   return { machine, settings, history: undefined, raft, ...open, ...times }
 }

@@ -302,7 +302,7 @@ export function checkWatchDeadlines(context: Context): void {
   // if there are more watchers than etcd catches up at a time.
   const isTimed =
     watchers.length <= (shadow.settings.limits.watchersPerSync ?? WATCHERS_PER_SYNC) &&
-    ![...shadow.calls.values()].some(({ isPaused }) => isPaused)
+    !shadow.calls.all().some(({ isPaused }) => isPaused)
   let needed = kv.compacted
   for (const watcher of watchers) {
     const missed = watcher.isCompacted ? undefined : advanceCursor(context, watcher)

@@ -227,7 +227,7 @@ class ServerCall {
     if (this.headersSent) return
     this.headersSent = true
     const head = { ':status': 200, 'content-type': this.options.type }
-    this.options.stream.respond(head, { waitForTrailers: true, ...NO_DATE })
+    this.options.stream.respond(head, { endStream: false, waitForTrailers: true, ...NO_DATE })
   }
 
   /** Ends the call with an error and cancels it in the simulation. */

@@ -1,6 +1,7 @@
 import { constants, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
+import { InFlightMap } from '../../../sim/network/in-flight.ts'
 
 const PREFACE_BYTES = 24
 const FRAME_HEADER_BYTES = 9
@@ -44,7 +45,7 @@ export class GrpcConnection extends Duplex {
   private heldInput: Buffer = Buffer.alloc(0)
   /** How many bytes of the HTTP/2 preface or of the current incoming frame have yet to arrive. */
   private inputRemainder = PREFACE_BYTES
-  private readonly streams = new Map<number, ServerHttp2Stream>()
+  private readonly streams = new InFlightMap<ServerHttp2Stream>()
   /**
    * The ID of the last stream that the client opened, and of the last stream for which Node emitted
    * `stream`.

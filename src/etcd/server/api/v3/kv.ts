@@ -39,7 +39,8 @@ export function rangeLocally(
   const { backend } = server
   const authInfo = resolveAuthInfo(server, call, system)
   if ('error' in authInfo) return authInfo
-  const error = checkKeyPermission(backend.users, authInfo, { ...request, kind: 'read' })
+  const { key, rangeEnd } = request
+  const error = checkKeyPermission(backend.users, authInfo, { kind: 'read', key, rangeEnd })
   if (error !== undefined) return { error }
   const result = readRange(backend.keys, request, profileOf(system))
   return isRejected(result) ? result : typedMessage('RangeResponse', result)
