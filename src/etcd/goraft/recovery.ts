@@ -64,6 +64,7 @@ export function handleSnapshotRecovery(
   // As in goraft, clients that wait for the replaced entries never get a response.
   removeProposals(raft.proposals, 0, lastIndex)
   emit(raft, { kind: 'recover', message })
+  for (const name of raft.peers.keys()) if (!message.members.includes(name)) raft.peers.delete(name)
   for (const member of message.members) addPeer(raft, member, nowUs)
   const reply = { term: lastTerm, success: true, commitIndex: lastIndex }
   emit(raft, { kind: 'reply-snapshot', requestId, message: reply })

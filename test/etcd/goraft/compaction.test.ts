@@ -83,3 +83,14 @@ test('installing a snapshot drops the pending proposals that it covers', () => {
 
   expect(raft.proposals).toEqual([{ index: 9, requestId: 8 }])
 })
+
+test('installing a snapshot replaces the peers, so a member that missed a removal drops that peer', () => {
+  const raft = memberOf('m1', ['m1', 'm2', 'm3'])
+  raft.state = 'snapshotting'
+
+  const members = ['m1', 'm2', 'm4']
+  const message = { leaderName: 'm2', lastIndex: 5, lastTerm: 2, members, state: {} }
+  feed(raft, { kind: 'snapshot-recovery', requestId: 1, message })
+
+  expect([...raft.peers.keys()]).toEqual(['m2', 'm4'])
+})
