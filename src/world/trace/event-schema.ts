@@ -79,10 +79,7 @@ export type Domain = Format | readonly string[]
 
 /** A property of a scenario without which some kinds of events cannot occur. */
 export type Feature =
-  /**
-   * Any etcd process. An event that needs this feature, `etcd-0.4` or `etcd-3` is emitted by etcd
-   * itself.
-   */
+  /** Any etcd process. */
   | 'etcd'
   | 'etcd-0.4'
   | 'etcd-3'

@@ -94,6 +94,15 @@ test.each([
   expect(messagesOf(run(steps, [expectation]))).toEqual([expect.stringContaining(reason)])
 })
 
+test('a `never` on an event of the v2 store fails if no member ran in its window', () => {
+  const text = `etcd-version: "0.4"\ncluster: 3\nsteps: [${DOWN}]\nduration: 15s
+expect: [{ never: { event: { kind: store.changed } }, since: down }]`
+
+  expect(
+    messagesOf(runScenario(parseScenario(text, { file: 'c.yaml', read: () => undefined }))),
+  ).toEqual([expect.stringContaining('no etcd was running')])
+})
+
 describe('a step', () => {
   const failing: readonly (readonly [step: string, message: string])[] = [
     ['etcdctl: put /a 1 --lease=1234', 'requested lease not found'],

@@ -11,7 +11,7 @@ import type { SimTime } from '../../../base/time.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { isEtcd } from '../../../world/runtime/is-etcd.ts'
 import { type EventPattern, listMachines } from '../../../world/runtime/pattern.ts'
-import { eventNeedsOf } from '../../../world/trace/event-schema.ts'
+import { eventNeedsOf, type Feature } from '../../../world/trace/event-schema.ts'
 import type { Assertion, TextMatcher, Timing } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'
 import { type Impossibility, Vocabulary } from '../../scenario/vocabulary.ts'
@@ -223,12 +223,14 @@ function checkAbsence(
 }
 
 const ANY_PROGRAM = 'process'
+/** An event that needs one of these features is emitted by etcd itself. */
+const ETCD_FEATURES: readonly Feature[] = ['etcd', 'etcd-0.4', 'etcd-3', 'v2-api']
 
 /** Returns the program that must run for an event to match the pattern, if there is one. */
 function findEmitter({ kind, program }: EventPattern): string | undefined {
   if (kind === 'process.exited' && typeof program === 'string') return program
   if (['process.exited', 'unit.exited', 'journal.line'].includes(kind)) return ANY_PROGRAM
-  const isFromEtcd = eventNeedsOf(kind).some((feature) => /^etcd(-|$)/.test(feature))
+  const isFromEtcd = eventNeedsOf(kind).some((feature) => ETCD_FEATURES.includes(feature))
   return isFromEtcd ? 'etcd' : undefined
 }
 
