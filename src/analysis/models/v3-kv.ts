@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../base/sorted.ts'
 import type { RpcErrorName } from '../../etcd/api/errors.ts'
 import type { Message, MessageInit } from '../../etcd/api/schema.ts'
 
@@ -58,18 +59,6 @@ export function containsKey({ key: start, rangeEnd }: KeyRange, key: string): bo
   return start <= key && (rangeEnd === '\0' || key < rangeEnd)
 }
 
-/** Returns the index of the first item for which `isBefore` is false, by binary search. */
-function bisect<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
-  let [low, high] = [0, items.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    const item = items[middle]
-    if (item !== undefined && isBefore(item)) low = middle + 1
-    else high = middle
-  }
-  return low
-}
-
 /**
  * Returns a key as of `revision` (default: the current revision), or undefined if it did not exist
  * then.
@@ -83,7 +72,7 @@ export function getKey(kv: KvModel, key: string, revision = kv.revision): KeyVal
 /** Returns the keys of a range in byte order. */
 export function getRange(kv: KvModel, range: KeyRange, revision = kv.revision): KeyValue[] {
   const found: KeyValue[] = []
-  for (let at = bisect(kv.keys, (key) => key < range.key); ; at += 1) {
+  for (let at = partitionPoint(kv.keys, (key) => key < range.key); ; at += 1) {
     const key = kv.keys[at]
     if (key === undefined || !containsKey(range, key)) return found
     const value = getKey(kv, key, revision)
@@ -94,8 +83,8 @@ export function getRange(kv: KvModel, range: KeyRange, revision = kv.revision): 
 /** Returns the events of a range with a revision from `first` to `last`, in order. */
 export function getEvents(kv: KvModel, range: KeyRange, first: number, last: number): KeyEvent[] {
   if (range.rangeEnd !== '') {
-    const from = bisect(kv.events, ({ revision }) => revision < first)
-    const to = bisect(kv.events, ({ revision }) => revision <= last)
+    const from = partitionPoint(kv.events, ({ revision }) => revision < first)
+    const to = partitionPoint(kv.events, ({ revision }) => revision <= last)
     return kv.events.slice(from, to).filter(({ key }) => containsKey(range, key))
   }
   const found: KeyEvent[] = []
@@ -109,7 +98,7 @@ export function getEvents(kv: KvModel, range: KeyRange, first: number, last: num
 function record(kv: KvModel, revision: number, key: string, value: KeyValue | undefined): void {
   const previous = kv.latest.get(key)
   if (previous === undefined) {
-    const at = bisect(kv.keys, (other) => other < key)
+    const at = partitionPoint(kv.keys, (other) => other < key)
     kv.keys.splice(at, 0, key)
   }
   const event = { revision, key, kv: value, previous }

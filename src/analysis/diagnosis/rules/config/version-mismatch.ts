@@ -1,4 +1,5 @@
 import { variableOf } from '../../../../base/text/flag-variable.ts'
+import { capabilitiesOf, requireEtcdVersion } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { membersOf, runningEtcdOn } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
@@ -88,7 +89,8 @@ function findIgnoredDiscovery(facts: RunFacts, symptoms: readonly Symptom[]): re
     if (membersOf(facts, start.clusterId).length > 1) return []
     // etcd 3.6 and later have this flag, and ignore it only as a top-level key of the configuration
     // file.
-    const isMisplaced = flag === 'discovery-token' && etcdVersion >= '3.6'
+    const isMisplaced =
+      flag === 'discovery-token' && capabilitiesOf(requireEtcdVersion(etcdVersion)).hasV3Discovery
     return [
       {
         name: 'discovery-ignored',
