@@ -9,8 +9,8 @@ import { nameRoles } from './resolve/steps.ts'
 import { nameRoleInTrigger, serializeTrigger } from './resolve/triggers.ts'
 import type { ScenarioStep } from './scenario.ts'
 import type { ScenarioInput } from './schema.ts'
-import type { SerializeContext } from './steps/define-step.ts'
-import { listStepTypes, serializeAction } from './steps/registry.ts'
+import { pairHosts, type SerializeContext } from './steps/define-step.ts'
+import { listStepTypes, STEP_TYPES, serializeAction } from './steps/registry.ts'
 
 /** One item of `steps`, as written in a scenario file. */
 export type StepInput = NonNullable<ScenarioInput['steps']>[number]
@@ -44,7 +44,7 @@ function serializeActions(
       ...(check === undefined && canFail(action) ? { 'allow-failure': true } : {}),
     } as const
   })
-  return mergeByMachine(actions, items) ?? items
+  return mergeItems(items)
 }
 
 /** A step without its time. */
@@ -132,23 +132,47 @@ function serializeNameAndDuration(action: Action): Pick<StepInput, 'as' | 'durat
 }
 
 /**
- * Merges items that apply the same action to different machines into one. Returns undefined if they
- * differ.
+ * Merges the items of a step that lists several hosts or names back into one. As separate steps,
+ * each would need an effect of its own. Returns the items unchanged if no list expands to them.
  */
-function mergeByMachine(
-  actions: readonly Action[],
-  items: readonly UntimedStep[],
-): readonly UntimedStep[] | undefined {
-  const [first] = items
+function mergeItems(items: readonly UntimedStep[]): readonly UntimedStep[] {
+  const [first, second] = items
   if (first === undefined) return [{ boot: [] }]
-  const machines = actions.flatMap((action) => ('machine' in action ? action.machine : []))
-  if (items.length === 1 || machines.length < items.length) return undefined
-  const [stepType = ''] = listStepTypes(first)
-  // Only items whose value is just the machine name can be merged.
-  const expectedJson = (machine: string): string =>
-    JSON.stringify({ ...first, [stepType]: machine })
-  const canMerge = items.every(
-    (item, index) => JSON.stringify(item) === expectedJson(machines[index] ?? ''),
+  const [type] = listStepTypes(first)
+  if (second === undefined || type === undefined) return items
+  if (type === 'select') return [first, ...mergeItems(items.slice(1))]
+  if (!differOnlyIn([type], items)) return items
+  const values = items.map((item) => item[type])
+  const value = typeof first[type] === 'string' ? values : mergeFields(values as Fields[])
+  return STEP_TYPES[type].schema.safeParse(value).success ? [{ ...first, [type]: value }] : items
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+const differOnlyIn = (keys: readonly string[], objects: readonly object[]): boolean =>
+  new Set(
+    objects.map((one) =>
+      JSON.stringify(Object.entries(one).filter(([key]) => !keys.includes(key))),
+    ),
+  ).size === 1
+
+/** Merges values that differ only in their hosts. Returns undefined for other values. */
+function mergeFields(values: readonly Fields[]): Fields | undefined {
+  const key = ['machine', 'host', 'from', 'to'].find(
+    (one) => values[0]?.[one] !== undefined && differOnlyIn([one], values),
   )
-  return canMerge ? [{ ...first, [stepType]: machines }] : undefined
+  if (key !== undefined) return { ...values[0], [key]: values.map((value) => value[key]) }
+  if (!differOnlyIn(['from', 'to'], values)) return undefined
+  const links = values.map(({ from, to }) => ({ from: String(from), to: String(to) }))
+  const from = [...new Set(links.map((link) => link.from))]
+  const [sender = ''] = from
+  const others = links.filter((link) => link.from === sender).map((link) => link.to)
+  // The first sender has no link to itself, so try it at each position among the receivers. The
+  // order of the links is part of the trace.
+  const to = [
+    others,
+    ...others.map((_, at) => others.toSpliced(at, 0, sender)),
+    [...others, sender],
+  ].find((receivers) => JSON.stringify(pairHosts(from, receivers)) === JSON.stringify(links))
+  return to && { ...values[0], from, to }
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 import { builtinScenarios } from '../../../src/package.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
@@ -33,6 +34,41 @@ describe('serializeScenario', () => {
     const scenario = withSteps(`at: 5s, ${step}`)
 
     expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
+  })
+
+  test.each([
+    'partition-oneway: { from: m1, to: [m2, m3] }, duration: 1s, as: cut',
+    'delay: { from: [m1, m2], to: "*", by: 1s }',
+    'hold: { from: [m1, m2], to: [m1, m2, m3] }',
+    'packet-loss: { from: [m2, m3, m1], to: [m1, m2, m3], rate: 5% }',
+    'duplicate: { from: [m1, m2], to: [m3, operator], rate: 5% }',
+    'reorder: { from: [leader, m1], to: [followers, m1], rate: 5%, by: 1s }',
+    'firewall: { to: [m1, m2], port: 2380 }',
+    'drop-message: { from: [m1, m2], to: [m1, m2], nth: 2 }',
+    'drop-response: { from: [m1, operator] }',
+    'host: { host: [m1, m2], state: silent }',
+    'reset-connections: [m1, operator]',
+    'crash: { machine: [m1, m2], disk: torn }',
+    'upgrade: { machine: [m1, m2], to: "3.5" }',
+    'pause: m1, as: a }, { at: 6s, pause: m2, as: b }, { at: 7s, heal: [a, b]',
+    'when: { kind: raft.appended }, idle-drop: [event-machine, m1]',
+  ])('keeps a step with a list in one piece: %s', (step) => {
+    const scenario = withSteps(`at: 5s, ${step}`)
+
+    expect(withoutSourceInfo(roundTrip(scenario))).toEqual(withoutSourceInfo(scenario))
+  })
+
+  test.each([
+    ['in order', 'at: 1s, put: { key: a, value: b }'],
+    ['moved to another index', 'at: 7s, put: { key: a, value: b }'],
+  ])('keeps the verdict of a fault with an idle link, %s', (_, put) => {
+    const fault =
+      'at: 5s, delay: { from: leader, to: [followers, operator], by: 5ms }, duration: 1s'
+    const scenario = withSteps(put, fault, 'at: 8s, get: { key: a }')
+    const [before, after] = [scenario, roundTrip(scenario)].map((one) => runScenario(one))
+
+    expect(before?.verdict.kind).toBe('passed')
+    expect([after?.verdict, after?.fingerprint]).toEqual([before?.verdict, before?.fingerprint])
   })
 
   test('keeps the alias of a role when its step gets another index', () => {

@@ -100,17 +100,21 @@ export interface LinkEnds {
   readonly to: string
 }
 
-/**
- * Validates `from` and `to`, and returns each pair of their hosts. Where two lists have a host in
- * common, that host is not paired with itself.
- */
+/** Validates `from` and `to`, and returns each pair of their hosts. */
 export function resolveLinks(
   step: StepContext,
   input: { readonly from: Names; readonly to: Names },
   extraNames = ['*'],
 ): readonly LinkEnds[] {
   const senders = resolveHosts(step, 'from', input.from, extraNames)
-  const receivers = resolveHosts(step, 'to', input.to, extraNames)
+  return pairHosts(senders, resolveHosts(step, 'to', input.to, extraNames))
+}
+
+/** Pairs each sender with each receiver. A host in both lists is not paired with itself. */
+export function pairHosts(
+  senders: readonly string[],
+  receivers: readonly string[],
+): readonly LinkEnds[] {
   const links = senders.flatMap((from) => receivers.map((to) => ({ from, to })))
   return links.length === 1 ? links : links.filter(({ from, to }) => from !== to || from === '*')
 }
