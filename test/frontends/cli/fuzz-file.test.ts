@@ -39,6 +39,33 @@ test('counts the faults that had an effect, and fails if none had', async () => 
   })
 })
 
+test.each([
+  ['--seeds 1..2', /^FAILED {2}idle +2 runs, inconclusive\n0 of 2 /],
+  ['--seeds 1..26 --max-time 1h', /^FAILED {2}idle +26 runs, inconclusive\n.*, inconclusive /],
+  ['--seed 2', /^FAILED {2}idle +1 run, inconclusive\n0 of 1 /],
+  ['--seed 2 --reporter tap', /^Bail out! The search failed/m],
+  ['--seed 2 --reporter junit', /<error message="The search failed/],
+  ['--seed 2 --reporter json', /"problems": \[\s+"The search failed/],
+  ['--seed 2 --reporter github', /^::error::The search failed/m],
+])('the report of a search without an effective fault says so, with %s', async (options, text) => {
+  const file = writeTempFile('idle.yaml', 'cluster: 1\nduration: 5s\n')
+
+  const { code, out } = await run(`fuzz ${file} --kind partition-oneway ${options}`)
+
+  expect([code, out]).toEqual([1, expect.stringMatching(text)])
+})
+
+test('merge-reports does not call a search without an effective fault ok', async () => {
+  const file = writeTempFile('idle.yaml', 'cluster: 1\nduration: 5s\n')
+  const part = join(folder, 'idle.ndjson')
+  await run(`fuzz ${file} --kind partition-oneway --seeds 1..2 --resume ${part}`)
+
+  const { code, out } = await run(`merge-reports ${part} --reporter junit=${part}.xml`)
+
+  expect([code, out]).toEqual([1, expect.stringMatching(/^FAILED .*2 runs, inconclusive\n/)])
+  expect(readFileSync(`${part}.xml`, 'utf8')).toContain('<error message="The search failed')
+})
+
 longTest('shards try every fault once, and merge-reports writes them as JUnit', async () => {
   const [parts, whole, merged] = ['parts', 'whole.xml', 'merged.xml'].map((name) =>
     join(folder, name),

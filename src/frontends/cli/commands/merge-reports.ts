@@ -7,6 +7,7 @@ import { packageVersion } from '../../../package.ts'
 import { pathKind } from '../path-kind.ts'
 import { withProgramName } from '../program-name.ts'
 import { openReporter, type ReporterSpec } from '../reporters/open-reporter.ts'
+import { formatInconclusive } from '../reporters/pretty.ts'
 import {
   failureKey,
   formatGeneratedFaults,
@@ -60,7 +61,7 @@ export function mergeReportsCommand(
   const isSearch = tally.faults.applied > 0
   const searchProblems = isSearch ? tally.listProblems() : []
   const lines = [
-    ...formatSummaries(all),
+    ...formatSummaries(all, searchProblems.length > 0),
     ...formatKnownCauses(all),
     ...formatFailures(failed, terminal.name),
     ...invalidFiles.map((file) => `FAILED  ${file} is not a valid scenario`),
@@ -74,11 +75,12 @@ export function mergeReportsCommand(
   for (const spec of reporters) {
     // In a JUnit report every entry of `problems` is an error, so omit the missing runs if they are
     // allowed. The HTML report only lists its problems.
-    const problems = isComplete && spec.name === 'junit' ? invalid : [...invalid, ...gaps]
-    const job = { count: all.length, invalidFiles: [], versions, bugs: [], problems }
+    const missing = isComplete && spec.name === 'junit' ? [] : gaps
+    const problems = [...invalid, ...searchProblems, ...missing]
+    const job = { count: all.length, invalidFiles: [], versions, bugs: [] }
     const reporter = openReporter(spec, terminal, job)
     for (const run of all) reporter.add(run)
-    reporter.end({ completed: all.length, stoppedEarly: false })
+    reporter.end({ completed: all.length, stoppedEarly: false, problems })
   }
   terminal.out(`${lines.join('\n')}\n`)
   const problemCount = failed.length + invalidFiles.length + searchProblems.length
@@ -164,7 +166,7 @@ function byFileAndSeed(a: RunReport, b: RunReport): number {
   return compareStrings(a.reproCommand, b.reproCommand)
 }
 
-function formatSummaries(all: readonly RunReport[]): readonly string[] {
+function formatSummaries(all: readonly RunReport[], isInconclusive: boolean): readonly string[] {
   const files = new Map<string, RunReport[]>()
   for (const run of all) {
     const runs = files.get(run.file) ?? []
@@ -173,6 +175,7 @@ function formatSummaries(all: readonly RunReport[]): readonly string[] {
   }
   return [...files].map(([file, runs]) => {
     const okCount = runs.filter(hasExpectedOutcome).length
+    if (isInconclusive && okCount === runs.length) return formatInconclusive(file, runs.length)
     return `${okCount === runs.length ? 'ok    ' : 'FAILED'}  ${file.padEnd(22)} ${okCount} of ${runs.length} as expected`
   })
 }

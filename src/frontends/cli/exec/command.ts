@@ -162,19 +162,22 @@ class ExecJob {
       note: null,
     } as const
     let failure: { execution: Execution; faults: Faults } | undefined
+    const hasNoEffect = () => failure === undefined && tally.faults.effective === 0
     reporter.begin?.(group)
     for await (const finished of runs) {
       const { execution, faults } = finished
       const { seed } = execution.run
       const repro = this.formatCommand(['--seeds', `${seed}..${seed}`, ...this.clusterArgs()])
       const report = createReport(execution, repro, formatFaults(execution, faults.value))
-      reporter.add(report)
       tally.add({ ...report, coverage: collectSituations(execution.simulation, profile) })
       if (hasFailed(execution)) failure ??= finished
+      reporter.add(report, hasNoEffect())
     }
+    const isIdle = hasNoEffect() && !pool.signal.aborted
     reporter.close?.(group)
     reporter.end({
       completed: tally.runs,
+      problems: isIdle ? [IDLE_FAULTS] : [],
       stoppedEarly: tally.runs < count,
       generatedFaults: tally.faults,
       situations: tally.runs === 0 ? [] : [`Reached: ${formatSituations(tally)}.`],
@@ -182,9 +185,8 @@ class ExecJob {
 
     if (pool.signal.aborted) return false
     if (failure !== undefined) await this.shrink(failure.execution, failure.faults)
-    else if (tally.faults.effective === 0)
-      terminal.err('The search failed, because none of its faults had an effect. Run more seeds.\n')
-    return failure === undefined && tally.faults.effective > 0
+    if (isIdle) terminal.err(`${IDLE_FAULTS}\n`)
+    return failure === undefined && !isIdle
   }
 
   /** Reports the first replay that fails. Returns true if none does, and the faults had an effect. */
@@ -284,6 +286,8 @@ function endWithoutRuns(reporter: Reporter): false {
   reporter.end({ completed: 0, stoppedEarly: true })
   return false
 }
+
+const IDLE_FAULTS = 'The search failed, because none of its faults had an effect. Run more seeds.'
 
 const OVERLAP_HINT =
   'The command passed when it ran alone. If concurrent runs share a port or a file, pass --jobs 1. Otherwise the command is flaky.'

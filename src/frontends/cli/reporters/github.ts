@@ -22,8 +22,8 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
   const count = { passed: 0, failed: 0, 'expected-failure': 0 }
   return {
     ...pretty,
-    add(report) {
-      pretty.add(report)
+    add(report, isInconclusive) {
+      pretty.add(report, isInconclusive)
       count[report.verdict === 'crashed' ? 'failed' : report.verdict] += 1
       failed.add(report)
       checks.add(report)
@@ -32,6 +32,7 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
       for (const line of failed.interleaved())
         outRaw(`${formatAnnotation(line, env.GITHUB_WORKSPACE)}\n`)
       for (const warning of checks.warnings) outRaw(`::warning::${escapeData(warning)}\n`)
+      for (const problem of end.problems ?? []) outRaw(`::error::${escapeData(problem)}\n`)
       pretty.end(end)
       const summaryFile = env.GITHUB_STEP_SUMMARY
       if (summaryFile === undefined || summaryFile === '') return
@@ -87,8 +88,8 @@ const MAX_ROWS = 100
  */
 function renderJobSummary({ job, end, count, checked, lines }: JobSummary): string {
   const stop = formatEarlyStop(job, end)
-  const totals = `${formatTotals(count, job)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\n${formatChecked(checked)}`}`
-  if (lines.length === 0) return `${totals}\n\n`
+  const totals = `${formatTotals(count, job, end)}${stop === '' ? '' : `, ${stop}`} (${formatVersions(job)})${checked === null ? '' : `\n\n${formatChecked(checked)}`}`
+  if (lines.length === 0) return `${[totals, ...(end.problems ?? [])].join('\n\n')}\n\n`
   const rows = lines.slice(0, MAX_ROWS).map(renderRow)
   const omitted = lines.length - rows.length
   const more = omitted === 0 ? [] : ['', `... and ${omitted} more`]

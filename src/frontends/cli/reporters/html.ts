@@ -110,7 +110,7 @@ export function htmlReporter({ outRaw }: ReportOutput, job: JobInfo): Reporter {
       const stop = formatEarlyStop(job, result)
       const problems = [
         ...job.invalidFiles.flatMap(({ issues }) => issues.map(formatIssue)),
-        ...(job.problems ?? []),
+        ...(result.problems ?? []),
         ...(stop === '' ? [] : [`The job ${stop}.`]),
       ]
       outRaw(html.render(formatVersions(job), problems))

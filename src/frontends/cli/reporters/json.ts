@@ -11,7 +11,7 @@ export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporte
   return {
     add: (report) =>
       void runs.push({ ...report, reproCommand: withProgramName(report.reproCommand, name) }),
-    end({ stoppedEarly }) {
+    end({ stoppedEarly, problems = [] }) {
       const { versions, bugs, invalidFiles, count } = job
       const passed = runs.filter(hasExpectedOutcome).length
       const summary = {
@@ -22,6 +22,7 @@ export function jsonReporter({ out, name }: ReportOutput, job: JobInfo): Reporte
         passed,
         failed: runs.length - passed,
         invalidFiles,
+        ...(problems.length === 0 ? {} : { problems }),
         runs,
       }
       out(`${JSON.stringify(summary, null, 2)}\n`)

@@ -6,7 +6,7 @@ import { formatOutcome, formatRunName, formatRunStats, type RunReport } from './
 /** A problem that belongs to no run. */
 interface JobError {
   readonly file: string
-  readonly name: 'load' | 'merge'
+  readonly name: 'load' | 'job'
   readonly messages: readonly string[]
 }
 
@@ -16,14 +16,6 @@ interface JobError {
  */
 export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Reporter {
   const suites = new Map<string, RunReport[]>()
-  const errors = [
-    ...job.invalidFiles.map(
-      ({ file, issues }): JobError => ({ file, name: 'load', messages: issues.map(formatIssue) }),
-    ),
-    ...(job.problems ?? []).map(
-      (text): JobError => ({ file: 'merge-reports', name: 'merge', messages: [text] }),
-    ),
-  ]
   return {
     add(report) {
       const reports = suites.get(report.file) ?? []
@@ -31,6 +23,18 @@ export function junitReporter({ out, name }: ReportOutput, job: JobInfo): Report
       reports.push(report)
     },
     end(end) {
+      const errors = [
+        ...job.invalidFiles.map(
+          ({ file, issues }): JobError => ({
+            file,
+            name: 'load',
+            messages: issues.map(formatIssue),
+          }),
+        ),
+        ...(end.problems ?? []).map(
+          (text): JobError => ({ file: 'etcdsim', name: 'job', messages: [text] }),
+        ),
+      ]
       const stop = formatEarlyStop(job, end)
       const lines = [
         '<?xml version="1.0" encoding="UTF-8"?>',

@@ -38,7 +38,7 @@ export function openReporters(
   }
   return {
     begin: (group) => broadcast((reporter) => reporter.begin?.(group)),
-    add: (report) => broadcast((reporter) => reporter.add(report)),
+    add: (...args) => broadcast((reporter) => reporter.add(...args)),
     close: (group) => broadcast((reporter) => reporter.close?.(group)),
     end: (end) => broadcast((reporter) => reporter.end(end)),
   }

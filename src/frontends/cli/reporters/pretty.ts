@@ -40,6 +40,15 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
   let progress: Progress | undefined
   let groupChecks = new CheckTally()
   let groupCount = 0
+  /** Verdicts are withheld while a search is inconclusive, because it may still fail. */
+  let withheld = ''
+  let isInconclusive = false
+  const outVerdict = (text: string): void => {
+    withheld += text
+    if (isInconclusive) return
+    out(withheld)
+    withheld = ''
+  }
   return {
     begin(next) {
       group = next
@@ -51,7 +60,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       done = 0
       progress = next.range === null ? undefined : startProgress(output, next)
     },
-    add(report) {
+    add(report, isInconclusiveSoFar = false) {
+      isInconclusive = isInconclusiveSoFar
       done += 1
       checks.add(report)
       groupChecks.add(report)
@@ -74,7 +84,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const changed = baseline.add(report)
       if (isShown || changed !== undefined) progress?.clear()
       const note = group?.range === null ? group.note : null
-      if (isShown) out(`${formatReport(report, note, output, job).join('\n')}\n`)
+      const write = progress === undefined ? outVerdict : out
+      if (isShown) write(`${formatReport(report, note, output, job).join('\n')}\n`)
       if (changed !== undefined) out(`${changed}\n`)
       progress?.show(done)
     },
@@ -91,10 +102,12 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const { totals } = groupChecks
       const result = `${done - failed.length} of ${done} as expected`
       const counts = totals === null || failed.length > 0 ? '' : `  ${formatChecked(totals)}`
-      out(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n`)
-      if (note !== null) out(`  With ${note}.\n`)
+      outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n`)
+      if (note !== null) outVerdict(`  With ${note}.\n`)
     },
     end(end) {
+      if (end.problems?.length) out(`${formatInconclusive(group?.name ?? '', end.completed)}\n`)
+      else if (withheld !== '') out(withheld)
       for (const warning of checks.warnings) out(`warning: ${warning}\n`)
       for (const line of checks.formatCustomInvariants()) out(`${line}\n`)
       const idle = job.isVerbose === true ? (checks.totals?.idleInvariants ?? []) : []
@@ -105,7 +118,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
         groupCount === 1 && job.invalidFiles.length === 0 && baseline.summary === ''
       const hasOutput = job.count > 0 || job.invalidFiles.length === 0
       if (hasOutput && (!isSummarized || job.isVerbose === true)) {
-        out(`${baseline.summary}${formatTotals(count, job)} (${formatVersions(job)})\n`)
+        out(`${baseline.summary}${formatTotals(count, job, end)} (${formatVersions(job)})\n`)
       }
       const faults = end.generatedFaults
       if (faults !== undefined && faults.applied > 0) out(`${formatGeneratedFaults(faults)}\n`)
@@ -114,6 +127,10 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
     },
   }
 }
+
+/** Formats the verdict of a search that fails although none of its runs did. */
+export const formatInconclusive = (name: string, runs: number): string =>
+  `FAILED  ${name.padEnd(22)} ${formatCount(runs, 'run')}, inconclusive`
 
 function printEarlyStop(out: ReportOutput['out'], job: JobInfo, end: JobResult): void {
   const stop = formatEarlyStop(job, end)
@@ -128,12 +145,14 @@ export function formatTotals(
     'expected-failure': expectedFailures,
   }: Readonly<Record<'passed' | 'failed' | 'expected-failure', number>>,
   { invalidFiles }: JobInfo,
+  { problems = [] }: JobResult,
 ): string {
   const files = formatCount(invalidFiles.length, 'invalid file')
   return [
     `${passed} passed, ${failed} failed`,
     ...(expectedFailures === 0 ? [] : [`${expectedFailures} failed as expected`]),
     ...(invalidFiles.length === 0 ? [] : [files]),
+    ...(problems.length === 0 ? [] : ['inconclusive']),
   ].join(', ')
 }
 

@@ -41,14 +41,17 @@ export interface JobInfo {
   readonly bugs: readonly string[]
   /** True with `--verbose`. */
   readonly isVerbose?: boolean
-  /** Full sentences from `merge-reports` about invalid files and missing runs. */
-  readonly problems?: readonly string[]
 }
 
 export interface JobResult {
   readonly completed: number
   /** True if some planned runs did not run. */
   readonly stoppedEarly: boolean
+  /**
+   * Full sentences about problems that belong to no run: why a search is inconclusive, or which
+   * runs `merge-reports` is missing.
+   */
+  readonly problems?: readonly string[]
   /** For `fuzz`, the lines of `SearchTally.formatSituations`. */
   readonly situations?: readonly string[]
   /** The faults that `fuzz` generated in all runs. Absent for other commands. */
@@ -58,7 +61,8 @@ export interface JobResult {
 /** Receives the results of runs, ordered by scenario and then by seed. */
 export interface Reporter {
   readonly begin?: (group: RunGroup) => void
-  readonly add: (report: RunReport) => void
+  /** @param isInconclusive True if no run has failed, but the search would fail if it ended now. */
+  readonly add: (report: RunReport, isInconclusive?: boolean) => void
   /** Called after the last run of a group. */
   readonly close?: (group: RunGroup) => void
   /** Called once, after the last group. */

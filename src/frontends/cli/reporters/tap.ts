@@ -36,8 +36,8 @@ export function tapReporter({ out, name }: ReportOutput, job: JobInfo): Reporter
     end(end) {
       for (const warning of checks.warnings) out(`# warning: ${escapeDescription(warning)}\n`)
       if (checks.totals !== null) out(`# ${formatChecked(checks.totals)}\n`)
-      const stop = formatEarlyStop(job, end)
-      if (stop !== '') out(`Bail out! ${stop}\n`)
+      const reasons = [...(end.problems ?? []), formatEarlyStop(job, end)].join(' ').trim()
+      if (reasons !== '') out(`Bail out! ${reasons}\n`)
     },
   }
 }

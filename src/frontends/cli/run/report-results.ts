@@ -33,6 +33,7 @@ export async function reportRuns(
 ): Promise<boolean> {
   let current: RunGroup | undefined
   let succeeded = true
+  let problems: readonly string[] = []
   for await (const { run, report } of finished) {
     const group = groups[run.group]
     if (group !== undefined && group !== current) {
@@ -40,11 +41,12 @@ export async function reportRuns(
       reporter.begin?.(group)
       current = group
     }
-    reporter.add(report)
-    onRun({ run, report })
     tally.add(report)
+    succeeded &&= hasExpectedOutcome(report)
+    problems = isSearch && succeeded ? tally.listProblems() : []
+    reporter.add(report, problems.length > 0)
+    onRun({ run, report })
     if (hasExpectedOutcome(report)) continue
-    succeeded = false
     limits.countFailure()
     if (limits.hasBailed) break
   }
@@ -53,11 +55,11 @@ export async function reportRuns(
   reporter.end({
     completed,
     stoppedEarly: completed < count,
+    problems,
     generatedFaults: isSearch ? tally.faults : undefined,
     situations: isSearch && completed > 1 ? tally.formatSituations() : [],
   })
   if (!succeeded || completed === 0) return succeeded && count === 0
-  const problems = isSearch ? tally.listProblems() : []
   const warnings = isSearch ? [] : tally.describeIdleExtensions().map((text) => `warning: ${text}`)
   for (const line of [...problems, ...warnings]) err(`${line}\n`)
   return problems.length === 0
