@@ -25,7 +25,7 @@ const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
 
 const CLI_HINT = 'Check the path, or use a built-in scenario such as new-cluster.'
 const LIBRARY_HINT =
-  'Check the path. Only the command line accepts a name such as new-cluster or fuzz:3.6. In code, load node_modules/etcdsim/scenarios/new-cluster.yaml, or call `fuzz` from etcdsim/testing.'
+  'Check the path. Only the command line accepts a name such as new-cluster or fuzz:3.6. In code, load node_modules/etcdsim/scenarios/new-cluster.yaml, or call `fuzz` from etcdsim/testing, whose `onRun` receives each generated scenario.'
 
 /**
  * Loads a scenario file. The files it refers to, such as user-data, are resolved relative to it.

@@ -52,6 +52,8 @@ export const KNOWN_BUGS = {
     'an etcd 0.4 cluster counts a machine whose join it has committed, although that machine missed the response or lost its log, and so lacks the quorum to accept it again',
   'stuck-snapshotting':
     'an etcd 0.4 member that has accepted a snapshot ignores the offer of another one until the next election',
+  'logs-block-election':
+    'an etcd 0.4 member refuses its vote to a candidate whose log is newer but shorter than its own, so a majority can run without electing a leader',
   'snapshot-from-deposed-leader':
     'an etcd 0.4 member installs the snapshot and the term of a deposed leader, so that members panic, lose data or commit different entries',
 } as const

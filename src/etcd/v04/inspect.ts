@@ -24,6 +24,7 @@ export function inspectEtcd04(etcd: Etcd04): MemberView {
     })),
     commitIndex: raft.commitIndex,
     lastIndex: raft.log.lastIndex,
+    lastTerm: raft.log.lastTerm,
     // goraft applies entries as it commits them. Source: goraft, log.go, setCommitIndex.
     appliedIndex: raft.commitIndex,
     storeIndex: storeIndex(store),

@@ -85,6 +85,12 @@ export interface MemberView {
   readonly commitIndex: number
   /** Index of the last entry in the Raft log. */
   readonly lastIndex: number
+  /**
+   * 0.4 only: the term of the last entry in the Raft log.
+   *
+   * @internal
+   */
+  readonly lastTerm?: number
   /** Highest log index applied to the state machine; 0 if there is none. */
   readonly appliedIndex: number
   /** The current index of the v2 store (`X-Etcd-Index`). */

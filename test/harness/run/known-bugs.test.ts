@@ -87,6 +87,15 @@ test('told-it-was-removed: the peer may learn of the candidate after its reply',
   })
 })
 
+test('logs-block-election: a third running member does not help if it takes three votes', () => {
+  const scenario = generateFuzzScenario({ etcdVersion: '0.4', allowQuorumLoss: false }, '8601081')
+
+  expect(runScenario(scenario).verdict).toMatchObject({
+    kind: 'expected-failure',
+    knownBugs: ['logs-block-election'],
+  })
+})
+
 describe('snapshot-from-deposed-leader: a fork of the log', () => {
   const BUG = 'snapshot-from-deposed-leader'
   const listCauses = ({ failures }: Run) =>
@@ -232,6 +241,12 @@ describe('another cause with the same symptom is not excused', () => {
       'stuck-snapshotting',
       'another member is cut off as well',
       [addStep('{ at: 19s, isolate: m2 }')],
+    ],
+    [
+      'logs-block-election',
+      'the logs allow an election, but no member grants a vote',
+      [withSteps('{ at: 10s, crash: m1 }', '{ at: 10s, workload: { for: 1s, to: [m2] } }')],
+      [defect('goraft', { mayGrantVote: () => false })],
     ],
     [
       'token-state-without-cluster',

@@ -3,7 +3,9 @@
 
 import type { SimTime } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
+import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
+import type { MemberView } from '../../../sim/host/member-view.ts'
 import { isDisruptive } from '../../../world/runtime/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { isEtcd } from '../../../world/runtime/is-etcd.ts'
@@ -47,6 +49,11 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
     name: 'stuck-snapshotting',
     affects: (version) => version === '0.4',
     findVictims: findMembersStuckAfterSnapshot,
+  },
+  {
+    name: 'logs-block-election',
+    affects: (version) => version === '0.4',
+    findVictims: findMembersWithBlockingLog,
   },
 ]
 
@@ -293,3 +300,35 @@ function wasCompactedBeforeHeartbeat(
     (snapshot) => includesEntry(snapshot) && snapshot.t >= since && snapshot.t <= deadline,
   )
 }
+
+/**
+ * A member has a longer log than the member whose last entry is the newest. Raft would let it vote
+ * for that member, but goraft does not, and no other running member can get a majority either.
+ *
+ * Source: etcd v0.4.9, goraft, server.go, processRequestVoteRequest. Not compared with a run of
+ * real etcd.
+ */
+function findMembersWithBlockingLog(run: Simulation): readonly string[] {
+  const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
+  const views = members.map(({ view }) => view)
+  const canWin = (candidate: MemberView): boolean =>
+    views.filter((voter) => acceptsLog(voter, candidate)).length >=
+    REAL_GORAFT_RULES.quorum(candidate.members.length)
+  const [newest] = views.toSorted(
+    (a, b) => lastTermOf(b) - lastTermOf(a) || b.lastIndex - a.lastIndex,
+  )
+  if (newest === undefined || views.some((view) => view.lastIndex > 0 && canWin(view))) return []
+  return members.flatMap(({ machine, view }) => (acceptsLog(view, newest) ? [] : machine))
+}
+
+const lastTermOf = ({ lastTerm = 0 }: MemberView): number => lastTerm
+
+const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
+  REAL_GORAFT_RULES.mayGrantVote({
+    candidate: candidate.name,
+    candidateLastIndex: candidate.lastIndex,
+    candidateLastTerm: lastTermOf(candidate),
+    votedFor: '',
+    ownLastIndex: voter.lastIndex,
+    ownLastTerm: lastTermOf(voter),
+  })
