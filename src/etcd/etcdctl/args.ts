@@ -51,10 +51,3 @@ export function parseGoInt(text: string, base: 10 | 16, sign: 'signed' | 'unsign
   const bits = sign === 'signed' ? BigInt.asIntN(64, number) : BigInt.asUintN(64, number)
   return bits === number ? { number: String(number) } : fail('value out of range')
 }
-
-/** Formats a decimal ID in hex, as `etcdctl` prints it. */
-export const formatHexId = (decimal: string): string =>
-  BigInt.asUintN(64, BigInt(decimal)).toString(16)
-
-/** Formats a decimal lease ID as 16 zero-padded hex digits. */
-export const formatLeaseId = (decimal: string): string => formatHexId(decimal).padStart(16, '0')

@@ -1,6 +1,7 @@
 import { formatGoDuration } from '../../base/go/duration.ts'
+import { formatHexId } from '../../base/text/hex-id.ts'
 import type { Message } from '../api/schema.ts'
-import { type Command, formatHexId, type Invocation, isFlagSet } from './args.ts'
+import { type Command, type Invocation, isFlagSet } from './args.ts'
 import {
   EXIT,
   exitOk,

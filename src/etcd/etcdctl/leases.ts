@@ -1,4 +1,5 @@
-import { type Command, formatLeaseId, type Invocation, isFlagSet, parseGoInt } from './args.ts'
+import { formatLeaseId } from '../../base/text/hex-id.ts'
+import { type Command, type Invocation, isFlagSet, parseGoInt } from './args.ts'
 import {
   EXIT,
   exitOk,

@@ -1,7 +1,8 @@
 import { hostOf } from '../../base/address.ts'
+import { formatHexId } from '../../base/text/hex-id.ts'
 import type { Message } from '../api/schema.ts'
 import { profileOf } from '../server/profile.ts'
-import { type Command, formatHexId, type Invocation, isFlagSet, parseGoInt } from './args.ts'
+import { type Command, type Invocation, isFlagSet, parseGoInt } from './args.ts'
 import {
   EXIT,
   exitOk,

@@ -1,3 +1,4 @@
+import { formatLeaseId } from '../../../../base/text/hex-id.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
 import { type Micros, ms, seconds } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
@@ -145,9 +146,6 @@ export function proposeRevoke(server: ApiMember, id: string, system: System): vo
   const authInfo = users.isEnabled ? { user: ROOT, revision: users.revision } : ANONYMOUS
   proposeV3Request(server, { authInfo, operation }, pending, system)
 }
-
-const formatLeaseId = (id: string): string =>
-  BigInt.asUintN(64, BigInt(id)).toString(16).padStart(16, '0')
 
 export function emitLeaseExpired(server: ApiMember, id: string, system: System): void {
   emitEvent(system, {
