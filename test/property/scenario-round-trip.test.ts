@@ -129,7 +129,7 @@ const STEP_ARGUMENTS: { readonly [K in keyof Required<StepAction>]: fc.Arbitrary
   send: fc.record({ to: text, body: text }, { requiredKeys: ['to'] }),
   disconnect: text,
   select: fc.record({ role: fc.constantFrom('leader', 'follower'), as: text }),
-  discovery: fc.constantFrom('up', 'silent', 'storage-down', 'new-token'),
+  discovery: fc.constantFrom('up', 'silent', 'storage-down'),
   'drop-response': fc.record(requestMatcher, { requiredKeys: ['from'] }),
   'delay-response': fc.record({ ...requestMatcher, by: duration }),
   workload: fc.record({ for: duration, clients: fc.nat({ max: 5 }), pause: duration }),

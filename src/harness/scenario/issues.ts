@@ -53,15 +53,21 @@ const ISSUES = {
     message: (d) => `Invalid value "${d.name}".`,
     hint: (d) => withSuggestion(d, `Use one of ${formatList(d.known)}.`),
   }),
-  SCENARIO_UNKNOWN_MACHINE: defineIssue<UnknownName>({
+  SCENARIO_UNKNOWN_MACHINE: defineIssue<
+    UnknownName & { isReserved: boolean; serviceIp: string | null }
+  >({
     message: (d) => `Unknown machine "${d.name}".`,
-    hint: (d) =>
-      withSuggestion(
+    hint(d) {
+      if (d.serviceIp !== null)
+        return `The discovery service is not a machine. Send a request to its address, as in \`etcdctl: get KEY --endpoints=${d.serviceIp}:2379\` for v3 discovery, or with \`curl\`.`
+      const declare = d.isReserved ? '' : `, or declare "${d.name}" under "machines"`
+      return withSuggestion(
         d,
         d.name === EVENT_MACHINE
           ? `Add "when" to the step. ${EVENT_MACHINE} is the machine of that event.`
-          : `Use one of ${formatList(d.known)}, or declare "${d.name}" under "machines".`,
-      ),
+          : `Use one of ${formatList(d.known)}${declare}.`,
+      )
+    },
   }),
   SCENARIO_UNKNOWN_JOINER: defineIssue<{ name: string }>({
     message: (d) => `Unknown machine "${d.name}".`,
@@ -304,9 +310,10 @@ const ISSUES = {
     hint: () =>
       'Use "token" and "endpoint" for v3 discovery (etcd 3.6 and later), or else "url", "service" and "public-url".',
   }),
-  SCENARIO_WRONG_DISCOVERY: defineIssue<{ step: string; other: string }>({
-    message: (d) => `"${d.step}" does not work with this scenario's discovery service.`,
-    hint: (d) => `Write \`${d.other}\`.`,
+  SCENARIO_NEW_TOKEN: defineIssue<Record<string, never>>({
+    message: () => 'The "discovery" step cannot give machines a new token.',
+    hint: () =>
+      'Declare the token with `discovery: { tokens: [TOKEN] }`, and `boot` the machines with `user-data` or `etcd` settings that name it. See "A new token" in docs/guide/clusters.md.',
   }),
   SCENARIO_BAD_SRV_RECORD: defineIssue<{ text: string }>({
     message: (d) => `Invalid SRV record "${d.text}".`,

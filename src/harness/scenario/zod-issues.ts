@@ -126,6 +126,8 @@ function invalidValueIssue(
 ): ScenarioIssue {
   const found = valueAt(value, path)
   if (found === undefined) return missingKeyIssue(path)
+  if (path.at(-1) === 'discovery' && found === 'new-token')
+    return createIssue('SCENARIO_NEW_TOKEN', path, {})
   return createIssue('SCENARIO_WRONG_CHOICE', path, { name: shorten(found), known })
 }
 

@@ -148,7 +148,6 @@ describe('the scenario keys', () => {
   it.each<[Partial<ScenarioInput>, string]>([
     [{ discovery: { token: 'a', service: 'registry' } }, 'another discovery protocol'],
     [{ discovery: { token: 'a', endpoint: 'http://a/b' } }, 'expected http://HOST:PORT'],
-    [{ discovery: { token: 'a' }, steps: [{ at: '1s', discovery: 'new-token' }] }, '_config/size'],
     [{ network: { srv: { 'example.com': [] } } }, 'Invalid SRV record "example.com"'],
     [{ network: { srv: { '_a._tcp.b': ['m1'] } } }, 'Invalid SRV record "m1"'],
   ])('reject %j', (parts, message) => {

@@ -250,3 +250,16 @@ describe('the hint', () => {
     expect(formatParseErrors(`${text}\nduration: 9s\n`)).toContain(hint)
   })
 })
+
+test.each([
+  ['etcdctl: { run: get a, to: discovery }', '--endpoints=10.10.10.200:2379'],
+  ['crash: operator', 'followers. ['],
+  ['discovery: new-token', '`discovery: { tokens: [TOKEN] }`'],
+])('the hint for %s is something that a scenario can do', (step, hint) => {
+  const errors = formatParseErrors(
+    `cluster: { size: 3, bootstrap: discovery }\nsteps: [{ at: 1s, ${step} }]\nduration: 2s\n`,
+  )
+
+  expect(errors).toContain(hint)
+  expect(errors).not.toContain('under "machines"')
+})

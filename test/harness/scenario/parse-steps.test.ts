@@ -42,7 +42,7 @@ test('resolves steps to the same actions as a scenario file does', () => {
     'put: { key: /a, value: ü, from: m1, to: m2 }',
     'crash: [m1, m2]',
     'heal: true',
-    'discovery: new-token',
+    'discovery: refusing',
   ]
 
   const inScenario = parse(

@@ -36,6 +36,16 @@ export interface ResolveContext {
 /** Names for machines that are only determined when a step runs. */
 export const MACHINE_ROLES = ['leader', 'follower', 'followers'] as const
 
+/** The names that no machine can have. */
+export const RESERVED_NAMES: ReadonlySet<string> = new Set([
+  ...DISCOVERY_HOSTS,
+  'operator',
+  'none',
+  'any',
+  ...MACHINE_ROLES,
+  '*',
+])
+
 export type MachineRole = (typeof MACHINE_ROLES)[number]
 
 export const isMachineRole = (name: string): name is MachineRole =>
@@ -182,7 +192,13 @@ function reportUnknownMachine(
   known: readonly string[],
 ): void {
   const roles = path[0] === 'steps' ? listRolesAndAliases(context) : []
-  const data = { name, known: [...known, ...roles] }
+  const serviceIp = discoveryHostNames(context).includes(name) ? context.discovery?.ip : undefined
+  const data = {
+    name,
+    known: [...known, ...roles],
+    isReserved: RESERVED_NAMES.has(name),
+    serviceIp: serviceIp ?? null,
+  }
   context.errors.push(createIssue('SCENARIO_UNKNOWN_MACHINE', path, data))
 }
 

@@ -1,28 +1,18 @@
 import { isIpv4 } from '../../../base/address.ts'
 import type { MachineConfig } from '../../../world/runtime/config.ts'
-import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { machineIdOf } from '../../../world/runtime/machine-id.ts'
 import { resolveEtcdService } from '../etcd-service.ts'
 import { createIssue, type DocumentPath } from '../issues.ts'
 import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
 import {
-  MACHINE_ROLES,
+  RESERVED_NAMES,
   type ResolveContext,
   resolveDuration,
   resolveDurationRange,
   resolveOwnEtcdVersion,
 } from './context.ts'
 import { resolveDatasources } from './datasources.ts'
-
-const RESERVED_NAMES = new Set([
-  ...DISCOVERY_HOSTS,
-  'operator',
-  'none',
-  'any',
-  ...MACHINE_ROLES,
-  '*',
-])
 
 /** Returns true if no host or role has this name. */
 export const isFreeName = ({ machines }: ResolveContext, name: string): boolean =>

@@ -1,8 +1,5 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { v3SizeKey } from '../../../etcd/discovery/v3/registry.ts'
-import { isV3Registry } from '../../../world/runtime/config.ts'
-import { discoveryServiceOf, getTokenLocation } from '../../../world/runtime/discovery-storage.ts'
 import { createIssue } from '../issues.ts'
 import { resolveDuration } from '../resolve/context.ts'
 import {
@@ -12,7 +9,6 @@ import {
   serializeMethod,
   stringSchema,
 } from '../schema-primitives.ts'
-import { resolveCurl } from './clients.ts'
 import {
   type ActionOfKind,
   defineFaultStep,
@@ -63,23 +59,13 @@ function requireDiscovery(step: StepContext): void {
 export const DISCOVERY_STEPS = {
   discovery: defineFaultStep({
     schema: z
-      .enum(['up', 'refusing', 'silent', 'hanging', 'storage-down', 'unknown-host', 'new-token'])
+      .enum(['up', 'refusing', 'silent', 'hanging', 'storage-down', 'unknown-host'])
       .describe(
-        'Sets the state of the discovery service. `refusing` resets connections, `silent` drops packets, `hanging` never responds, `storage-down` has lost its own etcd, and `unknown-host` has no DNS record. `new-token` is not a fault: it requests /new.',
+        'Sets the state of the discovery service. `refusing` resets connections, `silent` drops packets, `hanging` never responds, `storage-down` has lost its own etcd, and `unknown-host` has no DNS record.',
       ),
     resolve(step, state) {
       requireDiscovery(step)
-      if (state !== 'new-token') return { kind: 'discovery', state }
-      const { discovery } = step.context
-      if (discovery !== null && isV3Registry(discovery)) {
-        const { port } = getTokenLocation(discoveryServiceOf(discovery))
-        const data = {
-          step: 'new-token',
-          other: `etcdctl: put ${v3SizeKey('TOKEN')} 3 --endpoints=${discovery.ip}:${port}`,
-        }
-        step.context.errors.push(createIssue('SCENARIO_WRONG_DISCOVERY', step.path, data))
-      }
-      return resolveCurl(step, { url: `http://${discovery?.ip ?? '0.0.0.0'}/new` })
+      return { kind: 'discovery', state }
     },
     serialize: ({ state }: ActionOfKind<'discovery'>) => state,
   }),
