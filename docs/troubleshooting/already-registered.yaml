@@ -1,7 +1,7 @@
 title: A member registered before, and has no data to restart from
 description: "The member was stopped while it waited for the others, or has lost its disk."
 etcd-version: "3.4"
-discovery: { size: 2 }
+discovery: { size: 3 }
 cluster: { size: 1, bootstrap: discovery }
 steps:
   - { at: 6s, reboot: m1 }

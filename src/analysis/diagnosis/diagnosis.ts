@@ -158,14 +158,16 @@ function formatSymptom(
   const since = formatTime(symptom.at)
   const names = formatNameList(machines)
   const has = machines.length > 1 ? 'have' : 'has'
+  // The machines may have different errors, and only that of the first is quoted.
+  const source = machines.length > 1 ? `${symptom.machine}: ` : ''
   switch (symptom.kind) {
     case 'exited': {
       const when =
         formatTime(last) === since ? `at ${since}` : `between ${since} and ${formatTime(last)}`
-      return `etcd on ${names} exited ${when}${quoteError(symptom.start.errorMessage)}`
+      return `etcd on ${names} exited ${when}${quoteError(symptom.start.errorMessage, source)}`
     }
     case 'not-started':
-      return `etcd is not running on ${names}${quoteError(symptom.errorMessage)}`
+      return `etcd is not running on ${names}${quoteError(symptom.errorMessage, source)}`
     case 'no-quorum':
       return `no write or membership change has been committed since ${since}`
     case 'frequent-elections':
@@ -209,4 +211,5 @@ function formatRequestFailure(status: number | null): string {
   return status >= 500 ? 'was rejected' : `returned HTTP ${status}`
 }
 
-const quoteError = (message: string): string => (message === '' ? '' : ` ("${elide(message)}")`)
+const quoteError = (message: string, source = ''): string =>
+  message === '' ? '' : ` (${source}"${elide(message)}")`

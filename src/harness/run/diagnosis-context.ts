@@ -49,6 +49,7 @@ export function createDiagnosisContext(
       return issues.find(({ severity }) => severity === 'error')
     },
     tokens: discovery?.tokens ?? [],
+    tokenSize: discovery?.size,
     discoveryHosts: discovery === null ? [] : [...discovery.names, discovery.ip],
     flags: [...(hasV3Api(etcdVersion) ? flagsOf(etcdVersion) : FLAGS_04).keys()],
     versionsWithFlag: (flag) => V3_VERSIONS.filter((version) => flagsOf(version).has(flag)),

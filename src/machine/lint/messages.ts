@@ -270,7 +270,7 @@ const RULES = {
         }
       : {
           message: `The unit still contains the placeholder ${quoteShort(data.value)} from the documentation.`,
-          hint: 'Replace it with a new token from `curl https://discovery.etcd.io/new?size=3`.',
+          hint: 'Replace it with a new token from `curl https://discovery.etcd.io/new?size=N`, where N is the number of members.',
         },
   DISCOVERY_URL: (data: { value: string }) => ({
     message: `Invalid discovery URL ${quoteShort(data.value)}: expected a well-formed HTTP or HTTPS URL.`,

@@ -47,6 +47,8 @@ export interface DiagnosisContext {
   readonly findUserDataError: (machine: string) => Issue | undefined
   /** The tokens that exist on the discovery service when the run starts. */
   readonly tokens: readonly string[]
+  /** The cluster size of those tokens, if the scenario gives one. */
+  readonly tokenSize?: number | undefined
   /**
    * The discovery service's host names and IP address. Empty if the scenario has no discovery
    * service.

@@ -6,6 +6,7 @@
 // the member list of a running cluster is a runbook (runbooks.ts): etcdsim generates no recovery
 // commands.
 
+import { hasV3Api } from '../../../base/version.ts'
 import type { RunFacts } from '../facts/facts.ts'
 import type { EtcdFlags } from '../facts/flags.ts'
 import { etcdMachines, lastEtcdOn, parseInitialClusterUrls } from '../facts/members.ts'
@@ -132,6 +133,13 @@ export function replacePeerUrl(facts: RunFacts, from: string, to: string): reado
 export const usesV3Discovery = ({ starts }: RunFacts): boolean =>
   starts.some(({ config }) => config.traits.includes('v3-discovery'))
 
+/** Returns the size of the run's discovery tokens, or else the number of machines that ran etcd. */
+const intendedSize = (facts: RunFacts): number => facts.tokenSize ?? etcdMachines(facts).length
+
+/** Returns the command that requests a token from the public service. etcd 0.4 needs no size. */
+export const newTokenCommand = (facts: RunFacts): string =>
+  `curl https://discovery.etcd.io/new${hasV3Api(facts.etcdVersion) ? `?size=${intendedSize(facts)}` : ''}`
+
 /**
  * Advises the user to get a new discovery token. This is never an edit, because only the user's
  * discovery service can issue a token.
@@ -139,6 +147,6 @@ export const usesV3Discovery = ({ starts }: RunFacts): boolean =>
 export const newTokenAdvice = (facts: RunFacts): AdviceFix =>
   advice(
     usesV3Discovery(facts)
-      ? 'Create a new token on the discovery service ("etcdctl put /_etcd/registry/TOKEN/_config/size N") and pass it as --discovery-token on every machine.'
-      : 'Generate a new discovery URL ("curl https://discovery.etcd.io/new") and use it on every machine in the new cluster.',
+      ? `Create a new token on the discovery service ("etcdctl put /_etcd/registry/TOKEN/_config/size ${intendedSize(facts)}") and pass it as --discovery-token on every machine.`
+      : `Generate a new discovery URL ("${newTokenCommand(facts)}") and use it on every machine in the new cluster.`,
   )

@@ -1,5 +1,5 @@
 import { findMachineByUrl } from '../../facts/members.ts'
-import { advice } from '../../fixes/fix.ts'
+import { advice, newTokenCommand } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -25,7 +25,7 @@ export const discoveryOnMember: DiagnosisRule = {
           causeText: `The discovery URL points at ${owner}, which needs the same URL to bootstrap. It cannot serve discovery requests until the cluster exists.`,
           problemKey: owner,
           fix: advice(
-            'Use the public discovery service ("curl https://discovery.etcd.io/new"), or a separate etcd cluster that is already running.',
+            `Use the public discovery service ("${newTokenCommand(facts)}"), or a separate etcd cluster that is already running.`,
           ),
           explains: symptomsOn(symptoms, machine),
           isProven: true,
