@@ -24,6 +24,8 @@ export interface ViolationData {
   readonly revision?: number
   /** The keys involved, of the v2 or v3 store. */
   readonly keys?: readonly string[]
+  /** The ID of a lease, as 16 hexadecimal digits. */
+  readonly lease?: string
   /** IDs of client requests. */
   readonly requests?: readonly string[]
 }

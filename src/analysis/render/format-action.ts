@@ -214,7 +214,8 @@ export function formatAction(action: Action): string {
 
 /** Formats the end of a timed fault, e.g. `healed: partition: m1 | m2, m3`. */
 export function formatHealedFault({ durationUs: _, ...action }: Fault): string {
-  return `healed: ${formatAction(action)}`
+  // The disk may have been wiped or restored since the crash, so its state is left out.
+  return `healed: ${formatAction(action).replace(/, disk \w+/, '')}`
 }
 
 /**

@@ -1,4 +1,5 @@
 import { formatTime } from '../../base/text/format-time.ts'
+import { formatLeaseId } from '../../base/text/hex-id.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
 import { hasProperty } from '../../world/runtime/action-properties.ts'
@@ -42,6 +43,7 @@ const WEIGHTS: Readonly<Partial<Record<TraceRecord['event']['kind'], number>>> =
   'raft.applied': 0,
   'raft.appended': 0,
   'store.expired': 10,
+  'lease.expired': 0,
   'client.requested': 0,
   'client.responded': 0,
   'client.failed': 0,
@@ -109,19 +111,30 @@ const isIgnored = (action: Action): boolean =>
   hasProperty(action, 'recovery') ||
   (hasProperty(action, 'traffic') && action.kind !== 'etcdctl')
 
+/** Returns the ID of the lease that an action grants, if the client has chosen that ID. */
+function findGrantedLease(action: Action): string | undefined {
+  if (action.kind !== 'raw-request' || typeof action.body === 'string') return undefined
+  const id = action.body.messages[0]?.id
+  return action.path.endsWith('/LeaseGrant') && typeof id === 'string'
+    ? formatLeaseId(id)
+    : undefined
+}
+
 function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): number {
-  const { term, index, machines = [], keys = [], requests = [] } = data
+  const { term, index, lease, machines = [], keys = [], requests = [] } = data
   const base = WEIGHTS[event.kind]
   if (base === undefined) return 0
   if (event.kind === 'process.exited' && event.program !== 'etcd') return 0
   if (event.kind === 'action.applied') {
     const { kind } = event.action
     if (kind === 'etcdctl' && requests.includes(event.action.id)) return 900
+    if (lease !== undefined && findGrantedLease(event.action) === lease) return 900
     if (isIgnored(event.action)) return 0
     const action = JSON.stringify(event.action)
     const isAbout = machines.some((name) => action.includes(JSON.stringify(name)))
     return base + (isAbout ? 15 : 0)
   }
+  if (event.kind === 'lease.expired') return event.lease === lease ? 900 : 0
   // Requests are shown only if the violation names them or a key that they write.
   if (event.kind === 'client.requested') {
     const isOfKey = event.method !== 'GET' && keys.some((key) => event.url.includes(key))

@@ -123,7 +123,8 @@ function toRows(records: readonly TraceRecord[]): readonly TimelineEvent[] {
     const { event } = record
     const row = toTimelineEvent(record)
     const machine =
-      event.kind === 'action.applied' && 'machine' in event.action
+      (event.kind === 'action.applied' || event.kind === 'fault.healed') &&
+      'machine' in event.action
         ? event.action.machine
         : undefined
     const words = row.text.split(/([\s,:]+)/)

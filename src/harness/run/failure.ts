@@ -91,7 +91,9 @@ export function addLeadingEvents(
     const { at } = failure
     const { assertions = [] } = expectation ?? {}
     if (!earliest.includes(original)) return { ...failure, events: [] }
-    if (causes.length > 0 || assertions.some(({ kind }) => kind === 'linearizable')) {
+    const isViolation =
+      failure.kind === 'invariant' || assertions.some(({ kind }) => kind === 'linearizable')
+    if (causes.length > 0 || isViolation) {
       const events =
         causes.length === 0 ? view.eventsOfKind(TIMELINE_KINDS) : view.trace.from(view.trace.first)
       return { ...failure, events: buildTimeline(events, { data, causes, at }) }

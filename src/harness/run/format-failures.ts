@@ -1,5 +1,6 @@
 // Formats failures as text, for the CLI, its reporters, `serve` and the errors of the test library.
 
+import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatTime } from '../../base/text/format-time.ts'
 import type { SourceLocation } from '../scenario/issues.ts'
@@ -17,7 +18,8 @@ const LABEL_WIDTH = 'Expected: '.length
 
 /**
  * Formats the failures of one run, causes first. A failure is shown in detail unless it repeats an
- * earlier one or follows from it. A last line says where the remaining failures are.
+ * earlier one or follows from it. The first violation of each custom invariant is always shown, and
+ * before all others. A last line says where the remaining failures are.
  *
  * @param isVerbose If true, every failure is shown in detail.
  */
@@ -31,7 +33,9 @@ export function formatFailures(
     .find(({ kind }) => kind === 'invariant')
   const isRoot = (failure: PrintedFailure): boolean =>
     failure === violation || failure.kind === 'system' || failure.kind === 'limit'
-  const sorted = failures.toSorted((a, b) => Number(isRoot(b)) - Number(isRoot(a)) || a.at - b.at)
+  const rank = (failure: PrintedFailure): number =>
+    isCustom(failure) ? 0 : isRoot(failure) ? 1 : 2
+  const sorted = failures.toSorted((a, b) => rank(a) - rank(b) || a.at - b.at)
   // After a root cause, one assertion is enough to show the effect on the test.
   const firstAssertion = sorted.find(({ kind }) => kind === 'expectation' || kind === 'test')
   // A `system` failure, such as an outage, may be detected only at the end, after its consequences,
@@ -44,14 +48,18 @@ export function formatFailures(
     const isConsequence = !isRoot(failure) && failure.at >= rootAt
     const isNew = !isConsequence && !detailed.some((shown) => isRepetition(shown, failure))
     const isShown = failure === firstAssertion || (isNew && detailed.length < MAX_DETAILED)
-    if (isVerbose || isShown) detailed.push(failure)
+    const isNewCustom = isCustom(failure) && !detailed.some(({ name }) => name === failure.name)
+    if (isVerbose || isShown || isNewCustom) detailed.push(failure)
   }
   const printed = new Set<string>()
   // A row that merges several machines has the same `seq` as the first machine's own row, so the
   // key includes the text.
   const keyOf = ({ seq, text }: RunFailure['events'][number]): string => `${seq} ${text}`
   const blocks = detailed.flatMap((failure, index) => {
-    const events = (failure.events ?? []).filter((row) => !printed.has(keyOf(row)))
+    // The events of a violation are its evidence, so they are listed even if they were printed above.
+    const events = (failure.events ?? []).filter(
+      (row) => failure.kind === 'invariant' || !printed.has(keyOf(row)),
+    )
     for (const row of events) printed.add(keyOf(row))
     const isSaid = detailed.slice(0, index).some(({ message }) => message === failure.message)
     const message = isSaid ? `For the same reason, this ${failure.kind} fails.` : failure.message
@@ -59,6 +67,9 @@ export function formatFailures(
   })
   return [...blocks, ...listOthers(sorted.filter((failure) => !detailed.includes(failure)))]
 }
+
+const isCustom = ({ kind, name }: PrintedFailure): boolean =>
+  kind === 'invariant' && !INVARIANT_NAMES.includes(name)
 
 /** Returns true if two failures have the same source line or the same actual outcome. */
 const isRepetition = (a: PrintedFailure, b: PrintedFailure): boolean =>

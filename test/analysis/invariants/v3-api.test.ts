@@ -231,19 +231,19 @@ test.each<readonly [string, string, Tamper, RegExp]>([
     'lease-matches-model',
     'a keep-alive does not reach the leader',
     onEvents('lease.renewed', () => []),
-    /no leader renewed lease 3/,
+    /no leader renewed lease 0{15}3/,
   ],
   [
     'lease-never-early',
     'a lease expires early',
     replacing('api.applied', '"ttl":2', '"ttl":4'),
-    /lease 3 expired \d+ us early/,
+    /lease 0{15}3 expired \d+ us early/,
   ],
   [
     'lease-expires',
     'a lease never expires',
     (event) => (/lease\.scanned|lease-revoke/.test(JSON.stringify(event)) ? [] : [event]),
-    /the revocation of lease 3 is \d+ us overdue/,
+    /the revocation of lease 0{15}3 is \d+ us overdue/,
   ],
   [
     'lease-expires',
@@ -251,19 +251,19 @@ test.each<readonly [string, string, Tamper, RegExp]>([
     onEvents('api.state-loaded', (event) => [
       { ...event, checkpoints: 'persisted', limits: { leaseCheckpointSeconds: 1 } },
     ]),
-    /the checkpoint of lease 1 is overdue/,
+    /the checkpoint of lease 0{15}1 is overdue/,
   ],
   [
     'lease-never-early',
     'a checkpoint shortens a lease',
     onEvents('lease.renewed', (event) => [event, checkpointAfter(event, 1)]),
-    /lease 3 was checkpointed with 1 s left instead of 2 s/,
+    /lease 0{15}3 was checkpointed with 1 s left instead of 2 s/,
   ],
   [
     'lease-expires',
     'a checkpoint extends a lease',
     onEvents('lease.renewed', (event) => [event, checkpointAfter(event, 3)]),
-    /lease 3 was checkpointed with 3 s left instead of 2 s/,
+    /lease 0{15}3 was checkpointed with 3 s left instead of 2 s/,
   ],
   [
     'kv-matches-model',
@@ -393,7 +393,7 @@ test.each<readonly [string, string, Tamper, RegExp]>([
     'the revocation of a lease is lost',
     (event) =>
       event.kind === 'api.applied' && /lease-revoke/.test(JSON.stringify(event)) ? [] : [event],
-    /lease 3 expired, but was not revoked/,
+    /lease 0{15}3 expired, but was not revoked/,
   ],
   [
     'raft-promises-kept',

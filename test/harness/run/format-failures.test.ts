@@ -1,12 +1,18 @@
 import { describe, expect, test } from 'vitest'
 import { formatFailures } from '../../../src/harness/run/format-failures.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { runScenario } from '../../../src/index.ts'
+import {
+  type InjectedBug,
+  type Invariant,
+  runScenario,
+  type TraceRecord,
+} from '../../../src/index.ts'
+
+const parse = (text: string) => parseScenario(text, { file: 'c.yaml', read: () => undefined })
 
 /** Returns the report of a scenario's failures, without the code frames. */
 function report(text: string, isVerbose = false): string {
-  const scenario = parseScenario(text, { file: 'c.yaml', read: () => undefined })
-  const lines = formatFailures(runScenario(scenario).failures, isVerbose)
+  const lines = formatFailures(runScenario(parse(text)).failures, isVerbose)
   return lines.filter((line) => !/^ +\d* \| /.test(line)).join('\n')
 }
 
@@ -98,5 +104,75 @@ duration: 30s
 
   test('are all shown if the report is verbose', () => {
     expect(report(text, true).match(/Source: /g)).toHaveLength(4)
+  })
+})
+
+describe('a wiped cluster with a stale token', () => {
+  const wiped = (version: string): string => `etcd-version: "${version}"
+cluster: { size: 5, bootstrap: discovery }
+steps:
+  - { at: 10s, crash: [m1, m2, m3, m4, m5], duration: 2s }
+  - { at: 11s, wipe: [m1, m2, m3, m4, m5] }
+duration: 20s
+`
+
+  test('is healed in one row, which does not claim that the disks were kept', () => {
+    expect(report(wiped('3.5')).match(/healed: .*/g)).toEqual(['healed: power loss on m1 to m5'])
+  })
+
+  test('is advised to get a token of its size, and the quoted error names its machine', () => {
+    const diagnosis = runScenario(parse(wiped('3.5'))).diagnoses?.[0]
+    expect(diagnosis?.fix?.text).toContain('"curl https://discovery.etcd.io/new?size=5"')
+    expect(diagnosis?.effects[0]).toMatch(/on m1 to m5 exited .* \((m\d): "member "\1" has/)
+  })
+})
+
+describe('a lease that expires early', () => {
+  const scenario =
+    parse(`cluster: { size: 3, flags: [--heartbeat-interval=20, --election-timeout=100] }
+steps:
+  - { at: 3s, raw-request: { to: 10.10.10.3:2379, method: POST, path: /etcdserverpb.Lease/LeaseGrant, headers: [[':scheme', http]], body: '[{"ttl":1,"id":"26"}]', grpc: true }, as: grant }
+  - { at: 3.5s, crash: leader }
+duration: 6s
+`)
+  const noRefresh: InjectedBug = {
+    name: 'no-refresh',
+    replaces: 'member.refreshesLeasesOnPromote',
+    description: 'A new leader does not extend leases.',
+    inject: (hooks) => ({ ...hooks, member: { ...hooks.member, refreshesLeasesOnPromote: false } }),
+  }
+  const noExpiry: Invariant<{ elected: number }, TraceRecord> = {
+    name: 'no-expiry',
+    description: 'No lease expires.',
+    kinds: ['raft.became-leader', 'lease.expired'],
+    create: () => ({ elected: 0 }),
+    clone: (state) => ({ ...state }),
+    onEvent(state, { event, seq, t }) {
+      if (event.kind === 'lease.expired')
+        return {
+          invariant: 'no-expiry',
+          message: 'Gone.',
+          at: t,
+          seq,
+          causes: [state.elected, seq],
+        }
+      state.elected = seq
+      return undefined
+    },
+  }
+  const { failures } = runScenario(scenario, { bugs: [noRefresh], invariants: [noExpiry] })
+  const [custom, builtIn] = formatFailures(failures)
+    .join('\n')
+    .split(/\n(?=Invariant)/)
+
+  test('shows the custom invariant first, with all of its causes', () => {
+    expect(custom).toMatch(/^Invariant no-expiry .*leader in term 3.*lease 0+1a expires$/s)
+  })
+
+  test('shows the built-in invariant with the grant, the election and the expiry', () => {
+    expect(builtIn).toMatch(
+      /^Invariant lease-never-early .*lease (0+1a) expired.*LeaseGrant.*leader in term 3.*lease \1 expires$/s,
+    )
+    expect(builtIn).not.toContain('etcd[')
   })
 })

@@ -1,3 +1,4 @@
+import { formatLeaseId } from '../../../base/text/hex-id.ts'
 import { type Micros, NEVER, seconds } from '../../../base/time.ts'
 import type { TypedMessage } from '../../../etcd/api/typed-message.ts'
 import { attachedKeys, type V3Request } from '../../models/v3.ts'
@@ -94,7 +95,7 @@ export function checkCheckpoint(context: Context, event: ApiEventOf<'lease.check
   shadow.timers.set(event.lease, { ...timer, checkpointUs: undefined })
   const secondsUntil = (us: Micros) => Math.ceil((us - source.clockUs) / seconds(1))
   const [least, most] = [secondsUntil(timer.earliestUs), secondsUntil(timer.latestUs)]
-  const problem = `lease ${event.lease} was checkpointed with ${event.seconds} s left`
+  const problem = `lease ${formatLeaseId(event.lease)} was checkpointed with ${event.seconds} s left`
   if (event.seconds < least) context.report('lease-never-early', `${problem} instead of ${least} s`)
   if (event.seconds > most) context.report('lease-expires', `${problem} instead of ${most} s`)
 }
@@ -105,13 +106,13 @@ export function checkRenewal(context: Context, id: string): void {
   const lease = history.model.leases.get(id)
   const knownBug = findStalledLeader(context)
   if (knownBug !== undefined) {
-    const problem = `lease ${id} was renewed by a member that no longer leads`
+    const problem = `lease ${formatLeaseId(id)} was renewed by a member that no longer leads`
     context.report('lease-never-early', problem, {}, knownBug)
   }
   if ((timer === undefined && knownBug === undefined) || lease === undefined) return
   const { ttlSeconds, checkpointSeconds } = lease
   if (source.clockUs > (timer?.latestUs ?? NEVER) && shadow.timers.size <= MAX_TIMED_LEASES) {
-    context.report('lease-expires', `lease ${id} was renewed after it had expired`)
+    context.report('lease-expires', `lease ${formatLeaseId(id)} was renewed after it had expired`)
   }
   resetTimer(context, id)
   // A renewal must clear the checkpoint. Otherwise the next leader would resume from the remaining
@@ -139,17 +140,19 @@ const findStalledLeader = ({ profile, source, shadow }: Context): KnownBugName |
 
 function checkExpiration(context: Context, id: string): void {
   const { state, shadow, source } = context
+  const lease = formatLeaseId(id)
   state.checked['lease-never-early'] += 1
   const timer = shadow.timers.get(id)
   if (timer === undefined) {
-    const problem = `lease ${id} expired, but only its leader may expire it`
-    context.report('lease-never-early', problem, {}, findStalledLeader(context))
+    const problem = `lease ${lease} expired, but only its leader may expire it`
+    context.report('lease-never-early', problem, { lease }, findStalledLeader(context))
     return
   }
   shadow.timers.set(id, { ...timer, expiredUs: source.clockUs })
   expectEntry(context, id, 'lease-revoke')
   const earlyUs = timer.earliestUs - source.clockUs
-  if (earlyUs > 0) context.report('lease-never-early', `lease ${id} expired ${earlyUs} us early`)
+  if (earlyUs > 0)
+    context.report('lease-never-early', `lease ${lease} expired ${earlyUs} us early`, { lease })
   state.checked['lease-expires'] += 1
 }
 
@@ -164,12 +167,15 @@ export function checkLeaseDeadlines(context: Context): void {
     // No checkpoint is required for a lease that has already expired, as it may have while the
     // leader was paused.
     if (source.clockUs - checkpointUs > SCAN_DEADLINE_US && source.clockUs < earliestUs) {
-      context.report('lease-expires', `the checkpoint of lease ${id} is overdue`)
+      context.report('lease-expires', `the checkpoint of lease ${formatLeaseId(id)} is overdue`)
     }
     const dueUs = expiredUs === undefined ? latestUs : expiredUs + RETRY_US
     const lateUs = source.clockUs - Math.max(dueUs, shadow.fullScanUs)
     if (lateUs <= SCAN_DEADLINE_US) continue
-    context.report('lease-expires', `the revocation of lease ${id} is ${lateUs} us overdue`)
+    context.report(
+      'lease-expires',
+      `the revocation of lease ${formatLeaseId(id)} is ${lateUs} us overdue`,
+    )
   }
 }
 
@@ -218,8 +224,12 @@ export function checkOwedEntries(context: Context, call: Call): void {
   for (const [id, { owed }] of context.shadow.timers) {
     if (owed === undefined || call.at <= owed.since) continue
     if (owed.kind === 'lease-revoke') {
-      context.report('lease-expires', `lease ${id} expired, but was not revoked`)
-    } else context.report('lease-never-early', `lease ${id} kept its checkpoint after a renewal`)
+      context.report('lease-expires', `lease ${formatLeaseId(id)} expired, but was not revoked`)
+    } else
+      context.report(
+        'lease-never-early',
+        `lease ${formatLeaseId(id)} kept its checkpoint after a renewal`,
+      )
   }
 }
 
@@ -234,7 +244,7 @@ export function checkLeaseResponse(context: Context, call: Call, response: Typed
     const listed = (responseOf(call.method, response).leases ?? []).map(({ id }) => id).sort()
     const existing = [...context.history.model.leases.keys()].sort()
     if (listed.join() !== existing.join()) {
-      problem = `LeaseLeases listed [${listed}] instead of [${existing}]`
+      problem = `LeaseLeases listed [${listed.map((id = '0') => formatLeaseId(id))}] instead of [${existing.map(formatLeaseId)}]`
     }
   } else return
   context.state.checked['lease-matches-model'] += 1
@@ -250,12 +260,14 @@ function checkKeepAlive(context: Context, call: Call, response: TypedMessage): s
   const { id = '0', ttl = 0 } = responseOf('etcdserverpb.Lease/LeaseKeepAlive', response)
   if (ttl === 0) {
     const isAlive = source.clockUs < (shadow.timers.get(id)?.earliestUs ?? 0)
-    return isAlive && isLocal(context, call) ? `LeaseKeepAlive did not find lease ${id}` : undefined
+    return isAlive && isLocal(context, call)
+      ? `LeaseKeepAlive did not find lease ${formatLeaseId(id)}`
+      : undefined
   }
   const renewal = state.renewals.get(id)
   if (state.renewals.size >= MAX_RETAINED || state.hasUnknownMembers) return undefined
   if (renewal === undefined || renewal.at < call.at) {
-    return `LeaseKeepAlive succeeded, but no leader renewed lease ${id}`
+    return `LeaseKeepAlive succeeded, but no leader renewed lease ${formatLeaseId(id)}`
   }
   const isExact = renewal.at === context.now
   return isExact && ttl !== renewal.ttlSeconds

@@ -269,7 +269,9 @@ function onApiEvent(
       invariant,
       message: `On ${machine}, ${problem}.`,
       data: { machines: [machine], ...data },
-      causes: [call?.seq ?? 0, seq],
+      // An API event has the `seq` of the preceding recorded event, which may be unrelated unless
+      // both belong to a call.
+      causes: call === undefined ? [] : [call.seq, seq],
     })
     if (knownBug !== undefined) violation = { ...violation, knownBug }
     if (LINEARIZABILITY.includes(invariant)) state.anomaly ??= violation
