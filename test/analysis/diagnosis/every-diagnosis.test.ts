@@ -36,7 +36,7 @@ describe('diagnose reports', () => {
       // The troubleshooting page lists every fatal message that a rule explains.
       const { effects = [] } = findings.find((finding) => finding.name === name) ?? {}
       const fatal = effects.filter(
-        (effect) => /^etcd [^…]*\("[^…]*$/.test(effect) && !NOT_IN_LOG.test(name),
+        (effect) => /^etcd [^…]*\((?:\S+: )?"[^…]*$/.test(effect) && !NOT_IN_LOG.test(name),
       )
       expect(fatal.filter((effect) => findKnownMessage(effect) === undefined)).toEqual([])
     })
