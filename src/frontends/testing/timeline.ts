@@ -1,24 +1,17 @@
 import { foldNumber, hashText } from '../../base/hash.ts'
+import { formatCount } from '../../base/text/format-count.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { SlowCalls } from './slow-calls.ts'
+import type { TimelineRow } from './timeline-row.ts'
 import { UnansweredWrites } from './unanswered-writes.ts'
-
-/**
- * An event in the timeline: a fault, a change in the cluster, or something that an application did.
- */
-export interface TimelineRow {
-  readonly at: SimTime
-  /** Empty if the row concerns no single host. */
-  readonly host: string
-  readonly kind: 'fault' | 'cluster' | 'expiry' | 'write' | 'process' | 'log' | 'call' | 'failed'
-  readonly text: string
-}
 
 /** The number of most recent rows of each kind that a failure report shows. */
 const MAX_SHOWN_ROWS: Readonly<Record<TimelineRow['kind'], number>> = {
   fault: Number.POSITIVE_INFINITY,
   cluster: 3,
   expiry: 3,
+  server: 6,
   write: 3,
   process: 6,
   log: 15,
@@ -36,6 +29,7 @@ const MAX_TEXT_LENGTH = 160
 export class Timeline {
   readonly rows: TimelineRow[] = []
   readonly writes = new UnansweredWrites()
+  readonly calls: SlowCalls
   /** The time from which the times of rows and faults are measured. */
   origin: SimTime = 0
   private hash = 0
@@ -44,6 +38,7 @@ export class Timeline {
 
   constructor(clock: { readonly now: SimTime }) {
     this.clock = clock
+    this.calls = new SlowCalls(clock)
   }
 
   /** A hash of all rows and of the times of all packets. */
@@ -65,12 +60,14 @@ export class Timeline {
     this.isRecording = false
   }
 
-  add(kind: TimelineRow['kind'], host: string, text: string): void {
-    if (!this.isRecording) return
-    this.rows.push({ at: this.clock.now, host, kind, text })
+  add(kind: TimelineRow['kind'], host: string, text: string): TimelineRow {
+    const row = { at: this.clock.now, host, kind, text }
+    if (!this.isRecording) return row
+    this.rows.push(row)
     // Hash the text of log rows only. The text of other rows is our own wording, which must not
     // affect the fingerprint.
     this.mark(kind === 'log' ? `${host} ${text}` : host)
+    return row
   }
 
   /** Adds a host name and the current time to the fingerprint. */
@@ -78,10 +75,13 @@ export class Timeline {
     this.hash = foldNumber(hashText(host, this.hash), this.clock.now)
   }
 
-  /** Returns all rows, with the unanswered writes that took effect according to the run's events. */
+  /**
+   * Returns all rows, with the slow calls, and with the unanswered writes that took effect according
+   * to the run's events.
+   */
   list(trace: Iterable<TraceRecord>): readonly TimelineRow[] {
     const writes = this.writes.listApplied(trace).map((row) => ({ ...row, kind: 'write' as const }))
-    return [...writes, ...this.rows].sort((a, b) => a.at - b.at)
+    return [...writes, ...this.calls.explain(this.rows)].sort((a, b) => a.at - b.at)
   }
 
   /** Formats the rows that best explain a failure or, with `isComplete`, all of them unabridged. */
@@ -101,7 +101,7 @@ export class Timeline {
     const width = shown.reduce((widest, { host }) => Math.max(widest, host.length), 0)
     const omitted = rows.length - shown.length
     return [
-      `Timeline${omitted === 0 ? '' : ` (${omitted} earlier rows omitted)`}:`,
+      `Timeline${omitted === 0 ? '' : ` (${formatCount(omitted, 'earlier row')} omitted)`}:`,
       ...shown.map((row) => this.formatRow(row, width, isComplete)),
     ]
   }

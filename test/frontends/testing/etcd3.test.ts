@@ -314,10 +314,12 @@ test('the suggested walkthrough shows who sent each call, and a put that arrives
 
   const rows = out.replace(/\n {6,}/g, ' ').match(/(?<=s +)\w+ . .*(Put|put|writes|logs).*/g)
   expect(rows, out).toEqual([
+    'slow ✗ m1 KV/Put {key: "k", value: "slow"}: no response',
     expect.stringMatching(/^slow · logs .*DEADLINE_EXCEEDED/),
     'fast · calls m1 KV/Put {key: "k", value: "fast"}: {}',
     'fast · logs ok',
-    'slow · calls m1 KV/Put {key: "k", value: "slow"}: {}',
+    expect.stringMatching(/^m1 · receives slow's call 50\dms late: KV\/Put .*"slow"\}$/),
+    'm1 · sends a response that slow never sees: KV/Put {key: "k", value: "slow"}: {}',
   ])
   expect(err).toContain('Wrong value.')
 })
@@ -349,7 +351,7 @@ test('the report of a failure shows that an abandoned write was applied', async 
 
   const message = await run.then(String, (error: Error) => error.message)
 
-  expect(message).toContain('abandoned without a response')
+  expect(message).toMatch(/ 1\.1\d\ds +m1 +FAILED +m1 KV\/Txn .*: no response\n/)
   expect(message.match(/applies a .*/g), message).toEqual([
     'applies a put of "k" (revision 3) that no application saw succeed',
   ])

@@ -22,6 +22,7 @@ const PREFIXES: ReadonlyMap<string, string> = new Map([
   ['failed', ''],
   ['log', 'logs '],
   ['process', 'application '],
+  ['server', ''],
   ['write', ''],
   ['expiry', ''],
 ])

@@ -10,10 +10,19 @@ const OMITTED_FIELDS: ReadonlySet<string> = new Set(['header', 'password', 'toke
 /** Matches the `header` field of a JSON gateway response, which would fill a whole timeline row. */
 const JSON_HEADER = /"header":\s*\{[^{}]*\},?/g
 
-function rpcOf({ path }: Call): MethodName | undefined {
+function rpcOf({ path }: Pick<Call, 'path'>): MethodName | undefined {
   const name = path.slice(1)
   return Object.hasOwn(METHODS, name) ? (name as MethodName) : undefined
 }
+
+/** Returns true for the path of a v3 method whose response is a stream. */
+export function isStreamingRpc(path: string): boolean {
+  const rpc = rpcOf({ path })
+  return rpc !== undefined && METHODS[rpc][2] === 'stream'
+}
+
+/** Shortens the path of a gRPC method: `KV/Put`. Any other path is unchanged. */
+export const describePath = (path: string): string => rpcOf({ path })?.replace(/^\w+\./, '') ?? path
 
 /** Describes a request for the timeline: `m1 KV/Put {key: "a", value: "1"}`. */
 export function describeCall(call: Call, body: string | GrpcBody): string {
@@ -21,7 +30,7 @@ export function describeCall(call: Call, body: string | GrpcBody): string {
   if (rpc === undefined || typeof body === 'string')
     return `${call.callee} ${call.method} ${call.path} ${clip(shorten(body), MAX_REQUEST_LENGTH)}`.trimEnd()
   const messages = body.messages.map((message) => clip(formatFields(message), MAX_REQUEST_LENGTH))
-  return [call.callee, rpc.replace(/^\w+\./, ''), ...messages].join(' ')
+  return [call.callee, describePath(call.path), ...messages].join(' ')
 }
 
 /** Describes a response or one chunk of it, and reports whether the call failed. */

@@ -8,6 +8,7 @@ import { createWireServer } from '../../wire/server.ts'
 import { type Exchange, maxMessageBytesOn, type UpstreamRequest } from '../../wire/upstream.ts'
 import { attachSocket } from '../node/socket.ts'
 import { AppProcess, type Runtime } from '../runtime/process.ts'
+import type { SentCall } from '../slow-calls.ts'
 import type { Call } from './calls.ts'
 import { classifyAnswer, describeCall, describeResponse } from './describe-call.ts'
 import type { TcpSocket } from './tcp.ts'
@@ -25,6 +26,8 @@ interface OpenRequest {
   readonly connection: Connection
   readonly upstream: UpstreamRequest
   readonly call: Call
+  /** The client's record of the call. Undefined for a gRPC stream. */
+  readonly sent: SentCall | undefined
   /**
    * Request chunks that are queued until the request starts in the simulation. Undefined once it
    * has started.
@@ -167,6 +170,7 @@ export class SimulatedPorts {
       connection,
       upstream,
       call,
+      sent: this.runtime.timeline.calls.receive(connection.socket, path, describeCall(call, body)),
       unsent: [],
       events: [],
       status: 0,
@@ -193,12 +197,13 @@ export class SimulatedPorts {
     else unsent.push(body)
   }
 
-  private cancel({ id, call, status, upstream }: OpenRequest): void {
+  private cancel({ id, call, sent, status, upstream }: OpenRequest): void {
     if (!this.requests.delete(id)) return
     this.runtime.scheduler.apply({ kind: 'disconnect', id })
     if (status !== 0 || this.runtime.scheduler.failure !== undefined) return
     const text = `${describeCall(call, upstream.request.body)}: abandoned without a response`
-    this.runtime.timeline.add('failed', call.caller, text)
+    const row = this.runtime.timeline.add('failed', call.caller, text)
+    if (sent !== undefined) sent.placeholder = row
   }
 
   private handleStart(id: string): void {
@@ -244,7 +249,7 @@ export class SimulatedPorts {
    */
   private record(request: OpenRequest, event: TraceEvent): 'lost' | SimTime {
     const { network, timeline } = this.runtime
-    const { call, upstream } = request
+    const { call, sent, upstream } = request
     const answers = request.connection.socket.peer?.contacts?.answers
     if (event.kind === 'client.head') {
       request.status = event.status
@@ -260,8 +265,14 @@ export class SimulatedPorts {
     if (response !== undefined && !isFailure) timeline.writes.succeed(request.id, response)
     if (answers?.has('success') === false)
       answers.set(classifyAnswer(call, request.status, event), row)
-    if (faultEffect === 'lost') timeline.add('failed', call.caller, `${row} (the response is lost)`)
-    else timeline.add(isFailure ? 'failed' : 'call', call.caller, row)
+    if (faultEffect === 'lost') {
+      timeline.add('failed', call.caller, `${row} (the response is lost)`)
+      // The client gets a reset at once, so this row says everything about the call.
+      timeline.calls.answer(sent)
+    } else {
+      const added = timeline.add(isFailure ? 'failed' : 'call', call.caller, row)
+      sent?.responses.push(added)
+    }
     return faultEffect
   }
 }

@@ -8,6 +8,7 @@ import http2, {
 } from 'node:http2'
 import type { Server, Socket } from 'node:net'
 import { PassThrough } from 'node:stream'
+import { describePath, isStreamingRpc } from '../network/describe-call.ts'
 import type { AppProcess, Handle } from '../runtime/process.ts'
 import { shim } from './shim.ts'
 import { backendOf } from './socket.ts'
@@ -29,8 +30,15 @@ export function shimHttp2(): void {
         )
       }
       const stream = real(headers, options) as ClientHttp2Stream
-      const describeCall = () => `${headers?.[':path']} to ${socket && backendOf(socket)?.peerName}`
-      destroyOnExit(process, stream, { describeCall })
+      const path = String(headers?.[':path'] ?? '/')
+      const client = socket && backendOf(socket)
+      destroyOnExit(process, stream, { describeCall: () => `${path} to ${client?.peerName}` })
+      // A stream may be idle for any time before its first message, so its wait means nothing.
+      if (client !== undefined && !isStreamingRpc(path)) {
+        const { calls } = process.runtime.timeline
+        const sent = calls.send({ host: process.host, client, path, summary: describePath(path) })
+        stream.once('response', () => calls.answer(sent))
+      }
       return stream
     },
   )

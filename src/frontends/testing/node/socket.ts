@@ -3,6 +3,7 @@ import { seconds } from '../../../base/time.ts'
 import type { Call } from '../network/calls.ts'
 import type { TcpAddress, TcpError, TcpSocket, TlsHello } from '../network/tcp.ts'
 import type { AppProcess, Handle } from '../runtime/process.ts'
+import type { SentCall } from '../slow-calls.ts'
 import { captureContext } from './async-hook.ts'
 import { createSystemError } from './shim.ts'
 
@@ -33,6 +34,13 @@ export const toAddressInfo = ({ address, port }: TcpAddress) => ({
   port,
 })
 
+/** Returns empty strings unless the bytes start an HTTP/1 request. */
+function parseRequestLine(bytes: Buffer): { method: string; path: string } {
+  const [, method = '', path = ''] =
+    /^([A-Z]+) (\/\S*) HTTP\/1/.exec(bytes.toString('latin1', 0, 2048)) ?? []
+  return { method, path }
+}
+
 /**
  * Takes the place of the operating system behind a `net.Socket`. The socket has no native handle,
  * so Node's HTTP modules treat it as a plain stream, and it cannot reach the real network.
@@ -43,16 +51,18 @@ export class SocketBackend implements Handle {
    * server accepted.
    */
   reportsCalls = false
+  tcp: TcpSocket | undefined
   private readonly process: AppProcess
   private readonly socket: NodeSocket
   private readonly context = captureContext()
-  private tcp: TcpSocket | undefined
   private tls: TlsHello | undefined
   private isReferenced = true
   private keepAliveUs = 0
   private bytes = { read: 0, written: 0 }
   /** The request to which the server has not yet started to respond. */
   private call: Call | undefined
+  /** The last HTTP/1 request that a client has written to this socket. */
+  private sent: SentCall | undefined
 
   constructor(process: AppProcess, socket: Socket) {
     this.process = process
@@ -183,6 +193,12 @@ export class SocketBackend implements Handle {
         typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,
       ),
     )
+    const { method, path } = parseRequestLine(bytes)
+    if (method !== '') {
+      const { host, runtime } = this.process
+      const summary = `${method} ${path}`
+      this.sent = runtime.timeline.calls.send({ host, client: this, path, summary })
+    }
     this.whenConnected(done, (tcp) => {
       const { network, scheduler } = this.process.runtime
       scheduler.eventLoop.activity += 1
@@ -212,11 +228,12 @@ export class SocketBackend implements Handle {
 
   private receive(bytes: Buffer): void {
     const { tcp, process } = this
+    const { timeline } = process.runtime
     this.bytes.read += bytes.length
+    timeline.calls.answer(this.sent)
     // Whatever the protocol, bytes that follow a response start the next request.
     if (this.reportsCalls && this.call === undefined && tcp !== undefined) {
-      const [, method = '', path = ''] =
-        /^([A-Z]+) (\/\S*) HTTP\/1/.exec(bytes.toString('latin1', 0, 2048)) ?? []
+      const { method, path } = parseRequestLine(bytes)
       const [caller, callee] = [tcp.remote.host, tcp.local.host]
       this.call = process.runtime.network.calls.request({
         caller,
@@ -225,7 +242,11 @@ export class SocketBackend implements Handle {
         path,
         isStream: false,
       })
-      if (method !== '') process.runtime.timeline.add('call', caller, `${callee} ${method} ${path}`)
+      if (method !== '') {
+        const row = timeline.add('call', caller, `${callee} ${method} ${path}`)
+        const sent = timeline.calls.receive(tcp, path, row.text)
+        if (sent !== undefined) sent.placeholder = row
+      }
     }
     this.socket.push(bytes)
   }

@@ -1,0 +1,85 @@
+import { rmSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Etcd3 } from 'etcd3'
+import { afterAll, describe, expect, test } from 'vitest'
+import { simulate } from '../../../src/frontends/testing/testing.ts'
+import { Timeline } from '../../../src/frontends/testing/timeline.ts'
+import type { Step } from '../../../src/index.ts'
+
+afterAll(() => {
+  for (const type of ['yaml', 'json', 'ndjson']) rmSync(`.etcdsim/slow.${type}`, { force: true })
+})
+
+/** Each client connects, and returns a function that writes a key with a timeout. */
+const CLIENTS = {
+  gRPC(url: string) {
+    const etcd = new Etcd3({ hosts: url })
+    return async (timeoutMs: number) => {
+      const options = { deadline: Date.now() + timeoutMs }
+      await etcd.kv.put({ key: Buffer.from('k') }, options)
+    }
+  },
+  HTTP: (url: string) => async (timeoutMs: number) => {
+    const options = { method: 'POST', body: '{"key":"aw=="}' }
+    const signal = AbortSignal.timeout(timeoutMs)
+    await (await fetch(`${url}/v3/kv/put`, { ...options, signal })).text()
+  },
+}
+
+describe.each(['gRPC', 'HTTP'] as const)('a call over %s during a partition', (protocol) => {
+  /** Returns the rows of a write that is made 1 s into the test, with whole seconds as times. */
+  async function rowsOf(from: string, to: string, duration: string, timeoutMs: number) {
+    const faults: Step[] = [{ at: '500ms', 'partition-oneway': { from, to }, duration }]
+    const options = { seed: 1, name: 'slow', hosts: ['app'], faults }
+    const run = simulate(1, options, async (world) => {
+      const app = async () => {
+        const put = CLIENTS[protocol](world.url('m1'))
+        await put(400)
+        await sleep(1000)
+        await put(timeoutMs).catch(() => undefined)
+        await sleep(10_000)
+        process.exit(0)
+      }
+      await world.runApp(app, { on: ['app'] })
+      throw new Error('Wrong value.')
+    })
+    const message = await run.then(String, (error: Error) => error.message)
+    return [...message.matchAll(/^ +([1-9]\d*)\.\d+s +(.*\/[Pp]ut.*)/gm)].map(
+      ([, seconds, text = '']) => `${seconds} ${text.replace(/ +/g, ' ')}`,
+    )
+  }
+  const rows = (...patterns: RegExp[]) => patterns.map((one) => expect.stringMatching(one))
+
+  test('is shown when it is made, and again when it arrives late', async () => {
+    expect((await rowsOf('app', 'm1', '3s', 500)).slice(0, 2)).toEqual(
+      rows(/^1 app FAILED m1 .*: no response$/, /^4 m1 server receives app's call 3\.\d+s late: /),
+    )
+  })
+
+  test('is shown although it never arrives', async () => {
+    expect(await rowsOf('app', 'm1', '1m', 500)).toEqual(rows(/^1 app FAILED m1 .*: no response$/))
+  })
+
+  test('is not shown as a success if only its response is dropped', async () => {
+    expect(await rowsOf('m1', 'app', '3s', 500)).toEqual(
+      rows(
+        /^1 app FAILED m1 .*: no response$/,
+        /^1 m1 server sends a response that app never sees/,
+      ),
+    )
+  })
+
+  test('is shown with its wait if the application outlasts the partition', async () => {
+    expect(await rowsOf('app', 'm1', '3s', 8000)).toEqual(
+      rows(/^1 app call m1 .*: waits 3\.\d+s for the response$/, /^4 app call m1 /),
+    )
+  })
+})
+
+test('counts one omitted row in the singular', () => {
+  const timeline = new Timeline({ now: 0 })
+  timeline.start()
+  for (const host of ['m1', 'm2', 'm3', 'm1']) timeline.add('cluster', host, 'becomes leader')
+
+  expect(timeline.format(false, [])[0]).toBe('Timeline (1 earlier row omitted):')
+})
