@@ -40,13 +40,13 @@ narration:
     text: A network partition separates $old from the other two. Clients can still reach all three.
     when: { kind: action.applied, action.kind: partition }
   - step: 3
-    text: A client writes red through $old, which appends it to its log. No follower receives the entry, so it stays uncommitted. Within two seconds, $old notices that it has lost the majority (the quorum) and steps down.
+    text: A client writes red through $old, which appends it to its log. No follower receives the entry, so it stays uncommitted. Without a majority (a quorum), $old will step down within two seconds.
     when: { kind: action.applied, action.id: red }
     replication: true
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
-    text: Meanwhile, $others miss $old's heartbeats. Two of three is a quorum, so they elect a leader for a new term. The new leader begins it with an empty entry.
+    text: $others miss $old's heartbeats. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry. If $old has not stepped down yet, it soon does.
     when: { kind: raft.became-candidate }
     clauses:
       - { text: they elect a leader for a new term, when: { kind: raft.became-leader } }

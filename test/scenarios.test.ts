@@ -108,7 +108,16 @@ test.each(['4', '9'])('leader-partition announces the step-down in time with see
 
   const text = renderWalkthrough(run).join(' ').replace(/ +/g, ' ')
 
-  expect(text).toMatch(/steps down.*○ FOLLOWER term 2.*writes blue/)
+  expect(text).toMatch(/will step down.*○ FOLLOWER term 2.*writes blue/)
+  expect(text).toMatch(/If m\d has not stepped down yet.*◆ LEADER term 3/)
+})
+
+test.each(['9', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
+  const run = runScenario(loadScenario('scenarios/leader-partition.yaml'), { seed })
+
+  const text = renderWalkthrough(run).join(' ')
+
+  expect(text.slice(text.indexOf('append 10-11'))).toMatch(/^append 10-11(?!.*append 11).*ack 11/)
 })
 
 test.each(['fuzz:3.6', 'new-cluster'])('loadScenario says what to use instead of %s', (name) => {

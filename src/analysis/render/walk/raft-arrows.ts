@@ -3,17 +3,20 @@
 
 import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
 import { isPeriodic } from '../playback/raft-state.ts'
-import { formatIndexes } from './replication-rows.ts'
+import { formatIndexes, type IndexRange } from './replication-rows.ts'
 import type { ArrowRow } from './row.ts'
 
 /**
  * Returns arrows, in order of time, for forwarded proposals, appends that carry entries, and the
  * responses to those appends. Heartbeats, votes and periodic entries are left out, and so are
- * repetitions: a leader sends an append again after each heartbeat until it is acknowledged.
+ * repetitions: a leader sends an append again after each heartbeat until it is acknowledged, and
+ * may resend a part of the previous append before the response to that append arrives.
  */
 export function createRaftArrows(messages: readonly ObservedMessage[]): readonly ArrowRow[] {
   /** For each link, the last indexes of the drawn appends that have not been acknowledged. */
   const unacknowledged = new Map<string, readonly number[]>()
+  /** For each link and term, the entries of the last drawn append that was delivered. */
+  const delivered = new Map<string, IndexRange>()
   const drawn = new Set<string>()
   const arrows: ArrowRow[] = []
   const drawOnce = (message: ObservedMessage, text: string): boolean => {
@@ -35,12 +38,17 @@ export function createRaftArrows(messages: readonly ObservedMessage[]): readonly
       if (rest.length < awaited.length) drawOnce(message, `ack ${acknowledged}`)
       unacknowledged.set(link, rest)
     } else if (first !== undefined && last !== undefined && !isPeriodic(message)) {
+      const linkInTerm = `${link} ${message.fields.term}`
+      const previous = delivered.get(linkInTerm)
+      const isResent = previous !== undefined && previous.first <= first && last <= previous.last
       if (type === 'proposal') arrows.push(toArrow(message, 'propose'))
       else if (
+        !isResent &&
         drawOnce(message, `append ${formatIndexes({ first, last })}`) &&
         fate === 'delivered'
       ) {
         unacknowledged.set(link, [...awaited, last])
+        delivered.set(linkInTerm, { first, last })
       }
     }
   }

@@ -7,7 +7,7 @@ import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-recor
 import type { MarkerRow } from './row.ts'
 
 /** The entries that one member appends, or applies, at one instant. */
-interface IndexRange {
+export interface IndexRange {
   readonly first: number
   readonly last: number
 }
