@@ -49,7 +49,7 @@ const curl = z
   .describe('Sends an HTTP request from any host to any address.')
 
 /** Resolves a `curl` step. The request is sent from the operator host unless `from` is set. */
-export function resolveCurl(step: StepContext, input: z.output<typeof curl>): Action {
+function resolveCurl(step: StepContext, input: z.output<typeof curl>): Action {
   const { context, path, name } = step
   const from = input.from ?? 'operator'
   if (input.from !== undefined) validateHostName(context, [...path, 'from'], from)
