@@ -15,6 +15,7 @@ export function medianOf(values: readonly number[]): number {
 /** Returns the live heap in MB after a garbage collection. */
 export function liveHeapMb(): number {
   setFlagsFromString('--expose-gc')
-  runInNewContext('gc()')
+  // A collection frees dead buffers in the background, and the next one waits for that.
+  runInNewContext('gc(); gc()')
   return process.memoryUsage().heapUsed / 1e6
 }
