@@ -251,10 +251,11 @@ function serializeV2(
   const { wait, ...parameters } = Object.fromEntries(new URLSearchParams(`${body}&${query}`))
   const operation = wait === undefined ? V2_OPERATIONS[method] : 'watch'
   if (to === undefined || operation === undefined) return undefined
-  // The URL of a `curl` step may have a host name, such as localhost, which is not an alias.
+  // The URL of a `curl` step may have a host name, such as localhost, which is neither a role nor
+  // a role's alias.
   const isHostName = endpoint.startsWith(`http://${to}:`)
-  const isAlias = /^(leader|follower)-/.test(to)
-  if (isHostName && !isAlias) return undefined
+  const isRole = /^(leader|follower)(-|$)/.test(to)
+  if (isHostName && !isRole) return undefined
   if (connectTimeoutUs !== undefined || !capabilitiesOf(context.etcdVersion).hasV2Api) {
     return undefined
   }
