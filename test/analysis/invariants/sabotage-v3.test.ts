@@ -77,7 +77,7 @@ test('lease-never-early fails when the leader expires leases too soon', () => {
   })
 
   expect(runWorkload(cluster).join()).toMatch(
-    /lease-never-early: On m1, lease \d+ expired \d+ us early/,
+    /lease-never-early: On m1, lease [0-9a-f]{16} expired \d+ us early/,
   )
 })
 

@@ -66,6 +66,7 @@ function assertsOutage({ expect = [], duration }: Document, sinceUs: number): bo
     const isOutage =
       asserted.healthy === false ||
       asserted.leader === 'none' ||
+      asserted.diagnosis === 'quorum-lost' ||
       ('exit-code' in asserted && !('response' in asserted)) ||
       (isFields(never) && never.healthy === true)
     return isOutage && toUs(at ?? by ?? until ?? duration) >= sinceUs
