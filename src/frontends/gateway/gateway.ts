@@ -273,6 +273,7 @@ export class Gateway {
         hasV3Api(session.scenario.etcdVersion) &&
         to.host !== DISCOVERY_HOST &&
         to.port !== PEER_PORT,
+      batchesTrailers: true,
       onError: this.options.onError,
     })
     if (tls !== 'off') return this.tls.wrap(server, tls === 'mutual')

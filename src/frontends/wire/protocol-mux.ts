@@ -28,7 +28,11 @@ const MAX_SESSION_MB = 1024
  * 3.4 does on client ports.
  * Source: etcd v3.4.23, embed/serve.go, serve; cmux v0.1.4.
  */
-export function createProtocolMux(http: HttpServer, onStream: StreamListener): Server {
+export function createProtocolMux(
+  http: HttpServer,
+  batchesTrailers: boolean,
+  onStream: StreamListener,
+): Server {
   const http2 = createHttp2Server({ maxSessionMemory: MAX_SESSION_MB })
   http2.on('stream', onStream)
   http2.on('sessionError', () => {})
@@ -38,7 +42,7 @@ export function createProtocolMux(http: HttpServer, onStream: StreamListener): S
         http.emit('connection', socket)
         return
       }
-      const connection = new GrpcConnection(socket)
+      const connection = new GrpcConnection(socket, batchesTrailers)
       http2.once('session', (session) => {
         connection.attach(session)
         enforceKeepalivePolicy(session, connection)

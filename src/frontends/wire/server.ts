@@ -37,6 +37,11 @@ export interface WireServerOptions {
    * protocol without a response.
    */
   readonly servesGrpc: boolean
+  /**
+   * Whether a gRPC response waits for its trailers, so that both take one socket write. This saves
+   * system calls, but only costs time on a simulated socket. Default: false.
+   */
+  readonly batchesTrailers?: boolean
   /** Called when forwarding a request throws. Its connection is closed. */
   readonly onError: (error: Error) => void
 }
@@ -51,7 +56,8 @@ const MAX_HEADER_BYTES = 1_048_576
  * Creates the server for one simulated port. Either call `listen` on it, or emit `connection` with
  * a socket.
  */
-export function createWireServer({ upstream, servesGrpc, onError }: WireServerOptions): Server {
+export function createWireServer(options: WireServerOptions): Server {
+  const { upstream, servesGrpc, batchesTrailers = false, onError } = options
   const http = createHttpServer((request, response) => {
     forwardHttpRequest(upstream, request, response).catch((thrown: Error) => {
       response.destroy()
@@ -60,7 +66,9 @@ export function createWireServer({ upstream, servesGrpc, onError }: WireServerOp
   }, servesGrpc)
   if (!servesGrpc) return http
   http.on('upgrade', (request, _, head) => acceptWebSocket(upstream, request, head, onError))
-  return createProtocolMux(http, (stream, headers) => handleGrpcCall(upstream, stream, headers))
+  return createProtocolMux(http, batchesTrailers, (stream, headers) =>
+    handleGrpcCall(upstream, stream, headers),
+  )
 }
 
 function createHttpServer(forward: RequestListener, isMultiplexed: boolean): HttpServer {

@@ -9,7 +9,7 @@ import type { RpcStatus } from '../../../etcd/api/errors.ts'
 import { parseGrpcTimeout } from '../../../etcd/api/grpc-timeout.ts'
 import { METHODS, type MethodName } from '../../../etcd/api/methods.ts'
 import { GRPC_MARKER_HEADER, GRPC_METADATA_KEYS } from '../../../etcd/client/v3-call.ts'
-import type { GrpcBody } from '../../../sim/network/http.ts'
+import type { GrpcBody, Headers } from '../../../sim/network/http.ts'
 import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
 import { Backpressure } from '../backpressure.ts'
 import type { Exchange, ResponseProgress, Upstream } from '../upstream.ts'
@@ -27,6 +27,11 @@ const GRPC_TYPE = /^application\/grpc(?:$|[+;])/
 /** Node supports this option, but its type definitions omit it. */
 const NO_DATE = { sendDate: false }
 
+/** The events of a stream that a `ServerCall` listens to. */
+const CALL_EVENTS = ['data', 'end', 'wantTrailers', 'close'] as const
+
+const ignoreError = (): void => {}
+
 const OK: RpcStatus = { code: 0, text: '' }
 
 /**
@@ -39,7 +44,7 @@ export function handleGrpcCall(
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
 ): void {
-  stream.on('error', () => {})
+  stream.on('error', ignoreError)
   const type = headers['content-type'] ?? ''
   const timeout = headers['grpc-timeout']
   const isTimeoutValid = timeout === undefined || parseGrpcTimeout(String(timeout)) !== undefined
@@ -102,6 +107,9 @@ class ServerCall {
     stream.on('close', () => {
       this.isEnded = true
       this.exchange?.cancel()
+      // Node's session keeps a closed stream reachable until the next major garbage collection, and
+      // these listeners would keep the whole call alive with it.
+      for (const name of CALL_EVENTS) stream.removeAllListeners(name)
     })
     // An unknown method is forwarded too, so that the simulated member produces the error.
     const isUnary = this.method !== undefined && !this.isStream
@@ -158,20 +166,12 @@ class ServerCall {
       request: {
         method: 'POST',
         path: this.path,
-        headers: [GRPC_MARKER_HEADER, ...this.metadata()],
+        headers: toSimulatedHeaders(headers),
         body,
         ...(this.isStream ? { isOpen: true } : {}),
       },
       onEvent: (event) => this.handleEvent(event),
       reset: () => stream.session?.destroy(),
-    })
-  }
-
-  private metadata(): readonly (readonly [string, string])[] {
-    const { headers } = this.options
-    return GRPC_METADATA_KEYS.flatMap((name) => {
-      const value = headers[name]
-      return value === undefined ? [] : [[name, String(value)] as const]
     })
   }
 
@@ -257,6 +257,19 @@ class ServerCall {
     // Discard further input, so that the client's side of the stream can close.
     stream.resume()
   }
+}
+
+/** Shared by all calls without metadata, so that the trace stores it once. */
+const NO_METADATA: Headers = [GRPC_MARKER_HEADER]
+
+/** Returns the headers of the simulated request: the metadata that etcd reads. */
+function toSimulatedHeaders(received: IncomingHttpHeaders): Headers {
+  let headers = NO_METADATA
+  for (const name of GRPC_METADATA_KEYS) {
+    const value = received[name]
+    if (value !== undefined) headers = [...headers, [name, String(value)]]
+  }
+  return headers
 }
 
 /**

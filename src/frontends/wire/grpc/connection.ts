@@ -9,6 +9,8 @@ const FRAME = { data: 0, headers: 1, reset: 3, goAway: 7 } as const
 const RESET_PAYLOAD_BYTES = 4
 /** The default SETTINGS_MAX_FRAME_SIZE. A header with a greater length is not a valid frame. */
 const MAX_FRAME_BYTES = 16_384
+/** Node writes a response's trailers within this many event loop turns of its message. */
+const TURNS_UNTIL_TRAILERS = 3
 
 /**
  * HPACK bytes for an `:authority` that starts with "http://", as Go clients encode it: a literal
@@ -60,12 +62,16 @@ export class GrpcConnection extends Duplex {
    * write.
    */
   private outgoing: Buffer[] = []
+  /** The number of event loop turns for which frames are collected in `outgoing`. */
+  private readonly batchTurns: number
   /** Bytes of the current outgoing frame that have yet to be written. */
   private frameRemainder = 0
 
-  constructor(socket: Socket) {
+  /** @param batchesTrailers See `WireServerOptions`. */
+  constructor(socket: Socket, batchesTrailers: boolean) {
     super()
     this.socket = socket
+    this.batchTurns = batchesTrailers ? TURNS_UNTIL_TRAILERS : 1
     socket.on('data', (chunk: Buffer) => this.handleInput(chunk))
     // The end of the input closes the connection, as in grpc-go. Passing it on would make Node shut
     // down the output while the session can still write, and such a write fails an assertion in
@@ -99,7 +105,7 @@ export class GrpcConnection extends Duplex {
 
   override _write(chunk: Buffer, _: BufferEncoding, done: (error?: Error | null) => void): void {
     const end = this.scanOutgoing(chunk)
-    if (this.outgoing.length === 0) setImmediate(() => this.flush())
+    if (this.outgoing.length === 0) this.flushAfter(this.batchTurns)
     this.outgoing.push(end === undefined ? chunk : chunk.subarray(0, end))
     if (end !== undefined) {
       this.flush()
@@ -117,6 +123,11 @@ export class GrpcConnection extends Duplex {
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.socket.destroy()
     done(error)
+  }
+
+  private flushAfter(turns: number): void {
+    if (turns === 0) this.flush()
+    else setImmediate(() => this.flushAfter(turns - 1))
   }
 
   private flush(): void {

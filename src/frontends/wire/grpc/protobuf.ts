@@ -3,6 +3,7 @@
 // @bufbuild/protobuf reads and writes the wire format. Its message layer is not used: it accepts
 // input that etcd rejects, such as a field of the wrong wire type.
 
+import { Buffer } from 'node:buffer'
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { memoize } from '../../../base/memoize.ts'
 import {
