@@ -4,6 +4,8 @@
 // also describe configurations that etcd rejects. A simulated program that must accept and reject
 // exactly what Go does uses go/url.ts instead.
 
+import { memoize } from './memoize.ts'
+
 /** Returns the host and port of an address, as written. */
 export const hostPortOf = (address: string): string =>
   address.replace(/^[a-z]+:\/\//i, '').replace(/\/.*$/, '')
@@ -60,11 +62,14 @@ function isIpv6(text: string): boolean {
   return halves.length === 1 ? groups.length === 8 : halves.length === 2 && groups.length < 8
 }
 
-/** Whether the host of an address is `localhost`, in 127.0.0.0/8, or `::1`. */
-export function isLoopbackAddress(address: string): boolean {
+/**
+ * Whether the host of an address is `localhost`, in 127.0.0.0/8, or `::1`. Memoized because the
+ * network calls it for every connection.
+ */
+export const isLoopbackAddress = memoize((address: string): boolean => {
   const host = withoutBrackets(hostOf(address)).toLowerCase()
   return host === 'localhost' || host === '::1' || (host.startsWith('127.') && isIpv4(host))
-}
+})
 
 /** Whether a listener that is bound to this host accepts connections on every interface. */
 export const isWildcardHost = (host: string): boolean =>

@@ -1,8 +1,11 @@
 // Caches for pure functions. They are shared by all simulations in a process, so a memoized function
 // must depend only on its argument, and callers must not modify its result.
 
-/** Caches the most recent call. Cheaper than `memoize` for an argument that rarely changes. */
-export function memoizeLast<Input extends string | number, Result>(
+/**
+ * Caches the most recent call. Cheaper than `memoize` for an argument that rarely changes. Objects
+ * are compared by identity.
+ */
+export function memoizeLast<Input, Result>(
   compute: (input: Input) => Result,
 ): (input: Input) => Result {
   let last: { readonly input: Input; readonly result: Result } | undefined

@@ -1,4 +1,5 @@
 import { isJsonObject } from '../../base/json.ts'
+import { memoizeLast } from '../../base/memoize.ts'
 import { type Body, type GrpcBody, isGrpcBody } from './http.ts'
 
 /** The field that summarizes a gRPC request or response in a trace event. */
@@ -16,9 +17,14 @@ const MAX_LIST_LENGTH = 4
 /** Adds the preview of a body to a new event, if the body is gRPC. */
 export function withGrpcPreview<E extends object>(event: E, body: Body | null): E & GrpcPreview {
   if (body === null || !isGrpcBody(body)) return event
-  const messages = body.messages.slice(0, 1).map((message) => abridge(message) as typeof message)
-  return Object.assign(event, { grpcPreview: { ...body, messages } })
+  return Object.assign(event, { grpcPreview: createPreview(body) })
 }
+
+/** Memoized because consecutive network and client events report the same body. */
+const createPreview = memoizeLast((body: GrpcBody): GrpcBody => {
+  const [first] = body.messages
+  return first === undefined ? body : { ...body, messages: [abridge(first) as typeof first] }
+})
 
 function abridge(value: unknown): unknown {
   if (typeof value === 'string') return value.slice(0, MAX_STRING_LENGTH)

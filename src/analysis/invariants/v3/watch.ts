@@ -241,13 +241,11 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   if (extra !== undefined) {
     return `got a repeated or unexpected event for ${extra.key} at revision ${extra.modRevision}`
   }
-  Object.assign(watcher, {
-    next: last + 1,
-    cursor: last + 1,
-    mayRestart: false,
-    behindSince: undefined,
-    skipped: undefined,
-  })
+  watcher.next = last + 1
+  watcher.cursor = last + 1
+  watcher.mayRestart = false
+  watcher.behindSince = undefined
+  watcher.skipped = undefined
   const revision = response.header?.revision ?? 0
   return revision < last ? `got revision ${last} under the header revision ${revision}` : undefined
 }

@@ -194,7 +194,9 @@ function readGrpcMessages(
   body: GrpcBody,
   isStream: boolean,
 ): ReturnType<typeof parseJsonMessages> {
-  const messages = body.messages.flatMap((message) => completeMessage(name, message) ?? [])
+  const messages = body.messages
+    .map((message) => completeMessage(name, message))
+    .filter((message) => message !== undefined)
   if (messages.length === (isStream ? body.messages.length : 1))
     return { messages, error: undefined }
   return { messages: [], error: formatUnmarshalError(name) }
