@@ -53,6 +53,7 @@ function inspectServer(server: Server): MemberView {
     detailsOf: ({ peerUrl }) => members.find(({ peerUrls }) => peerUrls[0] === peerUrl),
     commitIndex: raft.log.committed,
     lastIndex: driver.storage.lastIndex,
+    lastTerm: driver.storage.term(driver.storage.lastIndex) ?? 0,
     appliedIndex: applied.index,
     storeIndex: storeIndex(store),
     getV2: (key) => {

@@ -86,7 +86,7 @@ export interface MemberView {
   /** Index of the last entry in the Raft log. */
   readonly lastIndex: number
   /**
-   * 0.4 only: the term of the last entry in the Raft log.
+   * The term of the last entry in the Raft log.
    *
    * @internal
    */

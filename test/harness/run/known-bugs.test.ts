@@ -260,6 +260,20 @@ describe('another cause with the same symptom is not excused', () => {
       [withSteps('{ at: 15s, crash: { machine: m2, disk: wiped }, duration: 1s }')],
     ],
     [
+      'added-but-never-joined',
+      'the others are a majority, and the joiner cannot reach them',
+      [
+        ['size: 2, boot-at: [0s, 5s]', 'size: 3, boot-at: [0s, 5s, 2s]'],
+        addStep('{ at: 0s, when: { kind: machine.crashed }, partition: [[m2], [m1, m3]] }'),
+      ],
+    ],
+    [
+      'registered-but-never-started',
+      'the other members have a leader, which commits nothing',
+      [],
+      [defect('raft', { mayCommit: () => false })],
+    ],
+    [
       'told-it-was-removed',
       'a member rejects a candidate that it knows',
       [withSteps('{ at: 15s, pause: m1, duration: 5s }')],
@@ -282,6 +296,17 @@ describe('another cause with the same symptom is not excused', () => {
     )
 
     expect(kinds).toEqual(['failed', 'failed', 'failed'])
+  })
+
+  test('removed-before-commit-spread: a member that knows of the removal could be elected', () => {
+    const bug = defect('raft', {
+      grantsVote: (vote) =>
+        CORRECT_HOOKS.raft.grantsVote(vote) && vote.last.index <= vote.ownLast.index,
+    })
+    const options = { etcdVersion: '3.6', allowQuorumLoss: false, kinds: ['membership'] } as const
+    const { verdict } = runScenario(generateFuzzScenario(options, '4500001'), { bugs: [bug] })
+
+    expect([verdict.kind, verdict.knownBugs]).toEqual(['failed', undefined])
   })
 
   // The defect acts in 7 of the first 700 bootstrap runs.

@@ -3,6 +3,7 @@
 // recover, and unsafe.ts those for violations and panics.
 
 import { hostOf } from '../../../base/address.ts'
+import { seconds } from '../../../base/time.ts'
 import { clusterStatus } from '../../../sim/host/cluster-status.ts'
 import type { ListedMember } from '../../../sim/host/member-view.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
@@ -11,7 +12,7 @@ import { describeViolation, type FailureFacts } from '../failure.ts'
 import { recordsOf } from '../run-view.ts'
 import type { Simulation } from '../simulation.ts'
 import type { KnownBugRule } from './rule.ts'
-import { STUCK_RULES } from './stuck.ts'
+import { acceptsLog, STUCK_RULES } from './stuck.ts'
 import { UNSAFE_RULES } from './unsafe.ts'
 
 function listRules({ scenario, isTraceComplete }: Simulation): readonly KnownBugRule[] {
@@ -51,22 +52,28 @@ function findCause(run: Simulation, failure: FailureFacts): string | undefined {
 /** Returns the known upstream bug that keeps the cluster from recovering now, if there is one. */
 export function explainStuckCluster(run: Simulation): string | undefined {
   const found = listRules(run)
-    .map(({ name, findVictims }) => ({ name, victims: findVictims?.(run) ?? [] }))
+    .map((rule) => ({ ...rule, victims: rule.findVictims?.(run) ?? [] }))
     .filter(({ victims }) => victims.length > 0)
-  const all = found.flatMap(({ victims }) => victims)
-  if (all.length === 0 || !isStuckWithout(run, all)) return undefined
+  if (found.length === 0 || !isStuckBecauseOf(run, found)) return undefined
   // If no bug is enough by itself, several have taken a member each.
-  return (found.find(({ victims }) => isStuckWithout(run, victims)) ?? found[0])?.name
+  return (found.find((bug) => isStuckBecauseOf(run, [bug])) ?? found[0])?.name
 }
 
 /** A follower of a working leader is at most this many entries behind. */
 const MAX_LAG = 1
 
+/** A working leader commits an entry within this time. */
+const MAX_COMMIT_US = seconds(2)
+
 /**
- * Returns true if the absence of the victims accounts for the state of the cluster: either no
+ * Returns true if the absence of the bugs' victims accounts for the state of the cluster: either no
  * quorum is left, or the cluster works and only they are missing from it.
  */
-function isStuckWithout(run: Simulation, victims: readonly string[]): boolean {
+function isStuckBecauseOf(
+  run: Simulation,
+  bugs: readonly (KnownBugRule & { readonly victims: readonly string[] })[],
+): boolean {
+  const victims = bugs.flatMap((bug) => bug.victims)
   const { machines, discovery } = run.scenario
   const members = run.members().filter(({ machine }) => !isDiscoveryHost(machine))
   const machineOf = ({ name, peerUrl }: ListedMember): string =>
@@ -81,8 +88,23 @@ function isStuckWithout(run: Simulation, victims: readonly string[]): boolean {
     const lost = voters.filter((machine) => isVictim(machine) || isAbsent(machine))
     return voters.some(isVictim) && 2 * lost.length >= voters.length
   }
-  const { leader, following } = clusterStatus(members)
+  const { leader, following, notFollowing } = clusterStatus(members)
+  // Member lists can differ, and one candidate with a majority of its own list is enough.
+  const canWin = ({ machine: candidate, view: own }: (typeof members)[number]): boolean => {
+    const voters = own.members.map(machineOf).filter(isVoter)
+    const votes = notFollowing.filter(
+      ({ machine, view }) =>
+        voters.includes(machine) &&
+        // A member that waits for a snapshot votes, but does not campaign.
+        (view.role === 'snapshotting' ? machine !== candidate : !isVictim(machine)) &&
+        view.members.map(machineOf).includes(candidate) &&
+        acceptsLog(view, own),
+    )
+    const campaigns = own.lastIndex > 0 && votes.some(({ machine }) => machine === candidate)
+    return campaigns && 2 * votes.length > voters.length
+  }
   if (leader === undefined) {
+    if (members.some(canWin)) return false
     const lists = members.map(({ view }) => view.members).filter(({ length }) => length > 0)
     if (lists.length > 0) return lists.some(lacksQuorum)
     return 2 * new Set(victims).size >= (discovery?.size ?? machines.length)
@@ -94,5 +116,10 @@ function isStuckWithout(run: Simulation, victims: readonly string[]): boolean {
   const missing = leader.view.members
     .map(machineOf)
     .filter((machine) => !working.includes(machine) && !isAbsent(machine))
-  return missing.length > 0 && missing.every(isVictim)
+  const isCommitOverdue = recordsOf(run, 'raft.appended', leader.machine).some(
+    ({ t, event: { term, index } }) =>
+      term === leader.view.term && index > leader.view.commitIndex && t < run.now - MAX_COMMIT_US,
+  )
+  const keptOut = bugs.flatMap((bug) => (bug.needsQuorumLoss ? [] : bug.victims))
+  return !isCommitOverdue && missing.length > 0 && missing.every((one) => keptOut.includes(one))
 }

@@ -13,6 +13,8 @@ export interface KnownBugRule {
    * explains a cluster that does not recover only if their absence does.
    */
   readonly findVictims?: (run: Simulation) => readonly string[]
+  /** True if the victims would return to a cluster that works. */
+  readonly needsQuorumLoss?: boolean
   /** Returns true if the bug explains this failure: this check, on these machines, at this time. */
   readonly explains?: (run: Simulation, failure: FailureFacts) => boolean
 }

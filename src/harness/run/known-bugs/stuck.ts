@@ -44,6 +44,7 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
     name: 'added-but-never-joined',
     affects: (version) => version === '0.4',
     findVictims: findMembersThatNeverJoined,
+    needsQuorumLoss: true,
   },
   {
     name: 'stuck-snapshotting',
@@ -323,7 +324,9 @@ function findMembersWithBlockingLog(run: Simulation): readonly string[] {
 
 const lastTermOf = ({ lastTerm = 0 }: MemberView): number => lastTerm
 
-const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
+/** Returns true if a correct voter finds the log up to date. Only goraft refuses a newer, shorter log. */
+export const acceptsLog = (voter: MemberView, candidate: MemberView): boolean =>
+  (voter.getV3 !== undefined && lastTermOf(candidate) > lastTermOf(voter)) ||
   REAL_GORAFT_RULES.mayGrantVote({
     candidate: candidate.name,
     candidateLastIndex: candidate.lastIndex,
