@@ -16,8 +16,13 @@ export function assertDefined<T>(value: T | undefined | null, message: string): 
 
 /** A bug in etcdsim itself. The CLI exits with code 3. */
 export class AssertionError extends Error {
+  /** The message without the blame. */
+  readonly summary: string
+
   constructor(message: string) {
-    super(`Assertion failed: "${message}" does not hold. This is a bug in etcdsim.`)
+    const summary = `Assertion failed: "${message}" does not hold.`
+    super(`${summary} This is a bug in etcdsim.`)
+    this.summary = summary
     this.name = 'AssertionError'
   }
 }

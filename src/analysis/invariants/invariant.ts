@@ -53,7 +53,7 @@ export interface Violation {
    * Sequence numbers of the events that together demonstrate the violation, ascending and unique.
    */
   readonly causes: readonly number[]
-  /** The known upstream bug that the invariant recognized as the cause, if it did. */
+  /** The known upstream bug that a built-in invariant recognized. Ignored from a custom one. */
   readonly knownBug?: string
 }
 

@@ -41,7 +41,7 @@ export const KNOWN_BUGS = {
   'watch-forgets-start-revision':
     'when its member receives a snapshot, a watcher whose start revision is in the future gets earlier events (etcd issue 20221)',
   'stalled-leader-keeps-leases':
-    'a deposed leader whose disk is stalled still renews and revokes leases (etcd issue 15247)',
+    'a deposed leader that has not handled its step-down yet, as after a disk stall or a pause, still renews and revokes leases (etcd issue 15247)',
   'txn-read-splits-members':
     'a transaction with a compacted, future or forbidden read fails on the member that answers it, while the others apply its writes (etcd issue 18667)',
   'told-it-was-removed':

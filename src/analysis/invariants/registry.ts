@@ -115,14 +115,18 @@ function validateKind(invariant: string, kind: string, hasCustomPrograms: boolea
 
 /**
  * Wraps a custom invariant in a group. Events on the hosts of the discovery service are hidden from
- * the invariant unless it sets `includeDiscoveryService`.
+ * the invariant unless it sets `includeDiscoveryService`, and it cannot claim a known bug.
  */
 function toCustomGroup(invariant: CustomInvariant): InvariantGroup<unknown> {
   const group: InvariantGroup<unknown> = toGroup(invariant)
-  if (invariant.includeDiscoveryService === true) return group
   return {
     ...group,
-    onEvent: (state, record, isTransient) =>
-      isDiscoveryHost(record.machine) ? undefined : group.onEvent(state, record, isTransient),
+    onEvent(state, record, isTransient) {
+      const isHidden = invariant.includeDiscoveryService !== true && isDiscoveryHost(record.machine)
+      const result = isHidden ? undefined : group.onEvent(state, record, isTransient)
+      if (result === undefined) return undefined
+      const { knownBug: _, ...violation } = result
+      return violation
+    },
   }
 }

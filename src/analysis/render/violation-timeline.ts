@@ -77,11 +77,13 @@ export function buildTimeline(
   const machines = candidates.flatMap(({ seq, machine }) => (shown.has(seq) && machine) || [])
   const subject = Object.keys(data).length === 0 ? { machines } : data
   const weighed: { readonly recorded: TraceRecord; readonly weight: number }[] = []
+  const revealing = candidates.findLast(({ seq, t }) => shown.has(seq) && t === at)
   const kinds = new Set<string>()
   for (const recorded of candidates) {
-    // If a machine retries, give only the first event of each kind top priority.
+    // If a machine retries, give only the first event of each kind top priority, and the event
+    // that revealed the failure.
     const kind = `${recorded.event.kind} ${recorded.machine}`
-    const isShown = shown.has(recorded.seq) && !kinds.has(kind)
+    const isShown = shown.has(recorded.seq) && (!kinds.has(kind) || recorded === revealing)
     if (isShown) kinds.add(kind)
     const weight = isShown ? 1000 : scoreRelevance(recorded, subject)
     if (weight > 0) weighed.push({ recorded, weight })

@@ -15,13 +15,18 @@ import { formatCount } from '../../base/text/format-count.ts'
 import { DEFAULT_ETCD_VERSION, requireEtcdVersion } from '../../base/version.ts'
 import { collectCoverage } from '../../harness/explore/coverage.ts'
 import type { Extensions } from '../../harness/explore/failure.ts'
-import { DEFAULT_SHRINK_TIME_US, SearchTally, watchBugs } from '../../harness/explore/search.ts'
+import {
+  DEFAULT_SHRINK_TIME_US,
+  rethrowWithSeed,
+  SearchTally,
+  watchBugs,
+} from '../../harness/explore/search.ts'
 import { shrinkToFiles } from '../../harness/explore/shrink.ts'
 import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import { type Run, runScenario } from '../../harness/run/run.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
-import { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
+import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
 import { loadScenario } from '../../load-scenario.ts'
 import { createScenarioError, writeOutput } from './failure.ts'
 import { findReplay, identifyTest, type TestIdentity } from './replay.ts'
@@ -81,11 +86,11 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
 /**
  * Runs the fuzzer of `etcdsim fuzz`, with your own invariants and injected bugs. Each seed generates
  * a cluster, its clients and its faults. The search ends at the first run that fails, which is shrunk
- * to a scenario file in `.etcdsim/`. It also fails if no fault had an effect, if one of the
- * `invariants` received no event, or if a custom bug changed no decision.
+ * to a scenario file in `.etcdsim/`. It also fails if its faults had no effect, if one of the
+ * `invariants` received no event, or if a custom bug that replaces only functions changed no decision.
  *
  * @throws An error with the failure of the shrunk scenario, its last events, and a command that
- *   reruns the test on it. A `SimError` for an invalid option.
+ *   reruns the test on it. A `SimError` for an invalid option, or if custom code makes a run throw.
  * @example
  * ```ts
  * import { fuzz } from 'etcdsim/testing'
@@ -123,8 +128,7 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
   for (let seed = seeds.from; seed <= seeds.to; seed += 1) {
     // A test runner needs the event loop to report progress and to enforce its timeout.
     await setImmediate()
-    const scenario = generateFuzzScenario(fuzzOptions, String(seed), extensions)
-    const run = runScenario(scenario, extensions)
+    const run = runSeed(fuzzOptions, String(seed), extensions)
     options.onRun?.(run)
     const { totals, evidence } = run
     tally.add({ totals, evidence, coverage: collectCoverage(run), idleBugs: listIdleBugs() })
@@ -140,6 +144,15 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
     `etcdsim: "${test.name}" passed ${formatCount(runs, 'fuzz run')}: ${tally.formatFaults()}.${known.join('')}`,
   )
   return { runs, faults, situations, knownBugs }
+}
+
+function runSeed(options: FuzzOptions, seed: string, extensions: Extensions): Run {
+  try {
+    return runScenario(generateFuzzScenario(options, seed, extensions), extensions)
+  } catch (thrown) {
+    const reproCommand = `fuzz({ ...options, seeds: { from: ${seed}, to: ${seed} } })`
+    return rethrowWithSeed(thrown, { seed, reproCommand }, extensions)
+  }
 }
 
 /** Shrinks a failed run, saves the scenario, and returns the error for a run of the saved file. */

@@ -1,5 +1,6 @@
+import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
 import type { Action } from '../../world/runtime/action.ts'
-import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
+import { EVENT_KINDS, eventNeedsOf } from '../../world/trace/event-schema.ts'
 import type { Run } from '../run/run.ts'
 
 /** Fault kinds that fuzzing is expected to cover. */
@@ -31,6 +32,14 @@ export const COVERAGE_POINTS: readonly string[] = [
   ...RESPONSES,
   ...EVENT_KINDS.filter((kind) => PROTOCOL.test(kind)),
 ]
+
+/** Returns the coverage points without those that need an API or a server that a version lacks. */
+export function listCoveragePoints(version: EtcdVersion): readonly string[] {
+  const { hasV2Api, hasV3Api } = capabilitiesOf(version)
+  const lacking = [hasV3Api ? 'etcd-0.4' : 'etcd-3', ...(hasV2Api ? [] : ['v2-api'])]
+  const needsOf = (name: string) => (/^response \d/.test(name) ? ['v2-api'] : eventNeedsOf(name))
+  return COVERAGE_POINTS.filter((name) => !needsOf(name).some((need) => lacking.includes(need)))
+}
 
 /** Returns the coverage points that a fuzz run reached, sorted. Empty for other scenarios. */
 export function collectCoverage({ scenario, trace }: Run): readonly string[] {

@@ -2,9 +2,12 @@
 // processes. The library's `fuzz` loops over its seeds itself, because a worker cannot receive the
 // functions of a test.
 
+import { AssertionError } from '../../base/assert.ts'
+import { errorMessage, type Issue, SimError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { wrapHooks } from '../../world/runtime/bug-hooks.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../run/evidence/faults.ts'
+import type { Run } from '../run/run.ts'
 import type { RunTotals } from '../run/totals.ts'
 import type { Evidence } from '../run/verdict.ts'
 import { COVERAGE_POINTS } from './coverage.ts'
@@ -54,6 +57,44 @@ export function watchBugs(given: Extensions['bugs'] = []) {
     )
   })
   return { bugs, listIdleBugs: (): readonly string[] => [...idle] }
+}
+
+/** Describes an error that a custom invariant or bug has caused, with its stack. */
+export function describeExtensionError(problem: string, thrown: unknown): Issue {
+  const reason = thrown instanceof AssertionError ? thrown.summary : errorMessage(thrown)
+  const frames = String(Object(thrown).stack).match(/^ +at .*/gm)
+  return {
+    severity: 'error',
+    code: 'EXTENSION_FAILED',
+    message: `${problem}: ${reason.replace(/\.?$/, '.')}`,
+    hint: 'See the stack for the cause.',
+    ...(frames && { excerpt: frames.join('\n') }),
+  }
+}
+
+/**
+ * Rethrows the error of one run of a search, with its seed and how to reproduce it. Custom bugs can
+ * break the simulator's own assertions, which then do not indicate a defect in etcdsim.
+ */
+export function rethrowWithSeed(
+  thrown: unknown,
+  { seed, reproCommand }: Pick<Run, 'seed' | 'reproCommand'>,
+  { bugs, invariants = [] }: Extensions,
+): never {
+  const note = `Reproduce seed ${seed} with \`${reproCommand}\`.`
+  const suspects = [
+    ...listCustomBugs(bugs),
+    ...(thrown instanceof AssertionError ? [] : invariants.map(({ name }) => name)),
+  ]
+  const [issue] =
+    thrown instanceof SimError
+      ? thrown.issues
+      : [describeExtensionError(`The run with "${suspects.join('", "')}" threw an error`, thrown)]
+  if (issue?.code !== 'EXTENSION_FAILED') throw thrown
+  if (suspects.length === 0) throw new Error(`${note}\n${Object(thrown).stack}`)
+  throw Object.assign(new SimError([{ ...issue, hint: `${issue.hint} ${note}` }]), {
+    cause: thrown,
+  })
 }
 
 /** Adds up the runs of a search, and decides whether it has tested anything. */
@@ -112,9 +153,11 @@ export class SearchTally {
   /** Returns the reasons why the search fails although no run has failed, as full sentences. */
   listProblems(): readonly string[] {
     const { applied, effective } = this.faults
-    // Some seeds of the fuzzer plan no fault on purpose, and such a seed can be run alone.
-    const isIdle = effective === 0 && (applied > 0 || this.runs > 1)
-    return [...(isIdle ? [IDLE_FAULTS] : []), ...this.describeIdleExtensions()]
+    // Only generated runs have coverage, and some of them have no fault on purpose.
+    const isGenerated = Object.values(this.situations).some((runs) => runs > 0)
+    const isIdle = effective === 0 && (applied > 0 || (this.runs > 1 && !isGenerated))
+    const idle = isGenerated ? IDLE_FAULTS : `${IDLE_FAULTS} For longer faults, use --duration.`
+    return [...(isIdle ? [idle] : []), ...this.describeIdleExtensions()]
   }
 
   /**
@@ -136,5 +179,4 @@ export class SearchTally {
   }
 }
 
-const IDLE_FAULTS =
-  'The search failed, because none of its faults had an effect. Run more seeds, or give a scenario longer faults with --duration.'
+const IDLE_FAULTS = 'The search failed, because none of its faults had an effect. Run more seeds.'

@@ -4,6 +4,7 @@
 // The search forks the trunk at some of those points, and injects a fault into each fork, or
 // branch. A branch ends soon after its fault and has no audit, so it costs far less than a run.
 
+import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, type SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/runtime/action.ts'
@@ -28,6 +29,8 @@ export const MAX_BRANCH_ELECTIONS = 12
 export interface Branch {
   readonly steps: readonly ScheduledStep[]
   readonly endsAt: SimTime
+  /** The violations in the fork, if it failed. */
+  readonly violations?: readonly Violation[]
 }
 
 /** A time at which the trunk can be forked: a Raft message or event occurs on the machine. */
@@ -47,7 +50,8 @@ export function searchBranches(random: Random, cluster: Cluster, trunk: Simulati
   const preview = trunk.fork()
   const kinds = listBranchPoints(preview, cluster.formedAt + TRUNK_ELECTIONS * cluster.electionUs)
   let best = { branch: { steps: [], endsAt: preview.now } as Branch, score: -1 }
-  if (kinds.length === 0 || scoreRun(preview) === FAILED) return best.branch
+  if (kinds.length === 0 || scoreRun(preview) === FAILED)
+    return { ...best.branch, violations: preview.violations() }
   // Pick a kind first, so that a rare kind gets as many faults as heartbeats do.
   const points = Array.from({ length: BRANCHES }, () => random.pick(random.pick(kinds)))
   for (const point of points.sort((a, b) => a.at - b.at)) {
@@ -57,7 +61,7 @@ export function searchBranches(random: Random, cluster: Cluster, trunk: Simulati
     for (const { at, action } of branch.steps) fork.schedule(at, action)
     fork.runUntil(branch.endsAt)
     const score = scoreRun(fork)
-    if (score === FAILED) return branch
+    if (score === FAILED) return { ...branch, violations: fork.violations() }
     if (score > best.score) best = { branch, score }
   }
   return best.branch

@@ -8,6 +8,7 @@
 //
 // The result is an ordinary `Scenario`, so it can be replayed, saved and shrunk.
 
+import { throwIssue } from '../../base/errors.ts'
 import { Random } from '../../base/random.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
@@ -68,7 +69,7 @@ const TITLE = 'Fuzz run'
  * @param seed Determines the cluster, its flags, the faults and the workload, and seeds the run.
  * @param extensions The bugs and invariants with which the scenario will run. A `branches` run is
  *   the result of a search, which simulates the cluster with them.
- * @throws {SimError} FUZZ_KIND_UNAVAILABLE.
+ * @throws {SimError} FUZZ_KIND_UNAVAILABLE, EXTENSION_FAILED.
  */
 export function generateFuzzScenario(
   options: FuzzOptions,
@@ -191,8 +192,20 @@ function generateBranch(
     action: { ...drawWorkload(random, cluster, mix, lengthUs), pauseUs },
   }
   const trunk = start(toPlan(cluster, [workload], formedAt + lengthUs))
-  const { steps, endsAt } = searchBranches(random, cluster, trunk)
-  return { ...toPlan(cluster, [workload, ...steps], endsAt), hasAudit: false }
+  const { steps, endsAt, violations = [] } = searchBranches(random, cluster, trunk)
+  const plan = { ...toPlan(cluster, [workload, ...steps], endsAt), hasAudit: false }
+  for (const { name } of trunk.options.invariants ?? []) {
+    if (!violations.some(({ invariant }) => invariant === name)) continue
+    const replay = start(plan)
+    replay.runUntil(endsAt)
+    if (replay.violations().some(({ invariant }) => invariant === name)) continue
+    throwIssue({
+      code: 'EXTENSION_FAILED',
+      message: `The invariant "${name}" is violated in a fork of the run, but not in a replay of that fork.`,
+      hint: 'Keep all of its state in the result of "create", and return an independent copy from "clone".',
+    })
+  }
+  return plan
 }
 
 /**

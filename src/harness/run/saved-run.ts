@@ -6,6 +6,7 @@ import { bindNarration, type NarrationStep } from '../../analysis/render/narrati
 import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { ETCD_VERSIONS } from '../../base/version.ts'
+import { BUG_NAMES } from '../../world/bugs/registry.ts'
 import type { WorldConfig } from '../../world/runtime/config.ts'
 import { hashEvents, type TraceFile } from '../../world/trace/ndjson.ts'
 import { readTrace } from '../../world/trace/ndjson-reader.ts'
@@ -95,6 +96,11 @@ export function parseSavedRun(text: string, file: string): SavedRun {
   // Transient events are not in the trace, so rechecking can report false violations. Keep those of
   // invariants that failed in the original run.
   const violations = checker.violations.filter(({ invariant }) => violated.has(invariant))
+  // A trace has only the names of custom bugs and invariants.
+  const builtInBugs = bugs.filter((name) => BUG_NAMES.includes(name))
+  const needsModule =
+    builtInBugs.length < bugs.length ||
+    failures.some((one) => one.kind === 'invariant' && !INVARIANT_NAMES.includes(one.name))
   let diagnoses: readonly Diagnosis[] | undefined
   const diagnoseOnce = (): readonly Diagnosis[] => {
     diagnoses ??= getDiagnoser().diagnose({
@@ -133,7 +139,7 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     evidence: null,
     totals: countChecks({ expectations: [], checks }),
     warnings: footer.eventsHash === hashEvents(saved.events) ? [] : [EDITED_WARNING],
-    reproCommand: formatReproCommand(scenario, header.seed, bugs),
+    reproCommand: `${formatReproCommand(scenario, header.seed, builtInBugs)}${needsModule ? ' --module YOUR_MODULE' : ''}`,
     replay: { yaml: replay.yaml, files: new Map(Object.entries(replay.files)) },
     applicationLog: (footer.applicationLog ?? []).flatMap(
       (row) => logRowSchema.safeParse(row).data ?? [],

@@ -82,7 +82,9 @@ const flatten = ({ limits: _, ...components }: WorldHooks): ReadonlyMap<string, 
 
 /** Injects a bug and checks the result, since the types of a custom bug may not have been checked. */
 function injectBug(bug: InjectedBug, hooks: WorldHooks): WorldHooks {
-  const result = bug.inject(hooks)
+  // All runs share the correct hooks, so a bug that assigns to its argument must get a copy.
+  const copies = Object.entries(hooks).map(([component, own]) => [component, { ...own }])
+  const result = bug.inject(Object.fromEntries(copies))
   const [before, after] = [flatten(hooks), flatten(Object(result))]
   const reject = (problem: string, hint: string): never =>
     throwIssue({ code: 'BUG_INVALID', message: `The bug "${bug.name}" ${problem}.`, hint })

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest'
 import { etcdsim, writeTempFile } from './run-cli.ts'
 
 /** Writes a module whose invariant is violated by each event for which `condition` is true. */
-const writeModule = (name: string, condition: string): string =>
+const writeModule = (name: string, condition: string, fields = 'causes: [seq]'): string =>
   writeTempFile(
     `${name}.ts`,
     `export const invariants = [{
       name: '${name}', description: 'A test.', kinds: ['raft.became-leader', 'raft.truncated'],
       create: () => null, clone: () => null,
       onEvent: (_, { event, t, seq }) =>
-        ${condition} ? { message: 'It happened.', at: t, seq, causes: [seq] } : undefined,
+        ${condition} ? { message: 'It happened.', at: t, seq, ${fields} } : undefined,
     }]`,
   )
 
@@ -44,6 +44,36 @@ test('the events before a violation without data prefer the machine of its cause
 
   const machine = /(m\d) truncates its log/.exec(out)?.[1]
   expect(out).toContain(`${machine} becomes leader`)
+})
+
+test('the events include the violating one, although an earlier cause is of the same kind', async () => {
+  const module = writeTempFile(
+    'twice.mjs',
+    `export const invariants = [{
+      name: 'twice', kinds: ['kv.changed'], create: () => [], clone: (seqs) => [...seqs],
+      onEvent: (seqs, { seq }) => seqs.push(seq) === 2 ? { message: 'Again.', causes: seqs } : undefined,
+    }]`,
+  )
+  const steps = '[{ at: 3s, etcdctl: put k 1 }, { at: 4s, etcdctl: put k 2 }]'
+  const file = writeTempFile('puts.yaml', `cluster: 1\nsteps: ${steps}\nduration: 5s\n`)
+
+  expect((await etcdsim('run', file, '--module', module)).out).toMatch(/revision 2.*revision 3/s)
+})
+
+test('a custom violation cannot excuse itself as a known bug', async () => {
+  const module = writeModule('excused', 'true', `knownBug: 'read-index-retry'`)
+
+  const { code, out } = await etcdsim('run', 'new-cluster', '--module', module)
+
+  expect([code, out]).toEqual([1, expect.not.stringContaining('read-index-retry')])
+})
+
+test('rejects a second module', async () => {
+  const args = ['--module', writeModule('repeated', 'false')]
+
+  const { code, err } = await etcdsim('run', 'new-cluster', ...args, ...args)
+
+  expect([code, err]).toEqual([2, expect.stringContaining('Pass one module')])
 })
 
 test('a pass names the invariants of the module', async () => {

@@ -6,6 +6,7 @@ import { loadExtensions } from '../../../src/frontends/cli/run/extensions.ts'
 import { type FuzzSearchOptions, fuzz } from '../../../src/frontends/testing/testing.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { type InjectedBug, type Invariant, runScenario } from '../../../src/index.ts'
+import { injectBugs } from '../../../src/world/runtime/bug-hooks.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const tutorial = readFileSync('docs/tutorials/properties.md', 'utf8')
@@ -88,6 +89,8 @@ test('shrinks a failure, and prints a command that reruns the test on it', async
   expect(message).toMatch(/^Invariant forbidden was violated: It happened on m\d/)
   const shrunk = readFileSync(/Scenario: (\S+)/.exec(message)?.[1] ?? '', 'utf8')
   expect(shrunk).not.toContain('workload')
+  const walked = await etcdsim('walk', /etcdsim walk (\S+)/.exec(message)?.[1] ?? '')
+  expect(walked.err).toMatch(/Reproduce: .* --module YOUR_MODULE/)
   vi.stubEnv('ETCDSIM_REPLAY', /ETCDSIM_REPLAY=([^\s;]+)/.exec(message)?.[1])
   await expect(search()).rejects.toThrow(message.split('\n')[0])
   expect(await fuzz(BOOTSTRAPS)).toMatchObject({ runs: 1 })
@@ -138,6 +141,47 @@ test('fails if a bug changed no decision', async () => {
   await expect(fuzz({ ...BOOTSTRAPS, bugs: [same] })).rejects.toThrow(
     'The bug "same" changed no decision in any run.',
   )
+})
+
+test('rejects an invariant whose forks share their state', async () => {
+  const shared: Invariant<{ last: number }> = {
+    ...forbid('raft.became-leader'),
+    kinds: ['raft.applied'],
+    create: () => ({ last: 0 }),
+    clone: (state) => state,
+    onEvent(state, record) {
+      if (record.t < state.last) return forbid('raft.became-leader').onEvent(null, record, false)
+      state.last = record.t
+      return undefined
+    },
+    countChecked: () => 1,
+  }
+  const search = fuzz({ kinds: ['branches'], seeds: { from: 3, to: 3 }, invariants: [shared] })
+
+  await expect(search).rejects.toThrow(/independent copy from "clone".*seed 3/)
+})
+
+test('names the seed in which an invariant throws, and keeps the error', async () => {
+  const cause = new Error('boom')
+  const onEvent = () => {
+    throw cause
+  }
+  const search = fuzz({ ...BOOTSTRAPS, invariants: [{ ...forbid('raft.became-leader'), onEvent }] })
+
+  await expect(search).rejects.toMatchObject({
+    cause,
+    message: expect.stringMatching(/boom.*from: 1, to: 1/),
+  })
+})
+
+test('a bug that assigns to its hooks affects only its own run', () => {
+  const inject: InjectedBug['inject'] = (hooks) => {
+    Object.assign(hooks.member, { readsThroughLog: false })
+    return hooks
+  }
+  const bug = { name: 'in-place', replaces: 'member.readsThroughLog', description: '', inject }
+
+  expect([[bug], []].map((bugs) => injectBugs(bugs).member.readsThroughLog)).toEqual([false, true])
 })
 
 test.each([
@@ -241,6 +285,37 @@ describe('the command', () => {
     const { code, err } = await search(name)
 
     expect([code, err]).toEqual([2, expect.stringContaining(message)])
+  })
+
+  test.each([
+    ['own.mjs', 'state.a.b', /at .*own.mjs/],
+    ['assertion.mjs', '({ ...state, commit: 999 })', /the stored commit index is in the log/],
+  ])('names the seed in which the bug of %s causes an error', async (name, result, cause) => {
+    writeFileSync(
+      name,
+      withBug(`{ ...h, member: { ...h.member, restoreHardState: (state) => ${result} } }`),
+    )
+    const { code, err } = await etcdsim(
+      'fuzz',
+      '--kind',
+      'bootstrap',
+      '--seed',
+      '5',
+      '--module',
+      name,
+    )
+
+    expect([code, err]).toEqual([2, expect.stringMatching(cause)])
+    expect(err).toContain(`run fuzz:3.6:bootstrap --seed 5 --module ${name}`)
+    expect(err).not.toMatch(/bug in etcdsim|export const/)
+  })
+
+  test('passes if no seed has a fault, and lists only coverage points of the version', async () => {
+    const { code, out } = await etcdsim('fuzz', '--seeds', '1..2')
+
+    expect(out).toMatch(/never: .*raft.truncated/)
+    expect.soft(out).not.toMatch(/cluster.join-accepted|store.expired|response 201/)
+    expect(code).toBe(0)
   })
 
   test('names a known upstream bug, and fails on it if asked to', async () => {

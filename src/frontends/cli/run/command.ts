@@ -8,6 +8,7 @@
 import { resolve } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { listCoveragePoints } from '../../../harness/explore/coverage.ts'
 import { SearchTally } from '../../../harness/explore/search.ts'
 import { packageVersion } from '../../../package.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
@@ -148,7 +149,10 @@ async function runOnce(
     reporter,
     limits,
     isSearch: options.isSearch === true,
-    tally: new SearchTally(extensions),
+    tally: new SearchTally(
+      extensions,
+      loaded.scenarios.flatMap(({ etcdVersion }) => listCoveragePoints(etcdVersion)),
+    ),
     err: terminal.err,
     onRun: (finished) => shrinker?.add(finished),
   }).finally(pool.close)

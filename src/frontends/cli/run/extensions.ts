@@ -9,6 +9,7 @@ import { startChecks } from '../../../analysis/invariants/registry.ts'
 import { SimError, throwIssue } from '../../../base/errors.ts'
 import { shellQuote } from '../../../base/text/shell-quote.ts'
 import type { Extensions } from '../../../harness/explore/failure.ts'
+import { describeExtensionError } from '../../../harness/explore/search.ts'
 import { createWorldExtensions } from '../../../harness/run/compile.ts'
 import { SIMULATION_OPTIONS } from '../../../harness/run/simulation-options.ts'
 import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/runtime/bug-hooks.ts'
@@ -61,10 +62,7 @@ function readExports(path: string): Extensions {
   // An error in the user's code must not be reported as a defect in etcdsim.
   const guarded = invariants.map((invariant): typeof invariant =>
     Object.assign(Object.create(invariant), {
-      onEvent: (...args: Parameters<typeof invariant.onEvent>) =>
-        blameModule(path, `threw an error in "${invariant.name}"`, () =>
-          invariant.onEvent(...args),
-        ),
+      onEvent: guard(path, invariant.name, invariant.onEvent.bind(invariant)),
     }),
   )
   return {
@@ -75,13 +73,18 @@ function readExports(path: string): Extensions {
 
 function guardBug(path: string, bug: InjectedBug): InjectedBug {
   blameModule(path, `cannot inject "${bug.name}"`, () => injectBugs([bug]))
-  const problem = `threw an error in "${bug.name}"`
-  return wrapHooks(
-    bug,
-    (hook) =>
-      (...args) =>
-        blameModule(path, problem, () => hook(...args)),
-  )
+  return wrapHooks(bug, (hook) => guard(path, bug.name, hook))
+}
+
+function guard<A extends unknown[], R>(file: string, name: string, call: (...args: A) => R) {
+  return (...args: A): R => {
+    try {
+      return call(...args)
+    } catch (thrown) {
+      const issue = describeExtensionError(`The module threw an error in "${name}"`, thrown)
+      return throwIssue({ ...issue, file })
+    }
+  }
 }
 
 /** Loads a CommonJS, ES or TypeScript module. Node 20 cannot load TypeScript by itself. */

@@ -1,7 +1,7 @@
 import { assertDefined } from '../../../base/assert.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import { collectCoverage } from '../../../harness/explore/coverage.ts'
-import { watchBugs } from '../../../harness/explore/search.ts'
+import { rethrowWithSeed, watchBugs } from '../../../harness/explore/search.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { formatReproCommand, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
@@ -132,6 +132,12 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
     const details = faults === null ? report.details : [...report.details, NO_FAULT_INJECTED]
     return { ...report, details, ...(needsCoverage ? { coverage: collectCoverage(run) } : {}) }
   }
-  if (loaded.bugs.every((bug) => typeof bug === 'string')) return runTask
-  return async (task) => ({ ...(await runTask(task)), idleBugs: watched.listIdleBugs() })
+  const hasCustomBugs = loaded.bugs.some((bug) => typeof bug !== 'string')
+  return async (task) => {
+    const report = await runTask(task).catch((thrown) => {
+      const scenario = assertDefined(settings.scenarios[task.scenario], 'the task names a scenario')
+      return rethrowWithSeed(thrown, createBareReport({ ...task, scenario }, settings), loaded)
+    })
+    return hasCustomBugs ? { ...report, idleBugs: watched.listIdleBugs() } : report
+  }
 }
