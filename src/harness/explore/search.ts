@@ -60,13 +60,14 @@ export function watchBugs(given: Extensions['bugs'] = []) {
 }
 
 /** Describes an error that a custom invariant or bug has caused, with its stack. */
-export function describeExtensionError(problem: string, thrown: unknown): Issue {
-  const reason = thrown instanceof AssertionError ? thrown.summary : errorMessage(thrown)
+export function describeExtensionError(subject: string, thrown: unknown): Issue {
+  const text = thrown instanceof AssertionError ? thrown.summary : errorMessage(thrown)
+  const reason = text.replace(/\.$/, '')
   const frames = String(Object(thrown).stack).match(/^ +at .*/gm)
   return {
     severity: 'error',
     code: 'EXTENSION_FAILED',
-    message: `${problem}: ${reason.replace(/\.?$/, '.')}`,
+    message: `An error in ${subject} stopped the run: ${reason}.`,
     hint: 'See the stack for the cause.',
     ...(frames && { excerpt: frames.join('\n') }),
   }
@@ -89,7 +90,7 @@ export function rethrowWithSeed(
   const [issue] =
     thrown instanceof SimError
       ? thrown.issues
-      : [describeExtensionError(`The run with "${suspects.join('", "')}" threw an error`, thrown)]
+      : [describeExtensionError(`the simulation with "${suspects.join('", "')}"`, thrown)]
   if (issue?.code !== 'EXTENSION_FAILED') throw thrown
   if (suspects.length === 0) throw new Error(`${note}\n${Object(thrown).stack}`)
   throw Object.assign(new SimError([{ ...issue, hint: `${issue.hint} ${note}` }]), {

@@ -1,4 +1,4 @@
-import { unlessInvalid } from '../../base/errors.ts'
+import { SimError, unlessInvalid } from '../../base/errors.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { ms, seconds } from '../../base/time.ts'
 import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
@@ -162,10 +162,15 @@ export class Shrinker {
 
   /**
    * Also returns undefined if the candidate is invalid, e.g. because it refers to a removed
-   * machine.
+   * machine, or if a custom bug makes it throw, which is a different failure.
    */
   private reproduce(scenario: Scenario): FailureFacts | undefined {
-    return unlessInvalid(() => reproduceFailure(scenario, this.failure, this.extensions))
+    try {
+      return reproduceFailure(scenario, this.failure, this.extensions)
+    } catch (thrown) {
+      if (thrown instanceof SimError || this.extensions.bugs?.length) return undefined
+      throw thrown
+    }
   }
 
   /**

@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { loadExtensions } from '../../../src/frontends/cli/run/extensions.ts'
 import { type FuzzSearchOptions, fuzz } from '../../../src/frontends/testing/testing.ts'
+import { shrink } from '../../../src/harness/explore/shrink.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
-import { type InjectedBug, type Invariant, runScenario } from '../../../src/index.ts'
+import { type InjectedBug, type Invariant, runScenario, scenario } from '../../../src/index.ts'
 import { injectBugs } from '../../../src/world/runtime/bug-hooks.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
@@ -172,6 +173,23 @@ test('names the seed in which an invariant throws, and keeps the error', async (
     cause,
     message: expect.stringMatching(/boom.*from: 1, to: 1/),
   })
+})
+
+test('shrinking skips a candidate in which a custom bug throws', () => {
+  let tries = 0
+  let hasThrown = false
+  const inject: InjectedBug['inject'] = (hooks) => {
+    if (tries === 0 || hasThrown) return hooks
+    hasThrown = true
+    throw new Error('boom')
+  }
+  const { failure } = shrink(scenario({ cluster: 1, duration: '3s' }), {
+    bugs: [{ name: 'throws-once', replaces: 'raft', description: '', inject }],
+    invariants: [forbid('raft.became-leader')],
+    shouldStop: () => ++tries > 5,
+  })
+
+  expect([hasThrown, failure.name]).toEqual([true, 'forbidden'])
 })
 
 test('a bug that assigns to its hooks affects only its own run', () => {

@@ -81,7 +81,7 @@ function guard<A extends unknown[], R>(file: string, name: string, call: (...arg
     try {
       return call(...args)
     } catch (thrown) {
-      const issue = describeExtensionError(`The module threw an error in "${name}"`, thrown)
+      const issue = describeExtensionError(`"${name}"`, thrown)
       return throwIssue({ ...issue, file })
     }
   }
