@@ -657,3 +657,9 @@ longTest(
     expect([run.violations, run.verdict]).toEqual([[], { kind: 'passed' }])
   },
 )
+
+test('a transfer that a slow disk delays until after the next election violates nothing', () => {
+  const options = { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['membership'] } as const
+
+  expect(runScenario(generateFuzzScenario(options, '308')).violations).toEqual([])
+})

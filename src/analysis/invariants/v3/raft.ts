@@ -211,7 +211,8 @@ function checkTimeoutNow(context: Context, { to, term }: Message, last: EntryId)
   const { state, shadow } = context
   updateSupport(context, term, state.memberIds.get(to) ?? '', ({ acknowledged }) => {
     // Fast-forwarding may have skipped the last entries, together with their acknowledgements.
-    if (acknowledged < last.index && last.index <= shadow.raft.lastIndex) {
+    // Entries of a later term arrived after the decision, while the message waited for an fsync.
+    if (acknowledged < last.index && last.index <= shadow.raft.lastIndex && last.term <= term) {
       const problem = `the leader of term ${term} transferred leadership to a member that had not acknowledged index ${last.index}`
       context.report('raft-quorum', problem, { term })
     }
