@@ -55,7 +55,7 @@ export interface FaultArbitraryOptions {
 /**
  * Makes fault lists shrink in few attempts, since each attempt is a whole simulation.
  * Irrelevant faults are removed first; only the remaining ones are then made earlier, shorter and
- * milder.
+ * milder. That can make another fault irrelevant, so shrinking ends only when none can be removed.
  */
 export class FaultListArbitrary extends fc.Arbitrary<readonly EncodedFault[]> {
   private readonly lists: fc.Arbitrary<readonly EncodedFault[]>
@@ -109,6 +109,8 @@ export class FaultListArbitrary extends fc.Arbitrary<readonly EncodedFault[]> {
         }
       }
     }
+    if (step === 0 && low === undefined) return
+    for (const index of list.keys()) yield [list.toSpliced(index, 1), { step: 1, low: undefined }]
   }
 
   private *milderThan(choice: number, tried = -1): Generator<readonly [number, number]> {

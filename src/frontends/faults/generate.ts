@@ -229,14 +229,16 @@ function listDefaultKinds({ profile, isRealTime }: Clients): readonly FaultKind[
 function limitProfile(profile: Profile, lengthMs: number): Profile {
   const limit = <C extends { readonly atMs: number }>(calls: readonly C[]) =>
     calls.filter(({ atMs }) => atMs <= lengthMs)
-  const { calls, writes, localReads, leases, watches, logins } = profile
+  const { calls, writes, localReads, pinnedReads, leases, holderCalls, watches, logins } = profile
   return {
     ...profile,
     lengthMs,
     calls: limit(calls),
     writes: limit(writes),
     localReads: limit(localReads),
+    pinnedReads: limit(pinnedReads),
     leases: limit(leases),
+    holderCalls: limit(holderCalls),
     watches: limit(watches),
     logins: limit(logins),
   }

@@ -117,18 +117,28 @@ function drawStart({ lengthMs, calls }: Profile): fc.Arbitrary<Start> {
 const atTime = (fromMs: number, toMs: number): fc.Arbitrary<Start> =>
   between(fromMs, toMs).map((at) => ({ at, trigger: AT_TIME, nth: 1 }))
 
+const toStart = (call: ProfiledCall, trigger: number): Start => ({
+  at: call.atMs,
+  trigger,
+  nth: call.nth,
+  call,
+})
+
+const atCall = (calls: readonly ProfiledCall[]): fc.Arbitrary<Start> =>
+  fc
+    .tuple(drawCall(calls), drawFrom([ON_REQUEST, ON_RESPONSE]))
+    .map(([call, trigger]) => toStart(call, trigger))
+
 /** Draws a client and a path first, so that a frequent call does not crowd out the rare ones. */
-function atCall(calls: readonly ProfiledCall[]): fc.Arbitrary<Start> {
-  const groups = new Map<string, ProfiledCall[]>()
+function drawCall<C extends ProfiledCall>(calls: readonly C[]): fc.Arbitrary<C> {
+  const groups = new Map<string, C[]>()
   for (const call of calls) {
     const key = `${call.client} ${call.path}`
     const group = groups.get(key) ?? []
     group.push(call)
     groups.set(key, group)
   }
-  return fc
-    .tuple(drawFrom([...groups.values()]).chain(drawFrom), drawFrom([ON_REQUEST, ON_RESPONSE]))
-    .map(([call, trigger]) => ({ at: call.atMs, trigger, nth: call.nth, call }))
+  return drawFrom([...groups.values()]).chain(drawFrom)
 }
 
 /** Like `fc.constantFrom`, for a list that may be too long for the arguments of a call. */
@@ -189,6 +199,34 @@ function outlastTwoLeases(placement: Placement): Faults | undefined {
   return one && fc.tuple(one, one).map((lists) => lists.flat())
 }
 
+/**
+ * Like `onClient`, for the faults that hold back a client's next call. A pause is preferred, because
+ * a client that is cut off sees its call time out.
+ */
+function stallingClient(choices: Placement['choices']) {
+  const silencing = onClient(choices, ({ silencesHost }) => silencesHost)
+  const pausing = onClient(choices, ({ silencesHost, kind }) => silencesHost && kind === 'pause')
+  return (call: ProfiledCall) => (pausing(call).length > 0 ? pausing(call) : silencing(call))
+}
+
+/**
+ * Stalls the holder of a lease at one of its calls, until the lease has expired and a rival has had
+ * time to take over. `outlastLease` rarely hits a lock that is held only briefly.
+ */
+function stallHolder({ profile, choices, isRealTime }: Placement): Faults | undefined {
+  const stalling = stallingClient(choices)
+  const ttls = new Set(listOutlastedLeases(profile, isRealTime).map(({ ttlMs }) => ttlMs))
+  const calls = profile.holderCalls.filter(
+    (call) => ttls.has(call.ttlMs) && stalling(call).length > 0,
+  )
+  if (calls.length === 0) return undefined
+  const early = calls.filter(({ atMs, ttlMs }) => atMs + ttlMs < profile.lengthMs)
+  return fc.oneof(drawCall(early.length > 0 ? early : calls), drawCall(calls)).chain((call) => {
+    const duration = between(call.ttlMs + EXPIRY_MARGIN_MS, 2 * call.ttlMs + EXPIRY_MARGIN_MS)
+    return fc.tuple(drawFault(stalling(call), fc.constant(toStart(call, ON_RESPONSE)), duration))
+  })
+}
+
 /** Revokes a lease at a call, when its holder is likely to rely on it. */
 function revokeLease({ profile, choices }: Placement): Faults | undefined {
   const revoking = choices.filter(({ spec }) => spec.on === 'leased-prefix')
@@ -207,11 +245,10 @@ function revokeLease({ profile, choices }: Placement): Faults | undefined {
 function revokeLeaseBeforeWrite({ profile, choices }: Placement): Faults | undefined {
   const revoking = choices.filter(({ spec }) => spec.on === 'leased-prefix')
   const isolating = onClient(choices, ({ kind }) => kind === 'isolate')
-  const writes = profile.writes.filter(
-    (write) =>
-      !/lease|lock|election/i.test(write.path) &&
-      isolating(write).length > 0 &&
-      profile.leases.some(({ client, atMs }) => client === write.client && atMs <= write.atMs),
+  const paths = new Set(profile.writes.map(({ path }) => path))
+  const writes = profile.holderCalls.filter(
+    (call) =>
+      paths.has(call.path) && !/lock|election/i.test(call.path) && isolating(call).length > 0,
   )
   if (revoking.length === 0 || writes.length === 0) return undefined
   return drawFault(revoking, atCall(writes), between(500, 2000)).chain((revocation) =>
@@ -237,6 +274,34 @@ function compactBehindWatcher({ profile, choices }: Placement): Faults | undefin
         const missed = revisionsMs.filter((time) => time > fault.at).slice(0, count)
         return { ...fault, duration: fault.duration + (missed.at(-1) ?? fault.at) - fault.at }
       })
+  })
+}
+
+/**
+ * Compacts the history between a read at a pinned revision and its client's previous call. The
+ * latest revision survives a compaction, so a quick client is stalled until there is a newer one.
+ */
+function compactBeforePinnedRead({ profile, choices }: Placement): Faults | undefined {
+  const { pinnedReads, calls, revisionsMs, lengthMs } = profile
+  const compacting = choices.filter(({ spec }) => spec.kind === 'expire history' && spec.isInstant)
+  if (compacting.length === 0 || pinnedReads.length === 0) return undefined
+  return drawCall(pinnedReads).chain((read): Faults => {
+    const previous =
+      calls.slice(0, calls.indexOf(read)).findLast(({ client }) => client === read.client) ?? read
+    const changeMs = revisionsMs.find((at) => at > previous.atMs && at < lengthMs) ?? previous.atMs
+    const compaction = drawFault(
+      compacting,
+      atTime(changeMs, Math.min(changeMs + 500, lengthMs)),
+      fc.constant(1),
+    )
+    const compactedMs = changeMs + 1000
+    const stalling = stallingClient(choices)(read)
+    if (read.atMs > compactedMs || stalling.length === 0) return fc.tuple(compaction)
+    const start = fc.constant(toStart(previous, ON_RESPONSE))
+    return fc.tuple(
+      compaction,
+      drawFault(stalling, start, fc.constant(compactedMs - previous.atMs)),
+    )
   })
 }
 
@@ -319,10 +384,13 @@ const AIMS: readonly ((placement: Placement) => Faults | undefined)[] = [
   outlastLease,
   outlastTwoLeases,
   revokeLease,
-  // Listed twice, because only some of a holder's writes rely on its lease.
+  // Both are listed twice, because only some of a holder's calls rely on its lease.
+  stallHolder,
+  stallHolder,
   revokeLeaseBeforeWrite,
   revokeLeaseBeforeWrite,
   compactBehindWatcher,
+  compactBeforePinnedRead,
   // Listed twice, because a read may go to a member that is up to date.
   lagBehindReader,
   lagBehindReader,

@@ -11,7 +11,7 @@ import {
   type RequestOf,
 } from '../../etcd/api/methods.ts'
 import { parseJsonMessage } from '../../etcd/api/read-json.ts'
-import type { Message } from '../../etcd/api/schema.ts'
+import type { Message, MessageName } from '../../etcd/api/schema.ts'
 import { recordsOf } from '../../harness/run/run-view.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { GrpcBody } from '../../sim/network/http.ts'
@@ -40,6 +40,11 @@ export interface ProfiledCall {
   readonly atMs: number
 }
 
+/** A call with the TTL of the lease that it concerns. */
+export interface LeaseCall extends ProfiledCall {
+  readonly ttlMs: number
+}
+
 /** Times count from the start of the test. Every list is in order of time. */
 export interface Profile {
   /** The length of the period in which a new fault can still affect a client. */
@@ -49,8 +54,12 @@ export interface Profile {
   readonly writes: readonly ProfiledCall[]
   /** The reads that a member answers from its own state, which may be behind that of its peers. */
   readonly localReads: readonly ProfiledCall[]
+  /** The reads at a given revision, which fail once that revision is compacted. */
+  readonly pinnedReads: readonly ProfiledCall[]
   /** The calls that grant a v3 lease or give a v2 key a TTL. */
-  readonly leases: readonly (ProfiledCall & { readonly ttlMs: number })[]
+  readonly leases: readonly LeaseCall[]
+  /** The calls that a client makes while it holds a lease, except those of the Lease service. */
+  readonly holderCalls: readonly LeaseCall[]
   /** The prefixes, up to the last slash, of the keys that are attached to a lease. */
   readonly leasedPrefixes: readonly string[]
   /** The calls that open a v3 watch stream. */
@@ -78,7 +87,9 @@ export const UNKNOWN_CLIENTS: Clients = {
     calls: [],
     writes: [],
     localReads: [],
+    pinnedReads: [],
     leases: [],
+    holderCalls: [],
     leasedPrefixes: [],
     watches: [],
     logins: [],
@@ -113,10 +124,7 @@ export function createProfile(run: {
     })
   const select = (matches: (raw: ClientCall) => boolean) =>
     seen.filter(({ raw }) => matches(raw)).map(({ call }) => call)
-  const leases = seen.flatMap(({ raw, call }) => {
-    const ttlMs = 1000 * ttlSecondsOf(raw)
-    return ttlMs > 0 ? { ...call, ttlMs } : []
-  })
+  const { leases, holderCalls } = trackLeases(seen)
   // A client without a stream or a lease notices no fault after its last call.
   const isActiveToEnd = leases.length > 0 || seen.some(({ raw }) => raw.isStream)
   const lastCallMs = isActiveToEnd ? undefined : seen.at(-1)?.call.atMs
@@ -126,7 +134,9 @@ export function createProfile(run: {
     calls: select(() => true),
     writes: select(isWrite),
     localReads: select(isLocalRead),
+    pinnedReads: select((raw) => listRanges(raw).some((range) => (range?.revision ?? 0) > 0)),
     leases,
+    holderCalls,
     leasedPrefixes: [...new Set(prefixes)],
     watches: select((raw) => rpcOf(raw) === 'etcdserverpb.Watch/Watch'),
     logins: select((raw) => rpcOf(raw) === 'etcdserverpb.Auth/Authenticate'),
@@ -134,10 +144,32 @@ export function createProfile(run: {
   }
 }
 
+/** Requests do not show the ID of a new lease, so a client is assumed to use its newest lease. */
+function trackLeases(seen: readonly { raw: ClientCall; call: ProfiledCall }[]) {
+  const leases: LeaseCall[] = []
+  const holderCalls: LeaseCall[] = []
+  const heldByClient = new Map<string, LeaseCall[]>()
+  for (const { raw, call } of seen) {
+    const held = heldByClient.get(call.client) ?? []
+    heldByClient.set(call.client, held)
+    const lease = { ...call, ttlMs: 1000 * ttlSecondsOf(raw) }
+    if (lease.ttlMs > 0) {
+      leases.push(lease)
+      held.push(lease)
+    }
+    const rpc = rpcOf(raw)
+    if (rpc === 'etcdserverpb.Lease/LeaseRevoke') held.pop()
+    const ttlMs = held.at(-1)?.ttlMs
+    if (ttlMs !== undefined && !rpc?.startsWith('etcdserverpb.Lease/'))
+      holderCalls.push({ ...call, ttlMs })
+  }
+  return { leases, holderCalls }
+}
+
 export const withoutQuery = (path: string): string => path.replace(/\?.*/, '').replace(/^\/+/, '/')
 
 /** Returns the RPC of a gRPC request or of a request to the JSON gateway. */
-function rpcOf({ path }: ClientCall): MethodName | undefined {
+export function rpcOf({ path }: ClientCall): MethodName | undefined {
   const name = path.slice(1)
   if (Object.hasOwn(METHODS, name)) return name as MethodName
   return METHOD_BY_GATEWAY_PATH.get(/^\/v3(?:beta)?(\/[^?]*)/.exec(path)?.[1] ?? '')
@@ -148,9 +180,14 @@ function requestOf<M extends MethodName>(
   call: ClientCall,
   rpc: M,
 ): Message<RequestOf<M>> | undefined {
-  const { body = '' } = call
-  if (rpcOf(call) !== rpc) return undefined
-  const name: RequestOf<M> = METHODS[rpc][0]
+  return rpcOf(call) === rpc ? parseBody<RequestOf<M>>(METHODS[rpc][0], call.body) : undefined
+}
+
+/** Returns the first message of a gRPC or JSON body, or undefined if the body is invalid. */
+export function parseBody<N extends MessageName>(
+  name: N,
+  body: string | GrpcBody = '',
+): Message<N> | undefined {
   if (typeof body !== 'string') return completeMessage(name, body.messages[0] ?? {})
   const parsed = parseJsonMessage(name, body)
   return parsed.kind === 'invalid' ? undefined : parsed.message
@@ -165,10 +202,14 @@ function isWrite(call: ClientCall): boolean {
 function isLocalRead(call: ClientCall): boolean {
   const { method, path } = call
   if (path.startsWith('/v2/keys')) return method === 'GET' && !/[?&](quorum|wait)=true/.test(path)
+  return listRanges(call).every((range) => range?.serializable === true)
+}
+
+/** Returns an entry for each operation of a call, which is undefined unless it is a v3 read. */
+function listRanges(call: ClientCall) {
   const { success = [], failure = [] } = requestOf(call, 'etcdserverpb.KV/Txn') ?? {}
   const inTxn = [...success, ...failure].map(({ requestRange }) => requestRange)
-  const ranges = inTxn.length > 0 ? inTxn : [requestOf(call, 'etcdserverpb.KV/Range')]
-  return ranges.every((range) => range?.serializable === true)
+  return inTxn.length > 0 ? inTxn : [requestOf(call, 'etcdserverpb.KV/Range')]
 }
 
 /** Returns 0 if the call requests no TTL. */

@@ -82,6 +82,59 @@ describe('faults for a lease of 60 s', () => {
   })
 })
 
+describe.each([
+  [
+    'gRPC',
+    '/etcdserverpb.Lease/LeaseGrant',
+    '/etcdserverpb.KV/Range',
+    '/etcdserverpb.Lease/LeaseRevoke',
+  ],
+  ['JSON', '/v3/lease/grant', '/v3/kv/range', '/v3/lease/revoke'],
+])('over %s', (protocol, grant, range, revoke) => {
+  const isJson = protocol === 'JSON'
+  const onM1 = (calls: readonly ClientCall[]) => calls.map((one) => ({ ...one, caller: 'm1' }))
+
+  test('the holder of a brief lock is paused at its call for longer than the TTL', () => {
+    const lease = call(2, grant, isJson ? '{"TTL":120}' : { ttl: 120 })
+    const calls = [call(1, range), lease, call(3, range), call(4, revoke), call(5, range)]
+    const pauses = sample(onM1(calls), false).filter(
+      (step) => 'pause' in step && step.nth === 2 && latest([step], 'duration') > seconds(120),
+    )
+
+    expect(pauses.length).toBeGreaterThan(10)
+    expect(profileOf(calls).holderCalls).toMatchObject([{ path: range, nth: 2 }])
+  })
+
+  test('the history is compacted after a change and before a read at a pinned revision', () => {
+    const pinned = call(10.01, range, isJson ? '{"revision":"2"}' : { revision: 2 })
+    const calls = [call(10, range), pinned, call(100, range)]
+    const profile = { ...profileOf(onM1(calls)), revisionsMs: [1000, 15_000] }
+    const faults = createFaultArbitrary(3, {}, { profile, isRealTime: false })
+    const aimed = fc
+      .sample(faults, { numRuns: 100, seed: 1 })
+      .filter(
+        ([first, second]) =>
+          first?.expire === 'history' &&
+          /^15\b/.test(String(first.at)) &&
+          second?.duration === '6s',
+      )
+
+    expect(aimed.length).toBeGreaterThan(10)
+  })
+})
+
+test('shrinking removes a fault that becomes unnecessary once another has shrunk', () => {
+  const faults = createFaultArbitrary(3, { kinds: ['isolate'] })
+  const fails = (list: readonly Step[]) => list.length > 1 || list[0]?.duration === '1ms'
+
+  const { counterexample } = fc.check(
+    fc.property(faults, (list) => !fails(list)),
+    { seed: 1 },
+  )
+
+  expect(counterexample?.[0]).toHaveLength(1)
+})
+
 test('a watch that resumes behind a compaction counts as that situation', () => {
   const simulation = Simulation.start(CLUSTER)
   const profile = profileOf([call(1, '/v3/watch')])
