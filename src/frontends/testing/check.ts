@@ -277,6 +277,10 @@ async function tryGeneratedFaults(
     return false
   })
   const { numRuns, interrupted } = await fc.check(property, { numRuns: runs, seed })
+  if (smallest !== undefined && interrupted)
+    console.error(
+      "etcdsim: fast-check's time limit ended shrinking, so some faults may be unnecessary.",
+    )
   if (smallest !== undefined) return { outcome: smallest.outcome, runs: numRuns, note: difference }
   if (interrupted)
     throw new Error(`fast-check's time limit ended the check after ${numRuns} of ${runs} runs.`)

@@ -187,12 +187,13 @@ function formatFailureReport(
       : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, since: timeline.origin, ...upTo })
   const hasValues =
     expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
+  const ownSteps = run.scenario.steps.length > 0 ? ", with the scenario's own steps" : ''
   const lines = [
     ...(hasValues ? [`  Expected: ${toLine(expected)}`, `  Received: ${toLine(received)}`] : []),
     ...rows,
     ...(/^ {2}Source: /m.test(message) ? [] : formatSource(location)),
     ...(note === undefined ? [] : [note]),
-    `Scenario: ${formatLiteral({ seed: replay.seed, steps })}`,
+    `Scenario: ${formatLiteral({ seed: replay.seed, ...(steps.length > 0 && { steps }) })}${ownSteps}`,
   ]
   const baseName = toBaseName(
     failed.name ?? `${test.name.slice(0, MAX_NAME_LENGTH)}-${run.fingerprint.slice(0, 8)}`,

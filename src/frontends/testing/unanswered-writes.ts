@@ -1,6 +1,9 @@
 import type { SimTime } from '../../base/time.ts'
+import { METHODS, type MethodName } from '../../etcd/api/methods.ts'
+import type { GrpcBody } from '../../sim/network/http.ts'
 import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
 import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type ClientCall, parseBody, rpcOf } from '../faults/profile.ts'
 
 /** The fields of KV requests and responses that identify the written keys and the revision. */
 interface KvMessage {
@@ -22,30 +25,33 @@ interface AppliedWrite {
   readonly text: string
 }
 
-const WRITE_PATH = /^\/etcdserverpb\.KV\/(Put|DeleteRange|Txn)$/
+const WRITE_RPC = /^etcdserverpb\.KV\/(Put|DeleteRange|Txn)$/
 
 /**
- * Finds the gRPC writes that etcd applied although the application gave up or received an error.
+ * Finds the v3 writes that etcd applied although the application gave up or received an error.
  * Neither the call nor the application's log shows that outcome.
  */
 export class UnansweredWrites {
   /** The writes without a successful response, by request ID. */
-  private readonly open = new Map<string, { path: string; keys: string[]; at: SimTime }>()
+  private readonly open = new Map<string, { rpc: MethodName; keys: string[]; at: SimTime }>()
   /** The revisions created by writes that got a successful response. */
   private readonly answered = new Set<number>()
 
   /** Records a request. Any call other than a write is ignored. */
-  request(id: string, path: string, message: object | undefined, at: SimTime): void {
-    if (message === undefined || !WRITE_PATH.test(path)) return
-    this.open.set(id, { path, keys: listWrittenKeys(message), at })
+  request(id: string, call: ClientCall): void {
+    const rpc = rpcOf(call)
+    if (rpc === undefined || !WRITE_RPC.test(rpc)) return
+    const message: object = parseBody(METHODS[rpc][0], call.body) ?? {}
+    this.open.set(id, { rpc, keys: listWrittenKeys(message), at: call.at })
   }
 
   /** Records the successful response to a request. */
-  succeed(id: string, response: KvMessage): void {
-    const path = this.open.get(id)?.path
-    if (path === undefined) return
+  succeed(id: string, body: string | GrpcBody): void {
+    const rpc = this.open.get(id)?.rpc
+    if (rpc === undefined) return
+    const response = (parseBody(METHODS[rpc][1], body) ?? {}) as KvMessage
     this.open.delete(id)
-    if (path.endsWith('/Put') || hasWritten(response))
+    if (rpc.endsWith('/Put') || hasWritten(response))
       this.answered.add(Number(response.header?.revision))
   }
 

@@ -167,6 +167,7 @@ describe('check', () => {
       const again = await messageOf(simulate(pasted, { ...unseeded, echo: false }, body))
 
       expect(printed).toMatch(expected)
+      expect(again).toMatch(/^Scenario: \{ seed: '\d+' \}, with the scenario's own steps$/m)
       expect(again.split('\n')[0]).toBe(message.split('\n')[0])
       expect(timelineOf(again)).toBe(timelineOf(message) ?? 'no timeline')
       const yaml = `cluster: 1
@@ -431,4 +432,32 @@ test('always fails as soon as its assertion does, and eventually rethrows the la
       ),
     ),
   ).toMatch(/^eventually\(\) timed out after 3.5s: expected 3 to be 9/)
+})
+
+test('the timeline shows that a write to the JSON gateway was applied despite its error', async () => {
+  const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '8s' }]
+  const run = simulate(3, { ...OPTIONS, faults }, async (world) => {
+    const post = (path: string, body: object) =>
+      fetch(`${world.url('m1')}/v3/kv/${path}`, {
+        method: 'POST',
+        body: JSON.stringify(body),
+      })
+    const put = { key: btoa('k') }
+    const write = async () => {
+      await sleep(1100)
+      expect((await post('put', put)).status).toBe(503)
+      await sleep(5000)
+      await post('put', put)
+      await post('txn', { success: [{ request_put: put }] })
+      await post('deleterange', put)
+    }
+    await world.runApp(write, { on: ['app'] })
+    throw new Error('Wrong value.')
+  })
+
+  const message = await messageOf(run)
+
+  expect(message.match(/applies a .*/g), message).toEqual([
+    'applies a put of "k" (revision 2) that no application saw succeed',
+  ])
 })

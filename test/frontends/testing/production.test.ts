@@ -50,6 +50,19 @@ describe('TLS', () => {
   }
   const MUTUAL = ['--client-cert-auth', '--trusted-ca-file=/ca.crt']
 
+  test("a name reaches another port that a member's flags open", () => {
+    const flags = [
+      '--listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:443',
+      '--advertise-client-urls=http://10.0.0.1:2379',
+    ]
+    const machines = [{ name: 'm1', 'private-ipv4': '10.0.0.1', etcd: { flags } }]
+    return simulate({ machines }, { ...OPTIONS, names: { 'etcd.example': 'm1' } }, (world) =>
+      world.runApp(() => putAndGet({ hosts: 'https://etcd.example:443', credentials: ANONYMOUS }), {
+        on: ['a'],
+      }),
+    )
+  })
+
   test('gRPC, fetch and https reach a plain member', () =>
     onA(async () => {
       await putAndGet({ hosts: 'https://m1:2379', credentials: ANONYMOUS })

@@ -177,8 +177,7 @@ export class SimulatedPorts {
       isDelayed: false,
     }
     this.requests.set(id, request)
-    if (typeof body !== 'string')
-      this.runtime.timeline.writes.request(id, path, body.messages[0], this.runtime.scheduler.now)
+    this.runtime.timeline.writes.request(id, call)
     const to = { host: local.address, port: local.port }
     this.runtime.scheduler.apply({
       kind: 'raw-request',
@@ -261,8 +260,7 @@ export class SimulatedPorts {
     const faultEffect = network.calls.respond(call)
     const { text, isFailure } = describeResponse(call, request.status, event)
     const row = `${describeCall(call, upstream.request.body)}: ${text}`
-    const [response] = event.grpc?.messages ?? []
-    if (response !== undefined && !isFailure) timeline.writes.succeed(request.id, response)
+    if (!isFailure) timeline.writes.succeed(request.id, event.grpc ?? event.body)
     if (answers?.has('success') === false)
       answers.set(classifyAnswer(call, request.status, event), row)
     if (faultEffect === 'lost') {
