@@ -22,6 +22,7 @@ import {
   parseMergeReporter,
   parsePort,
   parsePositiveInteger,
+  parsePositiveTime,
   parseReporter,
   parseSeedRange,
   parseShard,
@@ -492,7 +493,7 @@ function defineExec({ program, terminal, setExitCode }: CommandContext): void {
     .option(
       '--timeout <TIME>',
       'fail a run after this much real time (default: fitted to the run without faults)',
-      parseTime,
+      parsePositiveTime,
     )
     .option('--max-time <TIME>', 'start no new run after this much real time, e.g. 20m', parseTime)
     .addOption(

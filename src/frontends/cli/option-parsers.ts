@@ -49,6 +49,12 @@ export function parseTime(text: string): SimTime {
   )
 }
 
+export function parsePositiveTime(text: string): SimTime {
+  const time = parseTime(text)
+  if (time > 0) return time
+  throw new InvalidArgumentError('Expected a time greater than zero, such as 30s.')
+}
+
 const MAX_JOBS = 256
 
 /** Parses the number of worker processes. */

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import type { Execution } from '../../../src/frontends/cli/exec/execution.ts'
 import { formatFaults } from '../../../src/frontends/cli/exec/report.ts'
 import { longTest } from '../../support/long-suite.ts'
+import { IS_WINDOWS } from '../../support/platform.ts'
 import { etcdsim, writeTempFile } from './run-cli.ts'
 
 const node = (script: string) => ['--', process.execPath, '--input-type=module', '-e', script]
@@ -22,6 +23,8 @@ const withStep = (step: string): string =>
 
 test.each([
   ['EXEC_CANNOT_START', ['--', 'no-such-program']],
+  ['CLI_CANNOT_WRITE', ['--output', join(process.execPath, 'out'), ...node('')]],
+  ['greater than zero', ['--timeout', '0s', ...node('')]],
   ['EXEC_NO_REQUEST', node('')],
   ['EXEC_FAILS_WITHOUT_FAULTS', node(`${PUT}; process.exit(3)`)],
 ])('rejects a command with %s', async (issue, command) => {
@@ -30,6 +33,18 @@ test.each([
     out: '',
     err: expect.stringContaining(issue),
   })
+})
+
+test.skipIf(IS_WINDOWS)('says how to run a file that is not executable', async () => {
+  const { err } = await etcdsim('exec', '--', writeTempFile('script.py', ''))
+
+  expect(err).toContain('Make the file executable')
+})
+
+test('names --max-time if that ended the search before any fault', async () => {
+  const { code, err } = await etcdsim('exec', '--max-time', '1ms', ...node(PUT))
+
+  expect([code, err]).toEqual([1, expect.stringContaining('Raise --max-time')])
 })
 
 test("prints a command's output after the hint", async () => {
@@ -42,9 +57,12 @@ longTest('rejects a command whose failure needs no fault', async () => {
   const marker = JSON.stringify(join(mkdtempSync(join(tmpdir(), 'exec-')), 'marker'))
   const passesOnce = `${PUT}; (await import('node:fs')).mkdirSync(${marker})`
 
-  const { code, err } = await etcdsim('exec', '--jobs', '1', ...node(passesOnce))
+  const { code, out, err } = await etcdsim('exec', '--jobs', '1', ...node(passesOnce))
 
   expect([code, err]).toEqual([2, expect.stringContaining('passed when it ran alone')])
+  // The first request is at 15 s, in the faults as in the events.
+  expect(out).toMatch(/Faults:\n +- \{ at: '15/)
+  expect(out).toContain('0 of 1 as expected, 29 not run')
 })
 
 longTest(

@@ -5,8 +5,7 @@
 // (process-tree.ts), which report.ts describes. The first failure is shrunk (shrink.ts), saved as a
 // scenario and replayed.
 
-import { writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { hashToHexId } from '../../../base/hash.ts'
 import { type Duration, formatDuration, requireDuration } from '../../../base/text/duration.ts'
@@ -36,7 +35,7 @@ import { JobLimits } from '../run/limits.ts'
 import type { ShrinkOptions } from '../run/shrink-failures.ts'
 import { countSeeds, iterateSeeds, type SeedRange } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
-import { writeWithDirectory } from '../write-file.ts'
+import { checkWritable, createOutputDirectory, writeScenario } from '../write-file.ts'
 import { type Execution, execute, hasFailed, overlap, type Pool } from './execution.ts'
 import { OTHER_FATAL_SIGNALS } from './process-tree.ts'
 import { createReport, failAsIdle, formatFaults, formatOutput, formatSteps } from './report.ts'
@@ -123,6 +122,7 @@ class ExecJob {
   async search(): Promise<boolean> {
     const { base, options, terminal, pool } = this
     const { seeds = DEFAULT_SEEDS, bail = options.seeds === undefined ? 1 : Infinity } = options
+    if (options.output !== undefined) checkWritable(prepareShrunkFile(options.output))
     const count = countSeeds(seeds)
     const reporter = this.openReporter(count)
     const limits = new JobLimits({ maxTimeMs: (options.maxTime ?? Infinity) / 1000, bail })
@@ -168,16 +168,22 @@ class ExecJob {
       const { execution, faults } = finished
       const { seed } = execution.run
       const repro = this.formatCommand(['--seeds', `${seed}..${seed}`, ...this.clusterArgs()])
-      const report = createReport(execution, repro, formatFaults(execution, faults.value))
+      const report = createReport(
+        execution,
+        repro,
+        formatFaults(execution, toScenarioTimes(base, faults.value)),
+      )
       tally.add({ ...report, coverage: collectSituations(execution.simulation, profile) })
       if (hasFailed(execution)) failure ??= finished
       reporter.add(report, hasNoEffect())
     }
     const isIdle = hasNoEffect() && !pool.signal.aborted
+    const advice = tally.runs < count ? 'Raise --max-time.' : 'Run more seeds.'
+    const idleMessage = `The search failed, because none of its faults had an effect. ${advice}`
     reporter.close?.(group)
     reporter.end({
       completed: tally.runs,
-      problems: isIdle ? [IDLE_FAULTS] : [],
+      problems: isIdle ? [idleMessage] : [],
       stoppedEarly: tally.runs < count,
       generatedFaults: tally.faults,
       situations: tally.runs === 0 ? [] : [`Reached: ${formatSituations(tally)}.`],
@@ -185,7 +191,7 @@ class ExecJob {
 
     if (pool.signal.aborted) return false
     if (failure !== undefined) await this.shrink(failure.execution, failure.faults)
-    if (isIdle) terminal.err(`${IDLE_FAULTS}\n`)
+    if (isIdle) terminal.err(`${idleMessage}\n`)
     return failure === undefined && !isIdle
   }
 
@@ -232,12 +238,15 @@ class ExecJob {
     const scenario = addFaults(base, seed, steps)
     // The hash keeps the failures of different commands and clusters apart.
     const hash = hashToHexId(JSON.stringify([this.clusterArgs(), this.command])).slice(0, 8)
-    const path = toPortablePath(join(output, `exec-${hash}-${seed}`, 'shrunk.yaml'))
-    const { yaml, files } = serializeScenario(scenario)
-    writeWithDirectory({ path, example: '--output out' }, yaml)
-    for (const [name, bytes] of files) writeFileSync(join(dirname(path), name), bytes, 'latin1')
+    const file = prepareShrunkFile(join(output, `exec-${hash}-${seed}`))
+    const { path } = file
+    writeScenario(file, serializeScenario(scenario))
+    const isCutShort = steps.length > 1 && (limits.shouldStop || pool.signal.aborted)
+    const caveat = isCutShort ? ' Shrinking stopped early, so some may be unnecessary.' : ''
     const size = `${steps.length} of ${formatCount(faults.value.length, 'step')}`
-    terminal.err(`${[`${path}: ${size}.`, ...formatSteps(steps)].join('\n  ')}\n`)
+    terminal.err(
+      `${[`${path}: ${size}.${caveat}`, ...formatSteps(toScenarioTimes(base, steps))].join('\n  ')}\n`,
+    )
     terminal.err(
       `  Replay: ${withProgramName(this.formatCommand(['--replay', path]), terminal.name)}\n`,
     )
@@ -287,7 +296,12 @@ function endWithoutRuns(reporter: Reporter): false {
   return false
 }
 
-const IDLE_FAULTS = 'The search failed, because none of its faults had an effect. Run more seeds.'
+/** Creates a directory, and returns the file in it for a shrunk scenario. */
+function prepareShrunkFile(directory: string) {
+  const example = '--output out'
+  createOutputDirectory({ path: directory, example })
+  return { path: toPortablePath(join(directory, 'shrunk.yaml')), example }
+}
 
 const OVERLAP_HINT =
   'The command passed when it ran alone. If concurrent runs share a port or a file, pass --jobs 1. Otherwise the command is flaky.'
@@ -326,12 +340,15 @@ function chooseTimeout(baseline: Execution, { leases }: Profile): Micros {
   return seconds(Math.ceil(3 * baseline.seconds)) + RECOVERY_US + 2 * ms(ttlMs)
 }
 
-/** @param faults Steps whose times count from the command's first request. */
-function addFaults(base: Scenario, seed: string, faults: readonly Step[]): Scenario {
-  const timed = faults.map(({ at = '0s', ...step }) => ({
+/** Converts times that count from the command's first request to times from power-on. */
+const toScenarioTimes = (base: Scenario, faults: readonly Step[]): readonly Step[] =>
+  faults.map(({ at = '0s', ...step }) => ({
     at: formatDuration(bootstrapTimeOf(base) + requireDuration(at as Duration, 'at')),
     ...step,
   }))
+
+function addFaults(base: Scenario, seed: string, faults: readonly Step[]): Scenario {
+  const timed = toScenarioTimes(base, faults)
   const added = markGenerated(parseSteps(timed, Simulation.start(base).stepScope))
   const steps = [...base.steps, ...added].toSorted((a, b) => a.at - b.at)
   return { ...base, seed, steps, endsAt: Math.max(base.endsAt, ...added.map(({ at }) => at)) }

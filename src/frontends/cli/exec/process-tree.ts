@@ -87,7 +87,10 @@ export async function runProcessTree(
     return throwIssue({
       code: 'EXEC_CANNOT_START',
       message: `Cannot start "${program}": ${error.code}.`,
-      hint: "Name a program on the PATH. For shell syntax, use `-- sh -c 'COMMAND'`.",
+      hint:
+        error.code === 'EACCES'
+          ? 'Make the file executable, or put its interpreter first, as in `-- python3 FILE`.'
+          : "Name a program on the PATH. For shell syntax, use `-- sh -c 'COMMAND'`.",
     })
   }
   watchdog?.stdin.on('error', () => undefined).write(`${pid}\n`)

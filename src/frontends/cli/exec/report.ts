@@ -11,7 +11,7 @@ const formatSection = (title: string, lines: readonly string[]): readonly string
 
 export const formatSteps = (steps: readonly Step[]): readonly string[] =>
   formatSection(
-    'Faults, timed from the first request:',
+    'Faults:',
     steps.map((step) => `- ${formatLiteral(step)}`),
   )
 

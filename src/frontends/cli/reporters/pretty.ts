@@ -89,7 +89,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       if (changed !== undefined) out(`${changed}\n`)
       progress?.show(done)
     },
-    close({ name, range, unit, note }) {
+    close({ name, range, unit, note, count: planned }) {
       progress?.clear()
       if (range === null || done === 0) return
       const total = `${done} ${unit}s`
@@ -100,7 +100,8 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       const label = failed.length === 0 ? 'ok    ' : 'FAILED'
       const runs = `${unit}s ${formatSeedRange(range)}`
       const { totals } = groupChecks
-      const result = `${done - failed.length} of ${done} as expected`
+      const skipped = done < planned ? `, ${planned - done} not run` : ''
+      const result = `${done - failed.length} of ${done} as expected${skipped}`
       const counts = totals === null || failed.length > 0 ? '' : `  ${formatChecked(totals)}`
       outVerdict(`${label}  ${name.padEnd(22)} ${runs}  ${result}${counts}\n`)
       if (note !== null) outVerdict(`  With ${note}.\n`)
