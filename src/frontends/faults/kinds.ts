@@ -113,6 +113,7 @@ const COMPACTION_US = ms(100)
  * reconnect. Unlike a partition, this lets writers on the same host continue.
  *
  * Under `exec`, each request has its own simulated connection, so a half-open watch stays silent.
+ * The fault covers all clients there, because the guess at the watcher's host varies between runs.
  * Under `check`, the next request would reveal that the shared connection is half-open, so the
  * watch is restarted with a delayed response instead.
  */
@@ -121,13 +122,14 @@ function compactBehindWatcher(parameters: FaultParameters): readonly Step[] {
   const path = profile.watches.find(({ client }) => client === host)?.path ?? '*/Watch'
   const endUs = requireDuration(duration as Duration, 'duration') + COMPACTION_US
   const by = formatDuration(endUs + COMPACTION_US)
+  const hosts = isRealTime ? [...new Set(profile.calls.map(({ client }) => client))] : host
   const silence: readonly Step[] = isRealTime
-    ? [{ 'half-open': host }]
+    ? [{ 'half-open': hosts }]
     : [{ 'delay-response': { from: host, path, by }, duration }, { 'reset-connections': host }]
   return [
     ...silence,
     { expire: 'history', after: duration },
-    { 'reset-connections': host, after: formatDuration(endUs) },
+    { 'reset-connections': hosts, after: formatDuration(endUs) },
   ]
 }
 

@@ -135,6 +135,12 @@ test('shrinking removes a fault that becomes unnecessary once another has shrunk
   expect(counterexample?.[0]).toHaveLength(1)
 })
 
+test('in real time, a watch is silenced whichever client it is attributed to', () => {
+  const calls = [call(1, '/v3/watch'), { ...call(2, '/v3/kv/put'), caller: 'm1' }]
+
+  expect(sample(calls, true).map((step) => step['half-open'])).toContainEqual(['operator', 'm1'])
+})
+
 test('a watch that resumes behind a compaction counts as that situation', () => {
   const simulation = Simulation.start(CLUSTER)
   const profile = profileOf([call(1, '/v3/watch')])
