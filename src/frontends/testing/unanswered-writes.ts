@@ -33,7 +33,7 @@ const WRITE_RPC = /^etcdserverpb\.KV\/(Put|DeleteRange|Txn)$/
  */
 export class UnansweredWrites {
   /** The writes without a successful response, by request ID. */
-  private readonly open = new Map<string, { rpc: MethodName; keys: string[]; at: SimTime }>()
+  private readonly open = new Map<string, { rpc: MethodName; changes: string[]; at: SimTime }>()
   /** The revisions created by writes that got a successful response. */
   private readonly answered = new Set<number>()
 
@@ -41,8 +41,10 @@ export class UnansweredWrites {
   request(id: string, call: ClientCall): void {
     const rpc = rpcOf(call)
     if (rpc === undefined || !WRITE_RPC.test(rpc)) return
-    const message: object = parseBody(METHODS[rpc][0], call.body) ?? {}
-    this.open.set(id, { rpc, keys: listWrittenKeys(message), at: call.at })
+    const operation = {
+      [rpc.replace(WRITE_RPC, 'request$1')]: parseBody(METHODS[rpc][0], call.body),
+    }
+    this.open.set(id, { rpc, changes: listChanges(operation), at: call.at })
   }
 
   /** Records the successful response to a request. */
@@ -66,7 +68,8 @@ export class UnansweredWrites {
       if (event.kind !== 'kv.changed' || isDiscoveryHost(machine)) continue
       const { operation, key, revision } = event
       if (this.answered.has(revision)) continue
-      if (!writes.some(({ keys, at }) => at <= t && keys.includes(key))) continue
+      if (!writes.some(({ changes, at }) => at <= t && changes.includes(`${operation} ${key}`)))
+        continue
       const text = `applies a ${operation} of ${JSON.stringify(key)} (revision ${revision}) that no application saw succeed`
       // Every member applies the change. Keep the first.
       if (!rows.has(text)) rows.set(text, { at: t, host: machine ?? '', text })
@@ -75,11 +78,12 @@ export class UnansweredWrites {
   }
 }
 
-function listWrittenKeys({ key, success = [], failure = [] }: KvMessage): string[] {
-  if (key !== undefined) return [key]
-  return [...success, ...failure].flatMap(({ requestPut, requestDeleteRange, requestTxn }) =>
-    listWrittenKeys(requestPut ?? requestDeleteRange ?? requestTxn ?? {}),
-  )
+/** Returns the changes that an operation may make, such as `put a`. */
+function listChanges({ requestPut, requestDeleteRange, requestTxn }: Operation): string[] {
+  if (requestPut !== undefined) return [`put ${requestPut.key}`]
+  if (requestDeleteRange !== undefined) return [`delete ${requestDeleteRange.key}`]
+  const { success = [], failure = [] } = requestTxn ?? {}
+  return [...success, ...failure].flatMap(listChanges)
 }
 
 const hasWritten = ({ deleted = 0, responses = [] }: KvMessage): boolean =>

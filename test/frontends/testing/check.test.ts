@@ -438,18 +438,22 @@ test('the timeline shows that a write to the JSON gateway was applied despite it
   const faults: Step[] = [{ at: '1s', pause: ['m2', 'm3'], duration: '8s' }]
   const run = simulate(3, { ...OPTIONS, faults }, async (world) => {
     const post = (path: string, body: object) =>
-      fetch(`${world.url('m1')}/v3/kv/${path}`, {
+      fetch(`${world.url('m1')}/v3/${path}`, {
         method: 'POST',
         body: JSON.stringify(body),
       })
     const put = { key: btoa('k') }
     const write = async () => {
       await sleep(1100)
-      expect((await post('put', put)).status).toBe(503)
+      expect((await post('kv/put', put)).status).toBe(503)
       await sleep(5000)
-      await post('put', put)
-      await post('txn', { success: [{ request_put: put }] })
-      await post('deleterange', put)
+      await post('kv/put', put)
+      await post('kv/txn', { success: [{ request_put: put }] })
+      await post('kv/deleterange', put)
+      // The end of a lease deletes the key, which the failed put cannot have done.
+      await post('lease/grant', { ID: 1, TTL: 2 })
+      await post('kv/put', { ...put, lease: 1 })
+      await sleep(5000)
     }
     await world.runApp(write, { on: ['app'] })
     throw new Error('Wrong value.')
