@@ -46,7 +46,7 @@ narration:
     clauses:
       - { text: appends it to its log, when: { kind: raft.appended, machine: old } }
   - step: 4
-    text: $others miss $old's heartbeats. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry. If $old has not stepped down yet, it soon does.
+    text: $others miss $old's heartbeats. Two of three is a quorum, so they elect a leader for a new term, which begins with an empty entry.
     when: { kind: raft.became-candidate }
     clauses:
       - { text: they elect a leader for a new term, when: { kind: raft.became-leader } }
@@ -62,7 +62,7 @@ narration:
     clauses:
       - { text: times out, when: { kind: etcdctl.exited, id: red, code: 1 } }
   - step: 7
-    text: The partition heals, but TCP may take seconds to retransmit. Any append that still arrives from the old term is ignored. $old sees the higher term and follows the new leader.
+    text: The partition heals, but TCP may take seconds to retransmit. Any append of red that still arrives has the old term and is ignored. $old sees the higher term and follows the new leader.
     when: { kind: action.applied, action.kind: heal }
     replication: true
     clauses:

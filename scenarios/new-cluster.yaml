@@ -66,7 +66,7 @@ narration:
       - { text: The _state key already exists, when: { kind: discovery.state-found, machine: m2 } }
       - { text: finds m1, when: { kind: discovery.peers-listed, machine: m2 } }
   - step: 5
-    text: m2 asks to join. m1 appends the request to its Raft log and commits it alone. (Most earlier entries carry the leader's time, which expires keys.) m2 becomes a follower and receives the log. From now on, a commit needs a majority (the quorum) of two.
+    text: m2 asks to join. m1 appends the request to its Raft log, the numbered list of all changes, including etcd's own. An entry is final (committed) once a majority (the quorum) has it, so m1 commits it alone. m2 becomes a follower and receives the log.
     when: { kind: http.requested, machine: m2, path: /join }
     replication: true
     claims: [coreos/second-machine-follows]
@@ -76,7 +76,7 @@ narration:
       - { text: m2 becomes a follower, when: { kind: raft.became-follower, machine: m2 } }
       - { text: receives the log, when: { kind: raft.appended, machine: m2 } }
   - step: 6
-    text: m3 does the same, through any member. This time m1 replicates the entry to m2 before it commits it. Then m3 learns the member list from the log.
+    text: m3 does the same, through any member. The quorum is now two, so m1 replicates the entry to m2 before it commits it. Then m3 learns the member list from the log.
     when: { kind: machine.powered-on, machine: m3 }
     replication: true
     claims: [coreos/member-list-from-peer]

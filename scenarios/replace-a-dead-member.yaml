@@ -84,10 +84,10 @@ narration:
     text: m3 fails and loses its disk.
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: Can m4 be added first? No. etcd requires all members to be connected, and the failed m3 is still a member.
+    text: Can m4 be added first? No. Two running members of four would be no majority (quorum). etcd 3.4 has noticed that m3 is disconnected, and rejects the request.
     when: { kind: action.applied, action.id: add-first }
   - step: 4
-    text: The operator accidentally tries to remove the healthy m2. That is rejected, because m1 and the failed m3 would have no majority (quorum).
+    text: The operator accidentally tries to remove the healthy m2. That is rejected, because m1 and the failed m3 would have no quorum.
     when: { kind: action.applied, action.id: remove-a-living-one }
   - step: 5
     text: So the failed member is removed first. Its member ID is never reused, and a request for that ID now gets HTTP 410 (Gone).
@@ -108,5 +108,5 @@ narration:
   - step: 9
     text: The cluster has three healthy members again. A write through m4 succeeds.
     when: { kind: action.applied, action.id: after }
-takeaway: Remove the failed member, add the new one, then start it. This needs a quorum, and by default etcd rejects any other order.
+takeaway: Remove the failed member, add the new one, then start it. This needs a quorum. From 3.5 on, etcd can take minutes to notice a failure, and until then accepts a wrong order.
 duration: 50s

@@ -30,11 +30,11 @@ expect:
   - { at: 149s, leaders: [m1, m4] }
 narration:
   - step: 1
-    text: m1, m2 and m3 form a healthy cluster.
+    text: m1, m2 and m3 form a healthy cluster through a discovery URL.
     when: { kind: machine.powered-on, machine: m1 }
     collapse: true
   - step: 2
-    text: m4 boots on the other side of a network partition. To m4, it looks exactly as if all members were down.
+    text: m4 boots with the same discovery URL and token, but behind a network partition. To m4, it looks exactly as if all members were down.
     when: { kind: machine.powered-on, machine: m4 }
   - step: 3
     text: m4 aborts discovery, which is correct, because the members are running.

@@ -22,7 +22,7 @@ narration:
     text: m3 loses power for good. Its peer address stays registered.
     when: { kind: action.applied, action.kind: crash }
   - step: 3
-    text: After half an hour, the leader removes m3 from the member list. The discovery service is not told, so the address is now stale.
+    text: After half an hour, the leader removes m3 from the member list (only etcd 0.4 does this). The discovery service is not told, so the address is now stale.
     when: { kind: member.removed, machine: m1 }
   - step: 4
     text: Every 21 hours, each running member registers again, which resets the TTL of its own address. m3 cannot.

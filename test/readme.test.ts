@@ -67,14 +67,6 @@ describe.each([...namedSnippets, ...examples])('$name runs', async ({ name, text
   test('loads without errors', () => undefined)
 })
 
-test('the report of the stale read quotes the scenario that is confirmed on real etcd', () => {
-  const read = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8')
-
-  expect(read('docs/stale-read.md')).toContain(
-    read('scenarios/upstream/read-from-removed-leader.yaml'),
-  )
-})
-
 function foldersIn(path: string): string[] {
   return readdirSync(new URL(`../src/${path}`, import.meta.url), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())

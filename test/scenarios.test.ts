@@ -60,6 +60,7 @@ describe.each(SCENARIOS)('%s', (name) => {
 
       expect(lines.length).toBeLessThanOrEqual(MAX_LESSON_LINES)
       expect(lines.filter((line) => /^ (cause|effect|fix) /.test(line))).toEqual([])
+      expect(lines.filter((line) => /\(\d+( lines:)?$/.test(line))).toEqual([])
       expect(lines.slice(lines.lastIndexOf('')).join(' ').replace(/ +/g, ' ')).toBe(
         ` takeaway ${scenario.narration.takeaway}`,
       )
@@ -109,7 +110,7 @@ test.each(['4', '9'])('leader-partition announces the step-down in time with see
   const text = renderWalkthrough(run).join(' ').replace(/ +/g, ' ')
 
   expect(text).toMatch(/will step down.*○ FOLLOWER term 2.*writes blue/)
-  expect(text).toMatch(/If m\d has not stepped down yet.*◆ LEADER term 3/)
+  expect(text.match(/step(ped)? down/g)).toHaveLength(1)
 })
 
 test.each(['9', '4242'])('leader-partition sends each entry once with seed %s', (seed) => {
@@ -122,4 +123,10 @@ test.each(['9', '4242'])('leader-partition sends each entry once with seed %s', 
 
 test.each(['fuzz:3.6', 'new-cluster'])('loadScenario says what to use instead of %s', (name) => {
   expect(() => loadScenario(name)).toThrow(/Only the command line accepts.*etcdsim\/testing/)
+})
+
+test('a fixed-seed scenario that fails with another seed says so', () => {
+  const { failures } = runScenario(loadScenario('scenarios/late-joiner.yaml'), { seed: '2' })
+
+  expect(failures[0]?.hint).toMatch(/`fixed-seed: true`: it is written for seed \d+ only/)
 })

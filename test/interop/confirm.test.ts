@@ -1,6 +1,6 @@
 // `etcdsim confirm` with real etcd. differential/ uses its backend to check the simulator.
 
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -227,5 +227,21 @@ test.concurrent.for(RELEASES)(
 
     expect(out).toMatch(/same .* put k new on m2: OK\n +same .* get k on m1: k old\n/)
     expect(out).toContain(': confirmed on')
+  },
+)
+
+test.concurrent.for(RELEASES)(
+  'the script in the report of the stale read shows it on etcd $release',
+  async ({ directory }, { onTestFinished }) => {
+    const [, script = ''] =
+      /```bash\n(.*?)```/s.exec(readFileSync('docs/stale-read.md', 'utf8')) ?? []
+    const folder = createFolder()
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const env = [`PATH=${directory}:${process.env.PATH}:/usr/sbin`, `TMPDIR=${folder}`]
+    let out = ''
+    for (let attempt = 0; attempt < 8 && !out.includes('OK\nk\nold\n'); attempt += 1)
+      out = (await run(['env', ...env, 'unshare', '-rn', 'bash', '-c', script])).out
+
+    expect(out).toContain('OK\nk\nold\n')
   },
 )

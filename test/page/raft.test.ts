@@ -206,3 +206,13 @@ test.each([
   expect(violations).toEqual([])
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(viewport.width)
 })
+
+test('ends a split brain with both reads, the omitted entries and a legible full stop', async () => {
+  const { page } = await openPage(browser, '#s=split-brain&w=raft', { viewport: PHONE })
+  await page.keyboard.press('End')
+  const indexes = page.getByRole('group', { name: 'cluster 1' }).locator('> g').first()
+
+  expect.soft(await page.locator('.operation .role').allTextContents()).toEqual(['✓ old', '✓ new'])
+  expect.soft(await indexes.textContent()).toMatch(/\d…$/)
+  expect.soft(await page.locator('.caption mark').textContent()).toBe('/owner has two values.')
+})

@@ -240,7 +240,7 @@ test('names the machine beside a member ID, and has a legend and a link to its g
     "[...document.querySelectorAll('.journal li')].findLast((line) => / became leader/.test(line.textContent)).querySelector('.id')"
 
   expect(await page.evaluate(`getComputedStyle(${ownId}, '::after').content`)).toContain('m2')
-  expect(await page.locator('.lane-legend text').allTextContents()).toContain('candidate')
+  expect(await page.locator('.lane-legend text').allTextContents()).toContain('(pre-)candidate')
   expect(await page.locator('.header').textContent()).toMatch(/^etcdsim/)
   const guide = await page.getByRole('link', { name: 'Docs' }).getAttribute('href')
   expect(readFileSync(new URL(guide ?? ''), 'utf8')).toMatch(/^# The playground/)

@@ -70,7 +70,7 @@ function formatMembers(names: readonly string[], leader: string | undefined): st
   if (leader === undefined)
     return `${formatNameList(names)} ${names.length === 1 ? 'joins' : 'join'}`
   if (names.length === 1) return `${leader} bootstraps a cluster`
-  return `${formatNameList(names)} bootstrap a cluster with ${leader} as leader`
+  return `${formatNameList(names)} bootstrap a cluster led by ${leader}`
 }
 
 const formatNonMembers = (names: readonly string[], singular: string, plural: string): string =>

@@ -9,6 +9,8 @@ type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 interface ActionFormat<I> {
   readonly format: (action: I) => string
+  /** Formats what a fault does once, at its start. Its duration and healing do not apply to that. */
+  readonly formatOnset?: (action: I) => string
   /**
    * `note`: shown as a full-width row. `lane`: not shown, because the resulting events appear on
    * the machine's lane.
@@ -69,7 +71,8 @@ const FAULTS: { readonly [K in Fault['kind']]: ActionFormat<Of<K>> } = {
   stop: { shows: 'lane', format: formatCommand },
   crash: {
     shows: 'lane',
-    format: ({ machine, disk }) => `power loss on ${machine}, disk ${disk}`,
+    format: ({ machine }) => `power loss on ${machine}`,
+    formatOnset: ({ disk }) => `, disk ${disk}`,
   },
   'slow-disk': {
     shows: 'note',
@@ -204,19 +207,19 @@ const FORMATS = { ...FAULTS, ...OTHER_ACTIONS }
 
 /** Formats an action as a short phrase, e.g. `partition: m1 | m2, m3 for 5s`. */
 export function formatAction(action: Action): string {
-  const { format }: ActionFormat<never> = FORMATS[action.kind]
+  const { format, formatOnset }: ActionFormat<never> = FORMATS[action.kind]
   const text = format(action as never)
   if (!isFault(action)) return text
-  const { id, durationUs } = action
+  const { durationUs } = action
   const duration = durationUs === undefined ? '' : ` for ${formatElapsed(durationUs)}`
-  return `${text}${duration}${id === undefined ? '' : ` (${id})`}`
+  return `${text}${duration}${formatOnset?.(action as never) ?? ''}${formatId(action)}`
 }
 
+const formatId = ({ id }: Fault): string => (id === undefined ? '' : ` (${id})`)
+
 /** Formats the end of a timed fault, e.g. `healed: partition: m1 | m2, m3`. */
-export function formatHealedFault({ durationUs: _, ...action }: Fault): string {
-  // The disk may have been wiped or restored since the crash, so its state is left out.
-  return `healed: ${formatAction(action).replace(/, disk \w+/, '')}`
-}
+export const formatHealedFault = (fault: Fault): string =>
+  `healed: ${FAULTS[fault.kind].format(fault as never)}${formatId(fault)}`
 
 /**
  * Returns true if a walkthrough shows the action as a full-width row. Power, clock and client

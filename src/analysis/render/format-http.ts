@@ -95,7 +95,8 @@ export function createResponseLabel(request: HttpRequested, response: HttpRespon
       if (status >= 300) return createErrorLabel(status, body)
       const { method, path } = request
       if (path === '/members') return ['member list', 'members']
-      if (!isKey(path)) return [summarizeRpcResponse('', response).text || 'OK']
+      const rpc = path.endsWith('.KV/Txn') ? 'Txn' : ''
+      if (!isKey(path)) return [summarizeRpcResponse(rpc, response).text || 'OK']
       return method === 'GET' ? [extractValue(body) || 'OK', 'OK'] : ['stored']
     }
   }
@@ -161,7 +162,10 @@ export function describeClientCall(
   const rpc = describeRpc(path, request)
   if (rpc !== undefined) return rpc
   if (!isKey(path)) {
-    const location = request.url.replace(/^[a-z]+:\/\//, '').replace(/\/version$/, '')
+    const location = request.url
+      .replace(/^[a-z]+:\/\//, '')
+      .replace(/\/version$/, '')
+      .replace(/^[^/]+\/[0-9a-f]{32}$/, 'discovery URL')
     return {
       description: `curl ${request.method === 'GET' ? '' : `-X ${request.method} `}${location}`,
       value: '',

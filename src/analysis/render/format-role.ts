@@ -1,5 +1,7 @@
 import type { MemberView } from '../../sim/host/member-view.ts'
 
-/** Completes "m1 is ...": `candidate in term 4`, or `a proxy`, which takes no part in Raft. */
-export const formatRole = ({ role, term }: Pick<MemberView, 'role' | 'term'>): string =>
-  role === 'proxy' || role === 'standby' ? `a ${role}` : `${role} in term ${term}`
+/** Completes "m1 is ...": `candidate in term 4`, or `a proxy` or `joining`, which have no term. */
+export function formatRole({ role, term }: Pick<MemberView, 'role' | 'term'>): string {
+  if (role === 'proxy' || role === 'standby') return `a ${role}`
+  return role === 'discovering' || role === 'joining' ? role : `${role} in term ${term}`
+}

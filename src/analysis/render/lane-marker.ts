@@ -144,7 +144,7 @@ export function formatNarratedEvent(event: TraceEvent): string | undefined {
     case 'member.updated':
       return `updates a peer URL to ${event.peerUrl}`
     case 'raft.appended':
-      return 'appends the entry'
+      return 'appends to its log'
     case 'raft.voted':
       return `votes for ${event.peerMachine || event.peerId}`
     case 'store.changed':

@@ -67,5 +67,5 @@ function labelRequest(discoverer: Discoverer, path: string): Label {
   if (path.endsWith('/Put')) return [`put ${hostOf(discoverer.peerUrl)}`, 'register']
   if (path.endsWith('/Watch')) return ['watch']
   discoverer.hasRequestedSize = !discoverer.hasRequestedSize
-  return discoverer.hasRequestedSize ? ['get size', 'size?'] : ['get peers', 'peers?']
+  return discoverer.hasRequestedSize ? ['get size'] : ['get peers']
 }

@@ -245,7 +245,7 @@ function defineWalk({ program, terminal, setExitCode }: CommandContext): void {
     .argument('<FILE>')
     .option('--no-pause', 'print everything at once, even in a terminal')
     .option('--cast <FILE>', 'write an asciicast recording in virtual time (- for stdout)')
-    .option('--all', 'show the cluster bootstrap even if the scenario collapses it')
+    .option('--all', 'expand the collapsed bootstrap and retries')
     .option(
       '--explain',
       'add a diagnosis with its fix, and notes on documented versus actual behaviour',

@@ -5,7 +5,7 @@ import { basename } from 'node:path'
 import { seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { Finding } from '../../harness/run/evidence/finding.ts'
-import type { FailureFacts } from '../../harness/run/failure.ts'
+import { endSentence, type FailureFacts } from '../../harness/run/failure.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
 import { findSourceLocation } from './failure.ts'
 import { formatExit, type ProcessRecord, type RunningApp } from './runtime/apps.ts'
@@ -62,7 +62,7 @@ export function examineApps(
       findMissingContact(app, { hasGeneratedFaults, isSearch, hasFaults, allowsOfflineCode, hasV3 })
     if (problem === undefined) return []
     const { name, text, ...details } = problem
-    const message = `The application on ${app.spec.host} ${text}`.replace(/\.?$/, '.')
+    const message = endSentence(`The application on ${app.spec.host} ${text}`)
     const location = findSourceLocation(app.spec.origin)
     return [{ kind: 'test', name, message, ...details, at: runtime.scheduler.now, location }]
   })

@@ -167,13 +167,15 @@ interface CaptionTextProps {
 
 function CaptionText({ text, clause, note, isLast }: CaptionTextProps) {
   const [before = '', after = ''] = clause === undefined ? [text] : splitAt(text, clause)
+  // The highlight is wider than its text, and would hide punctuation that it did not include.
+  const [punctuation = ''] = /^\S*/.exec(after) ?? []
   const size = text.length > 160 ? 'caption longest' : text.length > 90 ? 'caption long' : 'caption'
   return (
     <div aria-live="polite">
       <p class={size} data-testid="caption">
         {before}
-        {clause !== undefined && <mark key={clause}>{clause}</mark>}
-        {after}
+        {clause !== undefined && <mark key={clause}>{clause + punctuation}</mark>}
+        {after.slice(punctuation.length)}
       </p>
       {note !== '' && <p class={isLast ? 'note last' : 'note'}>{note}</p>}
     </div>

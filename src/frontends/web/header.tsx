@@ -2,6 +2,7 @@ import { signal } from '@preact/signals'
 import { useEffect, useRef } from 'preact/hooks'
 import { findVersionCounterpart } from '../../harness/scenario/lessons.ts'
 import { formatStep, isCommand, timeOf } from './added-step.ts'
+import { GUIDE_PATH } from './embedded.ts'
 import { ExportDialog } from './export-dialog.tsx'
 import { Verdict } from './failure-view.tsx'
 import { viewpoint } from './machine-view.ts'
@@ -155,7 +156,11 @@ function Actions({ help }: { help: string }) {
       <button type="button" aria-haspopup="dialog" onClick={() => (openDialog.value = 'save')}>
         Save
       </button>
-      {guideUrl !== undefined && (
+      {guideUrl === undefined ? (
+        <button type="button" aria-haspopup="dialog" onClick={() => (openDialog.value = 'help')}>
+          Docs
+        </button>
+      ) : (
         <a href={guideUrl} target="_blank" rel="noopener">
           Docs
         </a>
@@ -223,7 +228,7 @@ const KEYS: readonly (readonly [string, string])[] = [
 const LEGEND: readonly (readonly [string, string])[] = [
   ['off', 'powered off or booting'],
   ['running', 'running, but not a cluster member'],
-  ['candidate', 'candidate (requesting votes)'],
+  ['candidate', 'candidate or pre-candidate (requesting votes or pre-votes)'],
   ['follower', 'follower'],
   ['leader', 'leader'],
 ]
@@ -231,6 +236,11 @@ const LEGEND: readonly (readonly [string, string])[] = [
 function Help() {
   return (
     <>
+      <h2>Documentation</h2>
+      <p>
+        The guide to this page is <span class="code">{GUIDE_PATH}</span>, in{' '}
+        <span class="code">node_modules/etcdsim</span> or in a checkout of etcdsim.
+      </p>
       <h2>Legend</h2>
       <ul class="legend">
         {LEGEND.map(([state, description]) => (

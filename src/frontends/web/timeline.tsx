@@ -145,7 +145,7 @@ function Lanes({ width, axis }: { width: number; axis: Axis }) {
 const LINE_STYLES = [
   ['booting', 'etcd not running'],
   ['running', 'not a member'],
-  ['candidate', 'candidate'],
+  ['candidate', '(pre-)candidate'],
   ['follower', 'follower'],
   ['leader', 'leader'],
 ] as const

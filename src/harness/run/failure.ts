@@ -117,7 +117,7 @@ export function describeExpectationFailure(
     kind: 'expectation',
     name: text,
     signature: `expectation ${assertions[0]?.kind} ${JSON.stringify(observed)}`,
-    message: actual.replace(/\.?$/, '.'),
+    message: endSentence(actual),
     expected,
     received,
     ...(hint === undefined ? {} : { hint }),
@@ -148,3 +148,6 @@ export const listExpectedViolations = ({ expect }: Scenario): readonly string[] 
     .filter(({ timing }) => timing.kind !== 'never')
     .flatMap(({ assertions }) => assertions)
     .flatMap((assertion) => (assertion.kind === 'violated' ? [assertion.invariant] : []))
+
+/** Adds a full stop, unless the text ends with the punctuation of a quoted message. */
+export const endSentence = (text: string): string => text.replace(/(?<![.?!])$/, '.')

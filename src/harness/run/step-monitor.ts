@@ -23,7 +23,7 @@ import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import { hasConnected } from './assertions/vacuous.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import type { FailureFacts } from './failure.ts'
+import { endSentence, type FailureFacts } from './failure.ts'
 import type { RunView } from './run-view.ts'
 
 interface MonitoredRequest {
@@ -226,7 +226,7 @@ function describeRequestFailure(
     kind: 'step',
     name: action.id,
     signature: `step ${action.id} ${isPending ? 'pending' : (status ?? exitCode)}`,
-    message: `${summary}: ${describeRequest(outcome, view)}`.replace(/\.?$/, '.'),
+    message: endSentence(`${summary}: ${describeRequest(outcome, view)}`),
     expected:
       action.kind === 'etcdctl'
         ? 'exit-code: 0'

@@ -101,7 +101,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   const reported = found.length > 0 ? found : system.outage
   const needsChecks = reported.length === 0 && !hasGeneratedFaults && options.hasTestBody !== true
   const failures = (needsChecks ? findUncheckedFault(input) : reported).map((failure) =>
-    explainFailure(simulation, failure),
+    explainFailure(simulation, withSeedHint(simulation, failure)),
   )
   return {
     verdict: toVerdict(scenario, failures, simulation),
@@ -113,6 +113,15 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
       pending: pending.counts,
     },
   }
+}
+
+/** Another seed can break what a `fixed-seed` scenario says, but excuses no violation or exit. */
+function withSeedHint({ scenario, seed }: Simulation, failure: FailureFacts): FailureFacts {
+  if (!scenario.fixedSeed || seed === scenario.seed) return failure
+  const hint = `The scenario has \`fixed-seed: true\`: it is written for seed ${scenario.seed} only.`
+  return ['step', 'expectation', 'narration'].includes(failure.kind)
+    ? { ...failure, hint }
+    : failure
 }
 
 /**

@@ -50,7 +50,7 @@ test('collapses bootstrap rows into one line, up to the first client request', (
 
   expect(shown(step(true), ...rows)).toEqual([
     'step',
-    'm1 and m2 bootstrap a cluster with m1 as leader',
+    'm1 and m2 bootstrap a cluster led by m1',
     'marker',
     'marker',
   ])

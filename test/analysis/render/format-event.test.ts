@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { formatAction } from '../../../src/analysis/render/format-action.ts'
+import { formatAction, formatHealedFault } from '../../../src/analysis/render/format-action.ts'
 import { formatRecord } from '../../../src/analysis/render/format-event.ts'
 import { formatRole } from '../../../src/analysis/render/format-role.ts'
 import { toLaneMarker } from '../../../src/analysis/render/lane-marker.ts'
@@ -86,7 +86,22 @@ test.each([
   expect(formatAction({ kind: 'partition', groups })).toBe(`partition: ${sides}`)
 })
 
-test('gives no term for a proxy', () => {
+test('gives no term outside Raft', () => {
+  expect(formatRole({ role: 'joining', term: 0 })).toBe('joining')
   expect(formatRole({ role: 'proxy', term: 0 })).toBe('a proxy')
   expect(formatRole({ role: 'candidate', term: 4 })).toBe('candidate in term 4')
+})
+
+test('applies the duration and the end of a crash to the power, not to the disk', () => {
+  const crash = {
+    kind: 'crash',
+    machine: 'm3',
+    disk: 'unsynced-lost',
+    durationUs: seconds(5),
+  } as const
+
+  expect([formatAction(crash), formatHealedFault(crash)]).toEqual([
+    'power loss on m3 for 5s, disk unsynced-lost',
+    'healed: power loss on m3',
+  ])
 })

@@ -113,7 +113,7 @@ test('prints the summary after quitting at the last step', async () => {
 test('o expands and collapses the bootstrap without changing the step', async () => {
   const screens = splitScreens(await walkWithKeys('wiped-disk-same-name', '\r', 'o', 'o', 'q'))
 
-  expect(screens[1]).toContain('… m1 to m3 bootstrap a cluster with m1 as leader (32 lines: o)')
+  expect(screens[1]).toContain('… m1 to m3 bootstrap a cluster led by m1 (32 lines: o)')
   expect(screens[2]).not.toContain('bootstrap a cluster')
   expect(screens[2]).toContain('writes /kept: 1')
   expect(screens[2]?.split('\n').at(-2)).toBe(screens[1]?.split('\n').at(-2))

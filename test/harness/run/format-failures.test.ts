@@ -176,3 +176,23 @@ duration: 6s
     expect(builtIn).not.toContain('etcd[')
   })
 })
+
+test('does not say that etcd is not running while it tries to join again', () => {
+  const text = report(`etcd-version: "0.4"
+cluster: { size: 3, bootstrap: discovery, spares: 1 }
+steps: [{ at: 8s, crash: [m1, m2, m3] }, { at: 10s, boot: m4 }]
+expect: [{ at: 40s, leader: m4 }]
+duration: 40s
+`)
+
+  expect(text).toMatch(/^etcd exited on m4: .*\nm4 is joining\.\n/s)
+})
+
+test('adds no full stop to an error that ends with a question mark', () => {
+  const text = report(`cluster: { size: 3, bootstrap: discovery }
+steps: [{ at: 8s, crash: follower, as: victim, duration: 2s }, { at: 9s, wipe: victim }]
+duration: 15s
+`)
+
+  expect(text).toContain('truncated, or lost?\n')
+})

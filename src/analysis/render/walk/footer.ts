@@ -95,7 +95,7 @@ function renderUnboundStep(
  */
 function renderChecks(
   layout: LineLayout,
-  { checks, expectations }: WalkSummary,
+  { checks, expectations, expectedViolations = [] }: WalkSummary,
 ): readonly string[] {
   const failed = expectations.filter((holds) => !holds).length
   const violated = checks.filter(({ holds }) => !holds)
@@ -103,7 +103,9 @@ function renderChecks(
   const idle = checks.length - violated.length - held
   const faults = [
     ...(failed === 0 ? [] : [`${formatCount(failed, 'expectation')} failed`]),
-    ...violated.map(({ name }) => name),
+    ...violated.map(({ name }) =>
+      expectedViolations.includes(name) ? `${name} (expected)` : name,
+    ),
   ]
   const items = [
     ...faults.map((text) => ({ text: `✗ ${text}`, style: 'fault' as const })),

@@ -43,6 +43,8 @@ export interface WalkSummary {
   /** Virtual time at which the run ended. */
   readonly endedAt: SimTime
   readonly checks: readonly WalkCheck[]
+  /** The invariants that the scenario expects to be violated. Default: none. */
+  readonly expectedViolations?: readonly string[]
   /** For each of the scenario's expectations, whether it holds. */
   readonly expectations: readonly boolean[]
   /** Shown in the diagram at the point where they occurred. */

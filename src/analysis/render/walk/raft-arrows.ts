@@ -2,6 +2,7 @@
 // `RaftObserver`. Each arrow carries the time at which its message arrives or is lost.
 
 import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
+import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
 import { isPeriodic } from '../playback/raft-state.ts'
 import { formatIndexes, type IndexRange } from './replication-rows.ts'
 import type { ArrowRow } from './row.ts'
@@ -10,9 +11,22 @@ import type { ArrowRow } from './row.ts'
  * Returns arrows, in order of time, for forwarded proposals, appends that carry entries, and the
  * responses to those appends. Heartbeats, votes and periodic entries are left out, and so are
  * repetitions: a leader sends an append again after each heartbeat until it is acknowledged, and
- * may resend a part of the previous append before the response to that append arrives.
+ * may resend a part of the previous append before the response to that append arrives. An append
+ * names its term if the receiver is already in a later one.
  */
-export function createRaftArrows(messages: readonly ObservedMessage[]): readonly ArrowRow[] {
+export function createRaftArrows(
+  messages: readonly ObservedMessage[],
+  events: readonly TraceRecord[],
+): readonly ArrowRow[] {
+  const terms = events.flatMap(({ t, machine, event }) =>
+    'term' in event && /^raft\.(became-|term-started)/.test(event.kind)
+      ? { t, machine, term: event.term }
+      : [],
+  )
+  const formatOldTerm = ({ to, arrivesAt, fate, fields: { term } }: ObservedMessage): string => {
+    const current = terms.findLast(({ t, machine }) => machine === to && t < arrivesAt)?.term ?? 0
+    return fate === 'delivered' && Number(term) < current ? ` (old term ${term})` : ''
+  }
   /** For each link, the last indexes of the drawn appends that have not been acknowledged. */
   const unacknowledged = new Map<string, readonly number[]>()
   /** For each link and term, the entries of the last drawn append that was delivered. */
@@ -44,7 +58,7 @@ export function createRaftArrows(messages: readonly ObservedMessage[]): readonly
       if (type === 'proposal') arrows.push(toArrow(message, 'propose'))
       else if (
         !isResent &&
-        drawOnce(message, `append ${formatIndexes({ first, last })}`) &&
+        drawOnce(message, `append ${formatIndexes({ first, last })}${formatOldTerm(message)}`) &&
         fate === 'delivered'
       ) {
         unacknowledged.set(link, [...awaited, last])

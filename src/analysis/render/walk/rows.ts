@@ -127,7 +127,7 @@ export function buildWalkRows(
     if (row !== undefined && rows.length < maxRows) rows.push(row)
     else if (row !== undefined) omitted += 1
   }
-  const pendingArrows = createRaftArrows(raftMessages).toReversed()
+  const pendingArrows = createRaftArrows(raftMessages, events).toReversed()
   const addArrowsBefore = (time: SimTime): void => {
     while ((pendingArrows.at(-1)?.t ?? time) < time) {
       const row = pendingArrows.pop()
@@ -276,15 +276,16 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
       const route = { t, actor: machine, from: machine, to: event.to }
       const isRegistration = classifyExchange(event) === 'register'
       if (rpcLabel !== undefined) return { ...arrow(route, [rpcLabel]), isClient: true }
-      return { ...arrow(route, createRequestLabel(event)), isRegistration }
+      // A request has one spelling, however much room its arrow has. Only an address is shortened.
+      const label = createRequestLabel(event)
+      return { ...arrow(route, isRegistration ? label : [label[0]]), isRegistration }
     }
     case 'http.responded': {
       const request = state.requests.get(event.exchange)
       state.requests.delete(event.exchange)
       if (request === undefined || event.from === machine) return undefined
-      // The etcdctl command's own row shows the result.
-      const rpcLabel = getRpcLabel(request)
-      if (rpcLabel === '' || (rpcLabel !== undefined && !state.isReplicationShown)) return undefined
+      // A watch can still be rejected after its stream has opened.
+      if (getRpcLabel(request) === '' || getRpcLabel(request) === 'watch') return undefined
       if (isHiddenQuery(state, request) && (event.status < 400 || event.status === 404)) {
         return undefined
       }

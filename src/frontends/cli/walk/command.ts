@@ -16,7 +16,7 @@ export interface WalkOptions extends StyleOptions {
   readonly pause?: boolean
   /** Write an asciicast to this file, or to stdout for `-`. */
   readonly cast?: string
-  /** Show the bootstrap even if the scenario collapses it. */
+  /** Expand the collapsed bootstrap and retries. */
   readonly all?: boolean
   readonly explain?: boolean
   readonly seed?: string

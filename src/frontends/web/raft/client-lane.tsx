@@ -16,8 +16,12 @@ export function ClientLane({ layout }: { layout: RaftLayout }) {
     const isNew = (state?.seq ?? 0) > (frameBeforeStep.value?.seq ?? seq)
     return state === undefined ? [] : [{ ...operation, position, state, isNew }]
   })
-  const room = width - margin - statusX
-  const count = Math.max(1, Math.floor(room / 208))
+  const fitting = Math.floor((width - margin - statusX) / 208)
+  // A step may compare two results, so the lane's label gives way to the second one.
+  const isCrowded = fitting < 2 && started.filter(({ isNew }) => isNew).length > 1
+  const left = isCrowded ? margin : statusX
+  const room = width - margin - left
+  const count = isCrowded ? 2 : Math.max(1, fitting)
   const rank = ({ isNew, state }: (typeof started)[number]): number =>
     isNew ? 2 : state.kind === 'pending' ? 1 : 0
   const shown = started
@@ -28,9 +32,11 @@ export function ClientLane({ layout }: { layout: RaftLayout }) {
   const inner = pitch - 24
   return (
     <g transform={`translate(0 ${clientY})`} role="group" aria-label="Clients">
-      <text class={isPhone ? 'quiet tiny' : 'quiet small'} x={nodeX} y="4">
-        clients
-      </text>
+      {!isCrowded && (
+        <text class={isPhone ? 'quiet tiny' : 'quiet small'} x={nodeX} y="4">
+          clients
+        </text>
+      )}
       {shown.length === 0 && <path class="rule" d={`M${statusX} 0H${width - margin}`} />}
       {shown.map(({ position, request, via, state, isNew }, place) => {
         const target = via === '' ? '' : `via ${via}`
@@ -39,7 +45,7 @@ export function ClientLane({ layout }: { layout: RaftLayout }) {
           <g
             key={position}
             class={`operation ${state.kind}${isNew ? ' new' : ''}`}
-            transform={`translate(${statusX + place * pitch} 0)`}
+            transform={`translate(${left + place * pitch} 0)`}
             role="img"
             aria-label={label}
           >

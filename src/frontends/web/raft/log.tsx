@@ -17,12 +17,14 @@ const TERM_COLOURS = 4
 
 interface HeaderProps extends ColumnProps {
   readonly y: number
+  /** The highest index in any of the logs. */
+  readonly lastIndex: number
   /** Whether there is room for the words "log index". */
   readonly isNamed: boolean
 }
 
 /** Labels the columns with their log indexes, and marks the gaps where indexes are omitted. */
-export function LogHeader({ layout: { logX, cell }, columns, y, isNamed }: HeaderProps) {
+export function LogHeader({ layout: { logX, cell }, columns, y, lastIndex, isNamed }: HeaderProps) {
   if (columns.length === 0) return null
   return (
     <g transform={`translate(${logX} ${y})`}>
@@ -43,6 +45,11 @@ export function LogHeader({ layout: { logX, cell }, columns, y, isNamed }: Heade
           </text>
         </g>
       ))}
+      {columns.every(({ last }) => last < lastIndex) && (
+        <text class="quiet tiny" x={columns.length * cell.width - GAP / 2}>
+          …
+        </text>
+      )}
     </g>
   )
 }

@@ -5,7 +5,11 @@
 // `inspector.tsx` shows and drops one message. `client-lane.tsx` is above the rows, and
 // `footer.tsx`, with the stages of a membership change, is below them.
 
-import { chooseColumns, groupByCluster } from '../../../analysis/render/playback/raft-logs.ts'
+import {
+  chooseColumns,
+  groupByCluster,
+  hasLog,
+} from '../../../analysis/render/playback/raft-logs.ts'
 import { roundedPath } from '../layout.ts'
 import type { Size } from '../size.ts'
 import { describeFrame, findBlockedLinks, isolatedGroupsWithPreview } from '../stage-parts.tsx'
@@ -89,6 +93,7 @@ function Group({ layout, group }: { layout: RaftLayout; group: GroupLayout }) {
         layout={layout}
         columns={columns}
         y={headerY}
+        lastIndex={Math.max(...peers.filter(hasLog).map(({ lastIndex }) => lastIndex))}
         isNamed={label === null || !isPhone}
       />
       {machines.map((name) => (

@@ -12,7 +12,7 @@ import { withoutTrigger } from '../../../world/runtime/triggers.ts'
 import type { MachineView } from '../../../world/runtime/view.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
 import { findEtcdError, formatEtcdErrors } from '../etcd-errors.ts'
-import type { FailureFacts } from '../failure.ts'
+import { endSentence, type FailureFacts } from '../failure.ts'
 import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import type { Simulation } from '../simulation.ts'
 import {
@@ -141,9 +141,7 @@ function describeExits(
     const errors = new Map<string, string>()
     for (const exit of same)
       if (!errors.has(exit.machine)) errors.set(exit.machine, findReason(exit))
-    const hasRecovered = simulation
-      .members()
-      .some(({ machine, view }) => errors.has(machine) && view.leader !== '')
+    const hasRestarted = simulation.members().some(({ machine }) => errors.has(machine))
     const time = formatTimeMs(first.at)
     const when = same.length === 1 ? `at ${time}` : `${same.length} times, first at ${time}`
     return [
@@ -151,7 +149,7 @@ function describeExits(
         kind: 'system',
         name: 'exit',
         signature: `system exit ${code}`,
-        message: `${formatEtcdErrors(errors, hasRecovered ? 'exited' : 'is not running')}.`,
+        message: endSentence(formatEtcdErrors(errors, hasRestarted ? 'exited' : 'is not running')),
         expected: 'etcd to keep running',
         received: `exit code ${code}, ${when}`,
         hint: `If that is intended, assert \`exit-code: ${code}\`, ${ALLOW}`,

@@ -16,6 +16,7 @@ import {
 } from '../../../analysis/render/walk/walk.ts'
 import { addressOf } from '../../../world/runtime/config.ts'
 import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
+import { listExpectedViolations } from '../failure.ts'
 import { enableDiagnosis } from '../fixes/enable-diagnosis.ts'
 import { formatHealth } from '../fixes/health.ts'
 import type { Run } from '../run.ts'
@@ -64,6 +65,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
     summary: {
       endedAt: run.end.at,
       checks: run.checks,
+      expectedViolations: listExpectedViolations(scenario),
       expectations: run.expectations.map(({ holds }) => holds),
       violations: run.violations,
       timeline: options.explain === true ? explainFirstFailure(run) : [],

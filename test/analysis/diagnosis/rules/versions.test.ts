@@ -99,8 +99,11 @@ describe('v3 discovery', () => {
 })
 
 test.each([
-  ['3.4', 'etcd 3.4.23 adds a member only if all voting members respond'],
-  ['3.6', 'etcd 3.6.14 adds a member only if those that respond would be a majority'],
+  ['3.4', 'etcd 3.4.23 adds a member only if it counts all voting members as connected'],
+  [
+    '3.6',
+    'etcd 3.6.14 adds a member only if those that it counts as connected would be a majority',
+  ],
 ])('a rejected member add on %s names the version', (version, rule) => {
   const causes = causesOf({
     'etcd-version': version,

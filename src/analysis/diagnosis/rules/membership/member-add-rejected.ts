@@ -60,8 +60,8 @@ interface JoiningMember {
 type Advice = Pick<Finding, 'machine' | 'causeText' | 'fix' | 'fixParams'>
 
 const REQUIREMENTS = {
-  all: 'all voting members respond. Recent releases of 3.5 and later need only a majority of the enlarged cluster',
-  quorum: 'those that respond would be a majority of the enlarged cluster',
+  all: 'it counts all voting members as connected. Recent releases of 3.5 and later need only a majority of the enlarged cluster',
+  quorum: 'those that it counts as connected would be a majority of the enlarged cluster',
 } as const
 
 function removeFirst(
