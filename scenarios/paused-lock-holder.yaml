@@ -66,7 +66,9 @@ narration:
     when: { kind: machine.paused, machine: A }
   - step: 3
     text: A cannot renew its lease, so the lease expires. B acquires the lock and updates the report.
-    when: { kind: etcdctl.output, id: b1 }
+    when: { kind: lease.expired }
+    clauses:
+      - { text: B acquires the lock, when: { kind: etcdctl.output, id: b1 } }
   - step: 4
     text: A resumes in the middle of its work. By the time it learns that it has lost the lock, its write is in flight. B's update is overwritten.
     when: { kind: machine.resumed, machine: A }

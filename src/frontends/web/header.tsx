@@ -228,7 +228,7 @@ const KEYS: readonly (readonly [string, string])[] = [
 const LEGEND: readonly (readonly [string, string])[] = [
   ['off', 'powered off or booting'],
   ['running', 'running, but not a cluster member'],
-  ['candidate', 'candidate or pre-candidate (requesting votes or pre-votes)'],
+  ['candidate', 'candidate or pre-candidate'],
   ['follower', 'follower'],
   ['leader', 'leader'],
 ]

@@ -156,7 +156,7 @@ function LaneLegend({ left }: { left: number }) {
     <g class="lane-legend">
       {LINE_STYLES.map(([style, label]) => {
         const x = end
-        end += 56 + label.length * 6.8
+        end += 52 + label.length * 6.8
         return (
           <g key={style} transform={`translate(${x} 122)`}>
             {style === 'leader' ? (

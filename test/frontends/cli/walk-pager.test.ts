@@ -74,7 +74,7 @@ test('i shows the state of each machine at the current step', async () => {
   expect(screens[4]?.split('\n').slice(-5)).toMatchInlineSnapshot(`
     [
       "   m1 10.10.10.1  on, boot 1, running init, etcd, fleetd; leader in term 0, last",
-      "   m2 10.10.10.2  on, boot 1, running init, etcd, fleetd; joining in term 0, las",
+      "   m2 10.10.10.2  on, boot 1, running init, etcd, fleetd; joining, last index 0,",
       "   m3 10.10.10.3  off, boot 0, no processes",
       "-- step 4 of 7 --",
       "Enter next step  b back  j/k one line  o all lines  i machines  q quit",

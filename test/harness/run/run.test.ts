@@ -181,7 +181,7 @@ describe('a verdict', () => {
       kind: 'failed',
       reasons: [
         'The run reached its limit of 20 events before the scenario ended.',
-        'Expected { by: 9s, leader: m1 }, but the run ended first; m1 is discovering in term 0.',
+        'Expected { by: 9s, leader: m1 }, but the run ended first; m1 is discovering.',
       ],
     })
   })
