@@ -39,7 +39,7 @@ export async function journalCommand(
   const match = parseMatches(matches, options)
   const saved = loadTraceFile(file, options)
   const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, { bugs }))
-  const machine = selectMachine(scenario, options.machine, terminal)
+  const machine = selectMachine(scenario, options.machine)
   const run = saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs })
   const lines = renderRunJournal(run, {
     machine,
@@ -63,11 +63,7 @@ function formatUnknownUnits(requested: readonly string[], known: readonly string
   return `No entries for ${unknown.join(' or ')}. Units in this journal: ${units}.\n`
 }
 
-function selectMachine(
-  scenario: Scenario,
-  requested: string | undefined,
-  { name }: Terminal,
-): string {
+function selectMachine(scenario: Scenario, requested: string | undefined): string {
   const machines = scenario.machines.map((machine) => machine.name)
   const [only] = machines
   if (requested === undefined && machines.length === 1 && only !== undefined) return only
@@ -75,7 +71,7 @@ function selectMachine(
     return throwIssue({
       code: 'CLI_MACHINE_REQUIRED',
       message: `The scenario has ${machines.length} machines, so --machine is required.`,
-      hint: `Select one, as in \`${name} inspect journal ${scenario.name} --machine ${only}\`.`,
+      hint: `Select one, as in \`--machine ${only}\`.`,
     })
   }
   const hosts = scenario.discovery === null ? machines : [...machines, DISCOVERY_HOST]

@@ -97,7 +97,7 @@ test('rejects invalid arguments with a hint', async () => {
 
   expect(outcomes.map(({ code }) => code)).toEqual([2, 2, 2, 2])
   expect(outcomes.map(({ err }) => err).join('')).toMatchInlineSnapshot(`
-    "The scenario has 3 machines, so --machine is required. Select one, as in \`etcdsim inspect journal new-cluster --machine m1\`. [CLI_MACHINE_REQUIRED]
+    "The scenario has 3 machines, so --machine is required. Select one, as in \`--machine m1\`. [CLI_MACHINE_REQUIRED]
     Unknown machine "m11". Did you mean "m1"? Use one of m1, m2, m3, discovery. [CLI_UNKNOWN_MACHINE]
     Invalid journal match "_EXEC=/usr/bin/etcd". Did you mean "_EXE"? Use FIELD=VALUE, such as _EXE=/usr/bin/coreos-cloudinit. Supported fields: _EXE, _COMM, _PID, _SYSTEMD_UNIT, SYSLOG_IDENTIFIER. [CLI_BAD_MATCH]
     error: option '--since <TIME>' argument 'yesterday' is invalid. Expected a virtual time such as 7s, or a date such as "2014-08-10 00:00:07". [CLI_BAD_COMMAND]
