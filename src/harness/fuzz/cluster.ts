@@ -67,8 +67,13 @@ export interface Cluster extends Omit<FuzzPlan, 'healedAt' | 'hasAudit' | 'expec
   readonly hasShortLogs: boolean
 }
 
-/** Returns a time by which the members have elected a leader, even after several split votes. */
-export const settledAt = ({ formedAt, electionUs }: Cluster): Micros => formedAt + 20 * electionUs
+/**
+ * Returns a time by which every member serves clients, even after several split votes. A member that
+ * receives its own publish request in a snapshot serves only after it has repeated that request,
+ * which times out after 5 s plus two election timeouts.
+ */
+export const settledAt = ({ formedAt, electionUs }: Cluster): Micros =>
+  formedAt + Math.max(20 * electionUs, seconds(5) + 3 * electionUs)
 
 export const nameMachines = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, index) => `m${index + 1}`)

@@ -663,3 +663,18 @@ test('a transfer that a slow disk delays until after the next election violates 
 
   expect(runScenario(generateFuzzScenario(options, '308')).violations).toEqual([])
 })
+
+test('a fuzz run waits for a member whose publish request a snapshot has overtaken', () => {
+  const options = { etcdVersion: '3.4', allowQuorumLoss: false } as const
+
+  expect(runScenario(generateFuzzScenario(options, '52710156')).verdict.kind).toBe('passed')
+})
+
+test('recognizes a removal whose commit index a killed member had not written yet', () => {
+  const options = { etcdVersion: '3.5', allowQuorumLoss: false } as const
+
+  expect(runScenario(generateFuzzScenario(options, '52720855')).verdict).toMatchObject({
+    kind: 'expected-failure',
+    knownBugs: ['removed-before-commit-spread'],
+  })
+})

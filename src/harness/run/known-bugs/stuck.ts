@@ -152,10 +152,11 @@ function findMembersWithoutLog(run: Simulation): readonly string[] {
 }
 
 /**
- * A removal is committed, and the removed member stops. A fault has kept the commit index
- * from another member, or that member has lost it in a power failure, since the commit index is not
- * fsynced. It therefore still counts the removed member. Restarting the removed member does not help
- * if its log is longer: it refuses its vote, and as it knows of its removal, it never campaigns.
+ * A removal is committed, and the removed member stops. A fault has kept the commit index from
+ * another member, or that member has lost it when it was killed or lost power, since the WAL only
+ * buffers a new commit index. It therefore still counts the removed member. Restarting the removed
+ * member does not help if its log is longer: it refuses its vote, and as it knows of its removal, it
+ * never campaigns.
  *
  * Source: etcd-io/raft, doc.go, "Implementation notes", on removing a member from a cluster of two.
  */
@@ -172,7 +173,8 @@ function findRemovedButNeeded(run: Simulation): readonly string[] {
       const hasFault =
         own === undefined
           ? listFaults(run).some(between(0, exit.seq))
-          : recordsOf(run, 'machine.crashed', survivor).some(between(own.seq))
+          : wasKilled(run, own) ||
+            recordsOf(run, 'machine.crashed', survivor).some(between(own.seq))
       const getsNoVote =
         restarted === undefined ||
         (restarted.appliedIndex >= index && restarted.lastIndex > view.lastIndex)
