@@ -201,6 +201,10 @@ test('failing on known bugs names all of them, even if they violate the same inv
 })
 
 describe('another cause with the same symptom is not excused', () => {
+  const rejectsAfterSnapshot = defect('goraft', {
+    logMatches: (at) =>
+      CORRECT_HOOKS.goraft.logMatches(at) && (at.startIndex === 0 || at.lastIndex > at.startIndex),
+  })
   const cases: readonly [KnownBugName, string, readonly Edit[], RunOptions['bugs']?][] = [
     [
       'registered-but-never-started',
@@ -229,13 +233,22 @@ describe('another cause with the same symptom is not excused', () => {
       'stuck-snapshotting',
       'the member rejects the entries after its snapshot',
       [[/.*isolate: m3.*\n/, '']],
+      [rejectsAfterSnapshot],
+    ],
+    [
+      'stuck-snapshotting',
+      'the member has fallen behind before the fault',
       [
-        defect('goraft', {
-          logMatches: (at) =>
-            CORRECT_HOOKS.goraft.logMatches(at) &&
-            (at.startIndex === 0 || at.lastIndex > at.startIndex),
-        }),
+        ['at: 10s', 'at: 15s'],
+        ['duration: 8s', 'duration: 3s'],
       ],
+      [rejectsAfterSnapshot],
+    ],
+    [
+      'wal-without-members',
+      'the member has applied its first entries without syncing them',
+      [['raft.appended', 'member.added']],
+      [defect('member', { mustSync: () => false })],
     ],
     [
       'stuck-snapshotting',
@@ -358,6 +371,19 @@ describe('another cause with the same symptom is not excused', () => {
     ])
   })
 
+  test('txn-read-splits-members: the members differ before the transaction', () => {
+    const edit = addStep('{ at: 9.2s, kill: m3 }')
+    const run = runEdited(
+      'txn-read-splits-members',
+      [edit, ['at: 11s', 'at: 25s'], ['duration: 12s', 'duration: 26s']],
+      { bugs: ['entry-applied-twice'] },
+    )
+
+    expect([...run.trace.of(new Set(['kv.reads-skipped']))]).not.toEqual([])
+    expect(run.failures.map(({ name }) => name)).toContain('state-machine-safety')
+    expect(run.verdict.knownBugs).toBeUndefined()
+  })
+
   test('txn-read-splits-members: a compaction loses a key', () => {
     const bugs = ['compaction-drops-latest']
     const edit: Edit = ['  - { at: 11s', '  - { at: 10.5s, etcdctl: get k }\n  - { at: 11s']
@@ -477,6 +503,12 @@ describe('an invariant does not exempt the symptom of a bug without its cause', 
       /notified of progress to revision 0/,
     ],
     [
+      'progress-before-start-revision',
+      'the member has not reached the revision',
+      replacing([/^(?!.*"created")(.*"WatchResponse".*?"revision":)1/, '$12']),
+      /notified of progress to revision 2/,
+    ],
+    [
       'lock-without-lease',
       'the candidate did not wait',
       replacing([/"k\/1"/g, '"j/1"']),
@@ -516,6 +548,27 @@ describe('an invariant does not exempt the symptom of a bug without its cause', 
       ],
     ],
     [
+      'watch-restarts-after-snapshot',
+      'the watcher goes back further than where it caught up',
+      replacing([/("WatchResponse".*"modRevision":)6/, '$12']),
+      /unexpected event for k at revision 2/,
+      [
+        ['at: 10s', 'at: 8.5s'],
+        ['watch k', 'watch k --rev=2'],
+        ['put other 3', 'put k 1'],
+      ],
+    ],
+    [
+      'watch-forgets-start-revision',
+      'the watcher gets events from before the snapshot',
+      replacing(['"startRevision":2', '"startRevision":100']),
+      /unexpected event for k at revision/,
+      [
+        ['--rev=100', '--rev=2'],
+        ['put other 1', 'put k 0'],
+      ],
+    ],
+    [
       'watch-forgets-start-revision',
       'the member has received no snapshot',
       replacing(['"startRevision":0', '"startRevision":100']),
@@ -530,6 +583,12 @@ describe('an invariant does not exempt the symptom of a bug without its cause', 
       'the member has handled its step-down',
       replacing([/("raft.ready".*"leaderTerm":)\d+/, '$10']),
       /only its leader may expire it/,
+    ],
+    [
+      'transfer-before-change-applied',
+      'the campaign is not part of a transfer',
+      replacing([/CampaignTransfer/g, '']),
+      /before it had applied the membership change/,
     ],
     [
       'update-unlists-learner',

@@ -88,9 +88,12 @@ export interface Watcher {
   readonly request: Message<'WatchCreateRequest'>
   /**
    * The earliest revision from which a known upstream bug can make the watcher resend events: its
-   * start revision, or the first revision after its creation if that is earlier.
+   * start revision, the one after the events with which it last caught up, or the one after a snapshot
+   * that precedes its start revision.
    */
-  readonly earliest: number
+  earliest: number
+  /** The revision at the watcher's creation or the last snapshot, up to which it has to catch up. */
+  backlogEnd: number
   /**
    * The revision after that of the last delivered event. Initially the watcher's start revision.
    */

@@ -397,7 +397,7 @@ function loadHistory(
 
 function restore(context: Context, history: History | undefined): void {
   const { shadow } = context
-  if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv.compacted)
+  if (history !== undefined) prepareWatchersForSnapshot(context, history.model.kv)
   // Calls that arrived while the member had no model cannot be checked against the new model.
   if (shadow.history === undefined) shadow.calls.clear()
   // Keep the token revocations: tokens are held in memory, so a snapshot does not affect them.

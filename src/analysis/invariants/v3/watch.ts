@@ -114,8 +114,8 @@ function checkCreated(
   const next = isFromNow ? kv.revision + 1 : startRevision
   const isCompacted = next < kv.compacted
   const progress = { next, cursor: next, fragments: [], behindSince: undefined, skipped: undefined }
-  const earliest = Math.min(next, kv.revision + 1)
-  watchers.set(watchId, { request, earliest, isCompacted, mayRestart: false, ...progress })
+  const restart = { earliest: next, backlogEnd: kv.revision, mayRestart: false }
+  watchers.set(watchId, { request, isCompacted, ...restart, ...progress })
   return header?.revision === kv.revision
     ? undefined
     : `was created at revision ${header?.revision} instead of ${kv.revision}`
@@ -177,12 +177,14 @@ function checkProgress(
   response: Response,
   isRequested: boolean,
 ): void {
-  const { request, next, earliest, isCompacted } = watcher
+  const { request, next, isCompacted } = watcher
   const revision = response.header?.revision ?? 0
   const notified = `was notified of progress to revision ${revision}`
-  const notifiesEarly = !context.profile.ignoresProgressUnlessSynced
+  // Both upstream bugs report the member's current revision, whatever the state of the watcher.
+  const notifiesEarly =
+    !context.profile.ignoresProgressUnlessSynced && revision === context.history.model.kv.revision
   if (revision < next - 1 && !isCompacted) {
-    const startsLater = next === request.startRevision && revision >= earliest - 1
+    const startsLater = next === request.startRevision
     const knownBug = notifiesEarly && startsLater ? 'progress-before-start-revision' : undefined
     report(context, request, `${notified}, but is already at ${next - 1}`, knownBug)
   }
@@ -241,6 +243,7 @@ function checkEvents(context: Context, watcher: Watcher, response: Response): st
   if (extra !== undefined) {
     return `got a repeated or unexpected event for ${extra.key} at revision ${extra.modRevision}`
   }
+  if (first <= watcher.backlogEnd) watcher.earliest = last + 1
   watcher.next = last + 1
   watcher.cursor = last + 1
   watcher.mayRestart = false
@@ -283,10 +286,15 @@ function advanceCursor(context: Context, watcher: Watcher): KeyEvent | undefined
  * Marks the watchers that need revisions which a snapshot has compacted. Call it before the model
  * is replaced with the snapshot's model.
  */
-export function prepareWatchersForSnapshot(context: Context, compacted: number): void {
+export function prepareWatchersForSnapshot(
+  context: Context,
+  { compacted, revision }: { readonly compacted: number; readonly revision: number },
+): void {
   for (const watcher of watchersOf(context.shadow)) {
     advanceCursor(context, watcher)
     watcher.isCompacted ||= watcher.cursor < compacted
+    watcher.earliest = Math.min(watcher.earliest, revision + 1)
+    watcher.backlogEnd = revision
     watcher.mayRestart = !context.profile.resumesWatchersAfterSnapshot
   }
 }

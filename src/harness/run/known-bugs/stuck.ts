@@ -1,12 +1,12 @@
 // The known upstream bugs that keep a cluster from recovering. Each function returns the machines
 // to which the whole chain of events has happened.
 
-import type { SimTime } from '../../../base/time.ts'
+import { type SimTime, seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
-import { isDisruptive } from '../../../world/runtime/action-properties.ts'
+import { isDisruptive, isFault } from '../../../world/runtime/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
 import { isEtcd } from '../../../world/runtime/is-etcd.ts'
 import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
@@ -64,6 +64,15 @@ const machinesOf = (records: readonly TraceRecord[]): readonly string[] => [
 
 const listFaults = (run: Simulation) =>
   recordsOf(run, 'action.applied').filter(({ event }) => isDisruptive(event.action))
+
+/** Allows for the messages that are in flight or being retried when a fault starts or ends. */
+const FAULT_SLACK_US = seconds(1)
+
+const hasFaultDuring = (run: Simulation, from: SimTime, to: SimTime): boolean =>
+  listFaults(run).some(({ t, event: { action } }) => {
+    const end = t + (isFault(action) ? (action.durationUs ?? run.now) : 0)
+    return t <= to + FAULT_SLACK_US && end >= from - FAULT_SLACK_US
+  })
 
 /** Returns the event with which the etcd process that caused an event ended, if it has ended. */
 function findEnd(
@@ -126,8 +135,8 @@ function findRejectedMembers(run: Simulation): readonly string[] {
 }
 
 /**
- * A member bootstraps, and loses its unsynced writes before it has taken part in an election. It
- * restarts in term 0 without a member list, and no leader is elected afterwards.
+ * A member bootstraps, and loses its unsynced writes before it has applied its first entries, which
+ * follows their fsync. It restarts without a member list, and no leader is elected afterwards.
  *
  * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode. Not compared with a run of
  * real etcd.
@@ -140,7 +149,7 @@ function findMembersWithoutLog(run: Simulation): readonly string[] {
     return (
       crash !== undefined &&
       crash.event.disk !== 'kept' &&
-      !recordsOf(run, 'raft.voted', machine).some(between(seq, crash.seq)) &&
+      !recordsOf(run, 'member.added', machine).some(between(seq, crash.seq)) &&
       !recordsOf(run, 'raft.leader-changed', machine).some(between(seq)) &&
       view?.lastIndex === 0 &&
       !recordsOf(run, 'raft.became-leader').some(
@@ -270,16 +279,16 @@ function findMembersThatNeverJoined(run: Simulation): readonly string[] {
  */
 function findMembersStuckAfterSnapshot(run: Simulation): readonly string[] {
   const leader = recordsOf(run, 'raft.became-leader').at(-1)?.machine
-  const newest = recordsOf(run, 'raft.snapshot-taken', leader).at(-1)?.event.index ?? 0
-  const faults = [...listFaults(run), ...recordsOf(run, 'fault.healed')]
+  const snapshots = recordsOf(run, 'raft.snapshot-taken', leader)
   return run.members().flatMap(({ machine, view }) => {
     const accepted = recordsOf(run, 'raft.snapshot-awaited', machine).at(-1)
-    if (accepted === undefined || view.role !== 'snapshotting') return []
-    const isOvertaken = () =>
+    const needed = snapshots.find(({ event }) => event.index > view.lastIndex)
+    if (accepted === undefined || needed === undefined || view.role !== 'snapshotting') return []
+    // The member was already behind when the leader took that snapshot, so later faults do not count.
+    const hasCause =
+      hasFaultDuring(run, accepted.t, Math.max(accepted.t, needed.t)) ||
       wasCompactedBeforeHeartbeat(run, leader, view.lastIndex + 1, accepted.t)
-    return view.lastIndex < newest && (faults.some(between(accepted.seq)) || isOvertaken())
-      ? [machine]
-      : []
+    return hasCause ? [machine] : []
   })
 }
 
