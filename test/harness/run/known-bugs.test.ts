@@ -729,10 +729,13 @@ test('a fuzz run waits for a member whose publish request a snapshot has overtak
   expect(runScenario(generateFuzzScenario(options, '52710156')).verdict.kind).toBe('passed')
 })
 
-test('recognizes a removal whose commit index a killed member had not written yet', () => {
-  const options = { etcdVersion: '3.5', allowQuorumLoss: false } as const
+test.each([
+  ['whose commit index a killed member had not written yet', '3.5', '52720855'],
+  ['that keeps a new member from joining', '3.7', '63840850'],
+] as const)('recognizes a removal %s', (_, etcdVersion, seed) => {
+  const options = { etcdVersion, allowQuorumLoss: false }
 
-  expect(runScenario(generateFuzzScenario(options, '52720855')).verdict).toMatchObject({
+  expect(runScenario(generateFuzzScenario(options, seed)).verdict).toMatchObject({
     kind: 'expected-failure',
     knownBugs: ['removed-before-commit-spread'],
   })

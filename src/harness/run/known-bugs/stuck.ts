@@ -189,8 +189,27 @@ function findRemovedButNeeded(run: Simulation): readonly string[] {
         (restarted.appliedIndex >= index && restarted.lastIndex > view.lastIndex)
       return hasFault && view.commitIndex < index && getsNoVote
     }
-    return members.some(isUnaware) ? [peerMachine] : []
+    return members.some(isUnaware)
+      ? [peerMachine, ...findBlockedJoiners(run, peerId, exit.seq)]
+      : []
   })
+}
+
+/** Returns the machines that cannot join because a peer still lists the removed member. */
+function findBlockedJoiners(
+  run: Simulation,
+  removedId: string,
+  exitSeq: number,
+): readonly string[] {
+  const failures = recordsOf(run, 'etcd.failed').filter(
+    ({ seq, event: { error } }) =>
+      seq > exitSeq &&
+      error.includes(`&{ID:${removedId} `) &&
+      error.endsWith('member count is unequal'),
+  )
+  return machinesOf(failures).filter(
+    (machine) => recordsOf(run, 'raft.applied', machine).length === 0,
+  )
 }
 
 /**
