@@ -16,7 +16,7 @@ export function assertDefined<T>(value: T | undefined | null, message: string): 
 
 /** A bug in etcdsim itself. The CLI exits with code 3. */
 export class AssertionError extends Error {
-  /** The message without the blame. */
+  /** The message without the sentence that calls it a bug in etcdsim. */
   readonly summary: string
 
   constructor(message: string) {

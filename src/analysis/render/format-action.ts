@@ -9,7 +9,7 @@ type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 
 interface ActionFormat<I> {
   readonly format: (action: I) => string
-  /** Formats what a fault does once, at its start. Its duration and healing do not apply to that. */
+  /** Formats a fault's one-time effect, such as a lost disk. It is printed after the duration. */
   readonly formatOnset?: (action: I) => string
   /**
    * `note`: shown as a full-width row. `lane`: not shown, because the resulting events appear on

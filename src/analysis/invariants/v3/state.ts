@@ -92,7 +92,7 @@ export interface Watcher {
    * that precedes its start revision.
    */
   earliest: number
-  /** The revision at the watcher's creation or the last snapshot, up to which it has to catch up. */
+  /** The store's revision when the watcher was created, or when its member last got a snapshot. */
   backlogEnd: number
   /**
    * The revision after that of the last delivered event. Initially the watcher's start revision.

@@ -284,7 +284,7 @@ function toArrowRow(state: RowState, recorded: TraceRecord): ArrowRow | undefine
       const request = state.requests.get(event.exchange)
       state.requests.delete(event.exchange)
       if (request === undefined || event.from === machine) return undefined
-      // A watch can still be rejected after its stream has opened.
+      // Draw no "OK" for a watch, which can still be rejected after its stream has opened.
       if (getRpcLabel(request) === '' || getRpcLabel(request) === 'watch') return undefined
       if (isHiddenQuery(state, request) && (event.status < 400 || event.status === 404)) {
         return undefined

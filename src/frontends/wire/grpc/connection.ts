@@ -67,7 +67,7 @@ export class GrpcConnection extends Duplex {
   /** Bytes of the current outgoing frame that have yet to be written. */
   private frameRemainder = 0
 
-  /** @param batchesTrailers See `WireServerOptions`. */
+  /** @param batchesTrailers Whether a response waits for its trailers, to share a socket write. */
   constructor(socket: Socket, batchesTrailers: boolean) {
     super()
     this.socket = socket
