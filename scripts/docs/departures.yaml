@@ -98,6 +98,13 @@ Upgrades and storage:
     etcd: The 3.4 member stores an empty password
     simulator: Every member stores the password
     evidence: source
+  batched-database-commit:
+    when: A member is killed within 100 ms of a write, and a new cluster is made from its data
+    etcd: >-
+      Commits its database in batches, so the new cluster can lack acknowledged writes
+      ([measurements](../runbooks/recover-from-quorum-loss.md#what-can-be-lost))
+    simulator: Commits each write at once and keeps them all, so such a recovery looks safer than it is
+    evidence: measured
   large-wal-entry:
     releases: ["3.4"]
     when: A member restarts with an entry of 10 MiB or more in its WAL
@@ -323,7 +330,7 @@ Maintenance and HTTP endpoints:
     simulator: Has no such limits
     evidence: source
   database-size:
-    when: "`dbSize`, and the write at which the quota is exceeded"
+    when: "`dbSize`, the write at which the quota is exceeded, and how many members raise the alarm"
     etcd: Allocates pages, also for the copies that each commit makes
     simulator: "Estimates it from keys and values: 1.18 times the real size for 1,500 values of 100 bytes, 0.56 for 300 of 2,100 bytes, and 0.99 for 300 of 10,000 bytes. Quotas below 1 MB fill later than in etcd: `database-full` accepts nine writes, and 3.4.23 two or three, so its `compaction 11` names a future revision there"
     evidence: measured

@@ -1,6 +1,7 @@
 // Recognizes the rows of scripts/docs/departures.yaml that scenarios can reach.
 
 import { isKnownDeparture } from '../../../scripts/docs/departures.ts'
+import { ms } from '../../../src/base/time.ts'
 import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
 import type { Scenario } from '../../../src/index.ts'
 
@@ -23,6 +24,39 @@ const lacksKeys = ({ label, simulated, real }: Row): boolean =>
   /^keys on | etcdctl get /.test(label) &&
   real.split('\n').every((line) => line === '' || simulated.split('\n').includes(line))
 
+const restoresMemberDatabase = (scenario: Scenario): boolean =>
+  actionsOf(scenario).some(
+    (action) =>
+      action.kind === 'etcdctl' &&
+      /^snapshot restore .*\/member\/snap\/db/.test(action.args.join(' ')),
+  )
+
+/** Returns the keys that are put at most one batch interval before a SIGKILL or a power loss. */
+function listKeysOfLastBatch({ steps }: Scenario): readonly string[] {
+  const kills = steps.filter(({ actions }) =>
+    actions.some(
+      (one) => one.kind === 'crash' || (one.kind === 'kill' && one.signal === 'SIGKILL'),
+    ),
+  )
+  return steps
+    .filter(({ at }) => kills.some((kill) => at <= kill.at && kill.at - at <= ms(100)))
+    .flatMap(({ actions }) => actions)
+    .flatMap((one) => (one.kind === 'etcdctl' && one.args[0] === 'put' ? one.args.slice(1, 2) : []))
+}
+
+/** Returns true if the real member lists what the simulated one does, except some of these keys. */
+function lacksOnly(keys: readonly string[], row: Row): boolean {
+  const others = (listing: string) =>
+    (listing.match(/^.+\n.*$/gm) ?? [])
+      .filter((pair) => !keys.some((key) => pair.startsWith(`${key}\n`)))
+      .join('\n')
+  return lacksKeys(row) && others(row.simulated) === others(row.real)
+}
+
+/** Returns true if both sides list NOSPACE alarms and nothing else. */
+const listsSpaceAlarms = ({ simulated, real }: Row): boolean =>
+  `${simulated}\n${real}`.split('\n').every((line) => line.includes('alarm:NOSPACE'))
+
 const DEPARTURES: Readonly<Record<string, Departure>> = {
   'stop-with-pending-call': {
     isShownBy: ({ simulated, real }) =>
@@ -39,11 +73,18 @@ const DEPARTURES: Readonly<Record<string, Departure>> = {
   'force-new-cluster-after-crash': {
     isShownBy: (row, scenario) => forcesNewCluster(scenario) && lacksKeys(row),
   },
+  'batched-database-commit': {
+    isShownBy: (row, scenario) =>
+      (restoresMemberDatabase(scenario) || forcesNewCluster(scenario)) &&
+      lacksOnly(listKeysOfLastBatch(scenario), row),
+  },
   'database-size': {
     isShownBy: ({ simulated, real }) =>
       simulated.includes('database space exceeded') !== real.includes('database space exceeded'),
     // A write that only one side has accepted changes the keys and every later revision.
-    affects: ({ label }) => /^keys on | etcdctl (get|del|compaction) /.test(label),
+    // Each member raises an alarm by the size of its own database, so their number varies too.
+    affects: (row) =>
+      /^keys on | etcdctl (get|del|compaction) /.test(row.label) || listsSpaceAlarms(row),
   },
 }
 
