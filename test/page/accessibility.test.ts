@@ -6,7 +6,8 @@ import { openPage, settled, startBrowser } from './browser.ts'
 let browser: Browser
 
 beforeAll(async () => {
-  browser = await startBrowser()
+  // With partial raster, the anti-aliasing in a screenshot depends on which earlier frames were painted.
+  browser = await startBrowser(['--disable-partial-raster'])
 })
 afterAll(() => browser.close())
 

@@ -9,7 +9,7 @@ const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 export const PAGE = pathToFileURL(resolve(PACKAGE_FOLDER, 'dist/playground.html')).href
 
 /** Launches the system's Chromium with background networking disabled. */
-export async function startBrowser(): Promise<Browser> {
+export async function startBrowser(extraFlags: readonly string[] = []): Promise<Browser> {
   // Imported on demand: the benchmarks bundle this file, and Playwright's heap slows their other cases.
   const { chromium } = await import('playwright-core')
   const isRoot = process.getuid?.() === 0
@@ -23,6 +23,7 @@ export async function startBrowser(): Promise<Browser> {
       '--disable-component-update',
       '--disable-sync',
       ...(isRoot ? ['--no-sandbox'] : []),
+      ...extraFlags,
     ],
   })
 }
