@@ -53,7 +53,13 @@ test('missing keys are excused only on 3.4, after --force-new-cluster', () => {
 test('only the last batch before a SIGKILL may be missing from a restored database', () => {
   const keys = (real: string) => row('keys on m1', 'early\n1\nlate\n2', real)
   const lacksLate = keys('early\n1')
-  const others = [keys('late\n2'), keys('early\n1\nlate\n3'), keys('Error: timed out')]
+  const lacksEmptyValue = row('keys on m1', 'early\n1\nempty', 'early\n1')
+  const others = [
+    lacksEmptyValue,
+    keys('late\n2'),
+    keys('early\n1\nlate\n3'),
+    keys('Error: timed out'),
+  ]
   const remaining = (signal: 'SIGKILL' | 'SIGTERM', file: string) => {
     const recovery = scenario({
       'etcd-version': '3.5',

@@ -47,7 +47,7 @@ function listKeysOfLastBatch({ steps }: Scenario): readonly string[] {
 /** Returns true if the real member lists what the simulated one does, except some of these keys. */
 function lacksOnly(keys: readonly string[], row: Row): boolean {
   const others = (listing: string) =>
-    (listing.match(/^.+\n.*$/gm) ?? [])
+    (listing.match(/^.+(\n.*)?$/gm) ?? [])
       .filter((pair) => !keys.some((key) => pair.startsWith(`${key}\n`)))
       .join('\n')
   return lacksKeys(row) && others(row.simulated) === others(row.real)
@@ -75,8 +75,7 @@ const DEPARTURES: Readonly<Record<string, Departure>> = {
   },
   'batched-database-commit': {
     isShownBy: (row, scenario) =>
-      (restoresMemberDatabase(scenario) || forcesNewCluster(scenario)) &&
-      lacksOnly(listKeysOfLastBatch(scenario), row),
+      restoresMemberDatabase(scenario) && lacksOnly(listKeysOfLastBatch(scenario), row),
   },
   'database-size': {
     isShownBy: ({ simulated, real }) =>
