@@ -115,7 +115,7 @@ export function decideVerdict(simulation: Simulation, options: VerdictOptions = 
   }
 }
 
-/** Adds a hint to a failure that running a `fixed-seed` scenario with another seed can explain. */
+/** Adds a hint if a `fixed-seed` scenario may have failed only because it ran with another seed. */
 function withSeedHint({ scenario, seed }: Simulation, failure: FailureFacts): FailureFacts {
   if (!scenario.fixedSeed || seed === scenario.seed) return failure
   const hint = `The scenario has \`fixed-seed: true\`: it is written for seed ${scenario.seed} only.`

@@ -81,7 +81,7 @@ const DEPARTURES: Readonly<Record<string, Departure>> = {
     isShownBy: ({ simulated, real }) =>
       simulated.includes('database space exceeded') !== real.includes('database space exceeded'),
     // A write that only one side has accepted changes the keys and every later revision.
-    // Each member raises an alarm by the size of its own database, so their number varies too.
+    // Each member checks the size of its own database, so the number of alarms varies too.
     affects: (row) =>
       /^keys on | etcdctl (get|del|compaction) /.test(row.label) || listsSpaceAlarms(row),
   },

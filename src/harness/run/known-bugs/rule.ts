@@ -13,7 +13,7 @@ export interface KnownBugRule {
    * explains a cluster that does not recover only if their absence does.
    */
   readonly findVictims?: (run: Simulation) => readonly string[]
-  /** Whether the bug explains a stuck cluster only if that cluster has lost its quorum. */
+  /** If true, this bug does not excuse a stuck cluster that still has a quorum. */
   readonly needsQuorumLoss?: boolean
   /** Returns true if the bug explains this failure: this check, on these machines, at this time. */
   readonly explains?: (run: Simulation, failure: FailureFacts) => boolean
