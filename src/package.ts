@@ -7,6 +7,9 @@ import { fileURLToPath } from 'node:url'
  */
 export const PACKAGE_FOLDER: string = findPackageFolder(dirname(fileURLToPath(import.meta.url)))
 
+/** The built playground: one HTML file. */
+export const PLAYGROUND_PAGE: string = join(PACKAGE_FOLDER, 'dist', 'playground.html')
+
 /**
  * Returns the nearest folder, from `folder` upwards, that has a package.json. Its distance varies,
  * because this code runs from src/, from dist/ and from other bundles.

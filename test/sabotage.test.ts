@@ -103,17 +103,18 @@ function usesKey({ scenario: { steps = [], expect = [] } }: Subject, key: string
 }
 
 // A random sample may miss a step type or an assertion, so each of them gets a case of its own.
-test.runIf(IS_LONG_SUITE).each([...new Set([...DOCUMENTED_STEP_TYPES, ...ASSERTION_KEYS])])(
-  'a generated test with %s passes, but not once it is damaged',
-  (key) =>
-    fc.assert(
-      fc.asyncProperty(
-        GENERATED.filter((subject) => usesKey(subject, key)),
-        fc.constantFrom(...Object.values(DAMAGES)),
-        fc.gen(),
-        async (subject, damage, generate) =>
-          requireNoticed(await runCase(damage, subject, 'run', generate)),
+if (IS_LONG_SUITE)
+  test.each([...new Set([...DOCUMENTED_STEP_TYPES, ...ASSERTION_KEYS])])(
+    'a generated test with %s passes, but not once it is damaged',
+    (key) =>
+      fc.assert(
+        fc.asyncProperty(
+          GENERATED.filter((subject) => usesKey(subject, key)),
+          fc.constantFrom(...Object.values(DAMAGES)),
+          fc.gen(),
+          async (subject, damage, generate) =>
+            requireNoticed(await runCase(damage, subject, 'run', generate)),
+        ),
+        { numRuns: 1, maxSkipsPerRun: 500, unbiased: true },
       ),
-      { numRuns: 1, maxSkipsPerRun: 500, unbiased: true },
-    ),
-)
+  )

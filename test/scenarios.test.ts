@@ -52,9 +52,8 @@ describe.each(SCENARIOS)('%s', (name) => {
     await expect(`${transcript.join('\n')}\n`).toMatchFileSnapshot(`golden/${name}.txt`)
   })
 
-  test.runIf(FIRST_LESSONS.includes(name))(
-    'is short, gives no advice, ends with its takeaway and does not fix its seed',
-    () => {
+  if (FIRST_LESSONS.includes(name))
+    test('is short, gives no advice, ends with its takeaway and does not fix its seed', () => {
       const next = suggestNextCommands(run, 'etcdsim')
       const lines = renderWalkthrough(run, { width: 80, next })
 
@@ -66,12 +65,10 @@ describe.each(SCENARIOS)('%s', (name) => {
       )
       // test/property/any-seed.test.ts runs such a scenario, narration included, with many seeds.
       expect(scenario.fixedSeed).toBe(false)
-    },
-  )
+    })
 
-  test.runIf(FORKED_SCENARIOS.includes(name))(
-    'gives the same result without a listener and when forked halfway',
-    () => {
+  if (FORKED_SCENARIOS.includes(name))
+    test('gives the same result without a listener and when forked halfway', () => {
       expect(received).toBe(run.trace.length)
       const original = Simulation.start(scenario)
       const start = original.runUntil(scenario.endsAt / 2)
@@ -82,8 +79,7 @@ describe.each(SCENARIOS)('%s', (name) => {
         const end = { ...rest, events: start.events + rest.events }
         expect(comparableParts(evaluateRun(half, end))).toEqual(comparableParts(run))
       }
-    },
-  )
+    })
 
   test('survives being sent to a worker process as JSON', () => {
     expect(JSON.parse(JSON.stringify(scenario))).toEqual(scenario)

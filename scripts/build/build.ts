@@ -3,7 +3,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
-import { PACKAGE_FOLDER } from '../../src/package.ts'
+import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../src/package.ts'
 import { bundlePackage } from './bundle.ts'
 import { buildDeclarations } from './declarations.ts'
 import { buildPage } from './page.ts'
@@ -12,6 +12,6 @@ const dist = join(PACKAGE_FOLDER, 'dist')
 
 rmSync(dist, { recursive: true, force: true })
 await bundlePackage(dist)
-writeFileSync(join(dist, 'playground.html'), await buildPage())
+writeFileSync(PLAYGROUND_PAGE, await buildPage())
 writeFileSync(join(dist, 'scenario.schema.json'), JSON.stringify(scenarioJsonSchema()))
 buildDeclarations()

@@ -16,6 +16,7 @@ import { scenarioPath, serve } from './served-world.ts'
 type Command = readonly [program: string, ...args: string[]]
 
 const WORKFLOWS = join(PACKAGE_FOLDER, 'docs/examples/sweep-github-actions')
+const OWN_WORKFLOW = join(PACKAGE_FOLDER, '.github/workflows/ci.yml')
 const MANIFESTS = join(PACKAGE_FOLDER, 'docs/examples/sweep-kubernetes')
 
 const hasKubernetes = requireInput(KUBERNETES)
@@ -24,12 +25,6 @@ const hasActionlint = requireInput({
   name: 'actionlint',
   isPresent: isInstalled('actionlint'),
   hint: 'Put actionlint on the PATH, for example from conda-forge.',
-})
-
-const hasBuild = requireInput({
-  name: 'build',
-  isPresent: existsSync(join(PACKAGE_FOLDER, 'dist/playground.html')),
-  hint: 'The HTML report embeds the playground. Run `npm run build`.',
 })
 
 const createFolder = (): string => mkdtempSync(join(tmpdir(), 'sweep-'))
@@ -66,27 +61,27 @@ test.runIf(hasActionlint)(
     const [sweep, scenarios] = [join(WORKFLOWS, 'sweep.yml'), join(WORKFLOWS, 'scenarios.yml')]
     writeFileSync(broken, readFileSync(sweep, 'utf8').replace('matrix.shard', 'matrix.shart'))
 
-    expect(await run(['actionlint', sweep, scenarios])).toMatchObject({ code: 0, out: '' })
+    expect(await run(['actionlint', sweep, scenarios, OWN_WORKFLOW])).toMatchObject({
+      code: 0,
+      out: '',
+    })
     expect((await run(['actionlint', broken])).out).toContain('"shart" is not defined')
   },
 )
 
-test.runIf(hasBuild)(
-  'the pull request workflow runs scenarios and writes its reports',
-  async () => {
-    const project = createProject()
-    mkdirSync(join(project.cwd, 'etcd-scenarios'))
-    writeFileSync(join(project.cwd, 'etcd-scenarios/first.yaml'), 'cluster: 1\nduration: 5s\n')
+test('the pull request workflow runs scenarios and writes its reports', async () => {
+  const project = createProject()
+  mkdirSync(join(project.cwd, 'etcd-scenarios'))
+  writeFileSync(join(project.cwd, 'etcd-scenarios/first.yaml'), 'cluster: 1\nduration: 5s\n')
 
-    const { code, err } = await run(
-      workflowCommand('scenarios.yml', 'scenarios', 'scenarios'),
-      project,
-    )
+  const { code, err } = await run(
+    workflowCommand('scenarios.yml', 'scenarios', 'scenarios'),
+    project,
+  )
 
-    expect(code, err).toBe(0)
-    expect(existsSync(join(project.cwd, 'out/report.html'))).toBe(true)
-  },
-)
+  expect(code, err).toBe(0)
+  expect(existsSync(join(project.cwd, 'out/report.html'))).toBe(true)
+})
 
 /** Starts kube-apiserver on a simulated etcd. Returns a function that creates an object. */
 async function startApiServer() {

@@ -1,13 +1,19 @@
-import { test } from 'vitest'
+import { describe, test } from 'vitest'
 
 export const IS_LONG_SUITE = process.env.ETCDSIM_SUITE === 'long'
 
-/** Declares a slow test that only `npm run test:long` runs. For a whole file, use `*.long.test.ts`. */
-export const longTest: (
-  name: string,
-  body: () => void | Promise<void>,
-  timeoutMs?: number,
-) => void = test.runIf(IS_LONG_SUITE)
+/**
+ * Declares a slow test under `npm run test:long`. `npm test` does not list it, so that "skipped"
+ * always means a missing input. For a whole file, use `*.long.test.ts`.
+ */
+export function longTest(name: string, body: () => void | Promise<void>, timeoutMs?: number): void {
+  if (IS_LONG_SUITE) test(name, body, timeoutMs)
+}
+
+/** Declares a group of slow tests, as `longTest` declares one. */
+export function describeLong(name: string, body: () => void): void {
+  if (IS_LONG_SUITE) describe(name, body)
+}
 
 const SAMPLE_INTERVAL = 8
 

@@ -3,10 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { toPortablePath } from '../../src/platform.ts'
 
-/** Global setup: points `tmpdir()` at a new directory and removes it after all tests. */
+/**
+ * Global setup: points `tmpdir()` at a new directory and removes it after all tests. Its name has a
+ * space, to expose paths that lack quoting.
+ */
 export default function setup(): () => void {
   // The path has a symbolic link on macOS, and may have a short name such as RUNNER~1 on Windows.
-  const folder = realpathSync.native(mkdtempSync(join(tmpdir(), 'etcdsim-tests-')))
+  const folder = realpathSync.native(mkdtempSync(join(tmpdir(), 'etcdsim tests-')))
   // Workers inherit the environment. With `node:path/posix`, they get paths as the CLI prints them.
   process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = toPortablePath(folder)
   return () => rmSync(folder, { recursive: true, force: true })

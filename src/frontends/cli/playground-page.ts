@@ -1,13 +1,14 @@
 // Puts scenarios, traces and reports into the built playground, for `etcdsim playground` and the
 // HTML reporter.
 
-import { readFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { decodeDocument } from '../../harness/scenario/companion-files.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
 import { IncludedFiles, readDocument } from '../../load-scenario.ts'
-import { PACKAGE_FOLDER } from '../../package.ts'
+import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../package.ts'
 import { SCENARIO_FILE } from '../web/documents.ts'
 import {
   type CustomScenario,
@@ -17,22 +18,34 @@ import {
 } from '../web/embedded.ts'
 import { resolveScenarioFile } from './scenario-files.ts'
 
+/** Builds the page if it is missing or outdated. A checkout has this script; the package does not. */
+const UPDATE_SCRIPT = join(PACKAGE_FOLDER, 'scripts', 'build', 'update-page.ts')
+
+/** Returns false if the build failed. The script prints its own progress and errors. */
+function updatePage(): boolean {
+  if (!existsSync(UPDATE_SCRIPT)) return true
+  const { status } = spawnSync(process.execPath, ['--import', 'tsx', UPDATE_SCRIPT], {
+    cwd: PACKAGE_FOLDER,
+    stdio: ['ignore', 'ignore', 'inherit'],
+  })
+  return status === 0
+}
+
 /**
  * Reads the built page. A page that is to be saved has no link to the guide, because the link is
  * relative.
  * @throws {SimError} CLI_PLAYGROUND_NOT_BUILT.
  */
 export function readPage(use: 'serve' | 'save'): string {
-  try {
-    const page = readFileSync(join(PACKAGE_FOLDER, 'dist', 'playground.html'), 'utf8')
-    return use === 'serve' ? page : page.replace(HELP_LINK, '')
-  } catch {
-    return throwIssue({
+  if (!updatePage() || !existsSync(PLAYGROUND_PAGE)) {
+    throwIssue({
       code: 'CLI_PLAYGROUND_NOT_BUILT',
-      message: 'The playground has not been built.',
-      hint: 'Run `npm run build` first.',
+      message: 'The playground is missing or could not be built.',
+      hint: 'In a checkout, run `npm ci` and `npm run build`. Otherwise reinstall etcdsim.',
     })
   }
+  const page = readFileSync(PLAYGROUND_PAGE, 'utf8')
+  return use === 'serve' ? page : page.replace(HELP_LINK, '')
 }
 
 /**

@@ -28,14 +28,17 @@ export function loadTraceFile(
       hint: 'Remove --seed, --bug and --module, or pass the scenario instead.',
     })
   }
-  return parseSavedRun(readTraceText(path), path)
+  return parseSavedRun(readNdjsonFile(path), path)
 }
 
 const isTraceFile = (path: string): boolean =>
   /\.ndjson(\.gz)?$/.test(path) && pathKind(path) === 'file'
 
-/** @throws {SimError} FILE_UNREADABLE. */
-export function readTraceText(path: string): string {
+/**
+ * Reads a trace or a resume file, which may be gzipped.
+ * @throws {SimError} FILE_UNREADABLE.
+ */
+export function readNdjsonFile(path: string): string {
   try {
     const bytes = readFileSync(path)
     return (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('utf8')
@@ -44,7 +47,7 @@ export function readTraceText(path: string): string {
       code: 'FILE_UNREADABLE',
       file: path,
       message: `The file cannot be read: ${errorMessage(thrown)}.`,
-      hint: 'Check its permissions, or download or regenerate the trace again.',
+      hint: 'Check its permissions, or download or generate it again.',
     })
   }
 }

@@ -1,6 +1,16 @@
-import { appendFileSync, existsSync, lstatSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
-import { errorMessage, throwIssue } from '../../base/errors.ts'
+import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
 import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
 
 export interface OutputFile {
@@ -15,6 +25,32 @@ export interface OutputFile {
  */
 export function writeOutputFile({ path, example }: OutputFile, text: string | Uint8Array): void {
   writeOrThrow({ path, example }, () => writeFileSync(path, text))
+}
+
+/** @throws {SimError} CLI_CANNOT_WRITE. */
+export function appendToFile(file: OutputFile, text: string): void {
+  writeOrThrow(file, () => appendFileSync(file.path, text))
+}
+
+/**
+ * Writes a temporary file and renames it, so that a full disk or an interrupt neither leaves a
+ * truncated file nor destroys the previous content. Follows a symbolic link.
+ * @throws {SimError} CLI_CANNOT_WRITE.
+ */
+export function writeAtomically(file: OutputFile, blocks: Iterable<string>): void {
+  writeOrThrow(file, () => {
+    const previous = statSync(file.path, { throwIfNoEntry: false })
+    const path = previous === undefined ? file.path : realpathSync(file.path)
+    if (previous?.isFile() === false) throw new Error('not a regular file')
+    const partial = `${path}.partial`
+    try {
+      writeFileSync(partial, '', { mode: previous?.mode })
+      for (const block of blocks) appendFileSync(partial, block)
+      renameSync(partial, path)
+    } finally {
+      rmSync(partial, { force: true })
+    }
+  })
 }
 
 /** Like `writeOutputFile`, and creates the file's directory if necessary. */
@@ -59,14 +95,24 @@ export function createOutputDirectory(directory: OutputFile): void {
   writeOrThrow(directory, () => mkdirSync(directory.path, { recursive: true }))
 }
 
-function writeOrThrow({ path, example }: OutputFile, write: () => void): void {
+const NO_SPACE_CODES = ['ENOSPC', 'EDQUOT', 'EFBIG']
+
+/**
+ * Runs file operations, and reports their failure as invalid input.
+ * @throws {SimError} CLI_CANNOT_WRITE.
+ */
+export function writeOrThrow<T>({ path, example }: OutputFile, write: () => T): T {
   try {
-    write()
+    return write()
   } catch (thrown) {
-    throwIssue({
+    if (thrown instanceof SimError) throw thrown
+    const isFull = NO_SPACE_CODES.includes((thrown as NodeJS.ErrnoException).code ?? '')
+    return throwIssue({
       code: 'CLI_CANNOT_WRITE',
       message: `Cannot write "${path}": ${errorMessage(thrown)}.`,
-      hint: `Use a path in an existing directory, such as \`${example}\`.`,
+      hint: isFull
+        ? 'Free some space, or write to another disk.'
+        : `Use a writable path in an existing directory, such as \`${example}\`.`,
     })
   }
 }

@@ -64,7 +64,7 @@ function parseRow(state: ReaderState, row: string, line: number): Fields | undef
  *
  * @throws {SimError} TRACE_OTHER_SCHEMA.
  */
-export function validateTraceSchema(schema: number, file: string): void {
+function validateTraceSchema(schema: number, file: string): void {
   if (schema === TRACE_SCHEMA) return
   throwIssue({
     code: 'TRACE_OTHER_SCHEMA',

@@ -100,14 +100,12 @@ describe.each(['discovery-v2', 'discovery-v3'] as const)('%s', (bootstrap) => {
     }
 
   // The client of v2 discovery notices this mistake by itself.
-  test.runIf(bootstrap === 'discovery-v3')(
-    'reports a member list that is longer than the size',
-    () => {
+  if (bootstrap === 'discovery-v3')
+    test('reports a member list that is longer than the size', () => {
       expect(listViolations(onlyLast(0)).join()).toMatch(
         /m3 bootstrapped with 3 members instead of 2/,
       )
-    },
-  )
+    })
 
   test('reports a machine that registered too late', () => {
     expect(listViolations(onlyLast(1)).join()).toMatch(/m3 .* not among the first 2 registrations/)

@@ -148,5 +148,5 @@ test('--cast reports an unwritable path', async () => {
   const { code, err } = await etcdsim('walk', 'new-cluster', '--cast', '/nowhere/a.cast')
 
   expect(code).toBe(2)
-  expect(err).toContain('Use a path in an existing directory')
+  expect(err).toContain('Use a writable path in an existing directory')
 })

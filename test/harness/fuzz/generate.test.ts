@@ -55,26 +55,30 @@ longTest('some runs raise the cluster version while clients and faults are activ
   expect(upgrades.some(raisesVersion)).toBe(true)
 })
 
-test.runIf(IS_LONG_SUITE).each([
-  ['every request is answered in time', 'client.failed'],
-  ['leadership is transferred', 'raft.became-leader, machine'],
-  ['a member moves and another is removed', 'id: update'],
-])('a run without faults expects that %s, and fails with a slow network', (_, expected) => {
-  let seed = 1
-  while (!fuzz(seed, '3.4', 'no-faults').expect.some(({ text }) => text.includes(expected)))
-    seed += 1
-  const scenario = fuzz(seed, '3.4', 'no-faults')
-  const at = scenario.steps.find(({ actions }) => actions[0]?.kind === 'workload')?.at ?? 0
-  const delay = { kind: 'delay', from: '*', to: '*', byUs: ms(6000) } as const
-  const slowed = runScenario({ ...scenario, steps: [...scenario.steps, { at, actions: [delay] }] })
+if (IS_LONG_SUITE)
+  test.each([
+    ['every request is answered in time', 'client.failed'],
+    ['leadership is transferred', 'raft.became-leader, machine'],
+    ['a member moves and another is removed', 'id: update'],
+  ])('a run without faults expects that %s, and fails with a slow network', (_, expected) => {
+    let seed = 1
+    while (!fuzz(seed, '3.4', 'no-faults').expect.some(({ text }) => text.includes(expected)))
+      seed += 1
+    const scenario = fuzz(seed, '3.4', 'no-faults')
+    const at = scenario.steps.find(({ actions }) => actions[0]?.kind === 'workload')?.at ?? 0
+    const delay = { kind: 'delay', from: '*', to: '*', byUs: ms(6000) } as const
+    const slowed = runScenario({
+      ...scenario,
+      steps: [...scenario.steps, { at, actions: [delay] }],
+    })
 
-  expect(runScenario(scenario).verdict).toMatchObject({ kind: 'passed' })
-  expect(
-    slowed.expectations.filter(
-      ({ holds, expectation }) => !holds && expectation.text.includes(expected),
-    ),
-  ).toHaveLength(1)
-})
+    expect(runScenario(scenario).verdict).toMatchObject({ kind: 'passed' })
+    expect(
+      slowed.expectations.filter(
+        ({ holds, expectation }) => !holds && expectation.text.includes(expected),
+      ),
+    ).toHaveLength(1)
+  })
 
 test('generates only the selected kinds of run, and rejects one that the version lacks', () => {
   const kinds = Array.from({ length: 20 }, (_, seed) => {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../../base/errors.ts'
 import { compareStrings } from '../../../base/sorted.ts'
@@ -24,7 +24,9 @@ import {
   parseResumeFile,
   type ResumeContent,
   type RunRecord,
+  requireCompleteLines,
 } from '../run/resume-file.ts'
+import { readNdjsonFile } from '../saved-trace.ts'
 import { formatSeedList, includesSeed } from '../seed-range.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
@@ -47,7 +49,7 @@ export function mergeReportsCommand(
   { allowIncomplete = false, reporter: reporters = [] }: MergeReportsOptions,
   terminal: Terminal,
 ): ExitCode {
-  const parts = paths.flatMap(readResumeFiles)
+  const parts = paths.flatMap((path) => readResumeFiles(path, allowIncomplete))
   if (parts.length === 0) throwNoResults(paths)
   const jobs = mergeJobs(parts)
   const all = [...new Set(jobs.flatMap(({ runs }) => runs))].sort(byFileAndSeed)
@@ -91,9 +93,13 @@ export function mergeReportsCommand(
  * Reads the resume files at a path. In a directory, other NDJSON files such as traces are skipped.
  * A file that is named directly must contain a plan.
  */
-function readResumeFiles(path: string): readonly ResumeContent[] {
+function readResumeFiles(path: string, allowIncomplete: boolean): readonly ResumeContent[] {
   const parts = findResultFiles(path)
-    .map((file) => parseResumeFile(readFileSync(file, 'utf8')))
+    .map((file) => {
+      const text = readNdjsonFile(file)
+      if (!allowIncomplete) requireCompleteLines(text, file)
+      return parseResumeFile(text)
+    })
     .filter(({ plans }) => plans.length > 0)
   return parts.length > 0 || pathKind(path) === 'directory' ? parts : throwNoResults([path])
 }

@@ -10,7 +10,7 @@ import { listen } from '../../gateway/listeners.ts'
 import { isGeneratedScenario, scenarioNameOf } from '../../web/documents.ts'
 import { type CustomScenario, GUIDE_PATH } from '../../web/embedded.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
-import { loadTraceFile, type RunOverrides, readTraceText } from '../saved-trace.ts'
+import { loadTraceFile, type RunOverrides, readNdjsonFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
 
@@ -95,7 +95,7 @@ function readArgument(name: string, overrides: RunOverrides): CustomScenario | u
     title,
     file: name,
     edits: {},
-    trace: readTraceText(name),
+    trace: readNdjsonFile(name),
   }
 }
 

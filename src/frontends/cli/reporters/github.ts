@@ -1,7 +1,7 @@
-import { appendFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { escapeOutput } from '../../../base/text/escape.ts'
 import { toPortablePath } from '../../../platform.ts'
+import { appendToFile } from '../write-file.ts'
 import { type FailedLine, FailedLines, formatFailingSeeds } from './failed-lines.ts'
 import { formatTotals, prettyReporter } from './pretty.ts'
 import type { JobInfo, Reporter, ReportOutput } from './reporter.ts'
@@ -36,8 +36,8 @@ export function githubReporter(output: ReportOutput, job: JobInfo): Reporter {
       pretty.end(end)
       const summaryFile = env.GITHUB_STEP_SUMMARY
       if (summaryFile === undefined || summaryFile === '') return
-      appendFileSync(
-        summaryFile,
+      appendToFile(
+        { path: summaryFile, example: 'GITHUB_STEP_SUMMARY=summary.md' },
         renderJobSummary({ job, end, count, checked: checks.totals, lines: failed.interleaved() }),
       )
     },

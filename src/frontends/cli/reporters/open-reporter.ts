@@ -1,8 +1,7 @@
-import { appendFileSync } from 'node:fs'
 import { throwIssue } from '../../../base/errors.ts'
 import { escapeOutput } from '../../../base/text/escape.ts'
 import type { Terminal } from '../terminal.ts'
-import { writeWithDirectory } from '../write-file.ts'
+import { appendToFile, writeWithDirectory } from '../write-file.ts'
 import { githubReporter } from './github.ts'
 import { htmlReporter } from './html.ts'
 import { jsonReporter, ndjsonReporter } from './json.ts'
@@ -60,9 +59,10 @@ function createOutput(file: string | undefined, name: string, terminal: Terminal
     const canRedraw = terminal.isErrTerminal && env.TERM !== 'dumb'
     return { ...common, out, outRaw, progress: canRedraw ? status : undefined }
   }
+  const report = { path: file, example: `--reporter ${name}=out/report` }
   // Create the file now, so that an unwritable path fails before the runs start.
-  writeWithDirectory({ path: file, example: `--reporter ${name}=out/report` }, '')
-  const append = (text: string): void => appendFileSync(file, text)
+  writeWithDirectory(report, '')
+  const append = (text: string): void => appendToFile(report, text)
   return {
     ...common,
     out: (text) => append(escapeOutput(text)),

@@ -1,14 +1,13 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
 import { throwIssue } from '../../../base/errors.ts'
-import { parseJsonObject } from '../../../base/json.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { quotePath } from '../../../platform.ts'
-import { serializeRecord, type TraceHeader } from '../../../world/trace/ndjson.ts'
-import { validateTraceSchema } from '../../../world/trace/ndjson-reader.ts'
+import { serializeRecord, type TraceFile } from '../../../world/trace/ndjson.ts'
+import { readTrace } from '../../../world/trace/ndjson-reader.ts'
 import type { BaselineComparison } from '../reporters/run-report.ts'
+import { readNdjsonFile } from '../saved-trace.ts'
 import { toFileName } from './trace-folder.ts'
 
 /** A directory of traces, optionally gzipped, that an earlier version wrote with `--trace`. */
@@ -16,16 +15,14 @@ export class BaselineTraces {
   private readonly folder: string
   private readonly names: ReadonlySet<string>
 
-  /** @throws {SimError} CLI_NO_TRACES if the directory contains no traces, or TRACE_OTHER_SCHEMA. */
+  /** @throws {SimError} CLI_NO_TRACES if the directory contains no traces, and the codes of `readTrace`. */
   constructor(folder: string) {
     this.folder = folder
     this.names = new Set(listTraces(folder))
     const [first] = this.names
     if (first !== undefined) {
-      // One run writes the whole directory, so one file shows the schema.
-      const path = join(folder, first)
-      const { schema } = parseHeader(readLines(path))
-      if (schema !== undefined) validateTraceSchema(schema, path)
+      // Reject a directory of another trace schema before any run starts.
+      this.read(first)
       return
     }
     throwIssue({
@@ -40,9 +37,9 @@ export class BaselineTraces {
     const name = `${toFileName(run.scenario, run.seed)}.ndjson`
     const found = [name, `${name}.gz`].find((candidate) => this.names.has(candidate))
     if (found === undefined) return { kind: 'missing', version: '' }
-    const lines = readLines(join(this.folder, found))
-    const { version = 'unknown' } = parseHeader(lines)
-    const baseline = lines.slice(1, -1)
+    const { header, events } = this.read(found)
+    const { version } = header
+    const baseline = events.map(serializeRecord)
     let index = 0
     for (const record of run.trace) {
       const actualLine = serializeRecord(record)
@@ -59,6 +56,11 @@ export class BaselineTraces {
     if (rest === undefined) return { kind: 'same', version }
     return { kind: 'changed', version, message: formatDifference(undefined, rest, version) }
   }
+
+  private read(name: string): TraceFile {
+    const path = join(this.folder, name)
+    return readTrace(readNdjsonFile(path), path)
+  }
 }
 
 function listTraces(folder: string): readonly string[] {
@@ -67,19 +69,6 @@ function listTraces(folder: string): readonly string[] {
   } catch {
     return []
   }
-}
-
-function readLines(path: string): readonly string[] {
-  const bytes = readFileSync(path)
-  return (path.endsWith('.gz') ? gunzipSync(bytes) : bytes)
-    .toString('utf8')
-    .trimEnd()
-    .split(/\r?\n/)
-}
-
-/** Returns no fields for a file that does not start with a JSON object. */
-function parseHeader([header = '']: readonly string[]): Partial<TraceHeader> {
-  return parseJsonObject(header) ?? {}
 }
 
 function formatDifference(

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto'
 import { appendFileSync, mkdirSync, readFileSync, truncateSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { errorMessage, SimError, throwIssue } from '../../../base/errors.ts'
+import { throwIssue } from '../../../base/errors.ts'
 import { parseJsonObject } from '../../../base/json.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { packageVersion } from '../../../package.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import type { SeedRange } from '../seed-range.ts'
+import { appendToFile, writeOrThrow } from '../write-file.ts'
 import type { ExtensionOptions } from './extensions.ts'
 import type { FaultSettings } from './fault-runs.ts'
 import type { Batch, PlannedRun, RunPlan, Shard } from './plan.ts'
@@ -100,7 +101,7 @@ export class ResumeFile {
   }
 
   private append(record: PlanRecord | RunRecord): void {
-    appendFileSync(this.path, `${JSON.stringify(record)}\n`)
+    appendToFile({ path: this.path, example: EXAMPLE }, `${JSON.stringify(record)}\n`)
   }
 
   private toPlannedBatch({ scenario, seeds, faults }: Batch): PlannedBatch {
@@ -148,27 +149,37 @@ const runKey = (input: string, { seed, fault = 0 }: Pick<RunReport, 'seed' | 'fa
 
 /** Creates the file if necessary, drops a partial last line, and returns the complete lines. */
 function openForAppend(path: string): string {
-  try {
+  return writeOrThrow({ path, example: EXAMPLE }, () => {
     mkdirSync(dirname(path), { recursive: true })
     appendFileSync(path, '')
     const bytes = readFileSync(path)
-    const start = bytes.toString('utf8', 0, PLAN_PREFIX.length)
-    if (!PLAN_PREFIX.startsWith(start)) throwNotAResumeFile(path)
+    if (!isResumeFile(bytes.toString('utf8', 0, PLAN_PREFIX.length))) throwNotAResumeFile(path)
     const end = bytes.lastIndexOf('\n') + 1
     if (end < bytes.length) truncateSync(path, end)
     return bytes.toString('utf8', 0, end)
-  } catch (thrown) {
-    if (thrown instanceof SimError) throw thrown
-    return throwIssue({
-      code: 'CLI_CANNOT_WRITE',
-      message: `Cannot write "${path}": ${errorMessage(thrown)}.`,
-      hint: 'Use a writable path, such as `--resume out/part-1.ndjson`.',
-    })
-  }
+  })
 }
+
+const EXAMPLE = '--resume out/part-1.ndjson'
 
 /** Every resume file starts with a `PlanRecord`. */
 const PLAN_PREFIX = '{"job":"'
+
+/** Returns true if the text starts as a resume file does, even if it ends within the first line. */
+const isResumeFile = (text: string): boolean =>
+  PLAN_PREFIX.startsWith(text.slice(0, PLAN_PREFIX.length))
+
+/** @throws {SimError} CLI_TRUNCATED_RESULTS if the text is a resume file that ends within a line. */
+export function requireCompleteLines(text: string, file: string): void {
+  if (text === '' || text.endsWith('\n') || !isResumeFile(text)) return
+  throwIssue({
+    code: 'CLI_TRUNCATED_RESULTS',
+    file,
+    line: text.split('\n').length,
+    message: 'The file ends in the middle of a line.',
+    hint: 'Copy it again, repeat the command that wrote it with the same --resume file, or pass --allow-incomplete.',
+  })
+}
 
 function throwNotAResumeFile(path: string): never {
   return throwIssue({

@@ -1,10 +1,11 @@
-import { closeSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { errorMessage, throwIssue } from '../../../base/errors.ts'
 import type { Run } from '../../../harness/run/run.ts'
 import { serializeTrace } from '../../../harness/run/view/trace.ts'
 import { packageVersion } from '../../../package.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
+import { createOutputDirectory, writeAtomically } from '../write-file.ts'
+
+const EXAMPLE = '--trace traces'
 
 /** Seeds are truncated to this length in file names. */
 const MAX_SEED_LENGTH = 64
@@ -19,46 +20,17 @@ export class TraceFolder {
   private readonly version = packageVersion()
   private readonly usedNames = new Set<string>()
 
-  /** @throws {SimError} CLI_BAD_FOLDER if the directory cannot be created. */
+  /** @throws {SimError} CLI_CANNOT_WRITE if the directory cannot be created. */
   constructor(folder: string) {
     this.folder = folder
-    try {
-      mkdirSync(folder, { recursive: true })
-    } catch (thrown) {
-      throwIssue({
-        code: 'CLI_BAD_FOLDER',
-        message: `Cannot create the directory "${folder}": ${errorMessage(thrown)}.`,
-        hint: 'Use a writable directory, such as `--trace traces`.',
-      })
-    }
+    createOutputDirectory({ path: folder, example: EXAMPLE })
   }
 
-  /**
-   * Writes the trace of a run to a temporary file and renames it, so that an interrupt never leaves
-   * a truncated trace.
-   * @throws {SimError} CLI_CANNOT_WRITE.
-   */
+  /** @throws {SimError} CLI_CANNOT_WRITE. */
   write(run: Run): void {
     const path = join(this.folder, `${this.reserveName(run)}.ndjson`)
-    const partial = `${path}.partial`
-    try {
-      const file = openSync(partial, 'w')
-      try {
-        for (const block of joinIntoBlocks(serializeTrace(run, { version: this.version }))) {
-          writeSync(file, block)
-        }
-      } finally {
-        closeSync(file)
-      }
-      renameSync(partial, path)
-    } catch (thrown) {
-      rmSync(partial, { force: true })
-      throwIssue({
-        code: 'CLI_CANNOT_WRITE',
-        message: `Cannot write the trace "${path}": ${errorMessage(thrown)}.`,
-        hint: 'Use another directory, such as `--trace traces`.',
-      })
-    }
+    const lines = serializeTrace(run, { version: this.version })
+    writeAtomically({ path, example: EXAMPLE }, joinIntoBlocks(lines))
   }
 
   /**

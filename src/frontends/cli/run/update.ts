@@ -7,7 +7,7 @@ import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { pathKind } from '../path-kind.ts'
 import type { Terminal } from '../terminal.ts'
-import { writeOutputFile } from '../write-file.ts'
+import { writeAtomically } from '../write-file.ts'
 
 /**
  * Implements `--update`: replaces the values of failed expectations with the actual ones, and lists
@@ -34,7 +34,7 @@ export function updateExpectations(
     )
     for (const note of notes) err(`${file}:${note}\n`)
     if (count === 0) continue
-    writeOutputFile({ path: file, example: '--update' }, updated)
+    writeAtomically({ path: file, example: '--update' }, [updated])
     err(`${file}: ${formatCount(count, 'value')} updated\n`)
   }
 }

@@ -384,9 +384,8 @@ describe.each(V3_VERSIONS)('etcd %s', (version) => {
   })
 
   // 3.4 panics with these flags.
-  test.skipIf(version === '3.4')(
-    'a lease checkpoint survives a restart without the persist flag from 3.6 on (source)',
-    () => {
+  if (version !== '3.4')
+    test('a lease checkpoint survives a restart without the persist flag from 3.6 on (source)', () => {
       const isGate = version >= '3.6'
       const run = runSteps(
         version,
@@ -401,8 +400,7 @@ describe.each(V3_VERSIONS)('etcd %s', (version) => {
       const remaining = Number(/remaining\((\d+)/.exec(run.outputOf('ttl'))?.[1])
       expect(remaining).toBeGreaterThan(50)
       expect(remaining < 75).toBe(isGate)
-    },
-  )
+    })
 
   test('the CORRUPT alarm names the differing member from 3.6 on (source)', () => {
     const run = runSteps(

@@ -1,22 +1,11 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { get, type IncomingMessage } from 'node:http'
 import { dirname, join } from 'node:path/posix'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { pathToFileURL } from 'node:url'
+import { expect, test } from 'vitest'
 import { type EmbeddedContent, HELP_LINK } from '../../../../src/frontends/web/embedded.ts'
+import { PLAYGROUND_PAGE } from '../../../../src/package.ts'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from '../run-cli.ts'
-
-const PAGE = 'dist/playground.html'
-const hadPage = existsSync(PAGE)
-
-// A stub page is enough here. The real page is tested in a browser.
-beforeAll(() => {
-  if (hadPage) return
-  mkdirSync('dist', { recursive: true })
-  writeFileSync(PAGE, '<!doctype html><body><p>etcdsim</p>')
-})
-afterAll(() => {
-  if (!hadPage) rmSync(PAGE)
-})
 
 /** Serves the playground until the page has been fetched. Returns the page, its URL and its guide. */
 async function fetchPlayground(...args: readonly string[]) {
@@ -43,7 +32,7 @@ test('serves the built page at a URL that selects the scenario', async () => {
 
   expect(code).toBe(0)
   expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#p=1&s=split-brain&seed=7$/)
-  expect(html).toBe(readFileSync(PAGE).toString('utf8'))
+  expect(html).toBe(readFileSync(PLAYGROUND_PAGE).toString('utf8'))
   expect(guide).toMatch(/^# The playground/)
 })
 
@@ -81,7 +70,7 @@ test('--save writes the page with a custom scenario', async () => {
     page,
   )
 
-  expect([code, out]).toEqual([0, `file://${page}#p=1&s=lonely\n`])
+  expect([code, out]).toEqual([0, `${pathToFileURL(page)}#p=1&s=lonely\n`])
   expect(readFileSync(page, 'utf8')).toContain('"title":"One machine"')
 })
 

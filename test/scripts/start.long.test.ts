@@ -11,9 +11,8 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { PACKAGE_FOLDER } from '../../src/package.ts'
-import { longTest } from '../support/long-suite.ts'
 
 /** Creates a checkout whose CLI prints a constant from another source file, and its first argument. */
 function createCheckout(): string {
@@ -36,7 +35,7 @@ function createCheckout(): string {
 const start = (root: string) =>
   spawnSync(process.execPath, [join(root, 'scripts/start.js'), 'argument'], { encoding: 'utf8' })
 
-longTest('npm start reuses its bundle, but never after an edit', () => {
+test('npm start reuses its bundle, but never after an edit', () => {
   const root = createCheckout()
   // Every version has the same size and modification time.
   const startWith = (value: string) => {
@@ -54,7 +53,7 @@ longTest('npm start reuses its bundle, but never after an edit', () => {
   ])
 })
 
-longTest('npm start rebuilds a bundle in which a file is empty or missing', () => {
+test('npm start rebuilds a bundle in which a file is empty or missing', () => {
   const root = createCheckout()
   start(root)
   const [bundle = ''] = readdirSync(join(root, '.start'))
@@ -66,7 +65,7 @@ longTest('npm start rebuilds a bundle in which a file is empty or missing', () =
   expect(start(root)).toMatchObject({ status: 0, stdout: '1 argument\n' })
 })
 
-longTest('npm start reports a syntax error without a stack trace', () => {
+test('npm start reports a syntax error without a stack trace', () => {
   const root = createCheckout()
   writeFileSync(join(root, 'src/n.ts'), 'export const n = ?')
   const { stderr } = start(root)
@@ -75,9 +74,30 @@ longTest('npm start reports a syntax error without a stack trace', () => {
   expect(stderr).not.toMatch(/^\s+at /m)
 })
 
-longTest('npm start names an alternative if it cannot write its bundle', () => {
+test('npm start names an alternative if it cannot write its bundle', () => {
   const root = createCheckout()
   writeFileSync(join(root, '.start'), '')
 
   expect(start(root)).toMatchObject({ status: 1, stderr: expect.stringContaining('npx tsx') })
+})
+
+test('every command that npm start suggests works in a checkout that was never built', () => {
+  const root = createCheckout()
+  for (const folder of ['src', 'scenarios', 'scripts/build']) {
+    cpSync(join(PACKAGE_FOLDER, folder), join(root, folder), { recursive: true })
+  }
+  const run = (args: readonly string[]) =>
+    spawnSync(process.execPath, ['scripts/start.js', ...args], { cwd: root, encoding: 'utf8' })
+  const [, suggestions = ''] = run([]).stdout.split('try next')
+  const commands = suggestions.match(/(walk|playground) .*/g) ?? []
+  // `--save` makes the playground exit instead of serving its page.
+  const save = ['--save', 'page.html']
+
+  expect(commands).toHaveLength(3)
+  for (const args of commands.map((command) => command.split(' '))) {
+    expect(run(args[0] === 'playground' ? [...args, ...save] : args).status).toBe(0)
+  }
+  expect(run(['playground', ...save]).stderr).toBe('')
+  writeFileSync(join(root, 'src/n.ts'), '')
+  expect(run(['playground', ...save]).stderr).toBe('Building the playground...\n')
 })

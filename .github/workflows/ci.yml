@@ -1,0 +1,69 @@
+name: CI
+on:
+  pull_request:
+  push:
+    branches: [main]
+  schedule:
+    - cron: "17 3 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+env:
+  # The commit of etcd-io/raft whose test data the conformance tests use; see docs/CONTRIBUTING.md.
+  RAFT_COMMIT: cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2
+
+jobs:
+  gate:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with: { path: etcdsim }
+      - uses: actions/checkout@v5
+        with: { repository: etcd-io/raft, ref: "${{ env.RAFT_COMMIT }}", path: raft }
+      - uses: actions/setup-node@v5
+        with: { node-version: 20 }
+      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run gate
+
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, node: "22" }
+          - { os: ubuntu-latest, node: "24" }
+          - { os: ubuntu-latest, node: latest }
+          - { os: macos-latest, node: "24" }
+          - { os: windows-latest, node: "24" }
+    runs-on: ${{ matrix.os }}
+    # The tests have never run on macOS or Windows. Remove this line once they pass there.
+    continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: "${{ matrix.node }}", cache: npm }
+      - run: npm ci
+      - run: npm start
+      - run: npm test
+
+  nightly:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    # The second stage installs packages of Debian 12, and runs real etcd in network namespaces.
+    container: { image: "node:20-bookworm", options: --privileged --init }
+    timeout-minutes: 120
+    env:
+      ETCDSIM_PROPERTY_SEED: random
+      ETCDSIM_PROPERTY_SCALE: 1
+    steps:
+      - uses: actions/checkout@v5
+        with: { path: etcdsim }
+      - uses: actions/checkout@v5
+        with: { repository: etcd-io/raft, ref: "${{ env.RAFT_COMMIT }}", path: raft }
+      - uses: mamba-org/setup-micromamba@v2
+        with: { init-shell: none }
+      - run: RAFT_FIXTURES="$PWD/raft" etcdsim/.ci/run
