@@ -31,7 +31,7 @@ const GROUPS = {
     'diagnosis',
     'render',
   ],
-  harness: ['scenario', 'run', 'fuzz', 'explore', 'deployment'],
+  harness: ['scenario', 'run', 'fuzz', 'explore'],
   frontends: ['steps', 'wire', 'faults', 'testing', 'gateway', 'confirm', 'web', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']

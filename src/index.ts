@@ -10,8 +10,6 @@
  * @module etcdsim
  */
 
-import { enableDiagnosis } from './harness/run/fixes/enable-diagnosis.ts'
-
 export type { Diagnosis } from './analysis/diagnosis/diagnosis.ts'
 export type {
   CheckerEvent,
@@ -31,8 +29,8 @@ export type { PendingEvidence } from './harness/run/evidence/pending.ts'
 export type { SystemEvidence } from './harness/run/evidence/system.ts'
 export type { ExpectationResult } from './harness/run/expectation-monitor.ts'
 export type { RunFailure } from './harness/run/failure.ts'
-export { type Run, type RunOptions, runScenario } from './harness/run/run.ts'
-export { Simulation } from './harness/run/simulation.ts'
+export { runScenario, Simulation } from './harness/run/fixes/library.ts'
+export type { Run, RunOptions } from './harness/run/run.ts'
 export type { SimulationLimits, SimulationOptions } from './harness/run/simulation-options.ts'
 export type { Evidence, Verdict } from './harness/run/verdict.ts'
 export { type BuildOptions, scenario } from './harness/scenario/build.ts'
@@ -60,6 +58,3 @@ export type { TraceEvent, TraceRecord } from './world/runtime/trace-record.ts'
 export type { MachineView, RunningMember } from './world/runtime/view.ts'
 export type { EventKind, RunListener } from './world/trace/emitter.ts'
 export type { Trace } from './world/trace/trace-store.ts'
-
-// The library is synchronous, so it cannot load diagnosis on demand as the CLI does.
-enableDiagnosis()

@@ -15,9 +15,9 @@ const FOLDER = 'docs/troubleshooting'
 
 const INTRODUCTION = `# Troubleshooting
 
-Find etcd's message below, or let \`etcdsim diagnose\` [look up a whole log](../guide/deployments.md#logs). Each cause links to a
+Find etcd's message below. Each cause links to a
 scenario that reproduces it, and the names and addresses in a fix are those of that scenario.
-\`etcdsim walk troubleshooting/NAME --explain\` shows the run and its full [diagnosis](../guide/deployments.md#fixes), from which this
+\`etcdsim walk troubleshooting/NAME --explain\` shows the run and its full [diagnosis](../reference/diagnoses.md), from which this
 page is generated.
 `
 
@@ -33,7 +33,7 @@ async function formatCause(known: KnownMessage, id: string, name: string): Promi
   const file = `${FOLDER}/${id}.yaml`
   const scenario = loadScenario(file)
   const run = runScenario(scenario)
-  const diagnoses = run.verifyFixes()
+  const diagnoses = run.explain()
   expect.soft(run.verdict, id).toEqual({ kind: 'passed' })
   expect.soft(diagnoses, id).toMatchObject([{ name }])
   // The message is in a journal, or in the output of etcdctl that the scenario expects.

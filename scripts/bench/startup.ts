@@ -9,9 +9,6 @@ import { medianOf } from './measure.ts'
 const RUNS = 15
 /** Maximum time to the first output. */
 const BUDGET_MS = 700
-/** Maximum time to diagnose a healthy three-member Compose file, with its restarts. */
-const DIAGNOSE_BUDGET_MS = 3000
-const COMPOSE_FILE = join(PACKAGE_FOLDER, 'test/fixtures/deployments/compose-healthy.yml')
 const PROGRAM = join(PACKAGE_FOLDER, 'dist', 'etcdsim.js')
 
 /** Milliseconds from the start of a Node process to its first output, and to its end. */
@@ -32,20 +29,14 @@ async function benchStartup(): Promise<boolean> {
   }
   const bare: Times[] = []
   const timeline: Times[] = []
-  const diagnose: Times[] = []
   for (let turn = 0; turn < RUNS; turn += 1) {
     bare.push(await timeProcess(['-e', 'console.log(0)']))
     timeline.push(await timeProcess([PROGRAM]))
-    diagnose.push(await timeProcess([PROGRAM, 'diagnose', COMPOSE_FILE]))
   }
   console.log(`  node -e        ${formatTimes(bare)}`)
   const isMet = medianOf(timeline.map(({ first }) => first)) < BUDGET_MS
   console.log(`  etcdsim        ${formatTimes(timeline)} ${isMet ? '(met)' : '(missed)'}`)
-  const isDiagnoseMet = medianOf(diagnose.map(({ end }) => end)) < DIAGNOSE_BUDGET_MS
-  console.log(
-    `  diagnose       ${formatTimes(diagnose)} (${isDiagnoseMet ? 'met' : 'missed'}: ${DIAGNOSE_BUDGET_MS} ms)`,
-  )
-  return isMet && isDiagnoseMet
+  return isMet
 }
 
 function timeProcess(args: readonly string[]): Promise<Times> {

@@ -220,7 +220,6 @@ diagnoses:
   full-cluster: A machine did not become a member because the cluster already has its configured size.
   full-disk: etcd cannot create a file because the disk is full.
   future-revision: A client asked for a revision that does not exist yet.
-  host-port-conflict: Two containers publish the same port of their host.
   hostname-in-listen-url: A listen URL has a host name where etcd requires an IP address.
   http-proxy: A member dials its peers through an HTTP proxy.
   incomplete-cluster: Fewer machines have registered than the token's cluster size.
@@ -243,7 +242,6 @@ diagnoses:
   member-remove-rejected: "`member remove` was rejected because the remaining members would have no quorum."
   member-unavailable: A client uses an unavailable member while the others have a quorum.
   missing-advertise-client-urls: "`--listen-client-urls` is set without `--advertise-client-urls`."
-  missing-backslash: A line of `ExecStart=` lacks its backslash, so systemd ignores the flags after it.
   missing-environment-file: The `EnvironmentFile` of the etcd unit does not exist.
   missing-program: The program that a unit starts does not exist.
   misspelt-token: The discovery token of one machine is a misspelling of the others' token.
@@ -252,16 +250,13 @@ diagnoses:
   no-certificate: TLS is configured without a certificate or without its key.
   no-config-file: The configuration file that etcd is told to read does not exist.
   no-discovery-service: No discovery service runs at the host in the discovery URL.
-  no-pod-dns-names: The peer URLs use DNS names that no headless Service gives to the pods.
   no-private-address: The provider does not supply an address variable that the user-data uses.
-  no-root-password: Bitnami's start script exits, because it has no root password and is not allowed to run without one.
   no-route: A client uses a private address in another region.
   no-srv-record: The discovery domain has no SRV records.
   no-user-data: A datasource was unavailable or failed, so the machine was never configured.
   not-in-srv-records: No SRV record matches the member's own peer URL.
   not-running: A request was sent to a machine on which etcd has never been started.
   not-simulated: A unit starts a program that etcdsim does not simulate. It may work on a real machine.
-  ordered-start: A member starts only once another is ready, which needs it for a quorum.
   partitioned: A network partition cuts off a member.
   peer-address-changed: A member is no longer reachable at its peer URL in the member list.
   peer-port-mismatch: A member listens for peers on one port but advertises another.
@@ -270,7 +265,6 @@ diagnoses:
   peer-url-mismatch: The advertised peer URL differs from the member's entry in `--initial-cluster`.
   peers-unreachable: A member could not join through any of its configured peers (etcd 0.4).
   permission-denied: The roles of a user do not permit a command.
-  probe-port-closed: A liveness or startup probe uses a port on which etcd does not listen.
   quorum-lost: Fewer than a majority of the voting members are available.
   rebootstrapped: A member that lost its disk bootstrapped its old cluster again, without its log and votes.
   removed-member: A data directory holds the ID of a removed member, which can never rejoin.
@@ -278,7 +272,6 @@ diagnoses:
   request-too-large: A request exceeds the size limit.
   required-unit-failed: The etcd unit requires a unit that is missing or has failed.
   second-cluster: A machine assumed that the registered peers were dead, and bootstrapped a second cluster.
-  separate-networks: Two Compose services have no network in common.
   service-unreachable: A new member cannot reach the discovery service.
   shared-address: Several machines have, or advertise, the same address.
   shared-data-dir: Two etcd processes use the same data directory.
@@ -292,16 +285,12 @@ diagnoses:
   token-mismatch: Machines that should form one cluster use different discovery tokens.
   token-placeholder: The discovery URL still has the `<token>` placeholder.
   token-state-without-cluster: A token has a `_state` key but no cluster, because a response was lost.
-  too-few-replicas: A StatefulSet has fewer pods than `--initial-cluster` lists.
-  too-many-replicas: A StatefulSet has more pods than `--initial-cluster` lists.
-  unexpanded-variable: A manifest uses a variable in a form that Kubernetes does not expand.
   unexpected-argument: The etcd command line has a positional argument.
   unexplained: No rule explains the symptom. The diagnosis quotes etcd's own error.
   unknown-flag: No simulated etcd version has this flag.
   unknown-specifier: systemd ignored a line with an unknown `%` specifier.
   unknown-token: The discovery token does not exist.
   unreachable-peer-address: A member advertises a peer address that the others cannot reach.
-  unready-pods-not-published: The Service has DNS records only for ready pods, and no pod is ready without its peers.
   user-data-error: A mistake in the user-data, which `etcdsim validate` reports, makes etcd fail.
   v2-api-disabled: A client uses the v2 API on a member that does not serve it.
   v2-data: etcd refuses a data directory that still has keys of the v2 API.
@@ -319,7 +308,6 @@ errors:
   COMMAND_UNKNOWN: The playground's shell does not have this command.
   CONTROL_UNKNOWN_KEY: The request body has a key that this endpoint does not accept.
   CONTROL_UNKNOWN_PATH: The control API has no such endpoint.
-  DEPLOYMENT_UNHEALTHY: The files do not boot one healthy cluster.
   FLAGS_NOT_SIMULATED: The file sets flags or feature gates of etcd that could matter and are not simulated.
   FORMAT_ALIAS: A value starts with an asterisk, which YAML reads as an alias.
   FORMAT_CORRUPT_GZIP: The compressed user-data cannot be decompressed.

@@ -18,7 +18,6 @@ import {
 } from '../../src/etcd/server/options/flag-table.ts'
 import { defineCommands } from '../../src/frontends/cli/command-definitions.ts'
 import { createTerminal } from '../../src/frontends/cli/terminal.ts'
-import { OBSTACLE_NAMES } from '../../src/harness/deployment/deployment.ts'
 import { ASSERTION_KEYS, QUALIFIER_KEYS } from '../../src/harness/scenario/resolve/assertions.ts'
 import { TIMING_KEYS } from '../../src/harness/scenario/resolve/expectations.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
@@ -235,31 +234,20 @@ const invariantsPage = (): string =>
   )
 
 function diagnosesPage(): string {
-  const names = [...new Set([...DIAGNOSIS_NAMES, ...OBSTACLE_NAMES])].sort()
+  const names = [...DIAGNOSIS_NAMES].sort()
   const describe = requireEntries(
     DESCRIPTIONS.diagnoses,
     names,
     'descriptions.yaml under diagnoses',
   )
-  const inRuns = new Set<string>(DIAGNOSIS_NAMES)
-  const inFiles = new Set<string>(OBSTACLE_NAMES)
-  const causeTable = (isListed: (name: string) => boolean): string =>
-    table(
-      ['Name', 'Cause'],
-      names.filter(isListed).map((name) => [code(name), escapeText(describe(name))]),
-    )
   return page(
     'Diagnoses',
-    'The causes that `etcdsim diagnose` and `etcdsim walk --explain` can [report](../guide/deployments.md#fixes). To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
-    '## Found in a run',
-    'A scenario can expect these with `diagnosis`.',
-    causeTable((name) => inRuns.has(name)),
-    '## Found in deployment files',
-    `These are found by [reading the files](../guide/deployments.md), as are ${names
-      .filter((name) => inRuns.has(name) && inFiles.has(name))
-      .map(code)
-      .join(', ')}.`,
-    causeTable((name) => !inRuns.has(name)),
+    'The causes that `etcdsim walk --explain` and a failed `etcdsim run` can report. A scenario can expect them with `diagnosis`. To start from a message of etcd, see [Troubleshooting](../troubleshooting/README.md).',
+    'A diagnosis has a cause, its effects and usually a fix: the name of a [runbook](../runbooks/README.md), or a sentence of advice. Advice is not simulated, and a second mistake may hide behind the first. A member that has bootstrapped ignores its `--initial-*` flags. If your cluster has ever served, copy every data directory before you change anything.',
+    table(
+      ['Name', 'Cause'],
+      names.map((name) => [code(name), escapeText(describe(name))]),
+    ),
   )
 }
 
@@ -383,7 +371,7 @@ function flagsPage(): string {
   }
   return page(
     'Flags and feature gates of etcd',
-    'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `validate`, `diagnose` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
+    'A setting that is **not simulated** could change what a client or peer sees. If a flag, a variable, a configuration file or user-data gives it another value than its default, `run`, `validate` and the library name it in a warning. Settings that concern only logs or resources are ignored without one.',
     ...SUPPORT_HEADINGS.flatMap(([support, heading]) => [`## ${heading}`, settingTable(support)]),
   )
 }

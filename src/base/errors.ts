@@ -6,21 +6,11 @@ export type IssueData = Readonly<
   Record<string, string | number | boolean | null | readonly string[]>
 >
 
-/** Replaces whole lines of a text. */
-export interface TextEdit {
-  /** First line to replace, counted from 1. */
-  readonly line: number
-  /** Number of lines to remove. */
-  readonly deleteCount: number
-  /** Lines to insert instead, without newlines. */
-  readonly insert: readonly string[]
-}
-
 /**
  * A problem in user input: a scenario, user-data, a command line or an API argument.
  *
- * `message` and `hint` are for people and may be reworded in any release. Programs should read `code`,
- * `data` and `fix`.
+ * `message` and `hint` are for people and may be reworded in any release. Programs should read `code`
+ * and `data`.
  */
 export interface Issue {
   /** An error prevents the input, or part of it, from being used. A warning does not. */
@@ -39,8 +29,6 @@ export interface Issue {
   readonly message: string
   /** Describes the fix in an imperative sentence. */
   readonly hint: string
-  /** An edit of the input that resolves the issue, if the intent can be guessed. */
-  readonly fix?: TextEdit
   /**
    * Text to print below the message: a code frame (the offending line, the line before it and a
    * caret), or the output of a failed command.

@@ -1,12 +1,23 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { simulate } from '../../src/frontends/testing/testing.ts'
+import { runScenario, scenario } from '../../src/index.ts'
 import { etcdsim, writeTempFile } from './cli/run-cli.ts'
 
 const WARNING = 'because etcdsim does not simulate --host-whitelist.'
 const SCENARIO = `cluster: { size: 1, flags: [--host-whitelist=a, --max-wals=9] }
 duration: 5s
 `
-const UNIT = '[Service]\nExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd --host-whitelist=a\n'
+const CLOUD_CONFIG = `#cloud-config
+coreos:
+  units:
+    - name: etcd2.service
+      command: start
+      drop-ins:
+        - name: 30-hosts.conf
+          content: |
+            [Service]
+            Environment=ETCD_HOST_WHITELIST=a
+`
 const BUTANE = `variant: flatcar
 version: 1.0.0
 systemd:
@@ -23,17 +34,15 @@ systemd:
 test.each([
   ['run', 'a.yaml', SCENARIO],
   ['validate', 'a.yaml', SCENARIO],
-  ['diagnose', 'a.yaml', SCENARIO],
-  ['validate', 'etcd.service', UNIT],
-  ['diagnose', 'etcd.service', UNIT],
   ['validate', 'a.bu', BUTANE],
+  ['validate', 'a.yaml', CLOUD_CONFIG],
 ])('%s %s names the flag that is not simulated, once', async (command, name, text) => {
   const { out, err } = await etcdsim(command, writeTempFile(name, text))
 
   expect(`${out}${err}`.split(WARNING)).toHaveLength(2)
 })
 
-test.each(['run', 'validate', 'diagnose'])('%s names a flag of etcd 0.4', async (command) => {
+test.each(['run', 'validate'])('%s names a flag of etcd 0.4', async (command) => {
   const text = `etcd-version: "0.4"
 cluster: { size: 1, flags: [-http-read-timeout=1, -cors=, -v] }
 duration: 5s
@@ -55,15 +64,13 @@ test('the library names the flag that is not simulated', async () => {
   expect(printed.mock.calls).toEqual([[expect.stringContaining(WARNING)]])
 })
 
-test('a member that advertises only a Unix socket is healthy, with a warning', async () => {
+test('a member that advertises only a Unix socket is healthy, with a warning', () => {
   const urls = ['listen', 'advertise'].map((flag) => `--${flag}-client-urls=unix:///run/etcd.sock`)
-  const unit = writeTempFile(
-    'etcd.service',
-    `[Service]\nExecStart=/usr/bin/etcd ${urls.join(' ')}\n`,
+
+  const run = runScenario(
+    scenario({ 'etcd-version': '3.7', cluster: { size: 1, flags: urls }, duration: '5s' }),
   )
 
-  const { code, out, err } = await etcdsim('diagnose', unit, '--etcd-version=3.7')
-
-  expect(out + err).toContain('the Unix socket in --listen-client-urls')
-  expect(code).toBe(0)
+  expect(run.warnings.join()).toContain('the Unix socket in --listen-client-urls')
+  expect(run.health()).toMatchObject({ isHealthy: true })
 })

@@ -140,7 +140,7 @@ test('shows the error and the log of a failed application test that is dropped o
 
 test('shows the diagnosis of a lesson, and opens a fuzz run at its failure', async () => {
   const { page, errors } = await openPage(browser, '#s=stale-token&v=checks')
-  const [diagnosis] = runScenario(loadScenario('scenarios/stale-token.yaml')).verifyFixes()
+  const [diagnosis] = runScenario(loadScenario('scenarios/stale-token.yaml')).explain()
   const shown = await diagnosisOf(page)
   for (const text of [diagnosis?.cause, diagnosis?.fix?.text]) expect(shown).toContain(text)
 

@@ -104,7 +104,7 @@ test('reports exactly the two injected problems', () => {
       const world = bareWorld(6, [...bootstrapSteps(1, 2, 3, 4, 5), ...steps, [45, write]], {
         seed: `${seed}`,
       })
-      const diagnoses = runScenario(world).verifyFixes()
+      const diagnoses = runScenario(world).explain()
 
       expect(diagnoses.map(({ name }) => name).sort()).toEqual([...names].sort())
     }),

@@ -9,7 +9,6 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { beforeAll, expect, test } from 'vitest'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'
-import { SCENARIO_SOURCES } from '../../src/harness/scenario/source.ts'
 import { scenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
 import { builtinScenarios } from '../../src/package.ts'
@@ -33,9 +32,8 @@ beforeAll(async () => {
 })
 
 function expectSameFacts(input: Scenario) {
-  const source = SCENARIO_SOURCES.get(input)
-  const original = runAndCollect(input, source)
-  const reworded = runReworded(input, source)
+  const original = runAndCollect(input)
+  const reworded = runReworded(input)
 
   expect(reworded.facts).toEqual(original.facts)
   // An unchanged message was missed by the plugin, so the comparison above would not cover it.

@@ -12,8 +12,8 @@
  * 5. `engine.ts` repeats this before each action that may have fixed something, so that resolved
  *   problems are reported too.
  *
- * `harness/run/fixes` turns edits into diffs and verifies them. `registry.ts` explains how to add a
- * rule.
+ * `harness/run/fixes` adds the problems that only a health check finds. `registry.ts` explains how
+ * to add a rule.
  */
 
 import { formatElapsed } from '../../base/text/format-time.ts'
@@ -24,7 +24,7 @@ import { formatProblems } from '../health/health-problems.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'
 import { formatCommand } from './facts/rejected-requests.ts'
-import { type AdviceFix, advice, type Fix, type RunbookFix } from './fixes/fix.ts'
+import type { Fix } from './fixes/fix.ts'
 import { isOneOf } from './one-of.ts'
 import type { Symptom } from './symptom.ts'
 import { elide, formatTime } from './text.ts'
@@ -39,10 +39,7 @@ export interface Diagnosis {
   readonly machines: readonly string[]
   /** The root cause, in complete sentences. */
   readonly cause: string
-  /**
-   * How to fix the problem. Null if the proposed edit failed its verification, or if the problem is
-   * resolved and its fix was a runbook.
-   */
+  /** How to fix the problem. Null if the problem is resolved and its fix was a runbook. */
   readonly fix: Fix | null
   /** The observed effects, one clause each. Empty if the problem has had no effect. */
   readonly effects: readonly string[]
@@ -55,10 +52,7 @@ export interface Diagnosis {
   readonly evidence: readonly number[]
 }
 
-/**
- * Returns the problems in a run, or an empty array if there were none. This function does not
- * verify edits, so it reports each proposed edit as advice.
- */
+/** Returns the problems in a run, or an empty array if there were none. */
 export const diagnose = (
   events: readonly TraceRecord[],
   context: DiagnosisContext,
@@ -66,7 +60,7 @@ export const diagnose = (
 
 export function toDiagnosis(incident: Omit<Incident, 'first'>): Diagnosis {
   const { cause, effects, resolvedAt, isHarmless = false } = incident
-  const { name, machine, machines, causeText, seq, evidence = [] } = cause
+  const { name, machine, machines, causeText, fix, seq, evidence = [] } = cause
   const seqs = [seq, ...evidence, ...effects.map((symptom) => symptom.seq)].filter(
     (eventSeq) => eventSeq > 0,
   )
@@ -78,23 +72,11 @@ export function toDiagnosis(incident: Omit<Incident, 'first'>): Diagnosis {
       resolvedAt === null || isHarmless
         ? causeText
         : `${causeText} This was resolved by ${formatTime(resolvedAt)}.`,
-    fix: withoutEdit(incident),
+    fix: fix.kind === 'runbook' && resolvedAt !== null ? null : fix,
     effects: formatEffects(effects, cause.at),
     resolvedAt,
     evidence: [...new Set(seqs)].sort((a, b) => a - b),
   }
-}
-
-/**
- * Returns the fix to report without verifying an edit: a proposed edit becomes advice. Returns null
- * instead of a runbook if the problem is already resolved.
- */
-export function withoutEdit({
-  cause: { fix },
-  resolvedAt,
-}: Omit<Incident, 'first'>): RunbookFix | AdviceFix | null {
-  if (fix.kind !== 'runbook') return advice(fix.text)
-  return resolvedAt === null ? fix : null
 }
 
 /**

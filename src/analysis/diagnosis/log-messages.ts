@@ -1,5 +1,5 @@
-// The etcd log messages whose causes the diagnosis rules can identify. `etcdsim diagnose` looks up
-// the lines of a log in this table, and docs/troubleshooting/README.md is generated from it.
+// The etcd log messages whose causes the diagnosis rules can identify. The troubleshooting page,
+// docs/troubleshooting/README.md, is generated from this table.
 //
 // A message is matched anywhere in a line, so the log's format and prefixes do not matter.
 
@@ -8,8 +8,6 @@ export interface KnownMessage {
   readonly message: string
   /** Matched instead of `message`, if the wording varies or `message` alone is too general. */
   readonly pattern?: RegExp
-  /** True if a healthy cluster also logs the message while its members are starting. */
-  readonly isTransient?: boolean
   /**
    * The possible causes. Each key is the name of a scenario in docs/troubleshooting, and each value
    * is the name of that scenario's diagnosis.
@@ -186,11 +184,10 @@ export const KNOWN_MESSAGES: readonly KnownMessage[] = [
     pattern: /first record does not look like a TLS handshake|HTTP response to HTTPS client/,
     causes: { 'http-to-https': 'peer-scheme-mismatch' },
   },
-  { message: 'no such host', isTransient: true, causes: { 'unknown-host': 'dns-failure' } },
+  { message: 'no such host', causes: { 'unknown-host': 'dns-failure' } },
   {
     message: 'request timed out',
     pattern: /request timed out|failed to publish local member/,
-    isTransient: true,
     causes: {
       'majority-lost': 'quorum-lost',
       'new-addresses': 'quorum-lost',
@@ -220,33 +217,4 @@ export function findKnownMessage(line: string): KnownMessage | undefined {
   return KNOWN_MESSAGES.find(
     ({ message, pattern }) => pattern?.test(text) ?? text.includes(message),
   )
-}
-
-/** A known message in a log. */
-export interface LogMatch {
-  readonly known: KnownMessage
-  /** The number of the first line that has the message, counted from 1. */
-  readonly line: number
-  /** How many lines have the message. */
-  readonly count: number
-}
-
-/**
- * Matches a log line which shows that the member started successfully. `isTransient` messages
- * before such a line are ignored.
- */
-const PROGRESS = /ready to serve client requests|peer (\w+ )?became active/
-
-/** Returns the known messages of a log, in the order of their first occurrence. */
-export function findKnownMessages(log: string): readonly LogMatch[] {
-  const lines = log.split('\n')
-  const lastProgress = lines.findLastIndex((line) => PROGRESS.test(line))
-  const matches = new Map<KnownMessage, LogMatch>()
-  for (const [index, text] of lines.entries()) {
-    const known = findKnownMessage(text)
-    if (known === undefined || (known.isTransient === true && index < lastProgress)) continue
-    const { line = index + 1, count = 0 } = matches.get(known) ?? {}
-    matches.set(known, { known, line, count: count + 1 })
-  }
-  return [...matches.values()]
 }

@@ -1,5 +1,4 @@
 import { formatNameList } from '../../base/text/name-list.ts'
-import type { ProposedFix } from './fixes/fix.ts'
 import type { Finding } from './rule.ts'
 import type { Symptom } from './symptom.ts'
 
@@ -67,17 +66,7 @@ function mergeFindings(first: Finding, all: readonly Finding[]): Cause {
     causeText: `${first.causeText} The same applies to ${formatNameList(others)}${count}.`,
     explains: [...new Set(all.flatMap(({ explains }) => explains))],
     evidence: all.flatMap(({ seq, evidence = [] }) => [seq, ...evidence]),
-    fix: combineEdits(first.fix, all),
   }
-}
-
-/**
- * Combines the edits of merged findings, so that the fix changes every machine that has the
- * problem.
- */
-function combineEdits(first: ProposedFix, all: readonly Finding[]): ProposedFix {
-  if (first.kind !== 'edit') return first
-  return { ...first, changes: all.flatMap(({ fix }) => (fix.kind === 'edit' ? fix.changes : [])) }
 }
 
 /**

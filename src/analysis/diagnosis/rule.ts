@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import type { Fact, RunFacts } from './facts/facts.ts'
-import type { ProposedFix } from './fixes/fix.ts'
+import type { Fix } from './fixes/fix.ts'
 import type { DiagnosisName } from './names.ts'
 import type { Symptom } from './symptom.ts'
 
@@ -28,7 +28,7 @@ export interface Finding extends Fact {
   readonly otherMachines?: readonly string[]
   /** The cause, for the user. No logic may read it. */
   readonly causeText: string
-  readonly fix: ProposedFix
+  readonly fix: Fix
   /**
    * The JSON values that the text of `fix` depends on. A rule's findings are merged if they have the same
    * name and the same values, apart from machine names and IP addresses.
@@ -61,10 +61,6 @@ export interface Finding extends Fact {
    * only if it persists.
    */
   readonly isNormalDuringSetup?: boolean
-  /** The flag that is wrong. Needed only if `fix` is not an edit that already names the flag. */
-  readonly flag?: string
-  /** The line of the machine's user-data that has the mistake, counted from 1. */
-  readonly userDataLine?: number
   /** Whether to report the finding even if it explains no symptom. */
   readonly isNote?: boolean
   /** Sequence numbers of additional events that show the cause. */

@@ -1,6 +1,4 @@
-import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { Diagnosis } from '../diagnosis/diagnosis.ts'
-import type { EditFix } from '../diagnosis/fixes/fix.ts'
 import { type LineLayout, wrapText } from './line.ts'
 
 /** The text of a diagnosis. */
@@ -25,24 +23,11 @@ export function formatDiagnosis(diagnosis: DiagnosisText): readonly string[] {
     `Cause: ${cause}`,
     ...(effects === '' ? [] : [`Effect: ${effects}`]),
     ...(fix === null ? [] : [`Fix: ${fix.text}`]),
-    ...(fix?.kind === 'edit' ? [...splitDiff(fix), formatVerification(fix)] : []),
   ]
 }
 
 /**
- * Splits a diff into lines. The lines must never be indented, wrapped or styled, so that the output
- * can be passed to `patch` unchanged.
- */
-const splitDiff = ({ diff }: EditFix): readonly string[] => diff.slice(0, -1).split('\n')
-
-/** Says what was verified, and how to apply the diff. */
-export function formatVerification({ verification, directory }: EditFix): string {
-  const option = directory === '.' ? '' : ` -d ${shellQuote(directory)}`
-  return `${verification} Apply the diff with "patch -p0${option}".`
-}
-
-/**
- * Renders a diagnosis for the terminal: cause, effect, fix and verification result.
+ * Renders a diagnosis for the terminal: cause, effect and fix.
  *
  * @param indent - Column at which the text starts.
  */
@@ -57,13 +42,5 @@ export function renderDiagnosis(
     ...wrapText(layout, { first: ' cause', indent, text: cause, style: 'fault' }),
     ...(effects === '' ? [] : wrapText(layout, { first: ' effect', indent, text: effects })),
     ...(fix === null ? [] : wrapText(layout, { first: ' fix', indent, text: fix.text })),
-    ...(fix?.kind === 'edit'
-      ? [
-          '',
-          ...splitDiff(fix),
-          '',
-          ...wrapText(layout, { indent, text: formatVerification(fix), style: 'heading' }),
-        ]
-      : []),
   ]
 }

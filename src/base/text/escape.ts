@@ -11,29 +11,14 @@ export const UNSAFE_CHARACTERS = /[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/gu
  */
 const WORKFLOW_COMMAND = /:(?=:)(?<=^[^\S\n]*:)|#(?=#[a-z]*\[)/gim
 
-/** A hunk of a unified diff, captured so that `split` returns hunks at the odd indexes. */
-const DIFF_HUNK = /(^@@ -[\d,]+ \+[\d,]+ @@\n(?:[ +\\-][^\n]*\n)+)/m
-
 /**
- * Makes untrusted text safe to print to a terminal or a CI log. Tabs and newlines are kept, and so is
- * CRLF in a diff, which would not apply without it. Everything unsafe becomes a `\uXXXX` escape, so
- * JSON text still parses to the same value.
+ * Makes untrusted text safe to print to a terminal or a CI log. Tabs and newlines are kept. Everything
+ * unsafe becomes a `\uXXXX` escape, so JSON text still parses to the same value.
  */
 export const escapeOutput = (text: string): string =>
   text
-    .split(DIFF_HUNK)
-    .map((part, index) =>
-      index % 2 === 0
-        ? escapeCharacters(part)
-        : part.split('\r\n').map(escapeCharacters).join('\r\n'),
-    )
-    .join('')
+    .replace(UNSAFE_CHARACTERS, (char) => (char === '\n' || char === '\t' ? char : toEscape(char)))
     .replace(WORKFLOW_COMMAND, toEscape)
-
-const escapeCharacters = (text: string): string =>
-  text.replace(UNSAFE_CHARACTERS, (char) =>
-    char === '\n' || char === '\t' ? char : toEscape(char),
-  )
 
 /** Returns the `\uXXXX` escape of one UTF-16 code unit, as JSON and YAML write it. */
 export const toEscape = (char: string): string =>

@@ -35,7 +35,7 @@ export interface CodeFrameOptions extends SourceLocation {
 }
 
 /** An issue without its location. */
-export interface IssueText extends Pick<Issue, 'code' | 'data' | 'message' | 'hint' | 'fix'> {
+export interface IssueText extends Pick<Issue, 'code' | 'data' | 'message' | 'hint'> {
   /** Default: `error`. */
   readonly severity?: Severity
   /** Printed after the caret of the code frame. */

@@ -50,7 +50,6 @@ export function defineCommands(context: CommandContext): void {
   definePlayground(context)
   defineInspect(context)
   defineValidate(context)
-  defineDiagnose(context)
   defineServe(context)
   defineExec(context)
   defineConfirm(context)
@@ -363,12 +362,9 @@ function defineTrace({ program, terminal, setExitCode }: CommandContext): void {
 function defineValidate({ program, terminal, setExitCode }: CommandContext): void {
   program
     .command('validate')
-    .description('check user-data, deployment and scenario files for errors')
+    .description('check user-data and scenario files for errors')
     .showHelpAfterError(formatUsageHint(terminal, 'validate', 'user-data.yaml'))
-    .argument(
-      '<FILE...>',
-      'cloud-config (optionally gzipped), Butane, scenarios, or files for diagnose',
-    )
+    .argument('<FILE...>', 'cloud-config (optionally gzipped), Butane, Ignition or scenarios')
     .addOption(
       new Option('--provider <NAME>', 'cloud provider that supplies $private_ipv4').choices(
         PROVIDER_NAMES,
@@ -385,28 +381,6 @@ function defineValidate({ program, terminal, setExitCode }: CommandContext): voi
     .action(async (files: string[], options) => {
       const { validateCommand } = await import('./commands/validate.ts')
       setExitCode(await validateCommand(files, options, terminal))
-    })
-}
-
-function defineDiagnose({ program, terminal, setExitCode }: CommandContext): void {
-  program
-    .command('diagnose')
-    .description('explain what is wrong with a cluster, from its deployment files or its log')
-    .showHelpAfterError(formatUsageHint(terminal, 'diagnose', 'compose.yml'))
-    .argument(
-      '[FILE|DIR...]',
-      'the files of one cluster: Compose, Kubernetes, systemd units, ETCD_* variables, etcd configuration, cloud-config or Butane; or one scenario; or logs of etcd (default: standard input, also written as -)',
-    )
-    .addOption(etcdVersionOption(terminal, 'simulate this version instead of the one in the files'))
-    .option('--save <FILE>', 'also write the cluster as a scenario, without passwords')
-    .option('--json', 'print the result as JSON')
-    .addHelpText(
-      'after',
-      '\nExit codes: 0 one healthy cluster, 1 not so, 2 the files were not understood.\nFor a log: 1 it has a known error message, 2 it has none.',
-    )
-    .action(async (paths: string[], options) => {
-      const { diagnoseCommand } = await import('./commands/diagnose.ts')
-      setExitCode(await diagnoseCommand(paths, options, terminal))
     })
 }
 

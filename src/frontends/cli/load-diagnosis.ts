@@ -1,13 +1,15 @@
+import type { Diagnoser } from '../../harness/run/simulation.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 
 /** Loads the diagnosis rules, which most commands and most passing runs do not need. */
-export async function loadDiagnosis(): Promise<void> {
-  const { enableDiagnosis } = await import('../../harness/run/fixes/enable-diagnosis.ts')
-  enableDiagnosis()
+export async function loadDiagnoser(): Promise<Diagnoser> {
+  return (await import('../../harness/run/fixes/diagnoser.ts')).diagnoser
 }
 
 /** Loads the diagnosis rules if the scenario has a `diagnosis` assertion. */
-export async function loadDiagnosisIfAsserted({ expect }: Scenario): Promise<void> {
+export async function loadDiagnoserIfAsserted({
+  expect,
+}: Scenario): Promise<Diagnoser | undefined> {
   const assertions = expect.flatMap((expectation) => expectation.assertions)
-  if (assertions.some(({ kind }) => kind === 'diagnosed')) await loadDiagnosis()
+  return assertions.some(({ kind }) => kind === 'diagnosed') ? await loadDiagnoser() : undefined
 }

@@ -35,7 +35,6 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
   name: detectProgramName(process.env, process.argv[1] ?? '', process.cwd()),
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
-  input: stdin.isTTY === true ? undefined : stdin,
   env: process.env,
   isTerminal: process.stdout.isTTY === true,
   isErrTerminal: process.stderr.isTTY === true,

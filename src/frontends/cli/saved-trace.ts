@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib'
 import { errorMessage, throwIssue } from '../../base/errors.ts'
 import type { Run } from '../../harness/run/run.ts'
 import { parseSavedRun } from '../../harness/run/saved-run.ts'
+import type { Diagnoser } from '../../harness/run/simulation.ts'
 import { pathKind } from './path-kind.ts'
 
 export interface RunOverrides {
@@ -19,6 +20,7 @@ export interface RunOverrides {
 export function loadTraceFile(
   path: string,
   { seed, bug = [], module }: RunOverrides,
+  diagnoser?: Diagnoser,
 ): Run | undefined {
   if (!isTraceFile(path)) return undefined
   if (seed !== undefined || bug.length > 0 || module !== undefined) {
@@ -28,7 +30,7 @@ export function loadTraceFile(
       hint: 'Remove --seed, --bug and --module, or pass the scenario instead.',
     })
   }
-  return parseSavedRun(readTraceText(path), path)
+  return parseSavedRun(readTraceText(path), path, diagnoser)
 }
 
 const isTraceFile = (path: string): boolean =>

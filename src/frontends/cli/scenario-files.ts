@@ -11,7 +11,6 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { LoadedScenario } from '../../load-scenario.ts'
 import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../../package.ts'
 import { toPortablePath } from '../../platform.ts'
-import { loadDiagnosisIfAsserted } from './load-diagnosis.ts'
 import { pathKind } from './path-kind.ts'
 
 /** A resolved scenario argument. */
@@ -39,9 +38,7 @@ export async function loadResolvedFile(
     return { scenario: generate('1'), warnings: [], includedFiles: new Map() }
   }
   const { loadScenarioWithWarnings } = await import('../../load-scenario.ts')
-  const loaded = loadScenarioWithWarnings(path, displayName, etcdVersion)
-  await loadDiagnosisIfAsserted(loaded.scenario)
-  return loaded
+  return loadScenarioWithWarnings(path, displayName, etcdVersion)
 }
 
 /** Returns the scenario to run with a seed, and with injected bugs or custom invariants. */
@@ -52,9 +49,6 @@ export type ScenarioSource = (seed: string, extensions?: Extensions) => Scenario
  * whereas the fuzzer generates a different scenario for each seed.
  */
 export async function loadScenarioSource(scenario: Scenario): Promise<ScenarioSource> {
-  // Load the diagnosis rules here too, because a worker process receives its scenarios already
-  // parsed and does not go through the loading code.
-  await loadDiagnosisIfAsserted(scenario)
   return scenario.fuzz === undefined ? () => scenario : await loadFuzzer(scenario.fuzz)
 }
 

@@ -12,8 +12,6 @@ export interface ProcessIo {
   readonly out: (text: string) => unknown
   /** Writes to stderr, which is for progress and diagnostics. */
   readonly err: (text: string) => unknown
-  /** Standard input. Undefined if it is a TTY. */
-  readonly input?: AsyncIterable<Uint8Array> | undefined
   readonly env: Readonly<Record<string, string | undefined>>
   /** Whether stdout is a TTY. */
   readonly isTerminal: boolean

@@ -1,7 +1,6 @@
 import { MAX_DURATION_US } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
-import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
-import { Simulation } from '../../harness/run/simulation.ts'
+import { Simulation } from '../../harness/run/fixes/library.ts'
 import type { SimulationLimits } from '../../harness/run/simulation-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
@@ -194,7 +193,6 @@ export class Session {
   }
 
   private startSimulation(seed: string): Simulation {
-    enableDiagnosis()
     // A served scenario runs until the server stops.
     const endless = { ...this.scenario, seed, endsAt: MAX_DURATION_US }
     const { isRecording, from } = this.options

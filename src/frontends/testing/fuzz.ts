@@ -24,6 +24,7 @@ import {
 import { shrinkToFiles } from '../../harness/explore/shrink.ts'
 import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
+import { diagnoser } from '../../harness/run/fixes/diagnoser.ts'
 import { type Run, runScenario } from '../../harness/run/run.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
@@ -114,7 +115,7 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
   const { shrinkTime } = options
   const shrinkTimeUs =
     shrinkTime === undefined ? DEFAULT_SHRINK_TIME_US : requireDuration(shrinkTime, 'shrinkTime')
-  const extensions = { invariants, bugs, failOnKnownBugs, allowIdleInvariants: true }
+  const extensions = { invariants, bugs, failOnKnownBugs, allowIdleInvariants: true, diagnoser }
   const test = identifyTest(undefined)
   const tally = new SearchTally(extensions)
   const knownBugs: Record<string, number[]> = {}

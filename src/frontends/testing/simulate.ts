@@ -16,8 +16,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { findClosestName } from '../../base/text/suggest.ts'
 import type { SimTime } from '../../base/time.ts'
 import { listExpectedViolations } from '../../harness/run/failure.ts'
-import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
-import { Simulation } from '../../harness/run/simulation.ts'
+import { Simulation } from '../../harness/run/fixes/library.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { decideVerdict } from '../../harness/run/verdict.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
@@ -347,7 +346,6 @@ function startInSandbox(cluster: ScenarioArgument, options: WorldOptions): Simul
 
 function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simulation {
   const { seed, hosts = [], bugs, programs, invariants, failOnKnownBugs = false } = options
-  enableDiagnosis()
   return Simulation.start(loadWithAppHosts(cluster, hosts), {
     ...(seed === undefined ? {} : { seed: String(seed) }),
     ...(bugs === undefined ? {} : { bugs }),

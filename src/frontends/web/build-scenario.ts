@@ -2,6 +2,7 @@ import { SimError } from '../../base/errors.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
 import { parseFuzzName } from '../../harness/fuzz/names.ts'
+import { diagnoser } from '../../harness/run/fixes/diagnoser.ts'
 import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
 import { decodeDocument, encodeDocument } from '../../harness/scenario/companion-files.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
@@ -32,7 +33,7 @@ let lastTrace: { readonly text: string; readonly saved: SavedRun } | undefined
 export function readSavedRun({ trace, file, scenarioName }: RunSpec): SavedRun | undefined {
   if (trace === undefined) return undefined
   if (lastTrace?.text !== trace) {
-    lastTrace = { text: trace, saved: parseSavedRun(trace, file ?? scenarioName) }
+    lastTrace = { text: trace, saved: parseSavedRun(trace, file ?? scenarioName, diagnoser) }
   }
   return lastTrace.saved
 }

@@ -1,10 +1,9 @@
 import { firstDivergence } from '../../analysis/render/divergence.ts'
 import { SimError } from '../../base/errors.ts'
 import { hours } from '../../base/time.ts'
-import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
+import { Simulation } from '../../harness/run/fixes/library.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { SavedRun } from '../../harness/run/saved-run.ts'
-import { Simulation } from '../../harness/run/simulation.ts'
 import { toVerdict } from '../../harness/run/verdict.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import { isWeekSkip } from './added-step.ts'
@@ -24,14 +23,13 @@ export interface Execution {
 
 /**
  * Runs a scenario with the user's changes. A trace is replayed from the scenario in its header,
- * which makes it possible to inject faults and to verify fixes. If the replay produces different
+ * which makes it possible to inject faults and to check health. If the replay produces different
  * events, the recorded events are used instead.
  *
  * @param observesRaft - Whether to record what the Raft view needs. Default: false.
  * @throws {SimError} all codes of `buildScenario` and `readSavedRun`.
  */
 export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = false): Execution {
-  enableDiagnosis()
   const { steps, edits, seed } = spec
   const isChanged = steps.length > 0 || seed !== undefined || Object.keys(edits).length > 0
   const saved = isChanged ? undefined : readSavedRun(spec)

@@ -216,7 +216,7 @@ export async function saveRun(as: ExportFormat): Promise<void> {
 }
 
 /**
- * Diagnoses a run and verifies the fixes, which can take seconds. Resolves to null if the worker
+ * Diagnoses a run, which can take seconds. Resolves to null if the worker
  * reports an error.
  */
 export async function diagnose(spec: RunSpec): Promise<readonly DiagnosisText[] | null> {

@@ -9,8 +9,7 @@ import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'
-import { enableDiagnosis } from '../../harness/run/fixes/enable-diagnosis.ts'
-import { Simulation } from '../../harness/run/simulation.ts'
+import { Simulation } from '../../harness/run/fixes/library.ts'
 import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
@@ -22,7 +21,6 @@ import { isRequestAction } from '../../world/runtime/action-properties.ts'
  * each step, and the keys of every running member at the end.
  */
 export function withObservedAssertions(scenario: Scenario): Scenario {
-  enableDiagnosis()
   const { steps, endsAt, etcdVersion } = scenario
   const simulation = Simulation.start(scenario)
   const expect: Expectation[] = []

@@ -57,7 +57,7 @@ function handleRequest(request: WorkerRequest): WorkerResult {
       }
     }
     case 'diagnose':
-      return { kind: 'diagnoses', diagnoses: execute(request.runSpec, LIBRARY).run.verifyFixes() }
+      return { kind: 'diagnoses', diagnoses: execute(request.runSpec, LIBRARY).run.explain() }
     case 'compare': {
       const [current, baseline] = [
         execute(request.runSpec, LIBRARY).run,

@@ -1,7 +1,6 @@
 import { describeViolation, type FailureFacts, signatureOf } from '../run/failure.ts'
 import { explainFailure } from '../run/known-bugs/explain.ts'
-import { Simulation } from '../run/simulation.ts'
-import type { SimulationOptions } from '../run/simulation-options.ts'
+import { type EngineOptions, Simulation } from '../run/simulation.ts'
 import { type Decision, decideVerdict } from '../run/verdict.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
@@ -10,15 +9,15 @@ const MAX_EVENTS = 1_000_000
 
 /** The options that a run needs to reproduce a failure, and that a scenario file cannot hold. */
 export type Extensions = Pick<
-  SimulationOptions,
-  'invariants' | 'bugs' | 'failOnKnownBugs' | 'allowIdleInvariants'
+  EngineOptions,
+  'invariants' | 'bugs' | 'failOnKnownBugs' | 'allowIdleInvariants' | 'diagnoser'
 >
 
 /** Selects the extensions from options. Built-in bugs are left out, because a scenario lists them. */
 export function extensionsOf(options: Extensions): Extensions {
-  const { invariants = [], bugs = [], failOnKnownBugs = false } = options
+  const { invariants = [], bugs = [], failOnKnownBugs = false, diagnoser } = options
   const custom = bugs.filter((bug) => typeof bug !== 'string')
-  return { invariants, bugs: custom, failOnKnownBugs, allowIdleInvariants: true }
+  return { invariants, bugs: custom, failOnKnownBugs, allowIdleInvariants: true, diagnoser }
 }
 
 /** Runs a scenario to its end and decides its verdict. This is cheaper than `runScenario`. */

@@ -34,7 +34,6 @@ export function createDiagnosisContext(
     services: new Map(
       machines.flatMap(({ name, etcd }) => (etcd === undefined ? [] : [[name, etcd]])),
     ),
-    members: [],
     problems: [],
     assertedRequests: new Set(
       expect.flatMap(({ assertions }) =>

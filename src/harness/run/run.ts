@@ -9,14 +9,14 @@
 // how much the run checked.
 //
 // assertions/ evaluates single assertions, and saved-run.ts rebuilds a `Run` from a trace file. Two
-// folders build on the engine: view/ renders runs, and fixes/ checks health and verifies fixes on
-// forks of a run. The engine calls fixes/ only through `Diagnoser`.
+// folders build on the engine: view/ renders runs, and fixes/ diagnoses them and checks health
+// on forks. The engine calls fixes/ only through `Diagnoser`.
 
 import type { Diagnosis } from '../../analysis/diagnosis/diagnosis.ts'
 import type { Health } from '../../analysis/diagnosis/facts/facts.ts'
 import type { Violation } from '../../analysis/invariants/invariant.ts'
 import type { NarrationBindings } from '../../analysis/render/narration.ts'
-import { FUNCTION, validateOptions } from '../../base/arguments.ts'
+import { FUNCTION, type OptionRules } from '../../base/arguments.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
@@ -28,7 +28,7 @@ import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import { addLeadingEvents, listExpectedViolations, type RunFailure } from './failure.ts'
 import { replayRaftMessages } from './replay.ts'
-import { getDiagnoser, Simulation } from './simulation.ts'
+import { type Diagnoser, type EngineOptions, requireDiagnoser, Simulation } from './simulation.ts'
 import {
   LIMIT_OPTIONS,
   SIMULATION_OPTIONS,
@@ -48,6 +48,12 @@ import {
 export interface RunOptions extends SimulationOptions, Pick<SimulationLimits, 'maxEvents'> {
   /** Called for every recorded event. It cannot influence the run; if it throws, the run stops. */
   readonly listener?: RunListener
+}
+
+export const RUN_OPTIONS: OptionRules<RunOptions> = {
+  ...SIMULATION_OPTIONS,
+  maxEvents: LIMIT_OPTIONS.maxEvents,
+  listener: FUNCTION,
 }
 
 /** A finished run and its results. */
@@ -77,11 +83,14 @@ export interface Run {
   readonly diagnoses: readonly Diagnosis[] | null
   /**
    * Checks the cluster's health and returns all diagnoses, including some that `diagnoses` may
-   * lack. If a fix is an edit and the scenario was parsed from text, the edited text is simulated
-   * too. If that cluster is healthy, the fix includes the diff. Empty if nothing is wrong. Takes up
-   * to three times as long as the run.
+   * lack. Empty if nothing is wrong, or if the start of the trace was discarded.
    */
-  readonly verifyFixes: () => readonly Diagnosis[]
+  readonly explain: () => readonly Diagnosis[]
+  /**
+   * Like `explain`, for a front end that loads the diagnoser only after a run has failed.
+   * @internal
+   */
+  readonly explainWith: (diagnoser: Diagnoser) => readonly Diagnosis[]
   /**
    * Checks on a fork whether the members form one working cluster at the end of the run. Null for
    * a saved run, or if the start of the trace was discarded.
@@ -134,22 +143,10 @@ export interface RunCheck {
 }
 
 /**
- * Runs a scenario to its end and evaluates it. The same scenario and options always produce the
- * same events.
- * @throws {SimError} The codes of `Simulation.start`. Failures inside the simulation are not
- *   thrown; see `verdict`.
- * @example
- * ```ts
- * import { runScenario } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const run = runScenario(loadScenario('scenarios/new-cluster.yaml'), { seed: 'another' })
- * if (run.verdict.kind === 'failed') throw new Error(run.verdict.reasons.join('\n'))
- * ```
+ * Runs a scenario to its end and evaluates it.
+ * @throws {SimError} The codes of `Simulation.start`.
  */
-export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
-  const rules = { ...SIMULATION_OPTIONS, maxEvents: LIMIT_OPTIONS.maxEvents, listener: FUNCTION }
-  validateOptions('runScenario', options, rules)
+export function runScenario(scenario: Scenario, options: RunOptions & EngineOptions = {}): Run {
   const { listener, maxEvents, ...startOptions } = options
   const simulation = Simulation.start(scenario, startOptions)
   if (listener !== undefined) simulation.on('*', listener)
@@ -165,11 +162,15 @@ export function evaluateRun(
 ): Run {
   const { scenario, seed, options } = simulation
   const bugs = bugNames(options)
-  // The caller may resume the simulation, so the lazy diagnoses and fix verification use a fork.
+  // The caller may resume the simulation, so the lazy diagnoses and the health check use a fork.
   const snapshot = simulation.fork()
   let diagnoses: readonly Diagnosis[] | null | undefined
-  let verified: readonly Diagnosis[] | undefined
+  let explained: readonly Diagnosis[] | undefined
   let messages: readonly ObservedMessage[] | undefined
+  const explainWith = (diagnoser: Diagnoser): readonly Diagnosis[] => {
+    explained ??= snapshot.isTraceComplete ? diagnoser.explain(snapshot) : []
+    return explained
+  }
   const parts = {
     scenario,
     seed,
@@ -191,11 +192,10 @@ export function evaluateRun(
       if (diagnoses === undefined) diagnoses = snapshot.diagnoses()
       return diagnoses
     },
-    health: () => (snapshot.isTraceComplete ? getDiagnoser().assessHealth(snapshot) : null),
-    verifyFixes() {
-      verified ??= snapshot.isTraceComplete ? getDiagnoser().diagnoseAndVerify(snapshot) : []
-      return verified
-    },
+    health: () =>
+      snapshot.isTraceComplete ? requireDiagnoser(options).assessHealth(snapshot) : null,
+    explain: () => explainWith(requireDiagnoser(options)),
+    explainWith,
     narratedMessages() {
       const isNeeded = scenario.narration.steps.some(({ replication }) => replication === true)
       messages ??= isNeeded ? replayRaftMessages(scenario, options, snapshot) : []

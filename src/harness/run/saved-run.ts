@@ -16,7 +16,7 @@ import type { SerializedScenario } from '../scenario/serialize.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
 import type { RunFailure } from './failure.ts'
 import { formatReproCommand, type Run } from './run.ts'
-import { getDiagnoser } from './simulation.ts'
+import { type Diagnoser, requireDiagnoser } from './simulation.ts'
 import { countChecks } from './totals.ts'
 import { toVerdict } from './verdict.ts'
 
@@ -69,9 +69,10 @@ export interface SavedRun extends Run {
  * expectations have only their text and outcome; `failures` has the details.
  * @param text The file's contents.
  * @param file The file name, for error messages.
+ * @param diagnoser Needed only to ask for the run's diagnoses.
  * @throws {SimError} The `TRACE_*` codes of `readTrace`.
  */
-export function parseSavedRun(text: string, file: string): SavedRun {
+export function parseSavedRun(text: string, file: string, diagnoser?: Diagnoser): SavedRun {
   const saved = readTrace(text, file)
   const { header, footer } = saved
   const savedScenario = readSavedScenario(saved, file)
@@ -102,8 +103,8 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     builtInBugs.length < bugs.length ||
     failures.some((one) => one.kind === 'invariant' && !INVARIANT_NAMES.includes(one.name))
   let diagnoses: readonly Diagnosis[] | undefined
-  const diagnoseOnce = (): readonly Diagnosis[] => {
-    diagnoses ??= getDiagnoser().diagnose({
+  const diagnoseOnce = ({ diagnose } = requireDiagnoser({ diagnoser })): readonly Diagnosis[] => {
+    diagnoses ??= diagnose({
       scenario,
       now: at,
       trace,
@@ -128,8 +129,9 @@ export function parseSavedRun(text: string, file: string): SavedRun {
     get diagnoses() {
       return diagnoseOnce()
     },
-    // There is no simulation on which to verify fixes.
-    verifyFixes: diagnoseOnce,
+    // There is no simulation on which to check health.
+    explain: diagnoseOnce,
+    explainWith: diagnoseOnce,
     health: () => null,
     narratedMessages: () => [],
     narration: bindNarration(scenario.narration, trace),

@@ -91,7 +91,7 @@ const EVENT_KIND: Rule = {
 
 interface Parts {
   readonly scenario: Scenario
-  readonly options: SimulationOptions
+  readonly options: EngineOptions
   readonly trace: TraceStore
   readonly packets: PacketLog
   readonly checker: Checker
@@ -103,24 +103,8 @@ interface Parts {
 }
 
 /**
- * A running scenario: a simulated world with its trace, invariant checks and expectations.
- *
- * Run it to a time or until a predicate holds, inspect it, apply steps to it and fork it. It takes
- * times as strings, such as `'30s'`, and reports them in microseconds since the start.
- * @example
- * ```ts
- * import { Simulation } from 'etcdsim'
- * import { loadScenario } from 'etcdsim/node'
- *
- * const run = Simulation.start(loadScenario('scenarios/new-cluster.yaml'))
- * const leaders: (string | null)[] = []
- * run.on('raft.became-leader', ({ machine }) => leaders.push(machine))
- * run.runUntil('15s')
- * run.apply({ crash: 'leader', duration: '2s' })
- * run.runUntil(() => leaders.length === 2)
- * const other = run.fork({ seed: 'other' }) // Same history, different randomness from here on.
- * const scenario = run.toScenario() // Reproduces the run up to now.
- * ```
+ * A running scenario: a simulated world with its trace, invariant checks and expectations. The
+ * library exports it with diagnosis included (fixes/library.ts).
  */
 export class Simulation {
   /** The scenario that is being simulated. */
@@ -130,7 +114,7 @@ export class Simulation {
    *
    * @internal
    */
-  readonly options: SimulationOptions
+  readonly options: EngineOptions
   private readonly parts: Parts
   private readonly world: World
   /**
@@ -143,7 +127,8 @@ export class Simulation {
   private readonly stepMonitor: StepMonitor
   private raftObserver: RaftObserver | undefined
 
-  private constructor(parts: Parts, from?: Simulation) {
+  /** @internal */
+  protected constructor(parts: Parts, from?: Simulation) {
     const { scenario, options, trace, packets, checker, monitor, names, recording } = parts
     this.parts = parts
     this.scenario = scenario
@@ -182,12 +167,11 @@ export class Simulation {
 
   /**
    * Creates a simulation at time 0, before its first event.
-   * @throws {SimError} BAD_ARGUMENT, UNKNOWN_OPTION, BUG_UNKNOWN, BUG_NAME_TAKEN,
+   * @throws {SimError} BAD_ARGUMENT, BUG_UNKNOWN, BUG_NAME_TAKEN,
    *   INVARIANT_NAME_TAKEN, INVARIANT_UNKNOWN_KIND, EVENT_IMPOSSIBLE, PRNG_MISSING_SEED.
    */
-  static start(scenario: Scenario, options: SimulationOptions = {}): Simulation {
+  static start(scenario: Scenario, options: EngineOptions = {}): Simulation {
     requireArgument('scenario', scenario, SCENARIO)
-    validateOptions('Simulation.start', options, SIMULATION_OPTIONS)
     const hasCustomPrograms = (options.programs ?? []).length > 0
     const mayBeIdle = hasCustomPrograms || options.allowIdleInvariants === true
     for (const { name, kinds } of mayBeIdle ? [] : (options.invariants ?? [])) {
@@ -534,7 +518,7 @@ export class Simulation {
    * nothing is wrong; null if the start of the trace was discarded.
    */
   diagnoses(): readonly Diagnosis[] | null {
-    return this.isTraceComplete ? getDiagnoser().diagnose(this) : null
+    return this.isTraceComplete ? requireDiagnoser(this.options).diagnose(this) : null
   }
 
   /** Returns the results of the expectations. Those still pending count as failed. */
@@ -863,23 +847,22 @@ const toTime = (time: Duration | SimTime, name: string): SimTime =>
  * them advances the simulation.
  *
  * Diagnosis is large and most runs do not need it, so the engine does not import it. A front end
- * calls `enableDiagnosis` (fixes/enable-diagnosis.ts) before it runs a scenario with a `diagnosis`
- * assertion or asks for a run's diagnoses or health.
+ * passes `diagnoser` (fixes/diagnoser.ts) in the options if the scenario has a `diagnosis` assertion,
+ * or if it will ask for the run's diagnoses or health.
  */
 export interface Diagnoser {
   /** Needs only the parts of a simulation that a saved run also has. */
   readonly diagnose: (
     run: Pick<Simulation, 'scenario' | 'now' | 'trace' | 'violations'>,
   ) => readonly Diagnosis[]
-  readonly diagnoseAndVerify: (simulation: Simulation) => readonly Diagnosis[]
+  readonly explain: (simulation: Simulation) => readonly Diagnosis[]
   readonly assessHealth: (simulation: Simulation) => Health
 }
 
-let diagnoser: Diagnoser | undefined
-
-export function setDiagnoser(implementation: Diagnoser): void {
-  diagnoser = implementation
+/** The user's options, and what the front end adds to them. */
+export interface EngineOptions extends SimulationOptions {
+  readonly diagnoser?: Diagnoser | undefined
 }
 
-export const getDiagnoser = (): Diagnoser =>
-  assertDefined(diagnoser, 'the front end has called enableDiagnosis')
+export const requireDiagnoser = ({ diagnoser }: EngineOptions): Diagnoser =>
+  assertDefined(diagnoser, 'the front end has passed a diagnoser')

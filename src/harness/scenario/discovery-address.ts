@@ -37,7 +37,7 @@ export const findDiscoveryUrls = (text: string): readonly string[] =>
   findValues(text, 'discovery').filter((value) => /^https?:\/\/[\w.-]/.test(value))
 
 /** Returns the token and the first endpoint in the `discovery-config` of a configuration file. */
-export function findDiscoveryConfig(text: string): { token: string; endpoint: string } | undefined {
+function findDiscoveryConfig(text: string): { token: string; endpoint: string } | undefined {
   const section = /discovery-config["']?:(.*)/s.exec(text.replace(/(^| )#.*/gm, ''))?.[1] ?? ''
   const find = (key: string) =>
     new RegExp(`(?<![\\w-])${key}["']?:[\\s["'-]*([^\\s"',\\]}]+)`).exec(section)?.[1]

@@ -1,6 +1,6 @@
 import type { Issue } from '../../base/errors.ts'
 import { SimError } from '../../base/errors.ts'
-import { hasV3Api, parseEtcdVersion } from '../../base/version.ts'
+import { type EtcdVersion, hasV3Api, parseEtcdVersion } from '../../base/version.ts'
 import { describeFlagVersions, flagsOf } from '../../etcd/server/options/flag-table.ts'
 import type { Datasource } from '../../machine/cloudinit/datasource.ts'
 import { isButane } from '../../machine/cloudinit/user-data.ts'
@@ -66,9 +66,14 @@ export function lintDocument(
 /** The version that Flatcar's etcd-member.service runs unless ETCD_IMAGE_TAG says otherwise. */
 const FLATCAR_ETCD_VERSION = '3.5'
 
+/** Returns the version of etcd that a Butane or Ignition config runs on Flatcar. */
+export function findFlatcarEtcdVersion(config: string): EtcdVersion {
+  const tagged = parseEtcdVersion(/ETCD_IMAGE_TAG="?([\w.-]+)/.exec(config)?.[1] ?? '')
+  return tagged !== undefined && hasV3Api(tagged) ? tagged : FLATCAR_ETCD_VERSION
+}
+
 function findKnownFlags(butane: string): KnownFlags {
-  const tagged = parseEtcdVersion(/ETCD_IMAGE_TAG="?([\w.-]+)/.exec(butane)?.[1] ?? '')
-  const version = tagged !== undefined && hasV3Api(tagged) ? tagged : FLATCAR_ETCD_VERSION
+  const version = findFlatcarEtcdVersion(butane)
   return {
     names: [...flagsOf(version).keys()],
     describeVersions: (name) => describeFlagVersions(name, version),

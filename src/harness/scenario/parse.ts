@@ -10,7 +10,6 @@ import type { EtcdVersion } from '../../base/version.ts'
 import type { DocumentPath, ScenarioIssue, SourceLocation } from './issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario } from './scenario.ts'
-import { SCENARIO_SOURCES, ScenarioSource } from './source.ts'
 import { validateScenario } from './validate.ts'
 import { findScenarioWarnings } from './warnings.ts'
 
@@ -61,20 +60,13 @@ export function parseScenarioWithWarnings(text: string, options: ParseOptions): 
     const { line, column } = spanAt(document, path)
     return { file: options.file, line, column, excerpt: formatCodeFrame(source, { line, column }) }
   }
-  const origin = new ScenarioSource(text, options)
   const { etcdVersion } = options
   const value = toPlainValue(document)
   const isOverridden = etcdVersion !== undefined && document.kind === 'map'
   const input = isOverridden ? { ...(value as object), 'etcd-version': etcdVersion } : value
-  const result = validateScenario(input, {
-    ...options,
-    read: origin.read,
-    locate,
-    known: getRegistryNames(),
-  })
+  const result = validateScenario(input, { ...options, locate, known: getRegistryNames() })
   if (result.kind === 'invalid') throw new SimError(locateIssues(source, document, result.errors))
   const { scenario } = result
-  SCENARIO_SOURCES.set(scenario, origin)
   const warnings = locateIssues(source, document, result.warnings)
   return { scenario, warnings: [...warnings, ...findScenarioWarnings(options.file, scenario)] }
 }

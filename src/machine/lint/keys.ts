@@ -9,16 +9,8 @@ import {
   type ListSchema,
   type StructSchema,
 } from '../cloudinit/schema.ts'
-import { unknownKeyFix, wrongTypeFix } from './key-fixes.ts'
 import { lintWarning, UNIT_COMMANDS, type WrongType } from './messages.ts'
-import {
-  type LintContext,
-  type LintEntry,
-  listItems,
-  locateMark,
-  mapEntries,
-  reportIssue,
-} from './node.ts'
+import { type LintContext, type LintEntry, listItems, mapEntries, reportIssue } from './node.ts'
 
 /** Checks that every key is in the schema and every value has the right type. */
 export function lintKeys(lint: LintContext): void {
@@ -129,8 +121,7 @@ function reportUnknownKey(
     suggestion: findClosestName(written, known) ?? null,
     known: known.slice(0, MAX_LISTED_KEYS),
   } as const
-  const fix = unknownKeyFix(lint.source, locateMark(lint, key).line, data)
-  reportIssue(lint, key, { ...lintWarning('UNKNOWN_KEY', data), ...(fix && { fix }) })
+  reportIssue(lint, key, lintWarning('UNKNOWN_KEY', data))
 }
 
 function reportDuplicateKey(
@@ -159,8 +150,7 @@ function reportWrongType(
     found: typeOf(found),
     value: found.kind === 'scalar' ? found.text : '',
   }
-  const fix = wrongTypeFix(lint.source, locateMark(lint, entry.key).line, data)
-  reportIssue(lint, entry.key, { ...lintWarning('WRONG_TYPE', data), ...(fix && { fix }) })
+  reportIssue(lint, entry.key, lintWarning('WRONG_TYPE', data))
 }
 
 function typeOf(node: GoYamlNode): WrongType['found'] {

@@ -7,7 +7,7 @@
 // cloud-config through a `LintContext`.
 //
 // messages.ts holds the wording of the rules. boot-warnings.ts turns issues into `config.warning`
-// events, and autofix.ts applies the suggested fixes.
+// events.
 
 import type { Issue } from '../../base/errors.ts'
 import { parseGoYaml } from '../../base/go/yaml-parse.ts'

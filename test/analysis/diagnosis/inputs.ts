@@ -3,20 +3,10 @@
 import { readFileSync } from 'node:fs'
 import { KNOWN_MESSAGES } from '../../../src/analysis/diagnosis/log-messages.ts'
 
-/** An argument of `diagnose`, or the text of a file. */
+/** The name or path of a scenario, or its text. */
 export type Input = string | { readonly text: string }
 
-const DEPLOYMENTS = 'test/fixtures/deployments'
-
-const edited = (file: string, find: string | RegExp, put: string): Input => ({
-  text: readFileSync(file, 'utf8').replace(find, put),
-})
-
-const statefulSet = (find: string, put: string): Input =>
-  edited(`${DEPLOYMENTS}/statefulset-healthy.yaml`, find, put)
-
-const compose = (find: string | RegExp, put: string): Input =>
-  edited(`${DEPLOYMENTS}/compose-healthy.yml`, find, put)
+const FIXTURES = 'test/fixtures/diagnosis'
 
 /** Returns a scenario whose steps are one second apart from 10 s on, with ten seconds after the last. */
 const scenario = (setup: string, ...steps: readonly string[]): Input => ({
@@ -93,7 +83,12 @@ const provisioned = (input: Input): Input =>
   )
 
 const RUN_ETCD = 'ExecStart=/usr/bin/docker run --net=host quay.io/coreos/etcd:v3.6.4 etcd'
-const CLOUD_CONFIG = 'scenarios/user-data/new-cluster.cloud-config.yaml'
+
+/** Provisions three machines with a built-in cloud-config, in which `find` is replaced. */
+function cloudConfig(name: string, find: string | RegExp = '', put = ''): Input {
+  const text = readFileSync(`scenarios/user-data/${name}.cloud-config.yaml`, 'utf8')
+  return scenario(`cluster: ${JSON.stringify({ size: 3, 'user-data': text.replace(find, put) })}`)
+}
 
 const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   'bootstrapped-separately': scenario(
@@ -113,8 +108,8 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'etcdctl: compaction 3',
     'etcdctl: get a --rev=2',
   ),
-  'config-not-applied': edited(
-    CLOUD_CONFIG,
+  'config-not-applied': cloudConfig(
+    'new-cluster',
     '  units:',
     '  update:\n    reboot-strategy: etcd_lock\n  units:',
   ),
@@ -144,7 +139,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
   ),
   'future-revision': scenario(cluster(1), 'etcdctl: get a --rev=99'),
   'incomplete-cluster': long(scenario(discovery(2) + machines(machine(1, v3Discovery()))), '40s'),
-  'invalid-cloud-config': 'scenarios/user-data/missing-colon.cloud-config.yaml',
+  'invalid-cloud-config': cloudConfig('missing-colon'),
   'learner-not-ready': scenario(
     `${cluster(1)}\n${machines(machine(2, [], NOT_BOOTED))}`,
     'etcdctl: { run: "member add m2 --peer-urls=http://10.10.10.2:2380 --learner", to: m1 }',
@@ -167,7 +162,7 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'etcdctl: { run: "member add m4 --peer-urls=http://10.10.10.4:2380", to: m1 }',
   ),
   'member-name-changed': 'new-name-same-address',
-  'member-not-started': `${DEPLOYMENTS}/learner-blocks-join.yaml`,
+  'member-not-started': `${FIXTURES}/learner-blocks-join.yaml`,
   'member-remove-rejected': scenario(
     cluster(3),
     'kill: m3',
@@ -233,8 +228,8 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     cluster(1, '--max-request-bytes=100'),
     `etcdctl: put a ${'x'.repeat(200)}`,
   ),
-  'required-unit-failed': edited(
-    CLOUD_CONFIG,
+  'required-unit-failed': cloudConfig(
+    'new-cluster',
     'command: start',
     'command: start\n      drop-ins:\n        - name: 30-disk.conf\n          content: |\n            [Unit]\n            Requires=disk.service',
   ),
@@ -269,11 +264,11 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     ),
     '40s',
   ),
-  'token-placeholder': 'scenarios/user-data/token-placeholder.cloud-config.yaml',
+  'token-placeholder': cloudConfig('token-placeholder'),
   'token-state-without-cluster': 'token-state-without-cluster',
   unexplained: scenario(cluster(1, '--auth-token=nonsense')),
   'unknown-specifier': provisioned(butane('[Service]', `${RUN_ETCD} --name=%z`)),
-  'user-data-error': edited(CLOUD_CONFIG, /addr: /g, 'addr: http://'),
+  'user-data-error': cloudConfig('new-cluster', /addr: /g, 'addr: http://'),
   'v2-api-disabled': scenario(cluster(1), 'get: { key: /a, to: m1, api: v2 }'),
   'wrong-api-version': scenario(
     V2_CLUSTER,
@@ -281,21 +276,6 @@ const OTHER_INPUTS: Readonly<Record<string, Input>> = {
     'get: { key: /a, to: m1, api: v2 }',
   ),
   'wrong-port': scenario(cluster(1), 'curl: { url: "http://10.10.10.1:4001/version" }'),
-
-  // Findings in files
-  'host-port-conflict': compose(/( +)volumes:/g, '$1ports: ["2379:2379"]\n$&'),
-  'missing-backslash': {
-    text: '[Service]\nExecStart=/usr/bin/etcd \\\n  --name a\n  --data-dir /data\n',
-  },
-  'no-pod-dns-names': statefulSet('  clusterIP: None\n', ''),
-  'no-root-password': { text: 'services:\n  a:\n    image: bitnami/etcd:3.6\n' },
-  'ordered-start': `${DEPLOYMENTS}/statefulset-ordered-start.yaml`,
-  'probe-port-closed': `${DEPLOYMENTS}/statefulset-liveness-port.yaml`,
-  'separate-networks': compose(/( +)volumes:/, '$1networks: [back]\n$&'),
-  'too-few-replicas': statefulSet('replicas: 3', 'replicas: 1'),
-  'too-many-replicas': statefulSet('replicas: 3', 'replicas: 4'),
-  'unexpanded-variable': `${DEPLOYMENTS}/statefulset-shell-variable.yaml`,
-  'unready-pods-not-published': statefulSet('  publishNotReadyAddresses: true\n', ''),
 }
 
 /** Pairs of a diagnosis and an input that must get it. */
@@ -304,4 +284,126 @@ export const INPUTS: readonly (readonly [name: string, input: Input])[] = [
     Object.entries(causes).map(([id, name]) => [name, `troubleshooting/${id}`] as const),
   ),
   ...Object.entries(OTHER_INPUTS),
+]
+
+/** Returns a scenario with one member, whose flags override the working ones. */
+const single = (...flags: readonly string[]): Input => scenario(machines(machine(1, flags)))
+
+const withEnv = (env: object, ...flags: readonly string[]): Input =>
+  scenario(machines(machine(1, [], { etcd: { env, flags } })))
+
+const SPACED = TWO_MEMBERS.replace(',', ', ')
+
+/** Mistakes with exactly one diagnosis, and a pattern for its name, cause, effects and fix. */
+export const MISTAKES: readonly (readonly [title: string, input: Input, text: RegExp])[] = [
+  [
+    'a replacement with the old token',
+    `${FIXTURES}/replacement-with-old-token.yaml`,
+    /m3 was added .* became a proxy.*without the discovery URL/,
+  ],
+  [
+    'a learner that blocks a join',
+    `${FIXTURES}/learner-blocks-join.yaml`,
+    /as a learner.*too many learner members.*member add m5/,
+  ],
+  ['SRV records with the client port', `${FIXTURES}/srv-client-port.yaml`, /^not-in-srv-records/],
+  [
+    'units under the etcd section',
+    `${FIXTURES}/units-under-etcd.yaml`,
+    /^invalid-cloud-config.*units/,
+  ],
+  [
+    'invalid Butane',
+    provisioned('variant: flatcar\nversion: 1.0.0\nsystemd:\n  units: 3\n'),
+    /^invalid-cloud-config.*Line 4/,
+  ],
+  [
+    'swapped names and spaces',
+    scenario(
+      machines(
+        machine(1, [
+          '--name=m2',
+          '--initial-cluster=m2=http://10.10.10.1:2380,m1=http://10.10.10.2:2380',
+        ]),
+        machine(2, ['--name=m1', SPACED]),
+      ),
+    ),
+    /m1 and m2 are swapped.*spaces/,
+  ],
+  [
+    'spaces in the member list',
+    scenario(machines(machine(2, [SPACED]))),
+    /Remove the spaces from --initial-cluster/,
+  ],
+  [
+    'an invalid address',
+    single(TWO_MEMBERS.replace('.2:', '.256:')),
+    /10\.10\.10\.256 is not a valid IP address/,
+  ],
+  [
+    'a size with a unit',
+    single('--quota-backend-bytes=4GB'),
+    /^invalid-flag-value.*--quota-backend-bytes/,
+  ],
+  ['a boolean flag with a space', single('--enable-pprof', 'false'), /Write --enable-pprof=false/],
+  ['a flag of etcd 3.3', single('--peer-ca-file=/ca.pem'), /Use --peer-trusted-ca-file instead/],
+  ['a slow heartbeat', single('--heartbeat-interval=250'), /--election-timeout=2500/],
+  [
+    'an unknown compaction mode',
+    single('--auto-compaction-mode=hourly'),
+    /--auto-compaction-mode=periodic/,
+  ],
+  ['an unknown cluster state', single('--initial-cluster-state=fresh'), /Use new\./],
+  [
+    'a URL without a scheme',
+    single('--listen-client-urls=0.0.0.0:2379'),
+    /Use http:\/\/0\.0\.0\.0:2379/,
+  ],
+  ['a trailing slash', single(`${TWO_MEMBERS}/`), /Remove the trailing slash/],
+  [
+    'a peer certificate without a key',
+    single('--listen-peer-urls=https://0.0.0.0:2380', '--peer-cert-file=/a.crt'),
+    /Add --peer-key-file/,
+  ],
+  [
+    'a member with certificates that advertises http',
+    single(
+      '--peer-auto-tls=true',
+      '--listen-peer-urls=https://0.0.0.0:2380',
+      '--initial-cluster=m1=https://10.10.10.1:2380',
+    ),
+    /--initial-advertise-peer-urls=https:/,
+  ],
+  [
+    'several flags that are also variables',
+    withEnv({ ETCD_NAME: 'a', ETCD_DATA_DIR: '/d' }, '--name=a', '--data-dir=/d'),
+    /same conflict exists for --name/,
+  ],
+  [
+    'several flags with successors',
+    scenario(
+      `etcd-version: "3.7"\n${cluster(1, '--experimental-initial-corrupt-check', '--experimental-watch-progress-notify-interval=5s')}`,
+    ),
+    /--feature-gates=InitialCorruptCheck=true.* --watch-progress-notify-interval=5s/,
+  ],
+  [
+    'members that all advertise loopback',
+    scenario(
+      machines(
+        ...[1, 2].map((number) =>
+          machine(number, [
+            `--listen-peer-urls=http://0.0.0.0:${number}2380`,
+            `--initial-advertise-peer-urls=http://127.0.0.1:${number}2380`,
+            '--initial-cluster=m1=http://127.0.0.1:12380,m2=http://127.0.0.1:22380',
+          ]),
+        ),
+      ),
+    ),
+    /advertise loopback peer URLs/,
+  ],
+  [
+    'a failed command with a password',
+    scenario(cluster(1), 'etcdctl: "get a --rev=9 --user=root:hunter2"'),
+    /^(?!.*hunter2).*root:REDACTED/,
+  ],
 ]

@@ -89,10 +89,7 @@ describe('without a command', () => {
                                      browser
         inspect <VIEW> <FILE>        show the state, reachability, journal or trace of
                                      a run
-        validate <FILE...>           check user-data, deployment and scenario files
-                                     for errors
-        diagnose [FILE|DIR...]       explain what is wrong with a cluster, from its
-                                     deployment files or its log
+        validate <FILE...>           check user-data and scenario files for errors
         serve [FILE]                 serve a simulated cluster to real clients on
                                      loopback addresses
         exec <COMMAND...>            search for faults under which a program in any

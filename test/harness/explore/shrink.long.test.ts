@@ -9,12 +9,9 @@ import {
 } from '../../../src/harness/explore/scenario-size.ts'
 import { withoutMachine } from '../../../src/harness/explore/shrink-steps.ts'
 import type { FailureFacts } from '../../../src/harness/run/failure.ts'
-import { enableDiagnosis } from '../../../src/harness/run/fixes/enable-diagnosis.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
 import { loadScenario } from '../../../src/load-scenario.ts'
 import { findBugs } from '../../../src/world/bugs/registry.ts'
-
-enableDiagnosis()
 
 /**
  * Returns whether a scenario fails a check only because of its injected bug. False if it is

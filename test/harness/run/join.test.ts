@@ -1,14 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { ETCD_VERSIONS, hasV3Api } from '../../../src/base/version.ts'
 import { withFixedSteps } from '../../../src/harness/explore/shrink-steps.ts'
-import { enableDiagnosis } from '../../../src/harness/run/fixes/enable-diagnosis.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import { listBootstraps } from '../../../src/harness/scenario/resolve/cluster.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
+import { Simulation } from '../../../src/index.ts'
 import { sampleCases } from '../../support/long-suite.ts'
-
-enableDiagnosis()
 
 const start = (input: Partial<ScenarioInput>): Simulation =>
   Simulation.start(scenario({ cluster: 3, duration: '60s', ...input }))

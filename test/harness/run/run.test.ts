@@ -1,14 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { enableDiagnosis } from '../../../src/harness/run/fixes/enable-diagnosis.ts'
-import { evaluateRun, runScenario } from '../../../src/harness/run/run.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { evaluateRun } from '../../../src/harness/run/run.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { ScenarioInput } from '../../../src/harness/scenario/schema.ts'
+import { runScenario, Simulation } from '../../../src/index.ts'
 import { TOKEN, USER_DATA } from '../../support/seed-document.ts'
-
-enableDiagnosis()
 
 /** Two machines that form a cluster within four seconds. */
 function input(more: Partial<ScenarioInput> = {}): ScenarioInput {

@@ -3,10 +3,9 @@ import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { seconds } from '../../../src/base/time.ts'
 import { ETCD_VERSIONS } from '../../../src/base/version.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
-import { runScenario } from '../../../src/index.ts'
+import { runScenario, Simulation } from '../../../src/index.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 
@@ -161,9 +160,9 @@ describe('cluster.user-data', () => {
     expect(etcdVersion).toBe(version)
   })
 
-  test('a fix edits the user-data of the cluster', () => {
+  test('the user-data of the cluster is diagnosed', () => {
     const text = declare('0.4', 'cluster: { size: 2, user-data: tab.cloud-config.yaml }')
-    expect(runScenario(parse(text)).verifyFixes()).toMatchObject([{ fix: { kind: 'edit' } }])
+    expect(runScenario(parse(text)).explain()).toMatchObject([{ name: 'invalid-cloud-config' }])
   })
 
   test('a placeholder is not a token that exists', () => {

@@ -37,8 +37,6 @@ export interface DiagnosisContext {
    * latest configuration instead of the initial one.
    */
   readonly services: ReadonlyMap<string, EtcdService>
-  /** The machines that the user intends to form one cluster. Empty if that is not known. */
-  readonly members: readonly string[]
   /** The problems that the health check found. Empty if no health check was run. */
   readonly problems: readonly HealthProblem[]
   /** The IDs of the requests that have a `response` assertion. */

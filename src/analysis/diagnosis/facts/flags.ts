@@ -2,8 +2,8 @@ import { variableOf } from '../../../base/text/flag-variable.ts'
 import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { StartAction } from './facts.ts'
 
-/** Flag values by name, without leading dashes. Null removes a flag. */
-export type EtcdFlags = Readonly<Record<string, string | null>>
+/** Flag values by name, without leading dashes. */
+export type EtcdFlags = Readonly<Record<string, string>>
 
 type CommandLine = Pick<StartAction, 'env' | 'args'>
 
@@ -30,14 +30,14 @@ const FILE_SETTING = /^ *([a-z][\w-]*): +["']?([^\s"'#](?:[^"'#]*[^\s"'#])?)/
 const TLS_FLAG = /^(peer-)?(cert-file|key-file|client-cert-auth|trusted-ca-file|auto-tls)$/
 
 /** Returns the section and key with which a configuration file sets a flag. */
-export function fileKeyOf(flag: string): { readonly section: string | null; readonly key: string } {
+function fileKeyOf(flag: string): { readonly section: string | null; readonly key: string } {
   const [, peer, key] = TLS_FLAG.exec(flag) ?? []
   if (key === undefined) return { section: null, key: flag }
   return { section: `${peer === undefined ? 'client' : 'peer'}-transport-security`, key }
 }
 
 /** Returns the flag that each line of a configuration file sets, and its value. */
-export function listFileSettings(lines: readonly string[]) {
+function listFileSettings(lines: readonly string[]) {
   let prefix = ''
   return lines.map((line) => {
     if (/^\w/.test(line))

@@ -103,7 +103,7 @@ export function findIntendedClusters(facts: RunFacts): readonly (readonly string
       share(`list of ${machine}`, owner !== undefined && attempted.has(owner) ? owner : named)
     }
   }
-  const links = [...[...attempted].map((machine) => [machine]), facts.members, ...shared.values()]
+  const links = [...[...attempted].map((machine) => [machine]), ...shared.values()]
   const groups = links.reduce<readonly ReadonlySet<string>[]>((known, link) => {
     const isLinked = (group: ReadonlySet<string>) => link.some((machine) => group.has(machine))
     const merged = new Set([...link, ...known.filter(isLinked).flatMap((group) => [...group])])

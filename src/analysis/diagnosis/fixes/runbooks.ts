@@ -4,7 +4,7 @@ import type { EtcdStart, RunFacts } from '../facts/facts.ts'
 import { mainClusterId } from '../facts/members.ts'
 import { computeQuorum, type Quorum } from '../facts/quorum.ts'
 import { isOneOf } from '../one-of.ts'
-import { advice, type ProposedFix, type RunbookFix } from './fix.ts'
+import { advice, type Fix, type RunbookFix } from './fix.ts'
 
 /** The title of each page in `docs/runbooks`, and the role that `RunbookFix.machine` has in it. */
 export const RUNBOOKS: Readonly<
@@ -29,7 +29,7 @@ export function runbook(name: RunbookFix['runbook'], machine: string): RunbookFi
  * Chooses the runbook for a member that cannot continue with its data directory, based on how many
  * other members still have their data. A member that has served clients is assumed to hold data.
  */
-export function chooseRunbook(facts: RunFacts, machine: string): ProposedFix {
+export function chooseRunbook(facts: RunFacts, machine: string): Fix {
   // Removing a member requires quorum, and etcd 0.4 has neither snapshots nor --force-new-cluster.
   if (!hasV3Api(facts.etcdVersion))
     return advice(

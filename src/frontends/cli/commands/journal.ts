@@ -9,6 +9,7 @@ import { findBugs } from '../../../world/bugs/registry.ts'
 import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { openScenario } from '../open-scenario.ts'
 import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -40,7 +41,9 @@ export async function journalCommand(
   const saved = loadTraceFile(file, options)
   const scenario = saved?.scenario ?? (await openScenario(file, terminal, options.seed, { bugs }))
   const machine = selectMachine(scenario, options.machine)
-  const run = saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs })
+  const diagnoser = await loadDiagnoserIfAsserted(scenario)
+  const run =
+    saved ?? runScenario(scenario, { seed: options.seed ?? scenario.seed, bugs, diagnoser })
   const lines = renderRunJournal(run, {
     machine,
     match,

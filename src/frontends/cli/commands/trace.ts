@@ -9,6 +9,7 @@ import { expandEventKinds } from '../../../world/trace/event-schema.ts'
 import { serializeRecord } from '../../../world/trace/ndjson.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { reportVerdict } from '../failure-report.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { openScenario } from '../open-scenario.ts'
 import { loadTraceFile } from '../saved-trace.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -53,7 +54,8 @@ async function runFile(
   terminal: Terminal,
 ): Promise<Run> {
   const scenario = await openScenario(file, terminal, seed, { bugs })
-  return runScenario(scenario, { seed: seed ?? scenario.seed, bugs })
+  const diagnoser = await loadDiagnoserIfAsserted(scenario)
+  return runScenario(scenario, { seed: seed ?? scenario.seed, bugs, diagnoser })
 }
 
 const REVERSED_RANGE_ISSUE = {

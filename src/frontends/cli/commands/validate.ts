@@ -1,19 +1,24 @@
 import type { Issue } from '../../../base/errors.ts'
 import { SimError } from '../../../base/errors.ts'
+import { formatDuration } from '../../../base/text/duration.ts'
 import { minutes } from '../../../base/time.ts'
+import { type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
 import { mentionsNotSimulated } from '../../../etcd/server/options/not-simulated.ts'
 import { NOT_SIMULATED_FLAGS } from '../../../etcd/v04/options/flag-table.ts'
-import { diagnoseFiles } from '../../../harness/deployment/diagnose.ts'
-import { detectFormat, type FileFormat } from '../../../harness/deployment/formats.ts'
 import { Simulation } from '../../../harness/run/simulation.ts'
-import { detectDocumentKind, lintDocument } from '../../../harness/scenario/lint-document.ts'
+import { scenario as buildScenario } from '../../../harness/scenario/build.ts'
+import {
+  detectDocumentKind,
+  findFlatcarEtcdVersion,
+  lintDocument,
+} from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
+import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
+import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
 import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
-import { quotePath } from '../../../platform.ts'
-import { readRelative, readSource } from '../deployment-files.ts'
 import { renderIssue } from '../error-handler.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 
@@ -40,7 +45,7 @@ export async function validateCommand(
   const exitCodes = files.map((file) =>
     options.asUpstream === true
       ? printUpstreamReport(file, terminal)
-      : validateFile(file, files, options, terminal),
+      : validateFile(file, options, terminal),
   )
   return exitCodes.find((code) => code !== 0) ?? 0
 }
@@ -69,76 +74,58 @@ function upstreamReport(raw: string): { lines: readonly string[]; exitCode: 0 | 
   return { lines: stderr, exitCode }
 }
 
-function validateFile(
-  file: string,
-  all: readonly string[],
-  options: ValidateOptions,
-  terminal: Terminal,
-): ExitCode {
+function validateFile(file: string, options: ValidateOptions, terminal: Terminal): ExitCode {
   const raw = readDocument(file)
-  const format = detectFormat(raw)
-  const isDeployment = DEPLOYMENT_FORMATS.has(format)
+  const unsupported = checkFormat(file, raw)
+  if (unsupported !== undefined) {
+    terminal.out(`error: ${renderIssue(unsupported)}`)
+    return 2
+  }
   const datasource = options.provider === undefined ? undefined : DATASOURCES.get(options.provider)
-  const issues = isDeployment
-    ? checkDeployment(file, all)
-    : [
-        ...lintDocument(file, raw, {
-          read: new IncludedFiles(file).read,
-          ...(datasource === undefined ? {} : { datasource }),
-        }),
-        ...findNotSimulatedSettings(file, raw),
-      ]
+  const issues = [
+    ...lintDocument(file, raw, {
+      read: new IncludedFiles(file).read,
+      ...(datasource === undefined ? {} : { datasource }),
+    }),
+    ...findNotSimulatedSettings(file, raw),
+  ]
   for (const issue of issues) terminal.out(`${issue.severity}: ${renderIssue(issue)}`)
   const errors = issues.filter(({ severity }) => severity === 'error').length
   const warnings = issues.length - errors
   terminal.err(
-    `${file} (${isDeployment ? format : detectDocumentKind(raw)}): ${formatCount(errors, 'error')}, ${formatCount(warnings, 'warning')}\n`,
+    `${file} (${detectDocumentKind(raw)}): ${formatCount(errors, 'error')}, ${formatCount(warnings, 'warning')}\n`,
   )
   return errors > 0 || (options.strict === true && warnings > 0) ? 2 : 0
 }
 
-/**
- * The formats that have no linter and are checked by simulation. Each maps to the formats of the
- * files that it may refer to.
- */
-const DEPLOYMENT_FORMATS: ReadonlyMap<FileFormat, readonly FileFormat[]> = new Map([
-  ['compose', []],
-  ['kubernetes', []],
-  ['systemd unit', ['environment file', 'etcd configuration']],
-  ['environment file', []],
-  ['etcd configuration', []],
-])
+/** Other files that configure etcd. YAML formats come first, because they may embed the others. */
+const OTHER_FORMATS: readonly (readonly [name: string, signature: RegExp])[] = [
+  ['a Kubernetes manifest', /(^|[{,])[ \t]*"?apiVersion"?\s*:/m],
+  ['a Compose file', /^services\s*:|"services"\s*:\s*\{|^[ \t]+image:/m],
+  ['a systemd unit', /^[ \t]*\[(Unit|Service|Container)\]/m],
+  ['an environment file', /^[ \t]*(export\s+)?ETCD_\w+\s*=/m],
+  [
+    'an etcd configuration file',
+    /(^|")(data-dir|[a-z-]+-(peer|client)-urls|initial-cluster[a-z-]*)"?\s*:/m,
+  ],
+]
 
-/**
- * Simulates the cluster that one file describes, as `diagnose` does, and returns the causes of any
- * problems.
- */
-function checkDeployment(file: string, all: readonly string[]): readonly Issue[] {
-  const source = readSource(file)
-  const companions = DEPLOYMENT_FORMATS.get(detectFormat(source.text)) ?? []
-  const others = all.map(readSource).filter(({ text }) => companions.includes(detectFormat(text)))
-  const hint = `Run \`etcdsim diagnose ${quotePath(file)}\` for details.`
-  try {
-    const { isHealthy, health, findings, warnings } = diagnoseFiles([source, ...others], {
-      readRelative,
-      readOriginal: readDocument,
-    })
-    const issue = {
-      severity: 'error',
-      code: 'DEPLOYMENT_UNHEALTHY',
-      file,
-      message: health,
-      hint,
-    } as const
-    const errors = findings.map(({ at, cause }) => ({
-      ...issue,
-      ...(at && { file: at.source.file, line: at.line }),
-      message: cause,
-    }))
-    return [...(errors.length > 0 || isHealthy ? errors : [issue]), ...toIssues(file, warnings)]
-  } catch (thrown) {
-    if (thrown instanceof SimError) return thrown.issues
-    throw thrown
+/** Matches a script, or a cloud-config even if its header is missing or misspelt. */
+const USER_DATA_SIGNATURE =
+  /^#!|^\W{0,9}cloud.?config|^(coreos|write[_-]files|ssh[_-]authorized[_-]keys|users|hostname)\s*:/im
+
+/** Returns an error for a file that the linter would mistake for a cloud-config without a header. */
+function checkFormat(file: string, raw: string): Issue | undefined {
+  if (detectDocumentKind(raw) !== 'user-data') return undefined
+  if (looksLikeIgnition(raw) || USER_DATA_SIGNATURE.test(raw)) return undefined
+  const [format] = OTHER_FORMATS.find(([, signature]) => signature.test(raw)) ?? []
+  if (format === undefined) return undefined
+  return {
+    severity: 'error',
+    code: 'FILE_UNSUPPORTED_FORMAT',
+    file,
+    message: `This looks like ${format}, but only scenarios and user-data (cloud-config, Butane or Ignition) can be validated.`,
+    hint: 'To test its etcd flags, put them in a scenario: `cluster: { size: 3, flags: [...] }`.',
   }
 }
 
@@ -151,12 +138,10 @@ const BOOT_TIME_US = minutes(2)
  */
 function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
   try {
-    if (detectDocumentKind(raw) !== 'scenario') {
-      if (!mayHaveNotSimulated(raw)) return []
-      const options = { readRelative, readOriginal: readDocument }
-      return toIssues(file, diagnoseFiles([readSource(file)], options).warnings)
-    }
-    const scenario = parseScenario(raw, { file, read: new IncludedFiles(file).read })
+    const scenario =
+      detectDocumentKind(raw) === 'scenario'
+        ? parseScenario(raw, { file, read: new IncludedFiles(file).read })
+        : provisionOneMachine(raw)
     const { machines, steps, endsAt } = scenario
     const launches = steps.filter(({ actions }) => mayHaveNotSimulated(JSON.stringify(actions)))
     if (launches.length === 0 && !mayHaveNotSimulated(JSON.stringify(machines))) return []
@@ -164,7 +149,7 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
       ...steps.map(({ at }) => at),
       ...machines.map(({ bootAt }) => bootAt ?? 0),
     )
-    const simulation = Simulation.start(scenario)
+    const simulation = Simulation.start({ ...scenario, expect: [] })
     simulation.runUntil(Math.min(endsAt, lastAt + BOOT_TIME_US))
     return toIssues(file, simulation.warnings)
   } catch (thrown) {
@@ -173,6 +158,31 @@ function findNotSimulatedSettings(file: string, raw: string): readonly Issue[] {
     throw thrown
   }
 }
+
+/** Returns the simulated version that is closest to the etcd that the user-data starts. */
+function findEtcdVersion(userData: string): EtcdVersion {
+  const image = parseEtcdVersion(/\/etcd:(v?[\d.]+)/.exec(userData)?.[1] ?? '')
+  if (image !== undefined) return image
+  if (isButane(userData) || looksLikeIgnition(userData) || userData.includes('etcd-member'))
+    return findFlatcarEtcdVersion(userData)
+  return /\betcd2(:|\.service)/.test(userData) ? '3.4' : '0.4'
+}
+
+/** Returns a scenario in which one machine boots with the user-data. */
+const provisionOneMachine = (userData: string): Scenario =>
+  buildScenario({
+    'etcd-version': findEtcdVersion(userData),
+    machines: [
+      {
+        name: 'm1',
+        'private-ipv4': '10.10.10.1',
+        'public-ipv4': '203.0.113.1',
+        'boot-at': '0s',
+        'user-data': `${userData}\n`,
+      },
+    ],
+    duration: formatDuration(BOOT_TIME_US),
+  })
 
 /** Matches the flags of etcd 0.4 that are not simulated, also as variables and keys. */
 const NOT_SIMULATED_ON_04 = new RegExp(NOT_SIMULATED_FLAGS.join('|').replaceAll('-', '[-_]'), 'i')

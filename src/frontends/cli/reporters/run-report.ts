@@ -12,7 +12,7 @@ import type { Run, RunCheck } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
 import { NO_ASSERTIONS } from '../../../harness/run/totals.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
-import { loadDiagnosis } from '../load-diagnosis.ts'
+import { loadDiagnoser } from '../load-diagnosis.ts'
 import { withProgramName } from '../program-name.ts'
 import type { ExtensionOptions } from '../run/extensions.ts'
 import { formatSeedList } from '../seed-range.ts'
@@ -103,9 +103,9 @@ export interface RunReportInputs {
 }
 
 async function diagnose(run: Run): Promise<readonly DiagnosisText[]> {
-  await loadDiagnosis()
+  const diagnoser = await loadDiagnoser()
   // Omit the `unexplained` diagnosis, which adds nothing to the report of a failure.
-  const explained = run.verifyFixes().filter(({ name }) => name !== 'unexplained')
+  const explained = run.explainWith(diagnoser).filter(({ name }) => name !== 'unexplained')
   // A run continues after a violation, and a problem that begins later cannot have caused it.
   const isOnlyViolated = run.failures.every(({ kind }) => kind === 'invariant')
   const lastSeq = (isOnlyViolated ? run.violations.at(-1)?.seq : undefined) ?? Infinity

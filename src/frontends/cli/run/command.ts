@@ -93,7 +93,7 @@ async function runOnce(
   if (options.update === true) {
     const { updateExpectations } = await import('./update.ts')
     const { loaded, bugs } = await loadInputs(args, options)
-    updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
+    await updateExpectations(loaded.scenarios, { seed: options.seed, bugs }, terminal)
   }
   const inputs = await loadInputs(args, options)
   const { loaded, bugs } = inputs

@@ -35,7 +35,7 @@ export const formatExtensionArgs = ({ module, failOnKnownBugs }: ExtensionOption
 export function loadExtensions(
   { module, failOnKnownBugs = false }: ExtensionOptions,
   bugs: readonly string[] = [],
-): Required<Extensions> {
+): Required<Omit<Extensions, 'diagnoser'>> {
   const { invariants = [], bugs: ownBugs = [] } = module === undefined ? {} : readExports(module)
   const all = [...bugs, ...ownBugs]
   // Report a misspelt name or kind of event once, before the first run.

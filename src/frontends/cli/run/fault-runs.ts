@@ -13,6 +13,7 @@ import type { Extensions } from '../../../harness/explore/failure.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { formatFields } from '../../../harness/scenario/serialize-assertions.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import { iterateSeeds, type SeedRange } from '../seed-range.ts'
@@ -39,9 +40,10 @@ export async function requestEveryStep(
   const requests: ScenarioRequest[] = []
   for (const scenario of scenarios) {
     const source = await loadScenarioSource(scenario)
+    const diagnoser = await loadDiagnoserIfAsserted(scenario)
     const { seeds, seed: only = scenario.seed } = options
     for (const seed of seeds === undefined ? [only] : iterateSeeds(seeds)) {
-      const { count } = new ScenarioSearch(source(seed), { ...search, seed })
+      const { count } = new ScenarioSearch(source(seed), { ...search, seed, diagnoser })
       requests.push({ scenario, seed, faultCount: count })
     }
   }
@@ -97,7 +99,7 @@ export class FaultRunner {
   ): Promise<{ readonly scenario: Scenario; readonly addedSteps: readonly Step[] } | undefined> {
     const { faults, outcome } = await this.run(scenario, task)
     if (this.latest?.search.failsAsWritten === true) return undefined
-    const faulty = this.createSearch(scenario, task).toScenario(faults)
+    const faulty = (await this.createSearch(scenario, task)).toScenario(faults)
     // Without client requests, the expectation of a linearizable history would itself fail.
     const needsExpectation = outcome.kind !== 'passed' && outcome.name === 'linearizable'
     return {
@@ -106,20 +108,21 @@ export class FaultRunner {
     }
   }
 
-  private run(scenario: Scenario, task: RunTask): ReturnType<ScenarioSearch['try']> {
+  private async run(scenario: Scenario, task: RunTask): ReturnType<ScenarioSearch['try']> {
     const { latest } = this
     const canContinue =
       latest?.task.scenario === task.scenario &&
       latest.task.seed === task.seed &&
       (latest.task.fault ?? 0) < (task.fault ?? 0)
-    const search = canContinue ? latest.search : this.createSearch(scenario, task)
+    const search = canContinue ? latest.search : await this.createSearch(scenario, task)
     this.latest = { task, search }
     const drawn = createHash('sha256').update(task.seed).digest().readUInt32BE() % search.count
     return search.try(task.fault === undefined ? drawn : task.fault - 1)
   }
 
-  private createSearch(scenario: Scenario, { seed }: RunTask): ScenarioSearch {
-    return new ScenarioSearch(scenario, { ...this.options, seed })
+  private async createSearch(scenario: Scenario, { seed }: RunTask): Promise<ScenarioSearch> {
+    const diagnoser = await loadDiagnoserIfAsserted(scenario)
+    return new ScenarioSearch(scenario, { ...this.options, seed, diagnoser })
   }
 }
 

@@ -5,6 +5,7 @@ import { rethrowWithSeed, watchBugs } from '../../../harness/explore/search.ts'
 import { checkDeterminism } from '../../../harness/run/determinism-check.ts'
 import { formatReproCommand, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { createRunReport, hasExpectedOutcome, type RunReport } from '../reporters/run-report.ts'
 import { loadScenarioSource } from '../scenario-files.ts'
 import type { TaskHandler, TaskKind } from '../worker-pool.ts'
@@ -118,7 +119,8 @@ function createHandler(settings: RunSettings): TaskHandler<RunTask, RunReport> {
     const bare = createBareReport({ ...task, scenario }, settings)
     const withFaults = await faults?.report(scenario, task)
     if (withFaults !== undefined) return { ...bare, ...withFaults }
-    const options = { ...extensions, seed: task.seed }
+    const diagnoser = await loadDiagnoserIfAsserted(scenario)
+    const options = { ...extensions, diagnoser, seed: task.seed }
     const startedAt = performance.now()
     const run = runScenario(scenario, options)
     const seconds = (performance.now() - startedAt) / 1000

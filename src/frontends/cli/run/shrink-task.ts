@@ -12,6 +12,7 @@ import { parseScenario, stripByteOrderMark } from '../../../harness/scenario/par
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { resolveScenarioFile } from '../scenario-files.ts'
 import { writeWithDirectory } from '../write-file.ts'
 import { loadExtensions } from './extensions.ts'
@@ -38,6 +39,7 @@ export async function shrinkToFile(
   const loaded = loadExtensions(extensions, bugs)
   const options: ShrinkerOptions = {
     ...loaded,
+    diagnoser: await loadDiagnoserIfAsserted(original),
     shouldStop: () => Date.now() > deadline,
     onProgress: (size, tries) => onProgress(`size ${size} after ${tries} attempts`),
   }

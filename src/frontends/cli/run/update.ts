@@ -5,6 +5,7 @@ import { throwIssue } from '../../../base/errors.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type Run, runScenario } from '../../../harness/run/run.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
+import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import { pathKind } from '../path-kind.ts'
 import type { Terminal } from '../terminal.ts'
 import { writeOutputFile } from '../write-file.ts'
@@ -16,11 +17,11 @@ import { writeOutputFile } from '../write-file.ts'
  * @throws {SimError} CLI_UPDATE_IN_CI if the CI environment variable is set, because the changes
  *   would go unreviewed.
  */
-export function updateExpectations(
+export async function updateExpectations(
   scenarios: readonly Scenario[],
   options: { readonly seed?: string | undefined; readonly bugs: readonly string[] },
   { env, err }: Terminal,
-): void {
+): Promise<void> {
   if (env.CI !== undefined && !['', '0', 'false'].includes(env.CI)) throwUpdateInCi()
   for (const scenario of scenarios) {
     const { file } = scenario
@@ -28,9 +29,10 @@ export function updateExpectations(
     if (file === null || pathKind(file) !== 'file') continue
     const seed = options.seed ?? scenario.seed
     const text = readFileSync(file, 'utf8')
+    const diagnoser = await loadDiagnoserIfAsserted(scenario)
     const { updated, count, notes } = applyActualValues(
       text,
-      runScenario(scenario, { seed, bugs: options.bugs }),
+      runScenario(scenario, { seed, bugs: options.bugs, diagnoser }),
     )
     for (const note of notes) err(`${file}:${note}\n`)
     if (count === 0) continue

@@ -8,6 +8,7 @@
 import { DEFAULT_WIDTH } from '../../../harness/run/view/walk-style.ts'
 import { renderWalkthroughTitle } from '../../../harness/run/view/walk-title.ts'
 import { findBugs } from '../../../world/bugs/registry.ts'
+import { loadDiagnoser } from '../load-diagnosis.ts'
 import { openScenario } from '../open-scenario.ts'
 import { type ExitCode, resolveOutputStyle, type StyleOptions, type Terminal } from '../terminal.ts'
 
@@ -43,7 +44,7 @@ export async function walkCommand(
     ...(options.all === true ? { expandHint: null } : {}),
   }
   const saved = /\.ndjson(\.gz)?$/.test(file)
-    ? (await import('../saved-trace.ts')).loadTraceFile(file, options)
+    ? (await import('../saved-trace.ts')).loadTraceFile(file, options, await loadDiagnoser())
     : undefined
   const extensions =
     module === undefined

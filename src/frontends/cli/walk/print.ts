@@ -1,3 +1,4 @@
+import { diagnoser } from '../../../harness/run/fixes/diagnoser.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import { renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'
@@ -25,7 +26,7 @@ export function simulateWalk(walked: WalkedRun): Run {
   const { scenario, seed, bugs, module } = walked
   const command = [formatReproCommand(scenario, seed, bugs), ...formatExtensionArgs({ module })]
   // Use `Object.assign`: spreading the run would call the getter that computes its diagnoses.
-  return Object.assign(runScenario(scenario, toSimulationOptions(walked)), {
+  return Object.assign(runScenario(scenario, { ...toSimulationOptions(walked), diagnoser }), {
     reproCommand: command.join(' '),
   })
 }

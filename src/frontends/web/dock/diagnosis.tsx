@@ -1,10 +1,6 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import {
-  type DiagnosisText,
-  formatEffects,
-  formatVerification,
-} from '../../../analysis/render/format-diagnosis.ts'
+import { type DiagnosisText, formatEffects } from '../../../analysis/render/format-diagnosis.ts'
 import { diagnose } from '../player.ts'
 import type { RunSpec } from '../run-spec.ts'
 import { runSpec } from '../state.ts'
@@ -27,7 +23,7 @@ export function Diagnoses() {
   return (
     <section class="diagnoses" data-testid="diagnosis" aria-busy={list === undefined}>
       <h3>Diagnosis</h3>
-      {list === undefined && <p class="quiet">Diagnosing the run and verifying the fixes …</p>}
+      {list === undefined && <p class="quiet">Diagnosing the run …</p>}
       {list === null && <p class="quiet">This run cannot be diagnosed.</p>}
       {list?.length === 0 && <p class="quiet">No known problem was found in the cluster.</p>}
       {list?.map((diagnosis) => (
@@ -53,15 +49,7 @@ function Diagnosis({ diagnosis }: { diagnosis: DiagnosisText }) {
       {fix !== null && (
         <>
           <dt>Fix</dt>
-          <dd>
-            {fix.text}
-            {fix.kind === 'edit' && (
-              <>
-                <pre class="shell">{fix.diff}</pre>
-                <p class="quiet">{formatVerification(fix)}</p>
-              </>
-            )}
-          </dd>
+          <dd>{fix.text}</dd>
         </>
       )}
     </dl>

@@ -41,15 +41,15 @@ import type { MemberView } from '../../../sim/host/member-view.ts'
 import { stallsEndAt } from '../../../sim/network/transmit.ts'
 import type { RunningMember } from '../../../world/runtime/view.ts'
 import type { Simulation } from '../simulation.ts'
-import { collectFacts, type HealthOptions } from './facts.ts'
+import { collectFacts } from './facts.ts'
 import { findUnreadableKeys, holds, PROBE_KEY, pollUntil, surveyDisks } from './survey.ts'
 
 /**
  * Checks the cluster of a simulation, on a fork. A cluster that is still starting or electing a
  * leader gets time to finish. Needs the complete trace.
  */
-export function assessHealth(simulation: Simulation, options: HealthOptions = {}): Health {
-  const { clusters, problems } = examine(simulation.fork(), options)
+export function assessHealth(simulation: Simulation): Health {
+  const { clusters, problems } = examine(simulation.fork())
   const isHealthy = clusters.length === 1 && problems.length === 0
   return { isHealthy, clusters, problems }
 }
@@ -57,11 +57,11 @@ export function assessHealth(simulation: Simulation, options: HealthOptions = {}
 type Condition = Pick<Health, 'clusters' | 'problems'>
 
 /** Like `awaitHealth`, and also looks for keys that are on some disk but not in the cluster. */
-export function examine(fork: Simulation, options: HealthOptions): Condition {
-  const { clusters, problems } = awaitHealth(fork, options)
+export function examine(fork: Simulation): Condition {
+  const { clusters, problems } = awaitHealth(fork)
   const isServing = clusters.length > 0 && fork.members().length > 0
   if (!isServing || problems.some(({ kind }) => kind !== 'stopped')) return { clusters, problems }
-  const facts = collectFacts(fork, options)
+  const facts = collectFacts(fork)
   // Restoring a snapshot discards later writes on purpose.
   if (facts.events.some(({ event }) => event.kind === 'snapshot.restored'))
     return { clusters, problems }
@@ -80,7 +80,7 @@ export function formatHealth({ clusters, problems }: Health): string {
   return `${clusters.length === 1 ? 'Healthy' : 'Not one cluster'}: ${formatClusters(clusters)}.`
 }
 
-export function formatClusters(clusters: Health['clusters']): string {
+function formatClusters(clusters: Health['clusters']): string {
   const [first = []] = clusters
   if (clusters.length > 1)
     return `${clusters.length} separate clusters work (${clusters.map(formatNameList).join('; ')})`
@@ -127,8 +127,8 @@ const ROUND_US = seconds(2)
  * Runs a simulation until its clusters are healthy, apart from members that were stopped on purpose,
  * or until waiting is pointless. Returns the problems that remain.
  */
-function awaitHealth(simulation: Simulation, options: HealthOptions): Condition {
-  let facts = collectFacts(simulation, options)
+function awaitHealth(simulation: Simulation): Condition {
+  let facts = collectFacts(simulation)
   const begin = simulation.now
   const deadline = stallsEndAt(simulation.network, begin) + settleTime(facts)
   const isPending = ({ kind, machine }: HealthProblem): boolean =>
@@ -141,7 +141,7 @@ function awaitHealth(simulation: Simulation, options: HealthOptions): Condition 
 
     const hasSettled = pollUntil(simulation, isSettled, ROUND_US)
     const isOverloaded = !hasSettled && simulation.now < since + ROUND_US
-    if (simulation.now > facts.now) facts = collectFacts(simulation, options)
+    if (simulation.now > facts.now) facts = collectFacts(simulation)
     const { clusters, problems } = inspect(simulation, facts, findIntendedClusters(facts))
     const isLast = isOverloaded || simulation.now >= deadline
     const all = [...problems, ...findSymptomProblems(facts)]
@@ -156,7 +156,7 @@ function awaitHealth(simulation: Simulation, options: HealthOptions): Condition 
         list.findIndex(({ machine }) => machine === problem.machine) === index
       return { clusters, problems: [...all, ...behind].filter(first) }
     }
-    facts = collectFacts(simulation, options)
+    facts = collectFacts(simulation)
   }
 }
 

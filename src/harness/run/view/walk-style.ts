@@ -7,7 +7,7 @@ export interface WalkthroughOptions {
   /** Use the 16 named ANSI colours. Default: false. */
   readonly color?: boolean
   /**
-   * Annotate each step with the documented and the actual behaviour, and verify suggested fixes.
+   * Annotate each step with the documented and the actual behaviour, and diagnose the run.
    * For a run without narration, print only the diagnoses. Default: false.
    */
   readonly explain?: boolean

@@ -17,7 +17,6 @@ import {
 import { addressOf } from '../../../world/runtime/config.ts'
 import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
 import { listExpectedViolations } from '../failure.ts'
-import { enableDiagnosis } from '../fixes/enable-diagnosis.ts'
 import { formatHealth } from '../fixes/health.ts'
 import type { Run } from '../run.ts'
 import type { SavedRun } from '../saved-run.ts'
@@ -43,8 +42,7 @@ export function renderWalkthroughSections(
 function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkOptions {
   const { scenario } = run
   const isExplained = options.explain === true
-  if (isExplained) enableDiagnosis()
-  const diagnoses = isExplained ? run.verifyFixes() : []
+  const diagnoses = isExplained ? run.explain() : []
   const isLesson = scenario.narration.steps.length > 0
   const health = isExplained && diagnoses.length === 0 && !isLesson ? run.health() : null
   return {
@@ -81,9 +79,7 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
 
 /** Advice on a problem that the lesson has already resolved would contradict its ending. */
 const withoutStaleAdvice = (diagnosis: Diagnosis): Diagnosis =>
-  diagnosis.resolvedAt === null || diagnosis.fix?.kind === 'edit'
-    ? diagnosis
-    : { ...diagnosis, fix: null }
+  diagnosis.resolvedAt === null ? diagnosis : { ...diagnosis, fix: null }
 
 /** Returns lanes for the second and third members of a multi-member discovery service. */
 const serviceMachines = ({ discovery }: Run['scenario']): readonly WalkMachine[] =>

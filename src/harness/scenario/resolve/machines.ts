@@ -211,8 +211,8 @@ function registerAddresses(
  * Returns true for a valid host name. Underscores are allowed because Docker resolves such names,
  * although DNS forbids them.
  */
-export const isValidHostname = (name: string): boolean =>
+const isValidHostname = (name: string): boolean =>
   /^[A-Za-z0-9]([\w.-]{0,251}[A-Za-z0-9])?$/.test(name) && !isIpv4(name) && name !== 'localhost'
 
-export const isValidMachineName = (name: string): boolean =>
+const isValidMachineName = (name: string): boolean =>
   /^[A-Za-z0-9][\w-]{0,62}$/.test(name) && !RESERVED_NAMES.has(name)

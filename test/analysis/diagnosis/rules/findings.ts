@@ -16,7 +16,6 @@ export function factsOf(events: readonly TraceRecord[]): RunFacts {
       addresses: new Map(),
       userData: new Map(),
       services: new Map(),
-      members: [],
       problems: [],
       assertedRequests: new Set(),
       findUserDataError: () => undefined,

@@ -92,7 +92,7 @@ describe('v3 discovery', () => {
   longTest('merges two members with one name', () => {
     const machines = ['a', 'a', 'b'].map((name, index) => machine(index + 1, V3_DISCOVERY, name))
 
-    expect(discovering('3.6', '20s', machines).verifyFixes()).toMatchObject([
+    expect(discovering('3.6', '20s', machines).explain()).toMatchObject([
       { name: 'duplicate-name' },
     ])
   })

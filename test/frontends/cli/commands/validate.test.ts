@@ -115,3 +115,23 @@ test('exits with 2 for invalid arguments and missing files', async () => {
   expect(missing.err).toContain('FILE_MISSING')
   expect(provider.err).toContain('config-drive')
 })
+
+test.each([
+  ['a Compose file', 'services:\n  a:\n    image: etcd\n'],
+  ['a Kubernetes manifest', 'apiVersion: v1\nkind: Pod\n'],
+  ['a Kubernetes manifest', '{ "kind": "Pod", "apiVersion": "v1" }'],
+  ['a systemd unit', '[Service]\nExecStart=/usr/bin/etcd\n'],
+  ['an environment file', 'ETCD_NAME=a\n'],
+  ['an etcd configuration file', 'name: a\ndata-dir: /data\n'],
+])('rejects %s', async (format, text) => {
+  expect(await etcdsim('validate', writeTempFile('input', text))).toMatchObject({
+    code: 2,
+    out: expect.stringContaining(`This looks like ${format}, but only scenarios and user-data`),
+  })
+})
+
+test('reports the missing header of a cloud-config that embeds a unit', async () => {
+  const text = 'coreos:\n  units:\n    - name: a.service\n      content: |\n        [Service]\n'
+
+  expect((await etcdsim('validate', writeTempFile('input', text))).out).toContain('#cloud-config')
+})

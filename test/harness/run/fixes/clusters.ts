@@ -68,6 +68,6 @@ export const bootstrapSteps = (...numbers: readonly number[]): readonly TimedSte
  * Runs a scenario and returns one line per diagnosis: its name and machines.
  */
 export function summarize(world: Scenario): readonly string[] {
-  const diagnoses = runScenario(world).verifyFixes()
+  const diagnoses = runScenario(world).explain()
   return diagnoses.map(({ name, machines }) => `${name} ${machines.join('+')}`)
 }

@@ -71,7 +71,7 @@ function worldOf(document: string, edit: Edit, { count, machine, ...more }: Worl
 
 const summarize = (world: ReturnType<typeof worldOf>): readonly string[] =>
   runScenario(world)
-    .verifyFixes()
+    .explain()
     .map(({ name, machines }) => `${name} ${machines.join('+')}`)
 
 const put =
@@ -296,7 +296,7 @@ test('an etcd2 that started too early is restarted, not rebooted or reprovisione
   const edit = put('start\n    - name: fleet', 'start\n      enable: true\n    - name: fleet')
   const world = worldOf(CONFIG_2015, edit, { steps: [{ at: '20s', reboot: 'm3' }] })
 
-  expect(runScenario(world).verifyFixes()).toMatchObject([
+  expect(runScenario(world).explain()).toMatchObject([
     {
       name: 'started-too-early',
       machines: ['m3'],
@@ -308,7 +308,7 @@ test('an etcd2 that started too early is restarted, not rebooted or reprovisione
 test('reports a certificate that the user-data names but does not provide', () => {
   const files = 'etcd2:\n    peer-cert-file: /pki/peer.crt\n    peer-key-file: /pki/peer.key\n'
 
-  expect(runScenario(worldOf(CONFIG_2015, put('etcd2:\n', files))).verifyFixes()).toMatchObject([
+  expect(runScenario(worldOf(CONFIG_2015, put('etcd2:\n', files))).explain()).toMatchObject([
     {
       cause: expect.stringContaining('/pki/peer.crt does not exist'),
       fix: { text: expect.stringContaining('installed before etcd starts') },

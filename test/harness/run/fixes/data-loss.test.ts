@@ -24,7 +24,7 @@ longTest(
       [0, start(3, [1, 2, 3], { ETCD_INITIAL_CLUSTER: typo })],
       [10, etcdctl('put /colour green')],
     ])
-    const [diagnosis, ...others] = runScenario(world).verifyFixes()
+    const [diagnosis, ...others] = runScenario(world).explain()
 
     expect(others).toEqual([])
     expect(diagnosis?.cause).toMatch(
@@ -37,7 +37,7 @@ longTest(
 test('restores quorum by restarting the crashed member when another was added but never started', () => {
   const stray = etcdctl('member add m4 --peer-urls=http://10.10.10.44:2380')
   const world = bareWorld(3, [...THREE, [10, stray], [15, { crash: 'm2' }]])
-  const [diagnosis] = runScenario(world).verifyFixes()
+  const [diagnosis] = runScenario(world).explain()
 
   expect(diagnosis?.fix?.text).toMatch(/^Bring m2 back/)
 })
@@ -50,7 +50,7 @@ const LOST: readonly TimedStep[] = [
 ]
 
 test('replaces a member that fails to start on a wiped disk', () => {
-  const [diagnosis] = runScenario(bareWorld(3, LOST)).verifyFixes()
+  const [diagnosis] = runScenario(bareWorld(3, LOST)).explain()
 
   expect(diagnosis?.name).toBe('lost-disk')
   expect(diagnosis?.fix).toMatchObject({
@@ -69,7 +69,7 @@ longTest('reports one cause for a partly applied fix, with only the effects that
   ])
 
   expect(summarize(world)).toEqual(['removed-member m3'])
-  expect(runScenario(world).verifyFixes()[0]?.effects).toEqual([
+  expect(runScenario(world).explain()[0]?.effects).toEqual([
     'm3 has not served clients since starting at 24 s',
   ])
 })
@@ -83,7 +83,7 @@ test('recovers a cluster that has authentication, without printing the password'
     ...commands.map((run, index): TimedStep => [5 + index, etcdctl(run)]),
     [10, wiped('m2')],
   ])
-  const [diagnosis] = runScenario(world).verifyFixes()
+  const [diagnosis] = runScenario(world).explain()
 
   expect(diagnosis?.fix).toMatchObject({
     kind: 'runbook',
@@ -118,7 +118,7 @@ describe('etcd 0.4', () => {
       [4, wiped('m2')],
       ...more,
     ]
-    return runScenario(bareWorld(2, steps, { 'etcd-version': '0.4' })).verifyFixes()
+    return runScenario(bareWorld(2, steps, { 'etcd-version': '0.4' })).explain()
   }
 
   test('notices keys on the disk of a stopped member', () => {

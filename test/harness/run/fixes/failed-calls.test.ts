@@ -26,9 +26,7 @@ test.each<readonly [string, string, readonly TimedStep[]]>([
 test('does not describe a slow disk as resolved while the fault is still active', () => {
   const steps = [SLOW, [12, etcdctl('put /a 1', 'm1', { timeout: '2s' })]] as const
   const later: TimedStep = [25, etcdctl('put /a 2', 'm2')]
-  const [diagnosis, ...others] = runScenario(
-    bareWorld(3, [...THREE, ...steps, later]),
-  ).verifyFixes()
+  const [diagnosis, ...others] = runScenario(bareWorld(3, [...THREE, ...steps, later])).explain()
 
   expect(others).toEqual([])
   expect(diagnosis).toMatchObject({ name: 'slow-disk', machine: 'm1', resolvedAt: null })
@@ -42,9 +40,7 @@ test('reports a slow disk as resolved after the fault ends', () => {
     ...timedSteps.map(([second, action]) => ({ at: `${second}s`, ...action })),
     { at: '10s', ...SLOW[1], duration: '10s' },
   ]
-  const [diagnosis] = runScenario(
-    bareWorld(3, timedSteps, { duration: '30s', steps }),
-  ).verifyFixes()
+  const [diagnosis] = runScenario(bareWorld(3, timedSteps, { duration: '30s', steps })).explain()
 
   expect(diagnosis?.name).toBe('slow-disk')
   expect(diagnosis?.cause).toMatch(/This was resolved by 20 s\.$/)
@@ -65,7 +61,7 @@ test('advises a larger quota when live keys fill the database', () => {
     return [5 + index, etcdctl(`put /k${index}`, 'm1', { input })]
   })
   const full: TimedStep = [0, start(1, [1], { ETCD_QUOTA_BACKEND_BYTES: '60000' })]
-  const [diagnosis] = runScenario(bareWorld(1, [full, ...writes])).verifyFixes()
+  const [diagnosis] = runScenario(bareWorld(1, [full, ...writes])).explain()
 
   expect(diagnosis?.cause).toMatch(/mostly with live keys/)
   expect(diagnosis?.fix?.text).toMatch(/^Raise --quota-backend-bytes/)
@@ -73,7 +69,7 @@ test('advises a larger quota when live keys fill the database', () => {
 
 test('reports a compaction at a future revision', () => {
   const steps: readonly TimedStep[] = [ONE, [5, etcdctl('put /a 1')], [6, etcdctl('compaction 14')]]
-  const [diagnosis] = runScenario(bareWorld(1, steps)).verifyFixes()
+  const [diagnosis] = runScenario(bareWorld(1, steps)).explain()
 
   expect(diagnosis?.cause).toMatch(/up to revision 14, which does not exist yet/)
   expect(diagnosis?.fix?.text).toMatch(/^Use an existing revision/)

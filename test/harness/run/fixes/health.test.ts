@@ -27,7 +27,7 @@ test('old data directories keep members with one list apart', () => {
     [4, etcdctl('put b 2', 'm3')],
   ]
   const run = runScenario(bareWorld(3, [...alone, ...writes, [5, { kill: ALL }], ...restartAll(6)]))
-  const [diagnosis, ...others] = run.verifyFixes()
+  const [diagnosis, ...others] = run.explain()
 
   expect(run.health()?.isHealthy).toBe(false)
   expect(others).toEqual([])
@@ -110,5 +110,5 @@ test('a member that listens with TLS at an http:// peer URL is not healthy', () 
   const run = runScenario(bareWorld(3, [...THREE.slice(0, 2), [2, start(3, [1, 2, 3], tls)]]))
 
   expect(run.health()?.problems).toEqual([{ kind: 'peer-unreachable', machine: 'm3' }])
-  expect(run.verifyFixes().map(({ name }) => name)).toEqual(['peer-scheme-mismatch'])
+  expect(run.explain().map(({ name }) => name)).toEqual(['peer-scheme-mismatch'])
 })

@@ -389,7 +389,7 @@ describe('publicly reported problems', () => {
       [8, joiner],
     ])
 
-    expect(runScenario(world).verifyFixes()).toMatchObject([
+    expect(runScenario(world).explain()).toMatchObject([
       { name: 'member-not-added', fix: { kind: 'advice' } },
     ])
   })
@@ -424,7 +424,7 @@ describe('publicly reported problems', () => {
   ])('reports %s as one problem', (_, env, name) => {
     const steps = [1, 2].map((number): TimedStep => [0, start(number, [1, 2], env(number))])
 
-    expect(runScenario(bareWorld(2, steps)).verifyFixes()).toMatchObject([{ name }])
+    expect(runScenario(bareWorld(2, steps)).explain()).toMatchObject([{ name }])
   })
 
   test('reports a full database', () => {

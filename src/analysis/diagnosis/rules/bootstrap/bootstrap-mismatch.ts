@@ -4,7 +4,7 @@ import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
 import { flagValue } from '../../facts/flags.ts'
 import { intendedWith, launchOf } from '../../facts/intended.ts'
 import { hasServed, isListed, parseInitialClusterUrls, reachesDialer } from '../../facts/members.ts'
-import { edit, flagChange, type ProposedFix } from '../../fixes/fix.ts'
+import { advice, type Fix } from '../../fixes/fix.ts'
 import { runbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -38,7 +38,7 @@ export const bootstrapMismatch: DiagnosisRule = {
         )
       // If every member lists only itself, the members may be meant as separate clusters.
       const isAlone = ({ config }: EtcdStart) => parseInitialClusterUrls(config.cluster).length < 2
-      if (all.some(isJoiner) || (all.every(isAlone) && facts.members.length === 0)) return []
+      if (all.some(isJoiner) || all.every(isAlone)) return []
       const clusterIds = [...new Set(all.map(({ clusterId }) => clusterId))]
       const groups = clusterIds
         .map((clusterId) => all.filter((start) => start.clusterId === clusterId))
@@ -106,7 +106,7 @@ function hasInitialCluster(facts: RunFacts, machine: string): boolean {
  * Chooses the fix. A member outside the majority that has never served clients holds no data, so it
  * only needs the majority's settings. One that has served needs a runbook.
  */
-function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): ProposedFix {
+function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): Fix {
   const others = all.filter(({ clusterId }) => clusterId !== majority.clusterId)
   const serving = others.find(({ machine }) => hasServed(facts, machine))
   if (serving !== undefined) {
@@ -118,19 +118,7 @@ function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): Proposed
   const stranger = others.find((start) => !isListed(facts, majority.clusterId, start))
   if (stranger !== undefined && hasServed(facts, majority.machine))
     return runbook('rejoin-after-split-brain', stranger.machine)
-  const valueOn = ({ machine }: EtcdStart, flag: string) => {
-    const launch = launchOf(facts, machine)
-    return (launch && flagValue(launch, flag)) ?? null
-  }
-  const changes = others.flatMap((start) =>
-    ['initial-cluster', 'initial-cluster-token']
-      .filter((flag) => valueOn(start, flag) !== valueOn(majority, flag))
-      .map((flag) => flagChange(start.machine, { [flag]: valueOn(majority, flag) })),
-  )
-  return edit(
-    'Give all initial members the same --initial-cluster and --initial-cluster-token.',
-    ...changes,
-  )
+  return advice('Give all initial members the same --initial-cluster and --initial-cluster-token.')
 }
 
 /**

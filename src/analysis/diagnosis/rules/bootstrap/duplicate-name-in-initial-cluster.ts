@@ -2,7 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import { formatInitialCluster, parseInitialCluster } from '../../facts/flags.ts'
 import { findMachineByUrl, hasServed } from '../../facts/members.ts'
-import { editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
 
@@ -28,8 +28,6 @@ export const duplicateNameInInitialCluster: DiagnosisRule = {
         const isTaken = owner !== name && entries.some((other) => other.name === owner)
         return { ...entry, name: isTaken ? `${owner}-new` : owner }
       })
-      const free =
-        renamed.find(({ url }) => findMachineByUrl(facts, url) === machine)?.name ?? machine
       const list = formatInitialCluster(renamed)
       return [
         {
@@ -39,11 +37,7 @@ export const duplicateNameInInitialCluster: DiagnosisRule = {
           seq,
           causeText: `On ${machine}, --initial-cluster uses the name "${name}" for ${formatNameList(sharing.map(({ url }) => url))}, so etcd treats them as one member with ${sharing.length} peer URLs.`,
           fixParams: [list],
-          fix: editFlags(
-            `Give each member its own --name, as in --initial-cluster=${list}.`,
-            [machine],
-            { name: free, 'initial-cluster': list },
-          ),
+          fix: advice(`Give each member its own --name, as in --initial-cluster=${list}.`),
           explains: symptomsOn(symptoms, machine),
           isProven: true,
         },

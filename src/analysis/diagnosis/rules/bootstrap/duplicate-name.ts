@@ -2,7 +2,7 @@ import { hasV3Api } from '../../../../base/version.ts'
 import { type FailedV2Discovery, findFailedV2Discoveries } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines } from '../../facts/members.ts'
-import { advice, editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import {
   bootSymptoms,
@@ -110,9 +110,7 @@ const inInitialCluster: DiagnosisRule['detect'] = (facts, symptoms) =>
           at,
           seq,
           causeText: `etcd on ${machine} uses the name that --initial-cluster assigns to ${owner}.`,
-          fix: editFlags(`Start it with its own name: --name=${ownName}.`, [machine], {
-            name: ownName,
-          }),
+          fix: advice(`Start it with its own name: --name=${ownName}.`),
           fixParams: ['static', ownName],
           explains: symptomsOn(symptoms, machine),
           isProven: true,

@@ -1,5 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { runbook } from '../../fixes/runbooks.ts'
 import type { DiagnosisRule } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
@@ -20,7 +20,6 @@ export const noBootstrapMember: DiagnosisRule = {
     if (first === undefined || !isGone) return []
     const machines = joiners.map(({ machine }) => machine)
     const isLost = initialMembers.length > 0
-    const flags = { 'initial-cluster-state': 'new' }
     return [
       {
         name: 'no-bootstrap-member',
@@ -31,10 +30,8 @@ export const noBootstrapMember: DiagnosisRule = {
         causeText: `${formatNameList(machines)} ${machines.length === 1 ? 'was' : 'were all'} started with --initial-cluster-state=existing, but ${isLost ? 'every initial member has lost its disk, so there is no cluster left to join' : 'no cluster has been bootstrapped yet'}.`,
         fix: isLost
           ? runbook('restore-snapshot', first.machine)
-          : editFlags(
+          : advice(
               'Start the initial members with --initial-cluster-state=new, and use "existing" only for members that join later.',
-              machines,
-              flags,
             ),
         explains: symptomsOn(symptoms, ...machines),
         isProven: true,

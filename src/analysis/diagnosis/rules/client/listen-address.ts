@@ -9,7 +9,7 @@ import { hasV3Api } from '../../../../base/version.ts'
 import type { ClientRequest, RunFacts } from '../../facts/facts.ts'
 import type { EtcdFlags } from '../../facts/flags.ts'
 import { addressOf, runningEtcdOn } from '../../facts/members.ts'
-import { editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /**
@@ -67,7 +67,7 @@ export const listensOnLoopback: DiagnosisRule = {
       name: 'listens-on-loopback',
       causeText: `etcd on ${machine} listens on ${listenAddresses.join(', ')}, so it is reachable only from ${machine} itself and not from ${request.via}.`,
       fixParams: [flags],
-      fix: editFlags(`Start it with ${formatted.join(' and ')}.`, [machine], flags),
+      fix: advice(`Start it with ${formatted.join(' and ')}.`),
     }
   }),
 }
@@ -84,11 +84,7 @@ export const listenAddressMismatch: DiagnosisRule = {
       name: 'listen-address-mismatch',
       causeText: `etcd on ${machine} listens for clients only on ${listenAddresses.join(', ')}, so local clients that use ${hostPortOf(request.url)}, such as fleet and etcdctl, get "connection refused".`,
       fixParams: [flags],
-      fix: editFlags(
-        `Listen on all interfaces: ${Object.entries(flags)[0]?.join('=')}.`,
-        [machine],
-        flags,
-      ),
+      fix: advice(`Listen on all interfaces: ${Object.entries(flags)[0]?.join('=')}.`),
     }
   }),
 }

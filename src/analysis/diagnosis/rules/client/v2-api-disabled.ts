@@ -1,6 +1,6 @@
 import { capabilitiesOf } from '../../../../base/version.ts'
 import { runningEtcdOn, versionOn } from '../../facts/members.ts'
-import { advice, editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -29,10 +29,8 @@ export const v2ApiDisabled: DiagnosisRule = {
             causeText:
               'The client uses the v2 API, which is disabled by default since etcd 3.4, so every request returns "404 page not found".',
             problemKey: 'v2-api',
-            fix: editFlags(
+            fix: advice(
               'Start every member with --enable-v2 (or ETCD_ENABLE_V2=true), or switch the client to the v3 API, which etcdctl uses.',
-              [machine],
-              { 'enable-v2': 'true' },
             ),
             explains: symptomsOn(hit, machine),
             isProven: true,

@@ -1,6 +1,6 @@
 import { formatElapsed } from '../../../../base/text/format-time.ts'
 import { hasV3Api } from '../../../../base/version.ts'
-import { editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
 /**
@@ -29,11 +29,7 @@ export const electionTimeoutTooShort: DiagnosisRule = {
           causeText: `The election timeout (${formatElapsed(electionUs)}) is too short for the heartbeat interval (${formatElapsed(heartbeatUs)}), so followers start elections while the leader is healthy.`,
           fixParams: [value],
           problemKey: `${heartbeatUs} ${electionUs}`,
-          fix: editFlags(
-            `Set ${flag}: ${value} on every machine, which is ten heartbeat intervals.`,
-            members.map(({ machine }) => machine),
-            { [flag]: value },
-          ),
+          fix: advice(`Set ${flag}: ${value} on every machine, which is ten heartbeat intervals.`),
           explains: symptoms.filter(
             (other) =>
               other.kind === 'frequent-elections' ||

@@ -1,7 +1,7 @@
 import type { ConfigRejected, ConfigWarning } from '../../../../machine/cloudinit/event.ts'
 import { describeWarning } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { edit } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
 
@@ -67,9 +67,7 @@ function explainedBy(
   return bootSymptoms(symptoms, machine).filter(({ kind }) => kind !== 'not-started' || !isSetting)
 }
 
-const autofix = (text: string, machine: string) => edit(text, { kind: 'autofix', machine })
-
-type Description = Pick<Finding, 'causeText' | 'fix' | 'fixParams' | 'userDataLine'>
+type Description = Pick<Finding, 'causeText' | 'fix' | 'fixParams'>
 
 /** Prefers the validator's message, because the parser's own line and message are often misleading. */
 function describeRejected(
@@ -82,15 +80,14 @@ function describeRejected(
     const { code, line = 1, message, hint } = issue
     return {
       causeText: `The user-data of ${machine} is invalid, so none of it was applied and etcd was never started. Line ${line}: ${message}`,
-      fix: autofix(hint, machine),
+      fix: advice(hint),
       fixParams: [code, line],
-      userDataLine: line,
     }
   }
   const location = event.line === 0 ? '' : `line ${event.line}: `
   return {
     causeText: `The user-data of ${machine} is invalid (${location}${event.message}), so none of it was applied and etcd was never configured or started.`,
-    fix: autofix(`Correct ${event.line === 0 ? 'the file' : `line ${event.line}`}.`, machine),
+    fix: advice(`Correct ${event.line === 0 ? 'the file' : `line ${event.line}`}.`),
     fixParams: [event.line],
   }
 }
@@ -99,8 +96,7 @@ function describeIgnored(machine: string, event: ConfigWarning): Description {
   const { message, hint } = describeWarning(event)
   return {
     causeText: `Part of the user-data of ${machine} was ignored. Line ${event.line}: ${message}`,
-    fix: autofix(hint, machine),
+    fix: advice(hint),
     fixParams: [event.issueCode, event.line, JSON.stringify(event.data)],
-    userDataLine: event.line,
   }
 }

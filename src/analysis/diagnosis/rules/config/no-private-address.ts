@@ -2,10 +2,9 @@ import type { ConfigWarning } from '../../../../machine/cloudinit/event.ts'
 import { describeWarning } from '../../../../machine/lint/messages.ts'
 import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
-import { advice, edit } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
 import { bootSymptoms, type Symptom } from '../../symptom.ts'
-import { changesForWarning } from './user-data.ts'
 
 /**
  * The provider does not supply an address variable in the user-data. It expands to an empty string,
@@ -53,11 +52,8 @@ function unknownVariable(
     name: 'no-private-address',
     machine,
     causeText: `Line ${event.line} of the Butane config of ${machine} uses an address variable that is not in the platform's metadata. ${describeWarning(event).message}`,
-    fix: edit(
+    fix: advice(
       `Use this platform's variable on line ${event.line}, as listed by "etcdsim validate --provider NAME".`,
-      ...facts.warnings
-        .filter((own) => own.machine === machine && own.issueCode === event.issueCode)
-        .flatMap((own) => changesForWarning(own, facts)),
     ),
     ...fromEvidence(facts, [seq]),
     fixParams: [event.issueCode, event.line],

@@ -1,8 +1,7 @@
-import { hasV3Api } from '../../../../base/version.ts'
-import { describeWarning, matchRule } from '../../../../machine/lint/messages.ts'
+import { describeWarning } from '../../../../machine/lint/messages.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { lastEtcdOn } from '../../facts/members.ts'
-import { advice, type ConfigChange, edit, flagChange, userDataChange } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { type Symptom, symptomsOn } from '../../symptom.ts'
@@ -89,12 +88,7 @@ export const userDataError: DiagnosisRule = {
           seq,
           causeText: `Line ${line} of ${machine}'s user-data: ${message}`,
           fixParams: [warning.issueCode, line],
-          fix: edit(
-            hint,
-            ...own
-              .filter(({ issueCode }) => issueCode === warning.issueCode)
-              .flatMap((other) => changesForWarning(other, facts)),
-          ),
+          fix: advice(hint),
           explains: affected,
           isProven: true,
           // Let a more specific finding take precedence: systemd's own message may show why the
@@ -157,80 +151,12 @@ function canExplain({ issueCode: code, data }: UserDataWarning, { kind }: Sympto
   return !/_(?:NEVER_STARTED|MASKED_AND_STARTED)$/.test(code) || kind === 'not-started'
 }
 
-/** The cloud-config section for etcd 0.4, and the minimal settings that make it reachable. */
-const ETCD_04_SETTINGS = [
-  'etcd',
-  'etcd:\n  addr: $private_ipv4:4001\n  peer-addr: $private_ipv4:7001\n',
-] as const
-const ETCD2_SETTINGS = [
-  'etcd2',
-  `etcd2:
-  initial-advertise-peer-urls: http://$private_ipv4:2380
-  listen-peer-urls: http://$private_ipv4:2380
-  advertise-client-urls: http://$private_ipv4:2379
-  listen-client-urls: http://0.0.0.0:2379
-`,
-] as const
-
-/** Returns the user-data changes that fix a warning, or none if the intent cannot be guessed. */
-export function changesForWarning(
-  warning: UserDataWarning,
-  { etcdVersion, userData }: RunFacts,
-): readonly ConfigChange[] {
-  const { machine } = warning
-  const replace = (find: string, put: string) => [userDataChange(machine, find, put)]
-  const [section, settings] = !hasV3Api(etcdVersion) ? ETCD_04_SETTINGS : ETCD2_SETTINGS
-  const match = matchRule({ code: warning.issueCode, data: warning.data })
-  if (match === undefined) return []
-  const { rule, data } = match
-  switch (rule) {
-    case 'FLAG_AND_VARIABLE':
-      return [flagChange(machine, { [data.flag.replace(/^-+/, '')]: null })]
-    case 'UNKNOWN_VARIABLE':
-    case 'ADDRESS_WITH_SCHEME':
-    case 'ADDRESS_WITHOUT_HOST':
-    case 'ADDRESS_WITHOUT_PORT':
-      if ('option' in data) {
-        return replace(`${data.option}: ${data.value}\n`, `${data.option}: ${data.replacement}\n`)
-      }
-      return data.known.length === 0 ? [] : replace(`{${data.variable}}`, `{${data.known[0]}}`)
-    case 'UNIT_LOAD_FAILED':
-      return data.hasSeveralCommands ? replace('ExecStart=/', 'ExecStart=\nExecStart=/') : []
-    case 'OTHER_ETCD':
-      return data.section === section
-        ? replace(`name: ${data.started}.service\n`, `name: ${section}.service\n`)
-        : replace(`${data.section}:\n`, settings)
-    case 'UNIT_SUFFIX':
-      return replace(`name: ${data.value}\n`, `name: ${data.value}.service\n`)
-    case 'INVALID_VALUE':
-      return replace(`command: ${data.value}\n`, 'command: start\n')
-    case 'MASKED_AND_STARTED':
-      return replace('mask: true', 'mask: false')
-    case 'NEVER_STARTED': {
-      const name = `name: ${data.unit}\n`
-      if (data.cause === 'not-enabled') return replace(name, `${name}enabled: true\n`)
-      if (data.cause === 'masked') return replace('mask: true', 'command: start')
-      if (data.cause === 'only-enabled') return replace('enable: true', 'command: start')
-      const units = `units:\n  - ${name}    command: start\n`
-      const hasUnits = /^ {1,3}units:\n/m.test(userData.get(machine) ?? '')
-      return hasUnits ? replace('units:\n', units) : replace('coreos:\n', `coreos:\n  ${units}`)
-    }
-    default:
-      return []
-  }
-}
-
 interface ErrorPattern {
   readonly name: string
   readonly pattern: RegExp
   readonly causeText: (machine: string, match: readonly string[]) => string
   readonly fixText: (match: readonly string[]) => string
-  readonly change?: (match: readonly string[]) => readonly [find: string, put: string]
 }
-
-/** Unit dependencies on the service that writes the machine's addresses to an environment file. */
-export const METADATA_DEPENDENCY =
-  'Requires=coreos-metadata.service\nAfter=coreos-metadata.service\n'
 
 /**
  * Messages about units that fail to start.
@@ -244,7 +170,6 @@ const PATTERNS: readonly ErrorPattern[] = [
     causeText: (machine, [, unit]) =>
       `A unit on ${machine} requires ${unit}, which does not exist, so systemd does not start it.`,
     fixText: ([, unit]) => `Add ${unit} to the user-data, or use Wants= instead of Requires=.`,
-    change: ([, unit]) => [`Requires=${unit}`, `Wants=${unit}`],
   },
   {
     name: 'config-not-applied',
@@ -255,12 +180,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       reason.includes('RebootStrategy')
         ? 'Set "reboot-strategy" to etcd-lock, reboot or off, in lower case.'
         : 'Correct that value, because coreos-cloudinit stops at the first error.',
-    change([, reason = '']) {
-      const value = /"([^"]*)"/.exec(reason)?.[1] ?? ''
-      return reason.includes('permissions')
-        ? [`permissions: ${value}\n`, 'permissions: "0644"\n']
-        : [`reboot-strategy: ${value}\n`, 'reboot-strategy: etcd-lock\n']
-    },
   },
   {
     name: 'exec-start-pre-failed',
@@ -277,7 +196,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       `The etcd unit on ${machine} has an EnvironmentFile= that does not exist.`,
     fixText: () =>
       'Add "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit], so that /run/metadata/flatcar is written first.',
-    change: () => ['[Service]\n', `[Unit]\n${METADATA_DEPENDENCY}[Service]\n`],
   },
   {
     name: 'required-unit-failed',
@@ -286,7 +204,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       `${unit} on ${machine} requires ${other}, which failed, so systemd did not start it.`,
     fixText: ([, unit, , other = 'the required unit']) =>
       `Fix ${other} ("journalctl -u ${other}" shows why it failed), or use Wants= instead of Requires= in ${unit}.`,
-    change: ([, , , other = '']) => [`Requires=${other}`, `Wants=${other}`],
   },
   {
     name: 'missing-program',
@@ -331,9 +248,6 @@ export const failedUnit: DiagnosisRule = {
           .map((text) => /^(\S+): Failed with result/.exec(text)?.[1])
           .find((unit) => unit !== undefined && unit !== match[1])
         const found = [match[0], match[1] ?? '', '', ...(other === undefined ? [] : [other])]
-        const [find, put] = known.change?.(found) ?? []
-        const changes =
-          find === undefined || put === undefined ? [] : [userDataChange(machine, find, put)]
         const { name } = known
         return [
           {
@@ -344,7 +258,7 @@ export const failedUnit: DiagnosisRule = {
               PATTERNS.indexOf(known),
               known.name === 'unknown-specifier' ? [] : found.slice(1),
             ],
-            fix: edit(known.fixText(found), ...changes),
+            fix: advice(known.fixText(found)),
           },
         ]
       }

@@ -4,7 +4,7 @@ import { isDiscoveryHost } from '../../../../world/runtime/host-roles.ts'
 import type { TraceEvent } from '../../../../world/runtime/trace-record.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl } from '../../facts/members.ts'
-import { advice, editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
@@ -73,13 +73,10 @@ function describeMissingService(
       isProven: true,
     }
   }
-  const url = discovery.replace(host, own)
   return {
     causeText: `${intro}, but this scenario's discovery service is ${own}.`,
     fixParams: [host],
-    fix: editFlags(`Replace ${host} with ${own} in the discovery URL.`, [machine], {
-      discovery: url,
-    }),
+    fix: advice(`Replace ${host} with ${own} in the discovery URL.`),
     isProven: true,
   }
 }

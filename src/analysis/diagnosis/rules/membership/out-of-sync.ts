@@ -2,7 +2,7 @@ import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
 import type { HealthProblem } from '../../../health/health-problems.ts'
 import type { EtcdStart, Fact, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
-import { advice, editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { formatFault, formatTime } from '../../text.ts'
@@ -71,15 +71,11 @@ function describe(facts: RunFacts, { kind, machine }: HealthProblem): Descriptio
       return describeLostDisk(facts, machine)
     case 'client-unreachable': {
       const [url = ''] = start?.config.clientUrls ?? []
-      const flags = { 'listen-client-urls': `${schemeOf(url)}://0.0.0.0:${portOf(url)}` }
+      const listenUrl = `${schemeOf(url)}://0.0.0.0:${portOf(url)}`
       return {
         name: 'listens-on-loopback',
         causeText: `${machine} advertises the client URL ${url}, but listens for clients only on ${start?.config.clientListen.join(', ')}.`,
-        fix: editFlags(
-          `Start it with --listen-client-urls=${flags['listen-client-urls']}.`,
-          [machine],
-          flags,
-        ),
+        fix: advice(`Start it with --listen-client-urls=${listenUrl}.`),
       }
     }
     case 'learner':

@@ -2,7 +2,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { computeQuorum, type Quorum } from '../../facts/quorum.ts'
 import { isPeerReachable } from '../../facts/reachability.ts'
-import { advice, type ProposedFix } from '../../fixes/fix.ts'
+import { advice, type Fix } from '../../fixes/fix.ts'
 import { chooseRunbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -53,11 +53,7 @@ function formatAvailability(facts: RunFacts, { members, present, missing }: Quor
   return `${subject} available: ${formatMissing(facts, { missing })}`
 }
 
-function chooseFix(
-  facts: RunFacts,
-  { present, missing, needed }: Quorum,
-  machine: string,
-): ProposedFix {
+function chooseFix(facts: RunFacts, { present, missing, needed }: Quorum, machine: string): Fix {
   const back = missing.filter(({ reason }) =>
     isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned'),
   )

@@ -3,7 +3,7 @@ import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { addressOf, findMachineByUrl, mainClusterId } from '../../facts/members.ts'
 import { computeQuorum } from '../../facts/quorum.ts'
-import { advice, edit, flagChange, replacePeerUrl } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { symptomsOn } from '../../symptom.ts'
 
@@ -32,7 +32,6 @@ const findUnresolvedMembers: DiagnosisRule['detect'] = (facts, symptoms) =>
         machine: present[0]?.machine ?? symptom.machine,
         at,
         seq,
-        flag: 'initial-cluster',
         causeText: `The member list has the peer URL ${url}, but ${problem} ("no such host").`,
         fix: advice(
           `Make ${host} resolve, or correct it: with "member update" if the cluster has a quorum, and otherwise in every --initial-cluster, before a new bootstrap.`,
@@ -60,20 +59,9 @@ export const dnsFailure: DiagnosisRule = {
     if (first === undefined) return findUnresolvedMembers(facts, symptoms)
     const machines = [...new Set(lost.map(({ machine }) => machine))]
     const [url = ''] = first.config.peerUrls
-    // Prefer a name that the machine does have, such as that of its Compose service.
+    // Prefer a name that the machine does have.
     const hostFor = (machine: string) =>
       facts.addresses.get(machine)?.find((host) => !isIpAddress(host)) ?? addressOf(facts, machine)
-    const changes = lost.flatMap(({ machine, config }) => {
-      const correct = (own: string) =>
-        isUnresolved(own) ? own.replace(`//${hostOf(own)}`, `//${hostFor(machine)}`) : own
-      const clientUrls = config.clientUrls.map(correct).join(',')
-      return [
-        ...config.peerUrls.flatMap((own) => replacePeerUrl(facts, own, correct(own))),
-        ...(config.clientUrls.some(isUnresolved)
-          ? [flagChange(machine, { 'advertise-client-urls': clientUrls })]
-          : []),
-      ]
-    })
     const finding: Finding = {
       name: 'dns-failure',
       machine: first.machine,
@@ -81,9 +69,8 @@ export const dnsFailure: DiagnosisRule = {
       at: first.at,
       seq: first.seq,
       causeText: `${first.machine} advertises the peer URL ${url}, but ${hostOf(url)} does not resolve ("no such host").`,
-      fix: edit(
+      fix: advice(
         `Make the host names resolvable on every machine (DNS or /etc/hosts), or use names or addresses that the machines have, such as ${hostFor(first.machine)}.`,
-        ...changes,
       ),
       explains: [
         ...new Set([

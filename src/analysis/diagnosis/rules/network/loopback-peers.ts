@@ -10,7 +10,7 @@ import {
   runningEtcdOn,
   runningEtcdsIn,
 } from '../../facts/members.ts'
-import { advice, editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
@@ -118,14 +118,12 @@ const findLostQuorums: DiagnosisRule['detect'] = (facts, symptoms) =>
     if (areAdvertisers) {
       const causeText = `${names} advertise loopback peer URLs, such as ${peerUrl}. A machine or container that dials one reaches only itself.`
       const fix = advice('Advertise an address at which the other members can reach each one.')
-      return [{ ...common, causeText, fix, flag: 'initial-advertise-peer-urls' }]
+      return [{ ...common, causeText, fix }]
     }
     if (listeners.length * 2 < membersOf(facts, symptom.clusterId).length) return []
     const url = toWildcardUrl(peerUrl)
     const causeText = `${names} listen for peers only on loopback (${first.config.peerListen.join(', ')} on ${first.machine}), so no other machine can connect to them.`
-    const fix = editFlags(`Start every member with --listen-peer-urls=${url}.`, machines, {
-      'listen-peer-urls': url,
-    })
+    const fix = advice(`Start every member with --listen-peer-urls=${url}.`)
     return [{ ...common, causeText, fix, fixParams: ['all', url] }]
   })
 
@@ -163,7 +161,7 @@ const findSingleMembers: DiagnosisRule['detect'] = (facts, symptoms) =>
     const peerUrl = url.replace('0.0.0.0', addressOf(facts, machine))
     const fix = isAdvertised
       ? advice(`${text}, and set its peer URL to ${peerUrl} with "member update".`)
-      : editFlags(`${text}.`, [machine], { 'listen-peer-urls': url })
+      : advice(`${text}.`)
     return [{ ...common, fix, fixParams: [url, isAdvertised], explains: [symptom] }]
   })
 

@@ -1,7 +1,7 @@
 import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, membersOf } from '../../facts/members.ts'
-import { edit, editFlags, replacePeerUrl } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 
@@ -41,14 +41,11 @@ export const peerPortMismatch: DiagnosisRule = {
         causeText: `etcd on ${machine} listens for peers on port ${portOf(address)} but advertises port ${portOf(url)} (${url}), so other members cannot connect to it.`,
         fixParams: [isClientPort],
         fix: isClientPort
-          ? edit(
+          ? advice(
               `Use the peer port instead of the client port in --initial-advertise-peer-urls and --initial-cluster, as in ${advertised}.`,
-              ...replacePeerUrl(facts, url, advertised),
             )
-          : editFlags(
+          : advice(
               `Listen on the port in --initial-advertise-peer-urls: --listen-peer-urls=${listen}${isShared ? ` on ${machine}` : ''}.`,
-              [machine],
-              { 'listen-peer-urls': listen },
             ),
         explains: symptoms.filter(
           (symptom) =>

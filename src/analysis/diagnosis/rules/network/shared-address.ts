@@ -3,7 +3,7 @@ import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { parseInitialCluster } from '../../facts/flags.ts'
 import { findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
-import { advice, edit, flagChange } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { isConnectivitySymptom, symptomsOn } from '../../symptom.ts'
 
@@ -70,16 +70,14 @@ function chooseFix(
   host: string,
 ): Pick<Finding, 'fix'> {
   // If --initial-cluster has the right URL for a machine, only the advertised one is wrong.
-  const changes = machines.flatMap((machine) => {
+  const areListed = machines.every((machine) => {
     const entries = parseInitialCluster(lastEtcdOn(facts, machine)?.config.cluster ?? '')
-    const own = entries.find(({ url }) => findMachineByUrl(facts, url) === machine)
-    return own === undefined ? [] : flagChange(machine, { 'initial-advertise-peer-urls': own.url })
+    return entries.some(({ url }) => findMachineByUrl(facts, url) === machine)
   })
-  if (changes.length === machines.length) {
+  if (areListed) {
     return {
-      fix: edit(
+      fix: advice(
         "Set --initial-advertise-peer-urls to the member's own URL in --initial-cluster.",
-        ...changes,
       ),
     }
   }

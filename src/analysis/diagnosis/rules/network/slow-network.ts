@@ -2,7 +2,7 @@ import { formatElapsed } from '../../../../base/text/format-time.ts'
 import type { Micros } from '../../../../base/time.ts'
 import type { EtcdStart, RunFacts } from '../../facts/facts.ts'
 import { runningEtcdsIn } from '../../facts/members.ts'
-import { editFlags } from '../../fixes/fix.ts'
+import { advice } from '../../fixes/fix.ts'
 import { timeoutFlags } from '../../fixes/timeouts.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { timingSymptoms } from '../../symptom.ts'
@@ -36,11 +36,7 @@ export const slowNetwork: DiagnosisRule = {
           seq: fault?.seq ?? from.seq,
           causeText: `The round-trip time between ${from.machine} and ${to.machine} is up to ${formatElapsed(us)}, which is too long for a heartbeat interval of ${formatElapsed(heartbeatUs)} and an election timeout of ${formatElapsed(electionUs)}.`,
           fixParams: [flags],
-          fix: editFlags(
-            `Start every member with ${formatted}.`,
-            members.map(({ machine }) => machine),
-            flags,
-          ),
+          fix: advice(`Start every member with ${formatted}.`),
           explains: timingSymptoms(symptoms).filter((other) => other.clusterId === clusterId),
         },
       ]

@@ -1,19 +1,16 @@
-import { hostOf, hostPortOf, isIpAddress, portOf } from '../../../../../base/address.ts'
+import { hostOf, hostPortOf, portOf } from '../../../../../base/address.ts'
 import { variableOf } from '../../../../../base/text/flag-variable.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import type { RunFacts, StartAction } from '../../../facts/facts.ts'
-import type { EtcdFlags } from '../../../facts/flags.ts'
 import { flagValue } from '../../../facts/flags.ts'
 import { mainClusterId } from '../../../facts/members.ts'
-import type { ConfigChange } from '../../../fixes/fix.ts'
 import type { Symptom } from '../../../symptom.ts'
 
-/** The explanation of a start-up error. The fix is an edit if `flags` or `changes` is set. */
+/** The explanation of a start-up error. */
 export interface ErrorExplanation {
   /** False if the error could also be an effect of another problem. Default: true. */
   readonly isProven?: boolean
   readonly isGeneral?: boolean
-  readonly flag?: string
   readonly name: string
   readonly causeText: string
   readonly fixText: string
@@ -21,10 +18,6 @@ export interface ErrorExplanation {
   readonly problemKey?: string
   /** Other machines that fail only because this one does. */
   readonly dependants?: readonly string[]
-  /** The flags to change on this machine. */
-  readonly flags?: EtcdFlags
-  /** Any edit other than a change of this machine's flags. Used instead of `flags`. */
-  readonly changes?: readonly ConfigChange[]
 }
 
 /** An etcd that failed at start-up. `startAction` is null if systemd started it. */
@@ -80,33 +73,8 @@ function loadedValue({ cluster, name, peerUrls }: EtcdConfigured, flag: string):
   return flag === 'initial-advertise-peer-urls' ? peerUrls.join(',') : ''
 }
 
-/** The flags whose values contain URLs. */
-const URL_FLAGS: readonly string[] = [
-  'initial-cluster',
-  'listen-peer-urls',
-  'initial-advertise-peer-urls',
-  'listen-client-urls',
-  'advertise-client-urls',
-]
-
 const withPort = (url: string, port: string): string =>
   portOf(url) === '' ? `${url}:${port}` : url
-
-/**
- * Adds the default peer port to the URLs in `--initial-cluster`. Returns no flags if none is
- * missing.
- */
-export function withPorts(failure: FailedStart): EtcdFlags {
-  const cluster = configuredValue(failure, 'initial-cluster')
-  const corrected = cluster
-    .split(',')
-    .map((pair) => {
-      const [name = '', url = ''] = pair.split('=')
-      return `${name}=${withPort(url, '2380')}`
-    })
-    .join(',')
-  return cluster === '' || corrected === cluster ? {} : { 'initial-cluster': corrected }
-}
 
 /** Guesses the intended value of an invalid flag. Returns undefined if there is no good guess. */
 export function correctedValue(facts: RunFacts, flag: string, value: string): string | undefined {
@@ -119,28 +87,6 @@ export function correctedValue(facts: RunFacts, flag: string, value: string): st
   if (/^(?:yes|on|enabled?)$/i.test(value)) return 'true'
   return /^(?:no|off|disabled?)$/i.test(value) ? 'false' : undefined
 }
-
-/**
- * Corrects every URL flag that lacks a scheme. etcd reports only the first, but the error is
- * usually repeated.
- */
-export const correctedUrls = (failure: FailedStart): EtcdFlags =>
-  Object.fromEntries(
-    URL_FLAGS.flatMap((flag) => {
-      const value = configuredValue(failure, flag)
-      if (!flag.endsWith('-urls') || value === '' || value.includes('://')) return []
-      const corrected = correctedValue(failure.facts, flag, value)
-      return corrected === undefined ? [] : [[flag, corrected]]
-    }),
-  )
-
-/** Returns the flags that listen on and advertise a peer URL. */
-export const peerFlags = (url: string): EtcdFlags => ({
-  'listen-peer-urls': !isIpAddress(hostOf(url))
-    ? url.replace(`//${hostOf(url)}`, '//0.0.0.0')
-    : url,
-  'initial-advertise-peer-urls': url,
-})
 
 /**
  * Returns the `name=url` entry of an `--initial-cluster` value whose host belongs to the failed

@@ -13,7 +13,6 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       causeText: `The election timeout on ${machine} is ${election} ms, but etcd allows at most 50000 ms.`,
       fixText:
         'Set the election timeout on every member to ten heartbeat intervals: --election-timeout=1000 for the default interval.',
-      flags: { 'election-timeout': null },
     }),
   },
   {
@@ -23,7 +22,6 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       causeText: `--${flag} on ${machine} must be greater than zero.`,
       fixText:
         'Remove the flag to use the defaults: a heartbeat interval of 100 ms and an election timeout of 1000 ms.',
-      flags: { [flag]: null },
     }),
   },
   {
@@ -32,7 +30,6 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       name: 'invalid-flag-value',
       causeText: `--auto-compaction-mode on ${machine} is "${mode}", but the only valid modes are "periodic" and "revision".`,
       fixText: 'Use --auto-compaction-mode=periodic, in which the retention is a duration.',
-      flags: { 'auto-compaction-mode': 'periodic' },
     }),
   },
   {
@@ -50,7 +47,6 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
       name: 'invalid-flag-value',
       causeText: `The log level "${level}" on ${machine} is not valid.`,
       fixText: 'Use --log-level=info, or one of debug, warn, error, panic and fatal.',
-      flags: { 'log-level': 'info' },
     }),
   },
   {
@@ -58,14 +54,13 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
     describe({ machine, startAction }, [, word = '']) {
       const args = startAction?.args ?? []
       const flag = /^--?([\w-]+)$/.exec(args[args.indexOf(word) - 1] ?? '')?.[1]
-      // Removing only "false" from "--flag false" would turn the flag on, so the fix removes both.
+      // Removing only "false" from "--flag false" would turn the flag on.
       if (flag !== undefined && word === 'false') {
         return {
           name: 'unexpected-argument',
           causeText: `The etcd command line on ${machine} has "--${flag} false", but a boolean flag takes a value only after "=".`,
           fixParams: [flag],
           fixText: `Write --${flag}=false, or leave the flag out if that is its default.`,
-          flags: { [flag]: null },
         }
       }
       return {
@@ -73,7 +68,6 @@ export const FLAG_VALUE_PATTERNS: readonly ErrorPattern[] = [
         causeText: `The etcd command line on ${machine} has the positional argument "${word}", but etcd accepts only flags.`,
         fixText:
           'Remove it, or attach it to the flag that it belongs to, in quotes if the value contains spaces.',
-        flags: { [word]: null },
       }
     },
   },

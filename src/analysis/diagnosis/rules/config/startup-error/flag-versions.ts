@@ -1,5 +1,4 @@
 import { capabilitiesOf } from '../../../../../base/version.ts'
-import type { EtcdFlags } from '../../../facts/flags.ts'
 import { hasServed, versionOn } from '../../../facts/members.ts'
 import { configuredValue, type ErrorExplanation, type FailedStart } from './flag-fixes.ts'
 
@@ -13,18 +12,14 @@ export const FLAGS_REPLACED_IN_3_4: ReadonlyMap<string, string> = new Map([
   ['peer-ca-file', 'peer-trusted-ca-file'],
 ])
 
-/**
- * Explains a flag that only other versions of etcd have. Removing a flag changes etcd's behaviour,
- * so the fix is an edit only if another setting replaces the flag, or if no data depends on the
- * flag.
- */
+/** Explains a flag that only other versions of etcd have. */
 export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string): ErrorExplanation {
   const { facts, machine } = failure
   const version = versionOn(facts, machine)
   const { release } = capabilitiesOf(version)
   const versions = facts.versionsWithFlag(flag)
   const causeText = `etcd on ${machine} was started with --${flag}, which is valid in etcd ${versions.join(', ')}, but not in ${release}.`
-  const common = { name: 'flag-of-another-version', causeText, flag, fixParams: [flag] }
+  const common = { name: 'flag-of-another-version', causeText, fixParams: [flag] }
   const value = configuredValue(failure, flag) || 'true'
 
   const successor = findSuccessor(failure, flag)
@@ -42,7 +37,6 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
     return {
       ...common,
       fixText: `${fixText}${more.length === 0 ? '' : `, and replace ${more.join(', ')}`}.`,
-      flags: toFlags(failure, [successor, ...others]),
     }
   }
   // A member that has served the v2 API may hold v2 keys, whether or not the scenario wrote any.
@@ -64,7 +58,6 @@ export function describeFlagOfAnotherVersion(failure: FailedStart, flag: string)
   return {
     ...common,
     fixText: 'Remove the flag and do without what it configures, or run a version that has it.',
-    flags: { [flag]: null },
   }
 }
 
@@ -91,18 +84,4 @@ function findSuccessor(failure: FailedStart, replaces: string): Successor | unde
     ? replaces.replace('experimental-', '')
     : `experimental-${replaces}`
   return exists(flag) ? { replaces, flag, value } : undefined
-}
-
-/**
- * Returns the flag changes that replace each old flag with its successor. A feature gate is
- * appended to the existing `--feature-gates`.
- */
-function toFlags(failure: FailedStart, successors: readonly Successor[]): EtcdFlags {
-  const flags: Record<string, string | null> = {}
-  for (const { replaces, flag, value } of successors) {
-    const gates = flag === 'feature-gates' ? (flags[flag] ?? configuredValue(failure, flag)) : ''
-    flags[replaces] = null
-    flags[flag] = gates === '' ? value : `${gates},${value}`
-  }
-  return flags
 }

@@ -1,12 +1,10 @@
 import { hostOf, portOf } from '../../../../../base/address.ts'
 import { addressOf, findMachineByUrl, lastEtcdOn, mainClusterId } from '../../../facts/members.ts'
-import { replacePeerUrl } from '../../../fixes/fix.ts'
 import {
   configuredValue,
   type ErrorPattern,
   type FailedStart,
   findOwnClusterEntry,
-  peerFlags,
 } from './flag-fixes.ts'
 
 /** Captures the URL that `--initial-cluster` has for the member's name, and the URL that the member advertises. */
@@ -57,24 +55,20 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           causeText: `${failure.machine} is missing from its own --initial-cluster.`,
           fixParams: [list],
           fixText: `List all members, and use the same value on every machine: --initial-cluster=${list}.`,
-          flags: { 'initial-cluster': list },
         }
       }
       if (ownName?.trim() === name) {
-        const list = configuredValue(failure, 'initial-cluster') ?? ''
         return {
           name: 'name-not-in-initial-cluster',
           causeText: `--initial-cluster on ${failure.machine} contains spaces, which become part of the names: it lists "${ownName}", not "${name}".`,
           fixParams: ['spaces'],
           fixText: 'Remove the spaces from --initial-cluster.',
-          flags: { 'initial-cluster': list.replace(/\s*([,=])\s*/g, '$1').trim() },
         }
       }
       return {
         name: 'name-not-in-initial-cluster',
         causeText: `etcd on ${failure.machine} is named "${name}", but that name is not in --initial-cluster${ownName === undefined ? '' : `, which lists its peer URL under "${ownName}"`}.`,
         fixText: `Use the same name in --name and in the --initial-cluster entry for ${failure.machine}.`,
-        ...(ownName === undefined ? {} : { flags: { name: ownName } }),
       }
     },
   },
@@ -90,7 +84,6 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         const hasSpaces = /\s/.test(configuredValue(failure, 'initial-cluster'))
         return {
           name: 'peer-url-mismatch',
-          flag: 'initial-cluster',
           causeText: `${name} and ${other} are swapped in --initial-cluster on ${machine}: it lists ${name} as ${listed}, and ${advertised}, which ${name} advertises, as ${other}.${hasSpaces ? ' It also contains spaces, which become part of the names.' : ''}`,
           fixParams: ['swap'],
           fixText: `Swap the two URLs${hasSpaces ? ' and remove the spaces' : ''}, unless this machine is meant to be ${other}, in which case its --name is wrong.`,
@@ -105,7 +98,6 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           causeText: `--initial-cluster lists ${machine} with https://, but it advertises ${advertised}. Without certificates, it serves plain HTTP.`,
           fixParams: ['scheme', advertised],
           fixText: `Use ${advertised} for ${machine} in --initial-cluster.`,
-          changes: replacePeerUrl(facts, listed, advertised),
         }
       }
       const causeText = `--initial-cluster lists ${machine} as ${listed}, but its --initial-advertise-peer-urls is ${advertised}.`
@@ -116,7 +108,6 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           causeText: `${causeText} The advertised URL is the correct one.`,
           fixParams: ['list', advertised],
           fixText: `Use ${advertised} for ${machine} in --initial-cluster.`,
-          changes: replacePeerUrl(facts, listed, advertised),
         }
       }
       return {
@@ -124,7 +115,6 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         causeText,
         fixParams: ['advertise', listed],
         fixText: `Use the same URL in both flags, for example --initial-advertise-peer-urls=${listed}.`,
-        flags: peerFlags(listed),
       }
     },
   },
@@ -144,9 +134,6 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
           listed.length === 0
             ? `Use ${advertised} in the --initial-cluster entry for ${machine}.`
             : `Advertise the listed URL (--initial-advertise-peer-urls=${listed.join(',')}), or add ${name}=${advertised} to --initial-cluster on every machine.`,
-        ...(listed.length === 0
-          ? {}
-          : { flags: { 'initial-advertise-peer-urls': listed.join(',') } }),
       }
     },
   },
@@ -162,13 +149,12 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         causeText: `A peer URL of ${failure.machine} is repeated in --initial-cluster or --initial-advertise-peer-urls, and etcd requires the same number of URLs in both.`,
         fixParams: flags,
         fixText: `Remove the duplicate: ${flags.map(([flag, value]) => `--${flag}=${value}`).join(' and ')}.`,
-        flags: Object.fromEntries(flags),
       }
     },
   },
   {
     pattern: /initial cluster (\S+) has duplicate url/,
-    describe({ facts, machine }, [, cluster = '']) {
+    describe({ facts }, [, cluster = '']) {
       const owners = new Map(
         facts.starts.map((start) => [start.config.name, addressOf(facts, start.machine)]),
       )
@@ -177,7 +163,6 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         const owner = owners.get(name)
         return [name, owner === undefined ? url : `http://${owner}:${portOf(url)}`] as const
       })
-      const ownName = pairs.find(([, url]) => hostOf(url) === addressOf(facts, machine))?.[1]
       const list = pairs.map((pair) => pair.join('=')).join(',')
       return {
         name: 'duplicate-peer-url',
@@ -186,9 +171,6 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         fixParams: [list],
         problemKey: 'initial-cluster',
         fixText: `Use each machine's own address, both in --initial-cluster=${list} and in --initial-advertise-peer-urls.`,
-        ...(ownName === undefined
-          ? {}
-          : { flags: { 'initial-cluster': list, 'initial-advertise-peer-urls': ownName } }),
       }
     },
   },

@@ -11,23 +11,18 @@ import { findClosestName } from '../../../../../base/text/suggest.ts'
 import type { EtcdConfigured } from '../../../../../etcd/shared/event.ts'
 import { argumentValue } from '../../../facts/flags.ts'
 import { addressOf } from '../../../facts/members.ts'
-import { edit, editFlags, userDataChange } from '../../../fixes/fix.ts'
+import { advice } from '../../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../../rule.ts'
 import { symptomsOn } from '../../../symptom.ts'
-import { METADATA_DEPENDENCY } from '../user-data.ts'
 import {
   configuredValue,
-  correctedUrls,
   correctedValue,
   type ErrorPattern,
   findFailedStarts,
-  withPorts,
 } from './flag-fixes.ts'
 import { FLAG_VALUE_PATTERNS } from './flag-value-errors.ts'
 import { describeFlagOfAnotherVersion, FLAGS_REPLACED_IN_3_4 } from './flag-versions.ts'
 import { INITIAL_CLUSTER_PATTERNS } from './initial-cluster-errors.ts'
-
-const CLIENT_PORT = { 'listen-client-urls': 'http://0.0.0.0:2379' } as const
 
 /** Whether etcd is configured to use this port for both clients and peers. */
 const isClientAndPeerPort = (config: EtcdConfigured | null, port: string): boolean =>
@@ -35,8 +30,6 @@ const isClientAndPeerPort = (config: EtcdConfigured | null, port: string): boole
   [config.clientListen, config.peerListen].every((listenAddresses) =>
     listenAddresses.some((address) => portOf(address) === port),
   )
-
-const WITH_METADATA = `[Unit]\n${METADATA_DEPENDENCY}[Service]\nEnvironmentFile=/run/metadata/flatcar\n`
 
 /**
  * The errors with which etcd rejects its configuration. The first match wins, so a general pattern
@@ -50,7 +43,7 @@ const PATTERNS: readonly ErrorPattern[] = [
   ...FLAG_VALUE_PATTERNS,
   {
     pattern: /listen tcp (\S+): bind: cannot assign requested address/,
-    describe({ facts, machine, config }, [, hostPort = '']) {
+    describe({ facts, machine }, [, hostPort = '']) {
       const all = facts.addresses.get(machine) ?? []
       const own = all.filter((address) => address !== hostOf(hostPort)).join(' and ')
       const reason = all.includes(hostOf(hostPort))
@@ -59,33 +52,24 @@ const PATTERNS: readonly ErrorPattern[] = [
       const isPeer = !/(?:2379|4001)$/.test(hostPort)
       const flag = isPeer ? 'listen-peer-urls' : 'listen-client-urls'
       const url = `http://0.0.0.0:${portOf(hostPort)}`
-      // The client listener opens later and would fail in the same way, so fix it too.
-      const clients =
-        config?.clientListen.filter((address) => hostOf(address) === hostOf(hostPort)) ?? []
-      const more = clients.map((address) => `http://0.0.0.0:${portOf(address)}`)
       return {
         name: 'address-not-local',
         causeText: `${machine} is configured to listen on ${hostOf(hostPort)}, ${reason}. It has ${own}.`,
         fixParams: [flag, url],
         fixText: `Start it with --${flag}=${url}, and leave the address that other machines connect to in the "advertise" flags.`,
-        flags: {
-          ...(more.length === 0 ? {} : { 'listen-client-urls': more.join(',') }),
-          [flag]: url,
-        },
       }
     },
   },
   {
     pattern: /listen tcp (\S+): bind: address already in use/,
     describe: ({ machine, config }, [, address = '']) => ({
-      ...(isClientAndPeerPort(config, portOf(address)) ? { flags: CLIENT_PORT } : {}),
       name: 'address-in-use',
       causeText: isClientAndPeerPort(config, portOf(address))
         ? `etcd on ${machine} is configured to use port ${portOf(address)} for both clients and peers.`
         : `Another process on ${machine} is already listening on port ${portOf(address)}, most likely an etcd that was started earlier.`,
       fixParams: [isClientAndPeerPort(config, portOf(address))],
       fixText: isClientAndPeerPort(config, portOf(address))
-        ? `Use a separate client port: --listen-client-urls=${CLIENT_PORT['listen-client-urls']}.`
+        ? `Use a separate client port: --listen-client-urls=http://0.0.0.0:2379.`
         : 'Stop the other process ("ss -ltnp" shows it), or give this etcd its own ports, name and --data-dir.',
     }),
   },
@@ -98,7 +82,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       const others = Object.keys(env)
         .map(flagOfVariable)
         .filter((own) => own !== flag && argumentValue({ env, args }, own) !== undefined)
-      const flags = [flag, ...others].map((own) => [own, configuredValue(failure, own)] as const)
       const more =
         others.length === 0
           ? ''
@@ -107,7 +90,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         name: 'flag-env-conflict',
         causeText: `The flag --${flag} and the environment variable ${variable} are both set on ${failure.machine}, which etcd rejects since 3.4.${more}`,
         fixText: `Remove one of the two.`,
-        ...(flags.some(([, value]) => value === '') ? {} : { flags: Object.fromEntries(flags) }),
       }
     },
   },
@@ -119,7 +101,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         name: 'missing-advertise-client-urls',
         causeText: `${machine} sets --listen-client-urls without --advertise-client-urls, the URLs that clients should connect to.`,
         fixText: `Add --advertise-client-urls=${url}.`,
-        flags: { 'advertise-client-urls': url },
       }
     },
   },
@@ -137,7 +118,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         fixText: isFree
           ? `Use --${near} instead.`
           : 'Remove the flag, or correct it with "etcd --help".',
-        flags: { [flag]: null, ...(isFree ? { [near]: configuredValue(failure, flag) } : {}) },
       }
     },
   },
@@ -156,9 +136,6 @@ const PATTERNS: readonly ErrorPattern[] = [
           corrected === undefined
             ? `Correct the value of --${flag}, which "etcd --help" describes.`
             : `Use ${corrected}.`,
-        ...(corrected === undefined
-          ? {}
-          : { flags: { ...correctedUrls(failure), ...withPorts(failure), [flag]: corrected } }),
       }
     },
   },
@@ -175,7 +152,6 @@ const PATTERNS: readonly ErrorPattern[] = [
           causeText: `--initial-cluster on ${failure.machine} contains literal quotes (${cluster}), which etcd reads as part of the first name and the last URL.`,
           fixParams: ['quotes', plain],
           fixText: `Remove the quotes: --initial-cluster=${plain}.`,
-          flags: { 'initial-cluster': plain },
         }
       }
       const withSchemes = cluster.replace(/=(?![a-z]+:\/\/)(?=[^,])/g, '=http://')
@@ -185,7 +161,6 @@ const PATTERNS: readonly ErrorPattern[] = [
           causeText: `--initial-cluster on ${failure.machine} is "${cluster}", but each URL needs a scheme.`,
           fixParams: ['scheme', withSchemes],
           fixText: `Use --initial-cluster=${withSchemes}.`,
-          flags: { 'initial-cluster': withSchemes },
         }
       }
       if (reason.includes('must not contain a path')) {
@@ -195,7 +170,6 @@ const PATTERNS: readonly ErrorPattern[] = [
           causeText: `--initial-cluster on ${failure.machine} is "${cluster}", but peer URLs must not have a path, not even a trailing slash.`,
           fixParams: ['path', short],
           fixText: `Remove the trailing slash: --initial-cluster=${short}.`,
-          flags: { 'initial-cluster': short },
         }
       }
       return {
@@ -204,7 +178,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         causeText: `etcd on ${failure.machine} cannot parse --initial-cluster "${cluster}": ${reason.replace(/: $/, '')}.`,
         fixParams: cluster.includes('=') ? [] : [list],
         fixText: `Put a member name before each URL, as in --initial-cluster=${cluster.includes('=') ? 'm1=http://10.10.10.1:2380' : list}.`,
-        ...(cluster.includes('=') ? {} : { flags: { 'initial-cluster': list } }),
       }
     },
   },
@@ -217,7 +190,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         causeText: `etcd 0.4 expects addresses as host:port, but ${machine} has "${address}": ${reason}.`,
         fixParams: [hostOf(hostPort)],
         fixText: `Use -addr=${hostOf(hostPort)}:4001 and -peer-addr=${hostOf(hostPort)}:7001.`,
-        flags: { addr: `${hostOf(hostPort)}:4001`, 'peer-addr': `${hostOf(hostPort)}:7001` },
       }
     },
   },
@@ -239,7 +211,6 @@ const PATTERNS: readonly ErrorPattern[] = [
           dependants: facts.starts
             .filter(({ errorMessage }) => errorMessage.includes('via given peers'))
             .map((start) => start.machine),
-          flags: { peers: null },
         }
       }
       return {
@@ -247,7 +218,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         isProven: false,
         causeText: `${failure.machine} could not join the cluster through any of its configured peers (${configuredValue(failure, 'peers')}).`,
         fixText: `Use the peer address of a running member${peers.length === 0 ? '' : `: -peers=${peers.join(',')}`}.`,
-        ...(peers.length === 0 ? {} : { flags: { peers: peers.join(',') } }),
       }
     },
   },
@@ -266,7 +236,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         name: 'conflicting-bootstrap-flags',
         causeText: `${failure.machine} is configured with more than one way to bootstrap${names}.`,
         fixText: 'Keep only one of them.',
-        flags: Object.fromEntries(methods.slice(1).map((flag) => [flag, null])),
       }
     },
   },
@@ -277,7 +246,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       causeText: `A listen URL on ${machine} has no host ("${url}"), because the variable in it is unset when etcd starts.`,
       fixText:
         'Add "EnvironmentFile=/run/metadata/flatcar" under [Service], and "Requires=coreos-metadata.service" and "After=coreos-metadata.service" under [Unit].',
-      changes: [userDataChange(machine, '[Service]\n', WITH_METADATA)],
     }),
   },
   {
@@ -287,10 +255,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       causeText: `${machine} is configured to listen on ${url}, but a listen URL needs an IP address, not a host name.`,
       fixParams: [hostOf(url)],
       fixText: `Use 0.0.0.0 instead of ${hostOf(url)} in the "listen" flags; only the "advertise" flags accept host names.`,
-      flags: {
-        [hostPortOf(url).endsWith(':2379') ? 'listen-client-urls' : 'listen-peer-urls']:
-          `http://0.0.0.0:${portOf(url)}`,
-      },
     }),
   },
   {
@@ -301,7 +265,6 @@ const PATTERNS: readonly ErrorPattern[] = [
       causeText: `The election timeout on ${machine} (${election} ms) must be at least five times the heartbeat interval (${heartbeat} ms).`,
       fixParams: [heartbeat],
       fixText: `Start every member with --election-timeout=${Number(heartbeat) * 10}, which is ten heartbeat intervals.`,
-      flags: { 'election-timeout': `${Number(heartbeat) * 10}` },
     }),
   },
   {
@@ -326,7 +289,6 @@ const PATTERNS: readonly ErrorPattern[] = [
         name: 'no-certificate',
         causeText: `${failure.machine} has --${prefix}${given}, but --${prefix}${missing} is missing.`,
         fixParams: [prefix, missing],
-        flag: `${prefix}${given}`,
         fixText: `Add --${prefix}${missing} with the path of that file, for example ${path}.`,
       }
     },
@@ -399,15 +361,7 @@ export const startupError: DiagnosisRule = {
           const match = pattern.exec(errorMessage)
           const error = match === null ? undefined : describe(failure, match)
           if (error === undefined) continue
-          const {
-            fixText,
-            flags,
-            changes = [],
-            dependants = [],
-            isProven = true,
-            fixParams = [],
-            ...described
-          } = error
+          const { fixText, dependants = [], isProven = true, fixParams = [], ...described } = error
           return [
             {
               ...described,
@@ -419,10 +373,7 @@ export const startupError: DiagnosisRule = {
               explains: symptomsOn(symptoms, machine, ...dependants).filter(
                 ({ kind }) => kind !== 'no-quorum',
               ),
-              fix:
-                flags === undefined
-                  ? edit(fixText, ...changes)
-                  : editFlags(fixText, [machine], flags),
+              fix: advice(fixText),
             },
           ]
         }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { runScenario } from '../../../../src/index.ts'
+import { etcdsim, writeTempFile } from '../../../frontends/cli/run-cli.ts'
 import { longTest, sampleCases } from '../../../support/long-suite.ts'
 import {
   bareWorld,
@@ -276,4 +277,13 @@ longTest('--explain prints only the diagnosis for a scenario without narration',
      try next     etcdsim run a.yaml
     "
   `)
+})
+
+test('run diagnoses a failure only if it is unexpected', async () => {
+  const run = async (text: string) => (await etcdsim('run', writeTempFile('a.yaml', text))).out
+  const failing =
+    'cluster: { size: 1, flags: [--election-timeout=60000] }\nexpect: [{ by: 5s, leader: any }]\nduration: 5s\n'
+
+  expect(await run(failing)).toContain('Diagnosis: The election timeout')
+  expect(await run(`${failing}expected-failure: [exit, leader]\n`)).not.toContain('Diagnosis:')
 })
