@@ -65,9 +65,6 @@ export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario
   const { edits, bugs = [] } = spec
   findBugs(bugs)
   const base = (SCENARIO_FILE in edits ? undefined : generateScenario(spec)) ?? parse(spec, library)
-  // Avoid copying the scenario if nothing changes: only the object that was parsed has source text
-  // that a fix can edit.
-  if (spec.seed === undefined && bugs.length === 0) return withSteps(base, spec.steps)
   const seed = spec.seed ?? base.seed
   return withSteps({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.steps)
 }

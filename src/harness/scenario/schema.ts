@@ -543,7 +543,6 @@ export type AssertionsShape = Omit<WrittenAssertions, 'on'> & { readonly on?: st
 export type SingleExpectation = Omit<ExpectationShape, 'on' | 'always' | 'never'> &
   AssertionsShape & { readonly [K in 'always' | 'never']?: string | AssertionsShape | undefined }
 export type MachineShape = z.output<typeof machine>
-export type MachineInput = z.input<typeof machine>
 export type ClusterShape = z.output<typeof cluster>
 export type ClusterOptions = z.output<typeof clusterOptions>
 export type Bootstrap = (typeof BOOTSTRAPS)[number]

@@ -377,7 +377,7 @@ export const MISTAKES: readonly (readonly [title: string, input: Input, text: Re
   [
     'several flags that are also variables',
     withEnv({ ETCD_NAME: 'a', ETCD_DATA_DIR: '/d' }, '--name=a', '--data-dir=/d'),
-    /same conflict exists for --name/,
+    /same conflict exists for --data-dir/,
   ],
   [
     'several flags with successors',

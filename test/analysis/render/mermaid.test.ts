@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { formatMermaid } from '../../../src/analysis/render/mermaid.ts'
 import type { WalkRow } from '../../../src/analysis/render/walk/row.ts'
-import { runScenario } from '../../../src/harness/run/run.ts'
 import { renderMermaid } from '../../../src/harness/run/view/mermaid.ts'
+import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 /** The subset of Mermaid's sequence diagram grammar that the renderer uses. */

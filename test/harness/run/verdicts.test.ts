@@ -1,6 +1,7 @@
 // Scenarios that look as if they checked something, and how each of them is caught.
 
 import { describe, expect, test } from 'vitest'
+import { diagnoser } from '../../../src/harness/run/fixes/diagnoser.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'
@@ -270,7 +271,7 @@ describe('a failure', () => {
 
   test('is restored from a saved trace, with the command that reproduces it', () => {
     const text = [...serializeTrace(failed, { version: '1' })].join('\n')
-    const saved = parseSavedRun(text, 't.ndjson')
+    const saved = parseSavedRun(text, 't.ndjson', diagnoser)
 
     expect(saved.failures).toEqual(failed.failures)
     expect(saved.reproCommand).toBe('etcdsim run c.yaml --seed 1 --bug watch-gap')

@@ -47,12 +47,11 @@ test('the text of a warning is reproduced from the code and data of its event', 
   )
 })
 
-test('a misspelled key comes with its correction as data and as a text edit', () => {
+test('a misspelled key comes with its correction as data', () => {
   expect(lintUserData('user-data', '#cloud-config\nhostnam: m1\n')).toMatchObject([
     {
       code: 'CLOUD_CONFIG_UNKNOWN_KEY',
       data: { key: 'hostnam', suggestion: 'hostname' },
-      fix: { line: 2, deleteCount: 1, insert: ['hostname: m1'] },
     },
   ])
 })

@@ -23,19 +23,6 @@ export const flagValue = (command: CommandLine, flag: string): string | undefine
 /** A `key: value` line of a configuration file. */
 const FILE_SETTING = /^ *([a-z][\w-]*): +["']?([^\s"'#](?:[^"'#]*[^\s"'#])?)/
 
-/**
- * Matches the TLS flags. A configuration file has these in two sections,
- * `client-transport-security` and `peer-transport-security`, instead of at the top level.
- */
-const TLS_FLAG = /^(peer-)?(cert-file|key-file|client-cert-auth|trusted-ca-file|auto-tls)$/
-
-/** Returns the section and key with which a configuration file sets a flag. */
-function fileKeyOf(flag: string): { readonly section: string | null; readonly key: string } {
-  const [, peer, key] = TLS_FLAG.exec(flag) ?? []
-  if (key === undefined) return { section: null, key: flag }
-  return { section: `${peer === undefined ? 'client' : 'peer'}-transport-security`, key }
-}
-
 /** Returns the flag that each line of a configuration file sets, and its value. */
 function listFileSettings(lines: readonly string[]) {
   let prefix = ''
@@ -48,20 +35,20 @@ function listFileSettings(lines: readonly string[]) {
 }
 
 /**
- * Returns the path and lines of a service's `--config-file`, if it has one. With such a file, etcd
+ * Returns the lines of a service's `--config-file`, if it has one. With such a file, etcd
  * ignores all other flags and environment variables.
  */
 function configFileOf(service: EtcdService) {
   const path = flagValue(service, 'config-file') ?? ''
   const text = service.files[path]
-  return text === undefined ? undefined : { path, lines: text.trimEnd().split('\n') }
+  return text === undefined ? undefined : text.trimEnd().split('\n')
 }
 
 /** Returns the settings of a service as a command line, even if they are in a configuration file. */
 export function commandOfService(service: EtcdService): CommandLine {
-  const file = configFileOf(service)
-  if (file === undefined) return { env: service.env, args: service.args }
-  const settings = listFileSettings(file.lines).filter((setting) => setting !== undefined)
+  const lines = configFileOf(service)
+  if (lines === undefined) return { env: service.env, args: service.args }
+  const settings = listFileSettings(lines).filter((setting) => setting !== undefined)
   return { env: {}, args: settings.map(({ flag, value }) => `--${flag}=${value}`) }
 }
 

@@ -20,10 +20,14 @@ function diagnose(hasHostnames: boolean) {
 }
 
 test.each([
-  ['a host name that the machine has', true, 'db1.internal'],
-  ['the IP address of a machine without a host name', false, '10.10.10.1'],
+  ['a host name that the machine has', true, 'db2.internal'],
+  ['the IP address of a machine without a host name', false, '10.10.10.2'],
 ])('replaces a peer name that does not resolve with %s', (_, hasHostnames, host) => {
   expect(diagnose(hasHostnames)).toMatchObject([
-    { name: 'dns-failure', fix: { text: expect.stringContaining(`such as ${host}.`) } },
+    {
+      name: 'dns-failure',
+      machine: 'm2',
+      fix: { text: expect.stringContaining(`such as ${host}.`) },
+    },
   ])
 })
