@@ -6,7 +6,7 @@ import {
   findKnownMessage,
   KNOWN_MESSAGES,
   type KnownMessage,
-} from '../src/analysis/diagnosis/log-messages.ts'
+} from '../scripts/docs/log-messages.ts'
 import { type Diagnosis, runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
 import { etcdsim } from './frontends/cli/run-cli.ts'

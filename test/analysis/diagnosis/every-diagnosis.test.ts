@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { findKnownMessage } from '../../../src/analysis/diagnosis/log-messages.ts'
+import { findKnownMessage } from '../../../scripts/docs/log-messages.ts'
 import { openScenario } from '../../../src/frontends/cli/open-scenario.ts'
 import { runScenario } from '../../../src/index.ts'
 import { writeTempFile } from '../../frontends/cli/run-cli.ts'

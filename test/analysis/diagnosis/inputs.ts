@@ -1,7 +1,7 @@
 // An input for each documented diagnosis. Inputs use the default version of etcd, unless the
 // diagnosis applies only to another one.
 import { readFileSync } from 'node:fs'
-import { KNOWN_MESSAGES } from '../../../src/analysis/diagnosis/log-messages.ts'
+import { KNOWN_MESSAGES } from '../../../scripts/docs/log-messages.ts'
 
 /** The name or path of a scenario, or its text. */
 export type Input = string | { readonly text: string }
