@@ -2,9 +2,12 @@
 // CPU time. `users` compares whole operations with real etcd, and `detection` measures how soon
 // fuzzing finds each injected bug. docs/performance.md lists all of them, with their figures.
 
+import { applyBenchmark } from './apply.ts'
 import { appsBenchmark } from './apps.ts'
 import { detectionBenchmark } from './detection.ts'
+import { importBenchmark } from './import.ts'
 import { pageBenchmark } from './page.ts'
+import { pauseBenchmark } from './pause.ts'
 import { raftBenchmark } from './raft.ts'
 import { scaleBenchmark } from './scale.ts'
 import { serveBenchmark } from './serve.ts'
@@ -29,6 +32,9 @@ const BENCHMARKS: readonly Benchmark[] = [
   detectionBenchmark,
   serveBenchmark,
   scaleBenchmark,
+  pauseBenchmark,
+  applyBenchmark,
+  importBenchmark,
   raftBenchmark,
   startupBenchmark,
   pageBenchmark,

@@ -19,3 +19,6 @@ export function liveHeapMb(): number {
   runInNewContext('gc(); gc()')
   return process.memoryUsage().heapUsed / 1e6
 }
+
+/** Returns the peak resident set size of this process in MB. */
+export const peakMemoryMb = (): number => Math.round(process.resourceUsage().maxRSS / 1000)

@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import type { Benchmark } from './main.ts'
-import { cpuSeconds } from './measure.ts'
+import { cpuSeconds, peakMemoryMb } from './measure.ts'
 import { autoScalingScenario } from './scale-group.ts'
 import { measureInSubprocess } from './subprocess.ts'
 
@@ -18,7 +17,7 @@ interface Measured {
   /** Addresses that a machine tried to join through. */
   readonly joinsAttempted: number
   readonly cpuSeconds: number
-  /** Peak resident set size; 0 if /proc is not available. */
+  /** Peak resident set size. */
   readonly peakMegabytes: number
 }
 
@@ -33,22 +32,13 @@ function measure(machines: number): Measured {
     if (event.kind === 'cluster.join-failed' || event.kind === 'cluster.join-accepted')
       joinsAttempted += 1
   }
-  const peakMegabytes = peak()
+  const peakMegabytes = peakMemoryMb()
   return {
     machines,
     events: simulation.eventCount,
     joinsAttempted,
     cpuSeconds: spent,
     peakMegabytes,
-  }
-}
-
-function peak(): number {
-  try {
-    const [, kilobytes] = /VmHWM:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8')) ?? []
-    return Math.round(Number(kilobytes ?? 0) / 1000)
-  } catch {
-    return 0
   }
 }
 

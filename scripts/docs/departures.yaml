@@ -128,7 +128,7 @@ Peer transport:
     releases: ["3.5", "3.6", "3.7"]
     when: A member is paused for several minutes
     etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
-    simulator: The peer stays active
+    simulator: The same happens once 4,096 packets and timers are waiting, whatever their size, and without the wait for the timeout
     evidence: source
   packets-to-paused-machine:
     when: A link fails or heals while the receiving machine is paused

@@ -81,7 +81,7 @@ export class StepRunner {
       .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
       .flatMap((step) => responseNameOf(step) ?? [])
     await this.waitForRequests(names)
-    const failed = simulation.stepFailures([]).filter(({ name }) => names.includes(name))
+    const failed = simulation.requestFailures(names)
     for (const { message } of ineffective) simulation.reportedSteps.add(message)
     for (const { name } of failed) simulation.reportedSteps.add(name)
     throwIfAny([...ineffective, ...failed], error)

@@ -298,7 +298,7 @@ export class Simulation {
    * @internal
    */
   get steps(): readonly ScenarioStep[] {
-    return [...this.scenario.steps, ...this.stepMonitor.added]
+    return [...this.stepMonitor.index.steps]
   }
 
   /**
@@ -563,6 +563,15 @@ export class Simulation {
   }
 
   /**
+   * Returns those of the named requests that failed or are still pending.
+   *
+   * @internal
+   */
+  requestFailures(names: readonly string[]): readonly FailureFacts[] {
+    return this.stepMonitor.requestFailures(names, [], this.now)
+  }
+
+  /**
    * Returns a function that lists the steps that have failed since this call, other than requests:
    * joins, and steps that had nothing to act on.
    *
@@ -638,7 +647,7 @@ export class Simulation {
     const { scenario, stepMonitor, timeControl, options } = this
     return {
       scenario,
-      added: stepMonitor.added,
+      earlier: stepMonitor.index,
       count: scenario.steps.length + this.parts.recording.count,
       now: timeControl.earliestTime,
       bugs: bugNames(options),

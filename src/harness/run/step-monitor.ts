@@ -18,7 +18,7 @@ import { isRequestAction } from '../../world/runtime/action-properties.ts'
 import { isJoinAction } from '../../world/runtime/joins.ts'
 import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
 import { withoutTrigger } from '../../world/runtime/triggers.ts'
-import { responseNameOf } from '../scenario/parse-steps.ts'
+import { responseNameOf, StepIndex } from '../scenario/parse-steps.ts'
 import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import { hasConnected } from './assertions/vacuous.ts'
@@ -44,8 +44,8 @@ export class StepMonitor implements WorldSink {
   private readonly scenario: Scenario
   private readonly view: RunView
   private readonly requests: Map<string, MonitoredRequest>
-  /** The steps that were added during the run, in the order of the calls. */
-  readonly added: ScenarioStep[]
+  /** The scenario's steps, followed by those that were added during the run. */
+  readonly index: StepIndex
   /** The `join` and `replace-member` steps that have failed so far. */
   readonly failedJoins: FailureFacts[]
   /** The `join` and `replace-member` actions that have not ended. */
@@ -60,7 +60,7 @@ export class StepMonitor implements WorldSink {
     this.scenario = scenario
     this.view = view
     this.requests = new Map(from?.requests ?? listRequests(scenario))
-    this.added = [...(from?.added ?? [])]
+    this.index = new StepIndex(from?.index.steps ?? scenario.steps)
     this.failedJoins = [...(from?.failedJoins ?? [])]
     this.joins = [...(from?.joins ?? [])]
     this.reported = new Set(from?.reported)
@@ -68,7 +68,7 @@ export class StepMonitor implements WorldSink {
 
   /** Monitors a step that was applied during the run, instead of being written in the scenario. */
   add(step: ScenarioStep): void {
-    this.added.push(step)
+    this.index.add(step)
     const name = responseNameOf(step)
     if (name !== undefined) this.requests.set(name, { step, outcome: null })
   }
@@ -96,12 +96,7 @@ export class StepMonitor implements WorldSink {
 
   /** Returns the failed steps that no expectation covers, as if the run ended at `now`. */
   failures(expectations: readonly ExpectationResult[], now: SimTime): readonly FailureFacts[] {
-    const requests = [...this.requests.values()].flatMap(({ step, outcome }) => {
-      if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome, this.view))
-        return []
-      if (expectations.some((result) => coversFailure(result, outcome))) return []
-      return [describeRequestFailure(step, outcome, this.view, now)]
-    })
+    const requests = this.requestFailures([...this.requests.keys()], expectations, now)
     const joins = this.view.pendingJoins.flatMap(({ machine, reason }) => {
       const applied = this.joins.find(({ action }) => isOn(action, machine))
       const outcome = 'had not finished when the run ended'
@@ -109,6 +104,23 @@ export class StepMonitor implements WorldSink {
     })
     return [...this.failedJoins, ...requests, ...joins]
       .filter(({ name, message }) => !this.reported.has(name) && !this.reported.has(message))
+      .sort((a, b) => a.at - b.at)
+  }
+
+  /** Like `failures`, but examines only the named requests. */
+  requestFailures(
+    names: readonly string[],
+    expectations: readonly ExpectationResult[],
+    now: SimTime,
+  ): readonly FailureFacts[] {
+    return names
+      .flatMap((name) => (this.reported.has(name) ? [] : (this.requests.get(name) ?? [])))
+      .flatMap(({ step, outcome }) => {
+        if (step.check === undefined || outcome === null || !isFailedOrStuck(outcome, this.view))
+          return []
+        if (expectations.some((result) => coversFailure(result, outcome))) return []
+        return [describeRequestFailure(step, outcome, this.view, now)]
+      })
       .sort((a, b) => a.at - b.at)
   }
 
@@ -149,11 +161,11 @@ export class StepMonitor implements WorldSink {
 
   /** Finds the step of a join. The step may name a role or an alias instead of the machine. */
   private findStep({ action, at }: AppliedAction): ScenarioStep | undefined {
-    const { steps, machines } = this.scenario
+    const { machines } = this.scenario
     const isSource = (planned: Action): boolean =>
       planned.kind === action.kind &&
       machines.every(({ name }) => !isOn(planned, name) || isOn(action, name))
-    return [...steps, ...this.added].findLast((step) =>
+    return this.index.steps.findLast((step) =>
       step.actions.some((planned) =>
         planned.kind === 'trigger'
           ? step.at < at && isSource(planned.action)

@@ -2,6 +2,7 @@
 // the schema of a scenario's steps, except that `at` is optional.
 
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
+import { LayeredSet } from '../../base/layered-set.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
@@ -32,14 +33,40 @@ import { type Step, type StepShape, scenarioSchema } from './schema.ts'
 import { Vocabulary } from './vocabulary.ts'
 import { convertZodIssues } from './zod-issues.ts'
 
+/**
+ * The steps of a run and what they define. A run keeps one index, so that parsing a step does not
+ * read the earlier ones again. Parsing never changes the index: a step is added once it is scheduled.
+ */
+export class StepIndex {
+  readonly steps: ScenarioStep[] = []
+  /** The names of responses, faults and selected machines. */
+  readonly names = new Set<string>()
+  readonly roles = createRoleScope()
+  /** The steps that give a machine other addresses. */
+  readonly addressSteps: ScenarioStep[] = []
+
+  constructor(steps: readonly ScenarioStep[]) {
+    for (const step of steps) this.add(step)
+  }
+
+  add(step: ScenarioStep): void {
+    this.steps.push(step)
+    if (findAddressChanges([step]).length > 0) this.addressSteps.push(step)
+    for (const action of step.actions.map(withoutTrigger)) {
+      for (const name of namesDefinedBy(action)) this.names.add(name)
+      if (action.kind === 'select') declareAlias(this.roles, action.name, action.role)
+    }
+  }
+}
+
 /** The run to which steps are added. */
 export interface StepScope {
   readonly scenario: Scenario
-  /** The steps that were added earlier, whose names the new steps can use. Default: none. */
-  readonly added?: readonly ScenarioStep[]
+  /** The steps whose names the new steps can use. Default: those of `scenario`. */
+  readonly earlier?: StepIndex
   /**
    * The number of steps in the run so far, from which default step names are numbered. Default: the
-   * number of steps in `scenario` and `added`.
+   * number of steps in `earlier`.
    */
   readonly count?: number
   /** The time of a step without `at`, and the earliest time of one with it. Default: 0. */
@@ -122,12 +149,11 @@ function resolveEntries(
   value: unknown,
   scope: StepScope,
 ): { readonly steps: readonly ScenarioStep[]; readonly errors: readonly ScenarioIssue[] } {
-  const { scenario, added = [], now = 0 } = scope
-  const earlier = [...scenario.steps, ...added]
-  const names = new StepNames(earlier, scope.count ?? earlier.length)
+  const { scenario, earlier = new StepIndex(scenario.steps), now = 0 } = scope
+  const names = new StepNames(earlier, scope.count ?? earlier.steps.length)
   const context = {
     ...createContext(scope, earlier),
-    vocabulary: new Vocabulary({ ...scenario, steps: earlier }, 'open'),
+    vocabulary: new Vocabulary({ ...scenario, steps: earlier.steps }, 'open'),
   }
   const steps = Array.isArray(value)
     ? value.flatMap((entry, index) => resolveEntry(context, { entry, path: [index], names, now }))
@@ -137,11 +163,11 @@ function resolveEntries(
 
 /** Tracks the names of responses, which must be unique, and of faults. */
 class StepNames {
-  readonly used: Set<string>
+  readonly used: LayeredSet<string>
   private count: number
 
-  constructor(earlier: readonly ScenarioStep[], count: number) {
-    this.used = new Set(earlier.flatMap(({ actions }) => actions.flatMap(namesDefinedBy)))
+  constructor(earlier: StepIndex, count: number) {
+    this.used = new LayeredSet(earlier.names)
     this.count = count
   }
 
@@ -166,21 +192,16 @@ class StepNames {
 /** Creates a context in which names resolve as they would in the scenario's own file. */
 function createContext(
   { scenario: { etcdVersion, machines, discovery }, now = 0, bugs = [] }: StepScope,
-  earlier: readonly ScenarioStep[],
+  { roles, addressSteps }: StepIndex,
 ): ResolveContext {
-  const actions = earlier.flatMap((step) => step.actions.map(withoutTrigger))
-  const roles = createRoleScope()
-  for (const action of actions) {
-    if (action.kind === 'select') declareAlias(roles, action.name, action.role)
-  }
   const byName = new Map(machines.map((machine) => [machine.name, machine]))
   const known = getRegistryNames()
   return {
     errors: [],
     warnings: [],
-    roles,
+    roles: createRoleScope(roles.aliases, roles.groups),
     etcdVersion,
-    machines: applyAddressChanges(byName, findAddressChanges(earlier), now + 1),
+    machines: applyAddressChanges(byName, findAddressChanges(addressSteps), now + 1),
     discovery,
     known: { ...known, bugs: [...new Set([...known.bugs, ...bugs])] },
     locate: () => null,

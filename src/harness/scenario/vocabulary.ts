@@ -150,10 +150,11 @@ export class Vocabulary {
   /** Explains why no event of this kind can occur. Returns undefined if one can. */
   checkKind(kind: string): Impossibility | undefined {
     const missing = eventNeedsOf(kind).find((feature) => !this.has(feature))
+    if (missing === undefined) return undefined
     const hasCustomProgram = this.actions.some(
       (action) => action.kind === 'start' && !isEtcd(action.program),
     )
-    if (missing === undefined || hasCustomProgram) return undefined
+    if (hasCustomProgram) return undefined
     return {
       reason: `${kind} events need ${FEATURE_NAMES[missing]}, which this scenario does not have`,
       hint:
@@ -260,11 +261,11 @@ export class Vocabulary {
     const isName = domain === 'id' && !hasV3Api(this.configuration.etcdVersion)
     if (typeof value === 'string' && syntax?.test(value) === false && !isName)
       return { reason, hint }
+    if (!this.canDecide(domain, value)) return undefined
     const listed = isName
       ? this.listed('member-name')
       : this.listed(domain).filter((one) => syntax?.test(one) ?? true)
-    if (isAmong(listed) || !this.canDecide(domain, value) || this.canGenerate(domain, value))
-      return undefined
+    if (isAmong(listed) || this.canGenerate(domain, value)) return undefined
     const observed = this.observed(domain)
     if (isAmong(observed)) return undefined
     // Any word with a dot may be a dialled address, but is a poor suggestion for a host.

@@ -1,5 +1,6 @@
 import type { GrpcPreview } from './grpc-preview.ts'
 import type { ConnectionFailure, ExchangeId, Headers, Method } from './http.ts'
+import type { DropReason } from './packet.ts'
 import type { HandshakeFailure } from './tls.ts'
 
 /** Trace events for HTTP requests and links. */
@@ -64,7 +65,7 @@ export interface LinkDropping {
   readonly kind: 'link.dropping'
   readonly from: string
   readonly to: string
-  readonly reason: 'partition' | 'blocked' | 'host-down' | 'lost'
+  readonly reason: DropReason
 }
 
 /** A link delivered a packet, ending a drop period. */

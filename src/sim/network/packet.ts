@@ -38,7 +38,7 @@ export interface Packet {
 /** Whether a packet was delivered, or why it was dropped. */
 export type PacketFate = 'delivered' | DropReason
 
-export type DropReason = 'partition' | 'blocked' | 'host-down' | 'lost'
+export type DropReason = 'partition' | 'blocked' | 'host-down' | 'lost' | 'buffer-full'
 
 /** Returns the numeric code under which `world/trace/packets.ts` stores a packet kind. */
 export function packetKindCode(kind: PacketKind): number {
@@ -79,6 +79,8 @@ export function packetFateCode(fate: PacketFate): number {
       return 3
     case 'lost':
       return 4
+    case 'buffer-full':
+      return 5
   }
 }
 

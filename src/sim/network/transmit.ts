@@ -240,6 +240,18 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
     if (packet.attempt > 0) flushAfterRetransmission(network, env, packet, link)
     return true
   }
+  dropPacket(network, env, packet, reason)
+  return false
+}
+
+/** Records that a packet was dropped, and schedules its retransmission. */
+export function dropPacket(
+  network: Network,
+  env: NetworkEnv,
+  packet: Packet,
+  reason: DropReason,
+): void {
+  const link = getOrCreateLink(network, env.prng, packet.from, packet.to)
   env.recordPacket(packet, reason)
   if (recordDrop(link, reason, env.now)) {
     const from = network.hosts[link.from]?.name ?? ''
@@ -247,7 +259,6 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
     env.emit(null, { kind: 'link.dropping', from, to, reason })
   }
   retransmit(network, env, packet, link)
-  return false
 }
 
 const isForgotten = ({ forgotten }: Network, id: number): boolean =>

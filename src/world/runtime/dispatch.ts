@@ -14,10 +14,11 @@ import { handlePacketArrival } from '../../sim/network/deliver.ts'
 import { handleConnectionTimeout } from '../../sim/network/exchange.ts'
 import { holdPacket } from '../../sim/network/hold.ts'
 import type { Packet } from '../../sim/network/packet.ts'
+import { dropOnOverflow } from '../../sim/network/receive-buffer.ts'
 import { expireFault } from './actions/registry.ts'
 import { type Core, FAULT_TIMER_OWNER, PROCESS_SERIALS, timerKey, timerNumber } from './core.ts'
 import { getOrCreateDisk } from './machines.ts'
-import { connectMachine, deferPacket, handleInitExit } from './power.ts'
+import { connectMachine, handleInitExit } from './power.ts'
 import { reapProcess, SIGINT, SIGTERM, signalProcess, startProcess } from './process-lifecycle.ts'
 
 /**
@@ -87,6 +88,12 @@ function handle(
   }
 }
 
+/**
+ * The number of deferred events at which a paused machine's receive buffer is full. The limit lets
+ * a long pause become periodic, so that it can be fast-forwarded. It was not measured on Linux.
+ */
+const RECEIVE_BUFFER_EVENTS = 4096
+
 function handlePacket(core: Core, rank: number, serial: number, packet: Packet): void {
   if (core.faults.length > 0 && holdPacket(core.network, core.now, packet)) {
     core.effects.countHeld(packet)
@@ -94,7 +101,9 @@ function handlePacket(core: Core, rank: number, serial: number, packet: Packet):
   }
   const machine = core.machines[packet.to]
   if (machine?.paused === true) {
-    deferPacket(core, machine, { rank, serial, packet })
+    const isFull = machine.deferred.length >= RECEIVE_BUFFER_EVENTS
+    if (isFull && dropOnOverflow(core.network, core, packet)) return
+    machine.deferred.push({ rank, serial, packet })
     return
   }
   if (core.faults.length > 0) countArrival(core, packet)

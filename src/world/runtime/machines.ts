@@ -9,7 +9,7 @@ import type { Action, MachineChange } from './action.ts'
 import type { MachineConfig } from './config.ts'
 
 /** An event that became due while its machine was paused. Handled in order on resume. */
-export interface DeferredEvent {
+interface DeferredEvent {
   readonly rank: number
   readonly serial: number
   readonly packet: Packet | null

@@ -14,7 +14,7 @@ import { deactivateFaults, keepsPaused, keepsPoweredOff } from './actions/active
 import type { MachineConfig } from './config.ts'
 import type { Core } from './core.ts'
 import { toHostAddresses } from './hosts.ts'
-import { CLOUD_INIT_PID, type DeferredEvent, getOrCreateDisk, type Machine } from './machines.ts'
+import { CLOUD_INIT_PID, getOrCreateDisk, type Machine } from './machines.ts'
 import { releaseProcess, signalProcess, spawnProcess } from './process-lifecycle.ts'
 import { createUserDataSources } from './user-data-sources.ts'
 
@@ -168,20 +168,6 @@ export function pauseMachine(core: Core, machine: Machine): void {
   if (machine.power === 'off' || machine.paused) return
   machine.paused = true
   core.record(machine.number, { kind: 'machine.paused' } satisfies MachineEvent)
-}
-
-/** Packets of closed connections are pruned whenever the deferred count is a multiple of this. */
-const DEFERRED_PRUNE_INTERVAL = 1024
-
-/**
- * Defers a packet until its machine resumes, periodically pruning packets of closed connections.
- */
-export function deferPacket(core: Core, machine: Machine, deferred: DeferredEvent): void {
-  machine.deferred.push(deferred)
-  if (machine.deferred.length % DEFERRED_PRUNE_INTERVAL !== 0) return
-  machine.deferred = machine.deferred.filter(
-    ({ packet }) => packet === null || core.network.connections.has(packet.connection),
-  )
 }
 
 /** Resumes a paused machine and requeues its deferred events in their original order. */

@@ -299,7 +299,13 @@ const TABLE: FieldTable = {
     to: HOST,
     reason: [
       'text',
-      allOf<Values<'link.dropping', 'reason'>>()('partition', 'blocked', 'host-down', 'lost'),
+      allOf<Values<'link.dropping', 'reason'>>()(
+        'partition',
+        'blocked',
+        'host-down',
+        'lost',
+        'buffer-full',
+      ),
     ],
   },
   'link.delivering': { needs: [], from: HOST, to: HOST, dropped: 'number' },

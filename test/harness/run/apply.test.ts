@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { runScenario, Simulation, type Step, scenario } from '../../../src/index.ts'
 
 function startCluster(): Simulation {
@@ -93,4 +93,31 @@ test('the result of a get has the value', () => {
   run.runUntil('12s')
 
   expect(run.result('read')).toMatchObject({ ok: true, value: 'worker-1' })
+})
+
+test('a rejected list of steps defines no names', () => {
+  const run = startCluster()
+  const read = { get: { key: '/a' }, as: 'read' }
+  const select = { select: { role: 'followers', as: 'chosen' } } as const
+
+  expect(() => run.apply([read, select, { crash: 'm9' }])).toThrow('Unknown machine "m9"')
+
+  expect(() => run.apply({ crash: 'chosen' })).toThrow('Unknown machine "chosen"')
+  run.apply({ select: { role: 'leader', as: 'chosen' } })
+  expect(() => run.apply({ ...read, get: { key: '/a', to: 'chosen' } })).not.toThrow()
+})
+
+test.each<Step>([
+  { etcdctl: 'put /a 1' },
+  { put: { key: '/a', value: '1', to: 'leader' } },
+  { when: { kind: 'kv.changed', key: '/a', machine: 'leader' }, get: { key: '/a' } },
+])('applying %j does not read the earlier steps', (step) => {
+  const run = startCluster()
+  run.apply(step)
+  const get = vi.fn(() => [])
+  Object.defineProperty(run.steps.at(-1), 'actions', { get })
+
+  run.apply(step)
+
+  expect(get).not.toHaveBeenCalled()
 })

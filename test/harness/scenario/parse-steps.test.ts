@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import { parseStepsText } from '../../../src/harness/scenario/parse-steps.ts'
+import { parseStepsText, StepIndex } from '../../../src/harness/scenario/parse-steps.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { maskNameLists, parse, withLines, withStep } from './scenario-texts.ts'
 
@@ -9,7 +9,11 @@ const SCENARIO = parse(withStep('{ at: 1s, get: { key: /a, from: m1 }, as: step-
 /** @param earlier Steps that were added before. */
 function read(text: string, earlier = '[]') {
   const added = parseStepsText(earlier, 'earlier', { scenario: SCENARIO })
-  const steps = parseStepsText(text, 'body', { scenario: SCENARIO, added, now: 50_000_000 })
+  const steps = parseStepsText(text, 'body', {
+    scenario: SCENARIO,
+    earlier: new StepIndex([...SCENARIO.steps, ...added]),
+    now: 50_000_000,
+  })
   return steps.flatMap(({ actions }) => actions)
 }
 

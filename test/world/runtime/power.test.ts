@@ -12,7 +12,7 @@ longTest('a long pause keeps the number of deferred packets bounded', () => {
   const { deferred, connections } = sim.world.load()
   const after = sim.do({ kind: 'resume', machine: 'a' }).run(seconds(2))
 
-  expect(deferred).toBeLessThan(2048)
+  expect(deferred).toBeLessThan(4200)
   expect(connections).toBeLessThan(30)
   expect(after.at(-1)?.outcome).toBe('ok')
 })

@@ -20,6 +20,7 @@ const FATES: Readonly<Record<ObservedMessage['fate'], string>> = {
   partition: 'A partition stops its packet',
   blocked: 'A firewall stops its packet',
   'host-down': 'Its packet finds the receiver off',
+  'buffer-full': 'Its packet finds the receiver paused, with a full buffer',
   lost: 'Its packet is lost',
 }
 

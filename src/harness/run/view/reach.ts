@@ -60,7 +60,8 @@ export function findFirstBlocked(
   for (const { t, machine, event } of simulation.eventsOfKind(BLOCKED_KINDS)) {
     const at = Math.ceil(t / ms(1)) * ms(1)
     if (event.kind === 'dial.blocked') return { at, from: machine ?? '', to: event.to }
-    if (event.kind !== 'link.dropping' || event.reason === 'host-down') continue
+    if (event.kind !== 'link.dropping') continue
+    if (event.reason === 'host-down' || event.reason === 'buffer-full') continue
     return { at, from: event.from, to: event.to }
   }
   return undefined

@@ -1,3 +1,4 @@
+import { LayeredSet, type SetView } from '../../../base/layered-set.ts'
 import { MAX_DURATION_US, parseDuration, parseDurationRange } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
 import {
@@ -56,15 +57,19 @@ export interface RoleScope {
   /** The roles that the current step refers to. */
   readonly used: Set<MachineRole>
   /** The aliases that earlier steps defined for selected machines. */
-  readonly aliases: Set<string>
+  readonly aliases: LayeredSet<string>
   /** The aliases that stand for all followers. */
-  readonly groups: Set<string>
+  readonly groups: LayeredSet<string>
 }
 
-export const createRoleScope = (aliases: Iterable<string> = []): RoleScope => ({
+/** Creates a scope that starts with the given aliases and groups, and leaves them unchanged. */
+export const createRoleScope = (
+  aliases?: SetView<string>,
+  groups?: SetView<string>,
+): RoleScope => ({
   used: new Set(),
-  aliases: new Set(aliases),
-  groups: new Set(),
+  aliases: new LayeredSet(aliases),
+  groups: new LayeredSet(groups),
 })
 
 /** Declares an alias for the machines that have a role. */

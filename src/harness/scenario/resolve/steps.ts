@@ -1,3 +1,4 @@
+import type { SetView } from '../../../base/layered-set.ts'
 import { NEVER, type SimTime } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import { findIdVariables, REVISION_VARIABLE } from '../../../etcd/etcdctl/id-variables.ts'
@@ -139,7 +140,7 @@ function validateRequestReferences(
   context: ResolveContext,
   path: DocumentPath,
   actions: readonly Action[],
-  known: ReadonlySet<string>,
+  known: SetView<string>,
 ): void {
   for (const action of actions) {
     if ((action.kind !== 'send' && action.kind !== 'disconnect') || known.has(action.id)) continue
@@ -161,7 +162,7 @@ export function validateHealTargets(
   context: ResolveContext,
   path: DocumentPath,
   actions: readonly Action[],
-  known: ReadonlySet<string>,
+  known: SetView<string>,
 ): void {
   for (const action of actions) {
     if (action.kind !== 'heal' || action.id === undefined || known.has(action.id)) continue
@@ -180,7 +181,7 @@ export function validateIdVariables(
   context: ResolveContext,
   path: DocumentPath,
   actions: readonly Action[],
-  known: ReadonlySet<string>,
+  known: SetView<string>,
 ): void {
   for (const action of actions) {
     if (action.kind !== 'etcdctl' || action.keyRequest !== undefined) continue

@@ -53,6 +53,19 @@ interface Step {
   readonly action: Action
 }
 
+test('skipping a pause with a full receive buffer does not change the run', () => {
+  const config = compile(scenario({ 'etcd-version': '3.6', cluster: 3, duration: '1d' }), {})
+  const pause: readonly Step[] = [
+    { at: seconds(20), action: { kind: 'pause', machine: 'm3' } },
+    { at: hours(1), action: { kind: 'resume', machine: 'm3' } },
+  ]
+
+  const skipped = simulate(config, pause, [minutes(61)], false)
+
+  expect(skipped).toContain('"reason":"buffer-full"')
+  expect(skipped).toBe(simulate(config, pause, [minutes(61)], true))
+})
+
 const machine = fc.constantFrom(...MACHINES)
 const pair = fc.record({ from: machine, to: machine })
 const fault: fc.Arbitrary<Action> = fc.oneof(
