@@ -13,7 +13,7 @@ const REQUESTS: Readonly<Record<string, (key: string) => Step>> = {
   etcdctl: (key) => ({ etcdctl: `put ${key} v` }),
   'put to a role': (key) => ({ put: { key, value: 'v', to: 'leader' } }),
   'failing etcdctl': (key) => ({ etcdctl: `get ${key} --rev=99`, 'allow-failure': true }),
-  curl: () => ({ curl: 'http://10.10.10.1:2379/version' }),
+  curl: () => ({ curl: { url: 'http://10.10.10.1:2379/version' } }),
 }
 
 /** Returns the CPU time per call of each batch, in milliseconds. */

@@ -29,7 +29,7 @@ describe.each(['0.4', ...V3_VERSIONS])('etcd %s', (version) => {
   )
 })
 
-test.each(['m3', { machine: 'm3', program: 'app' }])(
+test.each(['m3', { machine: 'm3', program: 'app' }] as const)(
   'a busy watch receives every event after a long pause of %j',
   (pause) =>
     simulate(3, { seed: 1 }, async (world) => {
