@@ -103,6 +103,21 @@ test('an unhandled rejection fails the simulation', () =>
   ).rejects.toThrow(/^unhandled/))
 `
 
+const ENTRY_MODULE_PROGRAM = `
+import { simulate } from 'etcdsim/testing'
+
+const run = () =>
+  simulate(1, { seed: 1, echo: false }, async (world) => {
+    await world.runApp('entry.ts', { allow: ['no-etcd'] })
+    return world.fingerprint
+  })
+try {
+  console.log((await run()) === (await run()) ? 'same' : 'different')
+} catch (error) {
+  console.log(error.message)
+}
+`
+
 /** Runs a command and returns its standard output. Throws, with that output, if it fails. */
 function exec(cwd: string, command: string, ...args: string[]): string {
   return execFileSync(command, args, {
@@ -178,6 +193,37 @@ function checkDeclarationsAreReached(project: string): void {
   )
 }
 
+/** With `--module commonjs`, TypeScript 5 ignores `exports`. Runs after `checkTypes`. */
+function checkCommonJsTypes(project: string): void {
+  install(project, 'typescript@5')
+  const flags = [
+    '--module',
+    'commonjs',
+    '--target',
+    'es2022',
+    '--esModuleInterop',
+    '--skipLibCheck',
+  ]
+  exec(project, 'npx', '--no', '--', 'tsc', '--strict', '--noEmit', ...flags, 'consumer.ts')
+}
+
+/** The first of the two runs loads the compilers, which must not change its fingerprint. */
+function checkOptionalEsbuild(project: string): void {
+  writeFileSync(join(project, 'run-entry.js'), ENTRY_MODULE_PROGRAM)
+  const run = (source: string): string => {
+    writeFileSync(join(project, 'entry.ts'), `console.log(Math.random() as number)\n${source}`)
+    return exec(project, 'node', 'run-entry.js')
+  }
+  const decorated = '@((value: unknown) => value) class A {}'
+  assert.equal(run(`/*\n${decorated} */ export const text = '; namespace a {'`), 'same\n')
+  for (const source of [decorated, 'export namespace a { export const b = 1 }'])
+    assert.match(run(source), /entry\.ts:2: .* needs esbuild.*npm install --save-dev esbuild/)
+  const manifest = JSON.parse(readFileSync(join(PACKAGE_FOLDER, 'package.json'), 'utf8'))
+  const oldest = manifest.peerDependencies.esbuild.replace('>=', '')
+  install(project, `esbuild@${oldest}`)
+  assert.equal(run(decorated), 'same\n')
+}
+
 function checkNodeTest(project: string): void {
   writeFileSync(join(project, 'app.test.js'), NODE_TEST)
   const run = (command: string) => exec(project, 'sh', '-c', `! ${command}`)
@@ -243,6 +289,8 @@ step('npx etcdsim replays the timeline', () => checkTimeline(emptyProject))
 step('stack traces are readable', () => checkStackTrace(emptyProject))
 step('a TypeScript consumer of all entry points compiles', () => checkTypes(emptyProject))
 step('an entry point reaches every declaration', () => checkDeclarationsAreReached(emptyProject))
+step('TypeScript 5 finds the types from CommonJS', () => checkCommonJsTypes(emptyProject))
+step('only decorators and namespaces need esbuild', () => checkOptionalEsbuild(emptyProject))
 step('a failed node:test prints a command that replays it', () => checkNodeTest(emptyProject))
 step('Jest runs applications', () => checkJest(emptyProject))
 followDocumentation()

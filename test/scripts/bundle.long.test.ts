@@ -34,6 +34,15 @@ test('the CLI parses its arguments without loading the simulator', () => {
   expect(files.filter((file) => /^src\/(sim|etcd|machine|world)\//.test(file))).toEqual([])
 })
 
+test('importing etcdsim/testing loads no compiler', () => {
+  const library = JSON.stringify(pathToFileURL(join(dist, 'testing.js')).href)
+  const script = `import(${library}).then(() => console.log(Object.keys(require.cache).join()))`
+  const { stdout } = spawnSync(process.execPath, ['-e', script], { encoding: 'utf8' })
+
+  expect(stdout).toContain('seedrandom')
+  expect(stdout).not.toMatch(/esbuild|sucrase|get-tsconfig|enhanced-resolve/)
+})
+
 /** Runs the built CLI in `folder`. */
 function etcdsim(folder: string, ...args: readonly string[]) {
   const program = join(dist, 'etcdsim.js')

@@ -37,6 +37,7 @@ import { DeploymentNames } from './network/names.ts'
 import { AppNetwork } from './network/network.ts'
 import { SimulatedPorts } from './network/simulated-ports.ts'
 import { enableAsyncHook } from './node/async-hook.ts'
+import { requireNodeInternals } from './node/internals.ts'
 import { confineGlobals, installShims } from './node/shims.ts'
 import { findReplay, identifyTest, type Replay, type TestIdentity } from './replay.ts'
 import { Apps } from './runtime/apps.ts'
@@ -169,7 +170,7 @@ installShims()
  * started, kept running and reached etcd. A `body` that returns false fails.
  *
  * @param cluster A scenario, or a number N for `{ cluster: N }`. Its times count from power-on.
- * @throws {SimError} If an argument is invalid.
+ * @throws {SimError} If an argument is invalid, or this release of Node is not supported.
  * @throws The error that `body` throws, or one for a failed step, expectation or invariant. Its
  *   message ends with a timeline and a command that reruns the test in the same world.
  * @example
@@ -236,6 +237,7 @@ export async function runWorld<T>(
   const hasGeneratedFaults =
     settings.hasGeneratedFaults ?? faults.some((step) => generatedSteps.has(step))
   validateAllowedViolations(options)
+  requireNodeInternals()
   installShims()
   const run = startInSandbox(cluster, options)
   const runtime = createRuntime(run, options)

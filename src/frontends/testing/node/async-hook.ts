@@ -12,11 +12,11 @@ import type { Callback } from './shim.ts'
 const { clearImmediate, clearTimeout } = timers
 
 /** The internal fields of Node's `Timeout` that `adoptTimer` uses. */
-interface NodeTimeout extends NodeJS.Timeout {
+export interface NodeTimeout extends NodeJS.Timeout {
   _idleTimeout: number
-  /** Null once the timer has been cleared. */
+  /** Null once the timer has been cleared, or undefined in Node 26. */
   _onTimeout: Callback
-  readonly _timerArgs: unknown[] | undefined
+  _timerArgs: unknown[] | undefined
   readonly _repeat: number | null
 }
 
@@ -164,8 +164,8 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
   }
   const context = captureContext()
   const isCleared = (): boolean => {
-    if (timer._onTimeout === null) process.handles.delete(handle)
-    return timer._onTimeout === null
+    if (timer._onTimeout == null) process.handles.delete(handle)
+    return timer._onTimeout == null
   }
   // Code that was started outside the sandbox (see `setActiveTest`) outlives the test, so its timer
   // is moved back to the real clock when the process exits.
@@ -188,15 +188,16 @@ function adoptTimer(process: AppProcess, timer: NodeTimeout): void {
     return timer
   }
   const fire = (): void => {
-    const callback = timer._onTimeout
+    const { _onTimeout: callback, _timerArgs: args } = timer
     if (timer._repeat !== null) arm()
     else {
       process.handles.delete(handle)
       clearTimeout(timer)
-      // Restore the callback, because `refresh` can reactivate a timer that has fired.
+      // Restore what Node has erased, because `refresh` can reactivate a timer that has fired.
       timer._onTimeout = callback
+      timer._timerArgs = args
     }
-    context.runInAsyncScope(callback, timer, ...(timer._timerArgs ?? []))
+    context.runInAsyncScope(callback, timer, ...(args ?? []))
   }
   timer.refresh = arm
   arm()

@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { dirname } from 'node:path'
 import { compileFunction } from 'node:vm'
-import enhancedResolve from 'enhanced-resolve'
+import { loadEnhancedResolve } from './compiler-packages.ts'
 import { type ModuleRequest, rewriteEsModule, rewriteScript } from './es-module.ts'
 import { appGlobal } from './global.ts'
 import type { Callback } from './shim.ts'
@@ -91,14 +91,14 @@ function throwSyntaxError(file: string, error: unknown): never {
  * by its compiled name or without an extension.
  */
 const createResolver = (condition: string) =>
-  enhancedResolve.create.sync({
+  loadEnhancedResolve().create.sync({
     fileSystem: fs,
     conditionNames: ['node', condition],
     extensions: ['.js', '.json', '.node', '.ts'],
     extensionAlias: { '.js': ['.js', '.ts'], '.mjs': ['.mjs', '.mts'], '.cjs': ['.cjs', '.cts'] },
   })
 
-const RESOLVERS = { import: createResolver('import'), require: createResolver('require') }
+const resolvers: Record<string, ReturnType<typeof createResolver>> = {}
 const resolved = new Map<string, string | undefined>()
 
 /** Returns the file that a specifier in the file `parent` refers to, or undefined. */
@@ -110,10 +110,11 @@ export function resolveModule(
   const directory = dirname(parent)
   const key = `${how} ${isTypeScript(parent)} ${directory} ${specifier}`
   if (resolved.has(key)) return resolved.get(key)
+  resolvers[how] ??= createResolver(how)
   let file: string | undefined
   for (const candidate of [...matchTsconfigPaths(specifier, parent), specifier]) {
     try {
-      file ??= RESOLVERS[how](directory, candidate) || undefined
+      file ??= resolvers[how](directory, candidate) || undefined
     } catch {
       // The caller reports the missing module. Libraries routinely probe for optional dependencies.
     }

@@ -3,7 +3,7 @@
 // modules of a cycle are therefore linked before any is evaluated. Line numbers are preserved.
 
 import { type Export, type Import, parse, type StaticImport } from 'es-module-lexer'
-import { transform } from 'sucrase'
+import { loadSucrase } from './compiler-packages.ts'
 
 /** The parameter `__esm` of a compiled module. */
 export interface ModuleContext {
@@ -80,7 +80,7 @@ export function rewriteEsModule(source: string, file: string): RewrittenModule {
   })
   const link = `${declarations.join('')}__esm.export({${getters.join()}}); yield;`
   // Sucrase rewrites the references to imported names, which requires scope analysis.
-  const { code } = transform(link + applyEdits(source, [...edits.values()]), {
+  const { code } = loadSucrase().transform(link + applyEdits(source, [...edits.values()]), {
     filePath: file,
     transforms: ['imports'],
     disableESTransforms: true,

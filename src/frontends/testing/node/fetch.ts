@@ -9,7 +9,7 @@ import { GLOBALS, mainGlobal, replace } from './shim.ts'
 
 /** The part of undici's `Dispatcher` that `fetch` and `undici.request` use. */
 interface Dispatcher {
-  dispatch(options: DispatchOptions, handler: Handler): boolean
+  dispatch(options: DispatchOptions, handler: Handler | ControllerHandler): boolean
 }
 
 interface DispatchOptions {
@@ -24,16 +24,37 @@ interface DispatchOptions {
   readonly bodyTimeout?: number | null
 }
 
+/** The callbacks of a request up to undici 7. */
 interface Handler {
   onConnect(abort: (reason?: Error) => void): void
   onUpgrade?(status: number, headers: Buffer[], socket: unknown): void
-  onHeaders(status: number, headers: Buffer[], resume: () => void, statusText: string): boolean
-  onData(chunk: Buffer): boolean
+  onHeaders(status: number, headers: Buffer[], resume: () => void, statusText: string): void
+  onData(chunk: Buffer): void
   onComplete(trailers: string[]): void
   onError(error: Error): void
 }
 
-const GLOBAL_DISPATCHER = Symbol.for('undici.globalDispatcher.1')
+type ParsedHeaders = Record<string, string | string[]>
+
+/** The callbacks of a request in undici 8, which is part of Node 26. */
+interface ControllerHandler {
+  onRequestStart(controller: object, context: object): void
+  onRequestUpgrade?(
+    controller: object,
+    status: number,
+    headers: ParsedHeaders,
+    socket: unknown,
+  ): void
+  onResponseStart?(controller: object, status: number, headers: ParsedHeaders, text: string): void
+  onResponseData?(controller: object, chunk: Buffer): void
+  onResponseEnd?(controller: object, trailers: ParsedHeaders): void
+  onResponseError?(controller: object, error: Error): void
+}
+
+/** undici has one global dispatcher for each version of the handler interface. */
+const DISPATCHER_PREFIX = 'undici.globalDispatcher.'
+const DISPATCHER_KEYS = [1, 2].map((version) => Symbol.for(`${DISPATCHER_PREFIX}${version}`))
+const NEWEST_KNOWN_UNDICI = 8
 
 /** undici's defaults, in milliseconds. */
 const TIMEOUTS = { connect: 10_000, headers: 300_000, body: 300_000, idle: 4000, probe: 60_000 }
@@ -46,17 +67,33 @@ export function shimFetch(): void {
   // Node loads fetch, and creates the global dispatcher, on first access.
   void mainGlobal.Response
   for (const global of GLOBALS) {
-    replace(global, GLOBAL_DISPATCHER, (real) => {
-      const dispatch = (options: DispatchOptions, handler: Handler): boolean => {
-        const process = currentSandbox()
-        const target = process === undefined ? (real as Dispatcher) : dispatcherOf(process).current
-        return target.dispatch(options, handler)
-      }
-      return new Proxy(real, {
-        get: (target, key) => (key === 'dispatch' ? dispatch : Reflect.get(target, key, target)),
-      })
-    })
+    for (const key of DISPATCHER_KEYS)
+      replace(global, key, (real) => wrapDispatcher(real as Dispatcher, key))
   }
+}
+
+function wrapDispatcher(real: Dispatcher, key: symbol): Dispatcher {
+  const dispatch: Dispatcher['dispatch'] = (options, handler) => {
+    const process = currentSandbox()
+    const target = process === undefined ? real : dispatcherOf(process, key).current
+    return target.dispatch(options, handler)
+  }
+  return new Proxy(real, {
+    get(target, name) {
+      if (name === 'dispatch') return dispatch
+      const value = Reflect.get(target, name)
+      // These methods use private fields, which a proxy lacks.
+      return name === 'close' || name === 'destroy' ? value?.bind(target) : value
+    },
+  })
+}
+
+/** Lists the global dispatchers that Node's `fetch` may use and that `shimFetch` does not wrap. */
+export function listUnknownDispatchers(): readonly string[] {
+  if (Number.parseInt(process.versions.undici ?? '0', 10) <= NEWEST_KNOWN_UNDICI) return []
+  return Object.getOwnPropertySymbols(mainGlobal)
+    .filter((key) => !DISPATCHER_KEYS.includes(key))
+    .flatMap(({ description }) => (description?.startsWith(DISPATCHER_PREFIX) ? description : []))
 }
 
 /**
@@ -65,21 +102,61 @@ export function shimFetch(): void {
  * returned function assigns the replacement to that process and restores the original.
  */
 export function watchGlobalDispatcher(): (process: AppProcess) => void {
-  const shared: Dispatcher = Reflect.get(mainGlobal, GLOBAL_DISPATCHER)
+  const before = DISPATCHER_KEYS.map((key) => ({ key, shared: Reflect.get(mainGlobal, key) }))
   return (process) => {
-    const current: Dispatcher = Reflect.get(mainGlobal, GLOBAL_DISPATCHER)
-    if (current === shared) return
-    dispatcherOf(process).current = current
-    Reflect.set(mainGlobal, GLOBAL_DISPATCHER, shared)
+    for (const { key, shared } of before) {
+      const current: Dispatcher = Reflect.get(mainGlobal, key)
+      if (shared === undefined || current === shared) continue
+      dispatcherOf(process, key).current = current
+      Reflect.set(mainGlobal, key, shared)
+    }
   }
 }
 
-function dispatcherOf(process: AppProcess): { current: Dispatcher } {
-  return process.local(GLOBAL_DISPATCHER, () => {
+function dispatcherOf(process: AppProcess, key: symbol): { current: Dispatcher } {
+  return process.local(key, () => {
     const settings = { keepAlive: true, keepAliveMsecs: TIMEOUTS.probe, timeout: TIMEOUTS.idle }
     const agents = { plain: new http.Agent(settings), secure: new https.Agent(settings) }
-    return { current: { dispatch: (options, handler) => send(agents, options, handler) } }
+    return {
+      current: { dispatch: (options, handler) => send(agents, options, toHandler(handler)) },
+    }
   })
+}
+
+function toHandler(handler: Handler | ControllerHandler): Handler {
+  if ('onConnect' in handler) return handler
+  // Socket buffers are unbounded, so a response is never paused.
+  const controller = { aborted: false, paused: false, pause() {}, resume() {} }
+  return {
+    onConnect(fail) {
+      const abort = (reason?: Error): void => {
+        Object.assign(controller, { aborted: true, reason })
+        fail(reason)
+      }
+      handler.onRequestStart(Object.assign(controller, { abort }), {})
+    },
+    onUpgrade(status, rawHeaders, socket) {
+      Object.assign(controller, { rawHeaders })
+      handler.onRequestUpgrade?.(controller, status, parseHeaders(rawHeaders), socket)
+    },
+    onHeaders(status, rawHeaders, _resume, text) {
+      Object.assign(controller, { rawHeaders })
+      handler.onResponseStart?.(controller, status, parseHeaders(rawHeaders), text)
+    },
+    onData: (chunk) => handler.onResponseData?.(controller, chunk),
+    onComplete: () => handler.onResponseEnd?.(controller, {}),
+    onError: (error) => handler.onResponseError?.(controller, error),
+  }
+}
+
+/** Returns headers by lower-case name. The values of a repeated header are an array. */
+function parseHeaders(raw: readonly Buffer[]): ParsedHeaders {
+  const headers = new Map<string, string | string[]>()
+  for (const [name, value] of toHeaderList(raw.map((bytes) => bytes.toString('latin1')))) {
+    const earlier = headers.get(name.toLowerCase())
+    headers.set(name.toLowerCase(), earlier === undefined ? value : [earlier, value].flat())
+  }
+  return Object.fromEntries(headers)
 }
 
 function send(

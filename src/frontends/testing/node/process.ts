@@ -119,6 +119,7 @@ function shimLoadMeters(): void {
     heap_size_limit: GIB,
   }))
   shimForApps(v8, 'getHeapSpaceStatistics', () => [])
+  shim(perfHooks, 'eventLoopUtilization', () => perfHooks.performance.eventLoopUtilization())
   shim(perfHooks, 'monitorEventLoopDelay', () =>
     Object.assign(perfHooks.createHistogram(), { enable: () => true, disable: () => true }),
   )

@@ -191,6 +191,10 @@ function shimRandomness(global: typeof globalThis): void {
       fillRandom(process, into),
     )
   }
+  shim(nodeCrypto, 'randomUUIDv7', ({ process }) => {
+    const time = Date.now().toString(16).padStart(12, '0')
+    return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUuid(process).slice(15)}`
+  })
   const callBack = (done: unknown, value: unknown) =>
     typeof done === 'function' ? queueMicrotask(() => done(null, value)) : value
   for (const name of ['randomFill', 'randomFillSync']) {

@@ -6,19 +6,32 @@
 
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
-import { type TransformFailure, transformSync } from 'esbuild'
-import { createPathsMatcher, getTsconfig, type TsConfigResult } from 'get-tsconfig'
-import { transform } from 'sucrase'
+import type { TransformFailure } from 'esbuild'
+import type { TsConfigResult } from 'get-tsconfig'
 import { throwIssue } from '../../../base/errors.ts'
+import { loadEsbuild, loadGetTsconfig, loadSucrase } from './compiler-packages.ts'
 
 export const isTypeScript = (file: string): boolean => /\.[cm]?ts$/.test(file)
 
+/** These patterns may also match in a string or comment: see `findSyntax`. */
+const DECORATOR = /(?<=(?:^|[(,;}]|\{\s|\b(?:export|default)\s|=\s)[ \t]*)@[\w$(]/gm
+const NAMESPACE = /(?<=(?:^|;)[ \t]*(?:export\s+)?)(?:namespace|module)\s+[\w$.]+\s*\{/gm
+
 /**
- * These patterns may also match in a string or comment. The only consequence is that esbuild
- * compiles the file, which changes its line numbers.
+ * Returns the line of the first match of a pattern that is outside strings and comments. Only in
+ * those does an inserted section sign cause no syntax error.
  */
-const DECORATOR = /(?:^|[(,;}]|\{\s|\b(?:export|default)\s|=\s)[ \t]*@[\w$(]/m
-const NAMESPACE = /(?:^|;)[ \t]*(?:export\s+)?(?:namespace|module)\s+[\w$.]+\s*\{/m
+function findSyntax(source: string, pattern: RegExp): number | undefined {
+  for (const { index } of source.matchAll(pattern)) {
+    const before = source.slice(0, index)
+    try {
+      loadSucrase().transform(`${before}§${source.slice(index)}`, { transforms: ['typescript'] })
+    } catch {
+      return before.split('\n').length
+    }
+  }
+  return undefined
+}
 
 /** The targets for which `useDefineForClassFields` is off by default. */
 const BEFORE_ES2022 = /^es(?:[356]|201\d|202[01])$/i
@@ -26,6 +39,7 @@ const BEFORE_ES2022 = /^es(?:[356]|201\d|202[01])$/i
 const tsconfigCache = new Map<string, string>()
 
 function findTsconfig(file: string): TsConfigResult | null {
+  const { getTsconfig } = loadGetTsconfig()
   try {
     return getTsconfig(dirname(file), 'tsconfig.json', tsconfigCache)
   } catch (error) {
@@ -36,7 +50,7 @@ function findTsconfig(file: string): TsConfigResult | null {
 /** Returns the paths that `paths` and `baseUrl` give for a specifier in a TypeScript file. */
 export function matchTsconfigPaths(specifier: string, importer: string): readonly string[] {
   const tsconfig = isTypeScript(importer) ? findTsconfig(importer) : null
-  return (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? []
+  return (tsconfig && loadGetTsconfig().createPathsMatcher(tsconfig)?.(specifier)) ?? []
 }
 
 interface JavaScript {
@@ -45,7 +59,7 @@ interface JavaScript {
   readonly importsTypes?: boolean
 }
 
-/** @throws {SimError} TESTING_BAD_MODULE. */
+/** @throws {SimError} TESTING_BAD_MODULE or TESTING_NEEDS_ESBUILD. */
 export function compileTypeScript(source: string, file: string): JavaScript {
   const {
     target = 'esnext',
@@ -53,15 +67,18 @@ export function compileTypeScript(source: string, file: string): JavaScript {
     experimentalDecorators = false,
     emitDecoratorMetadata = false,
   } = findTsconfig(file)?.config.compilerOptions ?? {}
-  const hasDecorators = DECORATOR.test(source)
-  if (!hasDecorators && !NAMESPACE.test(source)) {
+  const decoratorLine = findSyntax(source, DECORATOR)
+  const line = decoratorLine ?? findSyntax(source, NAMESPACE)
+  if (line === undefined) {
     const options = { filePath: file, disableESTransforms: useDefineForClassFields }
-    return transform(source, { ...options, transforms: ['typescript'] })
+    return loadSucrase().transform(source, { ...options, transforms: ['typescript'] })
   }
   const compilerOptions = { useDefineForClassFields, experimentalDecorators }
-  const needsMetadata = hasDecorators && experimentalDecorators && emitDecoratorMetadata
+  const needsMetadata =
+    decoratorLine !== undefined && experimentalDecorators && emitDecoratorMetadata
   const code = needsMetadata ? compileWithMetadata(source, file, compilerOptions) : undefined
   if (code !== undefined) return { code, importsTypes: true }
+  const { transformSync } = loadEsbuild(`${file}:${line}`)
   try {
     return transformSync(source, {
       loader: 'ts',
