@@ -21,7 +21,7 @@ const GROUPS = {
     'workload',
   ],
   machine: ['systemd', 'cloudinit', 'ignition', 'lint', 'init'],
-  world: ['runtime', 'bugs', 'trace'],
+  world: [],
   analysis: [
     'models',
     'invariants',
@@ -32,12 +32,13 @@ const GROUPS = {
     'render',
   ],
   harness: ['scenario', 'run', 'fuzz', 'explore'],
-  frontends: ['steps', 'wire', 'faults', 'testing', 'gateway', 'confirm', 'web', 'cli'],
+  wire: [],
+  frontends: ['files', 'faults', 'testing', 'serve', 'confirm', 'playground', 'cli'],
 }
 const SERVER_FOLDERS = ['options', 'transport', 'apply', 'raft', 'api', 'proxy', 'boot']
 const CORES = '^src/etcd/(raft|goraft|v2store|mvcc|lease|auth)/'
 /** The folders of `harness/run` that build on the engine instead of being part of it. */
-const ABOVE_ENGINE = '^src/harness/run/(fixes|view)/'
+const ABOVE_ENGINE = '^src/harness/run/(explain|view)/'
 
 const anyOf = (names) => `(${names.join('|')})`
 const forbid = (name, from, to) => ({ name, severity: 'error', from, to })
@@ -75,10 +76,11 @@ module.exports = {
       { path: '^src/', pathNot: '^src/(base|etcd/$1)/' },
     ),
     forbid(
-      'entry-points-are-on-top',
-      { path: '^src/.+/', pathNot: '^src/frontends/' },
-      { path: '^src/[^/]+$' },
+      'world-order',
+      { path: '^src/world/(?!bugs/|trace/)' },
+      { path: '^src/world/(bugs|trace)/' },
     ),
+    ...ordered('world-order', 'src/world', ['bugs', 'trace']),
     // Importing a barrel would make every CLI command load the whole simulator.
     forbid('no-barrel-imports', { path: '^src/.+/' }, { path: '^src/(index|node)\\.ts$' }),
     // Diagnoses and renderings are functions of the trace: they may know the types of the
@@ -87,12 +89,12 @@ module.exports = {
       'views-import-types-only',
       { path: '^src/(world/trace|analysis/(requests|diagnosis|render))/' },
       {
-        path: '^src/(sim/(network|host)|etcd|machine|world/(runtime|bugs))/',
+        path: '^src/(sim/(network|host)|etcd|machine|world(?!/trace/))/',
         pathNot: [
           // The wording of user-data warnings, which the trace records as a code and data.
           '^src/machine/lint/messages\\.ts$',
           // Pure functions of a record or of the members' views.
-          '^src/world/runtime/(pattern|action-properties|host-roles|is-etcd)\\.ts$',
+          '^src/world/(pattern|actions/action-properties|host-roles|processes/is-etcd)\\.ts$',
           '^src/sim/host/cluster-status\\.ts$',
           // The parsers of etcdctl's arguments, which the trace records as they were written.
           '^src/etcd/etcdctl/(command-line|id-variables)\\.ts$',
@@ -125,15 +127,14 @@ module.exports = {
       'engine-runs-in-a-browser',
       {
         path: '^src/',
-        pathNot:
-          '^src/(frontends/(wire|testing|gateway|confirm|cli)/|(package|platform|load-scenario)\\.ts$)',
+        pathNot: '^src/(wire|frontends/(files|testing|serve|confirm|cli))/',
       },
       { dependencyTypes: ['core'] },
     ),
     // The playground is bundled, so its UI libraries are development dependencies.
     forbid(
       'declared-dependencies',
-      { path: '^src/', pathNot: '^src/frontends/web/' },
+      { path: '^src/', pathNot: '^src/frontends/playground/' },
       { dependencyTypes: ['npm-dev', 'npm-no-pkg'], dependencyTypesNot: ['npm-peer'] },
     ),
   ],

@@ -17,7 +17,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { PACKAGE_FOLDER, packageVersion } from '../src/package.ts'
+import { PACKAGE_FOLDER, packageVersion } from '../src/frontends/files/package.ts'
 import { findDeadLinks } from './docs/links.ts'
 import { runPage } from './docs/run-page.ts'
 

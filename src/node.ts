@@ -4,12 +4,12 @@
  * @module etcdsim/node
  */
 
-export { serve } from './frontends/gateway/serve.ts'
+export { loadScenario } from './frontends/files/load-scenario.ts'
+export { serve } from './frontends/serve/serve.ts'
 export type {
   ServedCluster,
   ServedMachine,
   ServeOptions,
   TlsOptions,
-} from './frontends/gateway/served-cluster.ts'
+} from './frontends/serve/served-cluster.ts'
 export type { ScenarioArgument } from './harness/scenario/build.ts'
-export { loadScenario } from './load-scenario.ts'

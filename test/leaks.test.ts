@@ -2,9 +2,9 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { ms } from '../src/base/time.ts'
 import { runScenario } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
-import { eraseProgramTypes } from '../src/world/runtime/programs.ts'
-import { World } from '../src/world/runtime/world.ts'
-import { leaky, NULL_SINK, TOYS, toyWorldConfig } from './world/runtime/toy.ts'
+import { eraseProgramTypes } from '../src/world/processes/programs.ts'
+import { World } from '../src/world/world.ts'
+import { leaky, NULL_SINK, TOYS, toyWorldConfig } from './world/toy.ts'
 
 afterEach(() => {
   vi.restoreAllMocks()

@@ -4,14 +4,14 @@
 
 import { expect, test } from 'vitest'
 import { formatDuration } from '../src/base/text/duration.ts'
+import { builtinScenarios } from '../src/frontends/files/package.ts'
 import { parseScenario } from '../src/harness/scenario/parse.ts'
 import type { ScenarioStep } from '../src/harness/scenario/scenario.ts'
 import { type Scenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
-import { builtinScenarios } from '../src/package.ts'
-import type { Action } from '../src/world/runtime/action.ts'
-import { isDisruptive } from '../src/world/runtime/action-properties.ts'
-import { withoutTrigger } from '../src/world/runtime/triggers.ts'
+import type { Action } from '../src/world/actions/action.ts'
+import { isDisruptive } from '../src/world/actions/action-properties.ts'
+import { withoutTrigger } from '../src/world/actions/triggers.ts'
 import { listPages, listScenariosOnPage } from './support/documented-scenarios.ts'
 
 const START_BOOTS = 'The start step that follows powers the machine on by itself.'

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { suggestNextCommands } from '../src/frontends/cli/walk/print.ts'
+import { builtinScenarios } from '../src/frontends/files/package.ts'
 import { evaluateRun, type Run } from '../src/harness/run/run.ts'
 import { renderWalkthrough } from '../src/harness/run/view/walk.ts'
 import { runScenario, Simulation } from '../src/index.ts'
 import { loadScenario } from '../src/node.ts'
-import { builtinScenarios } from '../src/package.ts'
 import { sampleCases } from './support/long-suite.ts'
 
 /** Extracts the parts of a run that must be equal between equivalent runs. */

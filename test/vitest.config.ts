@@ -62,7 +62,7 @@ export default defineConfig(({ mode }) => {
       coverage: {
         include: ['src/**/*.ts'],
         // The playground is tested in Chromium, where no coverage is collected.
-        exclude: ['src/frontends/web/**'],
+        exclude: ['src/frontends/playground/**'],
         reporter: ['text-summary', 'html', 'lcovonly'],
       },
     },

@@ -4,7 +4,7 @@ import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type DefaultTheme, defineConfig, type MarkdownRenderer } from 'vitepress'
-import { HELP_LINK } from '../../src/frontends/web/embedded.ts'
+import { HELP_LINK } from '../../src/frontends/playground/embedded.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const DOCS = join(ROOT, 'docs')

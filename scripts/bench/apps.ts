@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
 import { simulate, type World } from '../../src/frontends/testing/testing.ts'
-import { PACKAGE_FOLDER } from '../../src/package.ts'
 import type { Benchmark } from './main.ts'
 import { cpuSeconds, liveHeapMb, medianOf } from './measure.ts'
 import { measureInSubprocess } from './subprocess.ts'

@@ -8,8 +8,8 @@ import { generateFuzzScenario } from '../../src/harness/fuzz/generate.ts'
 import { formatFuzzName } from '../../src/harness/fuzz/names.ts'
 import { describeViolation, type FailureFacts } from '../../src/harness/run/failure.ts'
 import type { FuzzOptions } from '../../src/harness/scenario/fuzz-options.ts'
+import type { InjectedBug } from '../../src/world/bug-hooks.ts'
 import { BUG_NAMES } from '../../src/world/bugs/registry.ts'
-import type { InjectedBug } from '../../src/world/runtime/bug-hooks.ts'
 
 /** An injected bug, or the name of a known upstream bug. */
 export type SoughtBug = InjectedBug | KnownBugName

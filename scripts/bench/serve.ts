@@ -3,7 +3,7 @@
 
 import { readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { PACKAGE_FOLDER } from '../../src/package.ts'
+import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
 import { Child, run as runProgram } from '../../test/interop/child.ts'
 import { buildGoProgram, GO_INPUT } from '../../test/interop/go.ts'
 import { realCluster } from '../../test/interop/real-member.ts'

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { PACKAGE_FOLDER } from '../../src/package.ts'
+import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
 import type { Benchmark } from './main.ts'
 import { medianOf } from './measure.ts'
 

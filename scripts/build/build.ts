@@ -2,8 +2,8 @@
 
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../src/frontends/files/package.ts'
 import { scenarioJsonSchema } from '../../src/harness/scenario/schema.ts'
-import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../src/package.ts'
 import { bundlePackage } from './bundle.ts'
 import { buildDeclarations } from './declarations.ts'
 import { buildPage } from './page.ts'

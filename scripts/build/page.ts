@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
-import { HELP_LINK } from '../../src/frontends/web/embedded.ts'
-import type { Lesson } from '../../src/frontends/web/lesson.ts'
-import { play } from '../../src/frontends/web/play.ts'
-import type { ScenarioLibrary } from '../../src/frontends/web/run-spec.ts'
+import { PACKAGE_FOLDER, packageVersion } from '../../src/frontends/files/package.ts'
+import { HELP_LINK } from '../../src/frontends/playground/embedded.ts'
+import type { Lesson } from '../../src/frontends/playground/lesson.ts'
+import { play } from '../../src/frontends/playground/play.ts'
+import type { ScenarioLibrary } from '../../src/frontends/playground/run-spec.ts'
 import { LESSONS } from '../../src/harness/scenario/lessons.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
-import { PACKAGE_FOLDER, packageVersion } from '../../src/package.ts'
 import { thirdPartyNotices } from './notices.ts'
 
 const FIRST_RUN = { scenarioName: 'new-cluster', steps: [], edits: {} }
@@ -46,7 +46,7 @@ export async function buildPage(): Promise<string> {
 async function bundleForBrowser(entry: string, define: Record<string, string> = {}) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: PACKAGE_FOLDER,
-    entryPoints: [`src/frontends/web/${entry}`],
+    entryPoints: [`src/frontends/playground/${entry}`],
     define,
     bundle: true,
     minify: true,

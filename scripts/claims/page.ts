@@ -6,9 +6,9 @@ import {
   type GuideName,
 } from '../../src/analysis/render/claims.ts'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../src/base/version.ts'
+import { builtinScenarios } from '../../src/frontends/files/package.ts'
 import { LESSONS } from '../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../src/node.ts'
-import { builtinScenarios } from '../../src/package.ts'
 import { EXPERIMENTS, type Experiment } from './experiments.ts'
 import { runExperiment } from './verdicts.ts'
 

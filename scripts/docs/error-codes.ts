@@ -4,8 +4,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Expression, type ObjectExpression, parseSync, Visitor } from 'oxc-parser'
-import { PACKAGE_FOLDER } from '../../src/package.ts'
-import { toPortablePath } from '../../src/platform.ts'
+import { PACKAGE_FOLDER } from '../../src/frontends/files/package.ts'
+import { toPortablePath } from '../../src/frontends/files/platform.ts'
 
 export interface ErrorCode {
   readonly code: string
@@ -14,7 +14,7 @@ export interface ErrorCode {
 }
 
 /** The simulated programs have error codes of their own, which are not etcdsim's. */
-const SKIPPED_FOLDERS = ['etcd', 'frontends/web']
+const SKIPPED_FOLDERS = ['etcd', 'frontends/playground']
 
 /** Node's own codes, such as ECONNRESET, which `etcdsim/testing` imitates. */
 const NODE_CODE = /^(?:[A-Z]+$|ERR_|MODULE_NOT_FOUND$)/

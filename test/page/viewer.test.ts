@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import { FAILING_SCENARIO } from '../frontends/web/library.ts'
+import { FAILING_SCENARIO } from '../frontends/playground/library.ts'
 import { findAxeViolations } from './axe.ts'
 import { choose, openPage, pickFile, saveBy, settled, shownRun, startBrowser } from './browser.ts'
 

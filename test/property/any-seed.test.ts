@@ -2,12 +2,12 @@
 // The built-in scenarios and the documented examples pass with any seed, unless they fix theirs.
 
 import { expect, test } from 'vitest'
+import { builtinScenarios } from '../../src/frontends/files/package.ts'
 import { simulate } from '../../src/frontends/testing/testing.ts'
 import type { ScenarioArgument } from '../../src/harness/scenario/build.ts'
 import { parseScenario } from '../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import { builtinScenarios } from '../../src/package.ts'
 import { listDocumentedScenarios } from '../support/documented-scenarios.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 import { DOCUMENTED_APPLICATIONS } from './sabotage/applications.ts'

@@ -8,7 +8,7 @@ import {
   peerUrl,
   start,
   type TimedStep,
-} from '../harness/run/fixes/clusters.ts'
+} from '../harness/run/explain/clusters.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 
 type StepAction = TimedStep[1]

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import type { Action } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/actions/action.ts'
 import { MACHINES, type V2Request } from './etcd-34-cluster.ts'
 
 const machine = fc.constantFrom(...MACHINES)

@@ -3,11 +3,11 @@ import { clientHistory } from '../../src/analysis/linearizability/v2-history.ts'
 import { ms, seconds } from '../../src/base/time.ts'
 import type { DomainEvent } from '../../src/sim/host/event.ts'
 import type { Headers, Method } from '../../src/sim/network/http.ts'
-import type { Action } from '../../src/world/runtime/action.ts'
-import { DEFAULT_NETWORK } from '../../src/world/runtime/config.ts'
-import type { TraceRecord, WorldSink } from '../../src/world/runtime/trace-record.ts'
-import { World, type WorldExtensions } from '../../src/world/runtime/world.ts'
-import { toyMachine } from '../world/runtime/toy.ts'
+import type { Action } from '../../src/world/actions/action.ts'
+import { DEFAULT_NETWORK } from '../../src/world/config.ts'
+import type { TraceRecord, WorldSink } from '../../src/world/trace-record.ts'
+import { World, type WorldExtensions } from '../../src/world/world.ts'
+import { toyMachine } from '../world/toy.ts'
 
 /** Machines without user-data, in member order. */
 export const MACHINES = ['m1', 'm2', 'm3'] as const

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { ms, seconds } from '../../src/base/time.ts'
 import { Simulation } from '../../src/harness/run/simulation.ts'
 import { scenario } from '../../src/harness/scenario/build.ts'
-import type { Action } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/actions/action.ts'
 import { propertyRuns } from '../support/long-suite.ts'
 import { TOKEN, USER_DATA } from '../support/seed-document.ts'
 

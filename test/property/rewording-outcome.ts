@@ -1,4 +1,4 @@
-import { Simulation } from '../../src/harness/run/fixes/library.ts'
+import { Simulation } from '../../src/harness/run/explain/library.ts'
 import { evaluateRun } from '../../src/harness/run/run.ts'
 import { explainFirstFailure } from '../../src/harness/run/view/violation-timeline.ts'
 import type { Scenario } from '../../src/harness/scenario/scenario.ts'

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { minutes, ms, seconds } from '../../src/base/time.ts'
-import type { Action } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/actions/action.ts'
 import { propertyRuns } from '../support/long-suite.ts'
-import { RecordingSink, toyWorld } from '../world/runtime/toy.ts'
+import { RecordingSink, toyWorld } from '../world/toy.ts'
 
 const HOSTS = ['a', 'b', 'c'] as const
 const PROGRAMS = { a: 'echo', b: 'pinger', c: 'counter' } as const

@@ -1,5 +1,5 @@
-import { DEFAULT_NETWORK, type WorldConfig } from '../../src/world/runtime/config.ts'
-import { toyMachine } from '../world/runtime/toy.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../src/world/config.ts'
+import { toyMachine } from '../world/toy.ts'
 
 const MEMBERS = ['m1', 'm2', 'm3'].map((name, index) => ({ name, ip: `10.0.0.${index + 1}` }))
 const INITIAL_CLUSTER = MEMBERS.map(({ name, ip }) => `${name}=http://${ip}:2380`).join(',')

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { RUNBOOKS } from '../../src/analysis/diagnosis/fixes/runbooks.ts'
 import { seconds } from '../../src/index.ts'
 import { loadScenario } from '../../src/node.ts'
-import type { Action } from '../../src/world/runtime/action.ts'
+import type { Action } from '../../src/world/actions/action.ts'
 
 export const RUNBOOK_NAMES = Object.keys(RUNBOOKS)
 

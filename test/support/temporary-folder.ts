@@ -1,7 +1,7 @@
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { toPortablePath } from '../../src/platform.ts'
+import { toPortablePath } from '../../src/frontends/files/platform.ts'
 
 /**
  * Global setup: points `tmpdir()` at a new directory and removes it after all tests. Its name has a

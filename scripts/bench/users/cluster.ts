@@ -1,7 +1,7 @@
 import { capabilitiesOf, type EtcdVersion } from '../../../src/base/version.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
 
 const ETCD = 'etcd'
 

@@ -12,14 +12,14 @@
  * 5. `engine.ts` repeats this before each action that may have fixed something, so that resolved
  *   problems are reported too.
  *
- * `harness/run/fixes` adds the problems that only a health check finds. `registry.ts` explains how
+ * `harness/run/explain` adds the problems that only a health check finds. `registry.ts` explains how
  * to add a rule.
  */
 
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { formatProblems } from '../health/health-problems.ts'
 import { findIncidents, type Incident } from './engine.ts'
 import type { DiagnosisContext } from './facts/facts.ts'

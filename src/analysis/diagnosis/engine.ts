@@ -1,6 +1,6 @@
 import { seconds } from '../../base/time.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { Action } from '../../world/actions/action.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
 import { isClientTraffic, observeRecord, toRunFacts } from './facts/collect.ts'
 import type { DiagnosisContext, EtcdStart, RunFacts } from './facts/facts.ts'

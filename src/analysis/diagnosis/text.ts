@@ -1,6 +1,6 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { type Micros, seconds } from '../../base/time.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/actions/action.ts'
 
 /** Formats a time for a diagnosis: `10 s`, `12.5 s`. */
 export const formatTime = (at: Micros): string =>

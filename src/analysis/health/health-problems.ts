@@ -3,7 +3,7 @@
 //
 // `findHealthProblems` decides this from the current state and sends nothing, so the `healthy`
 // expectation can call it after every event. Diagnosis calls it on a fork, and confirms a positive
-// result with a real write (harness/run/fixes/health.ts).
+// result with a real write (harness/run/explain/health.ts).
 
 import { hostOf } from '../../base/address.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
@@ -12,7 +12,7 @@ import type { ListedMember, MemberView } from '../../sim/host/member-view.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import type { Reachability } from '../../sim/network/reachability.ts'
 import { parseRequestTarget } from '../../sim/network/request-url.ts'
-import type { RunningMember } from '../../world/runtime/view.ts'
+import type { RunningMember } from '../../world/view.ts'
 
 /** Why a machine is not a working member of its cluster. */
 export interface HealthProblem {

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../world/trace-record.ts'
 import type { CheckerEvent } from './invariant.ts'
 import { memberKey } from './running-members.ts'
 

@@ -1,7 +1,7 @@
 import { assertDefined } from '../../base/assert.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
-import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import type {
   CheckerEvent,
   InvariantGroup,

@@ -1,5 +1,5 @@
 import { hashCombine } from '../../base/hash.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import {
   type BootstrapEpochs,
   cloneEpochs,

@@ -1,4 +1,4 @@
-import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { type CheckerEvent, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 
 interface Bootstrap {

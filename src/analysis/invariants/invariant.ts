@@ -2,7 +2,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { ApiEvent } from '../../etcd/server/api-event.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 
 /**
  * An event that invariants receive: a recorded trace event, or a transient one that only checkers

@@ -1,5 +1,5 @@
-import { isEtcd } from '../../world/runtime/is-etcd.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import {
   type BootstrapEpochs,
   cloneEpochs,

@@ -1,4 +1,4 @@
-import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 
 /**
  * Maximum number of events per machine. The first `FIRST_STEPS` and the most recent ones are

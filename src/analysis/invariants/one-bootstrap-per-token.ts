@@ -1,4 +1,4 @@
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { createViolation, type Invariant, normalizeCauses, type Violation } from './invariant.ts'
 import {
   cloneDiscoveryHistories,

@@ -1,6 +1,6 @@
 import type { ProcessId } from '../../sim/host/process.ts'
-import { isEtcd } from '../../world/runtime/is-etcd.ts'
-import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import type { TraceEvent } from '../../world/trace-record.ts'
 import type { CheckerEvent } from './invariant.ts'
 
 /**

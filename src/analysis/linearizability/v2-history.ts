@@ -1,9 +1,9 @@
 import type { SimTime } from '../../base/time.ts'
 import type { ClientResponded } from '../../etcd/client/event.ts'
 import { type ConnectionFailure, getHeader } from '../../sim/network/http.ts'
-import { hasProperty } from '../../world/runtime/action-properties.ts'
-import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import { hasProperty } from '../../world/actions/action-properties.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 
 /** The outcome of a v2 keys request, as the client saw it. */
 export type ClientOutcome =

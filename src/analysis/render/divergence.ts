@@ -1,5 +1,5 @@
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import { serializeRecord } from '../../world/trace/ndjson.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 
 /**
  * The first difference between two traces. `left` or `right` is null if that trace has already

@@ -1,9 +1,9 @@
 import { formatElapsed } from '../../base/text/format-time.ts'
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import type { Micros } from '../../base/time.ts'
-import type { Action, Fault } from '../../world/runtime/action.ts'
-import { isFault } from '../../world/runtime/action-properties.ts'
-import { formatPattern } from '../../world/runtime/pattern.ts'
+import type { Action, Fault } from '../../world/actions/action.ts'
+import { isFault } from '../../world/actions/action-properties.ts'
+import { formatPattern } from '../../world/pattern.ts'
 
 type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 

@@ -12,7 +12,7 @@ import { unreachable } from '../../base/unreachable.ts'
 import type { DiscoveryFailureReason } from '../../etcd/shared/discovery-event.ts'
 import { describeWarning } from '../../machine/lint/messages.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
-import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { formatAction, formatClockChange, formatHealedFault } from './format-action.ts'
 
 /** Formats a trace record as one short line, prefixed with the machine name if it has one. */

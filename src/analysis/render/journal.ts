@@ -1,7 +1,7 @@
 import { formatSyslog } from '../../base/date.ts'
 import type { Micros, SimTime } from '../../base/time.ts'
 import { adjustClock, type MachineClock, TRUE_CLOCK, wallClockAt } from '../../sim/kernel/clock.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { type JournalFilter, type JournalLineView, matchesJournalFilter } from './journal-match.ts'
 import { collectJournalUnits } from './journal-units.ts'
 

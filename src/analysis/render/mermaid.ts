@@ -1,7 +1,7 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import type { Label } from './label.ts'
 import type { WalkMachine } from './walk/options.ts'
 import type { ArrowRow, MarkerRow, WalkRow } from './walk/row.ts'

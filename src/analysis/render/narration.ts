@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/text/name-list.ts'
-import { type EventPattern, matchesPattern, renameMachines } from '../../world/runtime/pattern.ts'
-import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import { type EventPattern, matchesPattern, renameMachines } from '../../world/pattern.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 
 /**
  * The text that accompanies a scenario in walkthroughs and the playground. Steps are in

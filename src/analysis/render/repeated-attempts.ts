@@ -1,4 +1,4 @@
-import { listMachines } from '../../world/runtime/pattern.ts'
+import { listMachines } from '../../world/pattern.ts'
 import type { Label } from './label.ts'
 import type { MarkerRow, WalkRow } from './walk/row.ts'
 

@@ -2,7 +2,7 @@ import type { SimTime } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { TokenEntry, TokenView } from '../../etcd/discovery/service/token-view.ts'
 import type { KeyStats, MemberView } from '../../sim/host/member-view.ts'
-import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
+import type { MachineView, RunningMember } from '../../world/view.ts'
 
 /** A point in virtual time. */
 export interface TimeView {

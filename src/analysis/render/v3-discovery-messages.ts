@@ -1,5 +1,5 @@
 import { hostOf } from '../../base/address.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { createPeersLabel } from './format-http.ts'
 import type { Label } from './label.ts'
 

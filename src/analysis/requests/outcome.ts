@@ -10,8 +10,8 @@ import type { SimTime } from '../../base/time.ts'
 import type { KeyResult } from '../../etcd/client/key-request.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import type { ConnectionFailure, Headers } from '../../sim/network/http.ts'
-import { isRequestAction, type RequestAction } from '../../world/runtime/action-properties.ts'
-import type { TraceEvent, TraceRecord } from '../../world/runtime/trace-record.ts'
+import { isRequestAction, type RequestAction } from '../../world/actions/action-properties.ts'
+import type { TraceEvent, TraceRecord } from '../../world/trace-record.ts'
 import { parseV2Result } from './v2-result.ts'
 
 /** The state of an HTTP request or etcdctl command, after the events seen so far. */

@@ -3,7 +3,7 @@ import type { Scenario } from '../../harness/scenario/scenario.ts'
 
 /** Loads the diagnosis rules, which most commands and most passing runs do not need. */
 export async function loadDiagnoser(): Promise<Diagnoser> {
-  return (await import('../../harness/run/fixes/diagnoser.ts')).diagnoser
+  return (await import('../../harness/run/explain/diagnoser.ts')).diagnoser
 }
 
 /** Loads the diagnosis rules if the scenario has a `diagnosis` assertion. */

@@ -1,8 +1,8 @@
 import { type Issue, SimError } from '../../base/errors.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Extensions } from '../../harness/explore/failure.ts'
+import { findAssumptions } from '../../harness/scenario/errors/warnings.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { findAssumptions } from '../../harness/scenario/warnings.ts'
 import { formatWarnings } from './error-handler.ts'
 import type { InvalidFile } from './reporters/reporter.ts'
 import {

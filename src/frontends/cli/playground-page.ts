@@ -5,17 +5,17 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
-import { decodeDocument } from '../../harness/scenario/companion-files.ts'
 import { parseScenario } from '../../harness/scenario/parse.ts'
-import { IncludedFiles, readDocument } from '../../load-scenario.ts'
-import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../../package.ts'
-import { SCENARIO_FILE } from '../web/documents.ts'
+import { decodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
+import { IncludedFiles, readDocument } from '../files/load-scenario.ts'
+import { PACKAGE_FOLDER, PLAYGROUND_PAGE } from '../files/package.ts'
+import { SCENARIO_FILE } from '../playground/documents.ts'
 import {
   type CustomScenario,
   EMBEDDED_ID,
   type EmbeddedContent,
   HELP_LINK,
-} from '../web/embedded.ts'
+} from '../playground/embedded.ts'
 import { resolveScenarioFile } from './scenario-files.ts'
 
 /** Builds the page if it is missing or outdated. A checkout has this script; the package does not. */

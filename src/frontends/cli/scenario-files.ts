@@ -8,9 +8,9 @@ import type { Extensions } from '../../harness/explore/failure.ts'
 import { parseFuzzName } from '../../harness/fuzz/names.ts'
 import type { FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { LoadedScenario } from '../../load-scenario.ts'
-import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../../package.ts'
-import { toPortablePath } from '../../platform.ts'
+import type { LoadedScenario } from '../files/load-scenario.ts'
+import { builtinScenarios, listScenarioFiles, PACKAGE_FOLDER } from '../files/package.ts'
+import { toPortablePath } from '../files/platform.ts'
 import { pathKind } from './path-kind.ts'
 
 /** A resolved scenario argument. */
@@ -37,7 +37,7 @@ export async function loadResolvedFile(
     })
     return { scenario: generate('1'), warnings: [], includedFiles: new Map() }
   }
-  const { loadScenarioWithWarnings } = await import('../../load-scenario.ts')
+  const { loadScenarioWithWarnings } = await import('../files/load-scenario.ts')
   return loadScenarioWithWarnings(path, displayName, etcdVersion)
 }
 

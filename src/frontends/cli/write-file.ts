@@ -11,7 +11,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
-import type { SerializedScenario } from '../../harness/scenario/serialize.ts'
+import type { SerializedScenario } from '../../harness/scenario/serialize/serialize.ts'
 
 export interface OutputFile {
   readonly path: string

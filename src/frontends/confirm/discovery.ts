@@ -4,8 +4,8 @@
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3SizeKey } from '../../etcd/discovery/v3/registry.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
-import { type DiscoveryConfig, isV3Registry } from '../../world/runtime/config.ts'
-import { discoveryServiceOf, getTokenLocation } from '../../world/runtime/discovery-storage.ts'
+import { type DiscoveryConfig, isV3Registry } from '../../world/config.ts'
+import { discoveryServiceOf, getTokenLocation } from '../../world/discovery-storage.ts'
 import type { Command } from './sandbox.ts'
 
 /** Returns the settings of an etcd with the URLs of the public service replaced. */

@@ -6,7 +6,7 @@ import { ms, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/actions/action.ts'
 
 const MAX_DURATION_US = seconds(3600)
 const MAX_MACHINES = 12

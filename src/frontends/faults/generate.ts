@@ -32,8 +32,8 @@ import {
 import type { Step } from '../../harness/scenario/schema.ts'
 import { matchesRequest } from '../../sim/network/deliver.ts'
 import { maxStallAfter } from '../../sim/network/link.ts'
-import { DISCOVERY_HOST } from '../../world/runtime/host-roles.ts'
-import { EVENT_MACHINE, EVENT_PEER } from '../../world/runtime/triggers.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
+import { DISCOVERY_HOST } from '../../world/host-roles.ts'
 import {
   AT_TIME,
   type EncodedFault,

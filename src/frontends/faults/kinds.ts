@@ -4,7 +4,7 @@
 import { type Duration, formatDuration, requireDuration } from '../../base/text/duration.ts'
 import { ms, seconds } from '../../base/time.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { APP_PROGRAM, type AppCallEvent } from '../../world/runtime/app-call.ts'
+import { APP_PROGRAM, type AppCallEvent } from '../../world/app-call.ts'
 import type { Clients } from './profile.ts'
 
 /**

@@ -6,9 +6,9 @@ import { formatCount } from '../../base/text/format-count.ts'
 import type { SearchTally } from '../../harness/explore/search.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { getHeader } from '../../sim/network/http.ts'
-import { isEffective } from '../../world/runtime/effects.ts'
-import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
-import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import { isEffective } from '../../world/actions/effects.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import type { TraceEvent } from '../../world/trace-record.ts'
 import type { Profile } from './profile.ts'
 
 type Chunk = Extract<TraceEvent, { kind: 'client.chunk' }>

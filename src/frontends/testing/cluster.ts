@@ -6,12 +6,12 @@ import { capabilitiesOf } from '../../base/version.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { loadScenarioArgument } from '../../load-scenario.ts'
 import { clusterStatus } from '../../sim/host/cluster-status.ts'
-import { latestBootOf, type MachineConfig } from '../../world/runtime/config.ts'
-import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/runtime/host-roles.ts'
-import { machineIdOf } from '../../world/runtime/machine-id.ts'
-import { EVENT_MACHINE, EVENT_PEER } from '../../world/runtime/triggers.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
+import { latestBootOf, type MachineConfig } from '../../world/config.ts'
+import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/host-roles.ts'
+import { machineIdOf } from '../../world/machine-id.ts'
+import { loadScenarioArgument } from '../files/load-scenario.ts'
 
 /** If a machine has not started a member this long after booting, it is assumed not to run one. */
 const START_TIME_US = seconds(10)

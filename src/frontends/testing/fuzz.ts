@@ -24,11 +24,11 @@ import {
 import { shrinkToFiles } from '../../harness/explore/shrink.ts'
 import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
-import { diagnoser } from '../../harness/run/fixes/diagnoser.ts'
+import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
 import { type Run, runScenario } from '../../harness/run/run.ts'
 import { SIMULATION_OPTIONS, type SimulationOptions } from '../../harness/run/simulation-options.ts'
 import { FUZZ_KINDS, type FuzzKind, type FuzzOptions } from '../../harness/scenario/fuzz-options.ts'
-import { loadScenario } from '../../load-scenario.ts'
+import { loadScenario } from '../files/load-scenario.ts'
 import { createScenarioError, writeOutput } from './failure.ts'
 import { findReplay, identifyTest, type TestIdentity } from './replay.ts'
 

@@ -1,6 +1,6 @@
 import http2, { type ClientHttp2Session, type IncomingHttpHeaders } from 'node:http2'
 import type { RpcStatus } from '../../etcd/api/errors.ts'
-import { encodeGrpcFrames, GrpcFrameDecoder } from '../wire/grpc/framing.ts'
+import { encodeGrpcFrames, GrpcFrameDecoder } from '../../wire/grpc/framing.ts'
 
 /** Receives the response of a call. Each message is encoded as protobuf. */
 export interface RpcHandler {

@@ -4,7 +4,7 @@ import { relative } from 'node:path'
 import { throwIssue } from '../../base/errors.ts'
 import { shellQuote } from '../../base/text/shell-quote.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
-import { toPortablePath } from '../../platform.ts'
+import { toPortablePath } from '../files/platform.ts'
 
 /** Identifies the running test, as far as its runner reveals it. */
 export interface TestIdentity {

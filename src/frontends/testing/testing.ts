@@ -14,11 +14,11 @@
 
 export type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
 export type { Message, MessageInit } from '../../etcd/api/schema.ts'
+export type { RequestStep } from '../../harness/run/step-runner.ts'
 export type { ScenarioArgument } from '../../harness/scenario/build.ts'
 export { FUZZ_KINDS, type FuzzKind } from '../../harness/scenario/fuzz-options.ts'
 export { type FaultOptions, faults } from '../faults/generate.ts'
 export type { FaultKind } from '../faults/kinds.ts'
-export type { RequestStep } from '../steps/step-runner.ts'
 export type { App, AppContext, RunAppOptions, Service, ServiceOptions } from './app.ts'
 export type { AppEvidence } from './app-evidence.ts'
 export { type CheckOptions, type CheckResult, check } from './check.ts'

@@ -1,7 +1,7 @@
 import { foldNumber, hashText } from '../../base/hash.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { SlowCalls } from './slow-calls.ts'
 import type { TimelineRow } from './timeline-row.ts'
 import { UnansweredWrites } from './unanswered-writes.ts'

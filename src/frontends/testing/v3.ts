@@ -22,7 +22,7 @@ import {
   type ResponseOf,
 } from '../../etcd/api/methods.ts'
 import type { Message, MessageInit, MessageName } from '../../etcd/api/schema.ts'
-import { decodeMessage, encodeMessage } from '../wire/grpc/protobuf.ts'
+import { decodeMessage, encodeMessage } from '../../wire/grpc/protobuf.ts'
 import { GrpcClient } from './grpc-client.ts'
 import { currentProcess, throwOutsideApp } from './runtime/process.ts'
 

@@ -26,6 +26,7 @@ import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
+import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
 import {
   decideVerdict,
   type Evidence,
@@ -40,10 +41,9 @@ import {
 import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { isHarmful, isRequestAction } from '../../world/runtime/action-properties.ts'
-import { latestBootOf } from '../../world/runtime/config.ts'
+import { isHarmful, isRequestAction } from '../../world/actions/action-properties.ts'
+import { latestBootOf } from '../../world/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
-import { type RequestStep, StepRunner } from '../steps/step-runner.ts'
 import {
   type App,
   createService,

@@ -1,5 +1,5 @@
 import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/actions/action.ts'
 import { EVENT_KINDS, eventNeedsOf } from '../../world/trace/event-schema.ts'
 import type { Run } from '../run/run.ts'
 

@@ -1,6 +1,6 @@
 import { formatCount } from '../../base/text/format-count.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import { DEFAULT_NETWORK } from '../../world/runtime/config.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { DEFAULT_NETWORK } from '../../world/config.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 
 /**

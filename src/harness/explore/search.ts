@@ -5,7 +5,7 @@
 import { AssertionError } from '../../base/assert.ts'
 import { errorMessage, type Issue, SimError } from '../../base/errors.ts'
 import { formatCount } from '../../base/text/format-count.ts'
-import { wrapHooks } from '../../world/runtime/bug-hooks.ts'
+import { wrapHooks } from '../../world/bug-hooks.ts'
 import { addFaultCounts, type FaultCounts, NO_FAULTS } from '../run/evidence/faults.ts'
 import type { Run } from '../run/run.ts'
 import type { RunTotals } from '../run/totals.ts'

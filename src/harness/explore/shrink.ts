@@ -7,11 +7,11 @@
 // search.ts adds up the runs of a search, and coverage.ts lists the faults and events that it counts.
 
 import { throwIssue } from '../../base/errors.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/actions/action.ts'
 import { type FailureFacts, failureNameOf, signatureOf } from '../run/failure.ts'
 import { withoutChecks } from '../run/recording.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { serializeScenario } from '../scenario/serialize.ts'
+import { serializeScenario } from '../scenario/serialize/serialize.ts'
 import { Vocabulary } from '../scenario/vocabulary.ts'
 import { attempt, type Extensions, extensionsOf, findMainFailure } from './failure.ts'
 import { formatScenarioSize, scenarioSize } from './scenario-size.ts'

@@ -11,9 +11,9 @@ import {
   type MachineConfig,
   type NetworkConfig,
   type ScheduledStep,
-} from '../../world/runtime/config.ts'
-import { machineIdOf } from '../../world/runtime/machine-id.ts'
-import type { EventPattern } from '../../world/runtime/pattern.ts'
+} from '../../world/config.ts'
+import { machineIdOf } from '../../world/machine-id.ts'
+import type { EventPattern } from '../../world/pattern.ts'
 import { scenario } from '../scenario/build.ts'
 import { DEFAULT_DISCOVERY_URL } from '../scenario/resolve/discovery.ts'
 import type { Scenario } from '../scenario/scenario.ts'

@@ -3,8 +3,8 @@
 
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { Action } from '../../world/actions/action.ts'
+import type { ScheduledStep } from '../../world/config.ts'
 import type { Cluster } from './cluster.ts'
 
 /** The inputs of a fault generator. */

@@ -5,7 +5,7 @@
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { ScheduledStep } from '../../world/config.ts'
 import {
   createStaticCluster,
   DEFAULT_TUNING,

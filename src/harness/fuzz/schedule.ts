@@ -1,8 +1,8 @@
 import type { Random } from '../../base/random.ts'
 import { type Micros, ms, seconds } from '../../base/time.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
-import type { EventPattern } from '../../world/runtime/pattern.ts'
-import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
+import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
+import type { ScheduledStep } from '../../world/config.ts'
+import type { EventPattern } from '../../world/pattern.ts'
 import {
   delayBy,
   endOf,

@@ -5,10 +5,10 @@
 
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import { curlRequest } from '../../etcd/client/v2-requests.ts'
-import type { Action } from '../../world/runtime/action.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
-import type { EventPattern } from '../../world/runtime/pattern.ts'
-import { EVENT_MACHINE } from '../../world/runtime/triggers.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { EVENT_MACHINE } from '../../world/actions/triggers.ts'
+import type { ScheduledStep } from '../../world/config.ts'
+import type { EventPattern } from '../../world/pattern.ts'
 import { initialIdOf, ipOf } from './cluster.ts'
 import { delayBy, FAULT_KINDS, type FaultContext, isolate, losePower, onEvent } from './faults.ts'
 

@@ -7,7 +7,7 @@ import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import { v3Call } from '../../etcd/client/v3-call.ts'
 import { withJoinFlags } from '../../etcd/shared/member-flags.ts'
-import type { ScheduledStep } from '../../world/runtime/config.ts'
+import type { ScheduledStep } from '../../world/config.ts'
 import {
   type Cluster,
   createStaticCluster,

@@ -4,7 +4,7 @@ import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
 import { flagsOf } from '../../etcd/server/options/flag-table.ts'
 import { profileOf } from '../../etcd/server/profile.ts'
 import type { WorkloadConfig, WorkloadFeature, WorkloadJoiner } from '../../etcd/workload/config.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/actions/action.ts'
 import { type Cluster, clientUrlOf, memberFlags, peerUrlOf } from './cluster.ts'
 
 export type Mix = WorkloadConfig['mix']

@@ -1,10 +1,10 @@
 import { assert } from '../../base/assert.ts'
 import { throwIssue } from '../../base/errors.ts'
+import type { InjectedBug } from '../../world/bug-hooks.ts'
 import { BUG_NAMES, BUGS, findBugs } from '../../world/bugs/registry.ts'
-import type { InjectedBug } from '../../world/runtime/bug-hooks.ts'
-import { drawBootTime, type WorldConfig } from '../../world/runtime/config.ts'
-import type { AnyProgram } from '../../world/runtime/processes.ts'
-import type { WorldExtensions } from '../../world/runtime/world.ts'
+import { drawBootTime, type WorldConfig } from '../../world/config.ts'
+import type { AnyProgram } from '../../world/processes/processes.ts'
+import type { WorldExtensions } from '../../world/world.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /** Overrides and extensions applied to a scenario for one run. */

@@ -2,8 +2,8 @@
 
 import { summarizeJsonLogLine, summarizeLogLine } from '../../base/text/log-line.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
-import { isEtcd } from '../../world/runtime/is-etcd.ts'
-import type { TraceEvent } from '../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
+import type { TraceEvent } from '../../world/trace-record.ts'
 import type { RunView } from './run-view.ts'
 
 /** etcd logs most start-up errors as "discovery failed", even if it does not use discovery. */

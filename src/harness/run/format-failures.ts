@@ -3,7 +3,7 @@
 import { INVARIANT_NAMES } from '../../analysis/invariants/registry.ts'
 import { formatCount } from '../../base/text/format-count.ts'
 import { formatTime } from '../../base/text/format-time.ts'
-import type { SourceLocation } from '../scenario/issues.ts'
+import type { SourceLocation } from '../scenario/errors/issues.ts'
 
 import type { RunFailure } from './failure.ts'
 

@@ -1,7 +1,7 @@
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import { isDiscoveryHost } from '../../world/runtime/host-roles.ts'
-import type { TraceEvent, TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import { isDiscoveryHost } from '../../world/host-roles.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../world/trace-record.ts'
 
 /** The URLs that a member serves on. */
 export type MemberUrls = Pick<

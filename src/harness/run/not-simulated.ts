@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { EtcdTransientEvent } from '../../etcd/shared/event.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import type { TraceRecord, WorldSink } from '../../world/runtime/trace-record.ts'
+import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 
 /** Collects the flags and feature gates that etcd processes were given and that are not simulated. */
 export class NotSimulatedSettings implements WorldSink {

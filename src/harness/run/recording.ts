@@ -1,7 +1,7 @@
 import { throwIssue } from '../../base/errors.ts'
 import type { SimTime } from '../../base/time.ts'
 import { BUG_NAMES } from '../../world/bugs/registry.ts'
-import { drawBootTime } from '../../world/runtime/config.ts'
+import { drawBootTime } from '../../world/config.ts'
 import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { bugNames, type CompileOptions } from './compile.ts'
 

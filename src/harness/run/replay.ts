@@ -1,9 +1,9 @@
 import { assertDefined } from '../../base/assert.ts'
 import { NEVER, type SimTime } from '../../base/time.ts'
-import type { ObservedMessage } from '../../world/runtime/raft-history.ts'
-import type { WorldSink } from '../../world/runtime/trace-record.ts'
-import type { MachineView, RunningMember } from '../../world/runtime/view.ts'
-import { World } from '../../world/runtime/world.ts'
+import type { ObservedMessage } from '../../world/raft-history.ts'
+import type { WorldSink } from '../../world/trace-record.ts'
+import type { MachineView, RunningMember } from '../../world/view.ts'
+import { World } from '../../world/world.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { type CompileOptions, compile, createWorldExtensions } from './compile.ts'
 

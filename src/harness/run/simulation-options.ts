@@ -13,8 +13,8 @@ import {
 import type { Duration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
 import type { PacketLevel } from '../../world/trace/packets.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import type { CompileOptions } from './compile.ts'
 
 /** Limits for one `runUntil` call. Reaching one is reported as the stop reason. */

@@ -1,5 +1,5 @@
 import type { SimTime } from '../../base/time.ts'
-import type { MachineConfig } from '../../world/runtime/config.ts'
+import type { MachineConfig } from '../../world/config.ts'
 import type { ScenarioStep } from './scenario.ts'
 
 /** A boot or reboot after which a machine has different addresses. */

@@ -1,7 +1,7 @@
 import { describeArgument, FUNCTION, validateOptions } from '../../base/arguments.ts'
 import { SimError, throwIssue } from '../../base/errors.ts'
 import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
-import type { DocumentPath, ScenarioIssue } from './issues.ts'
+import type { DocumentPath, ScenarioIssue } from './errors/issues.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { ResolveOptions } from './resolve/resolve.ts'
 import type { Scenario } from './scenario.ts'

@@ -1,5 +1,5 @@
 import { SimError } from '../../base/errors.ts'
-import { createIssue, type DocumentPath } from './issues.ts'
+import { createIssue, type DocumentPath } from './errors/issues.ts'
 import type { ResolveContext } from './resolve/context.ts'
 
 /**

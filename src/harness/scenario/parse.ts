@@ -7,11 +7,11 @@ import {
 } from '../../base/text/source.ts'
 import { parseYaml, spanAt, toPlainValue, type YamlNode } from '../../base/text/yaml.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import type { DocumentPath, ScenarioIssue, SourceLocation } from './issues.ts'
+import type { DocumentPath, ScenarioIssue, SourceLocation } from './errors/issues.ts'
+import { findScenarioWarnings } from './errors/warnings.ts'
 import { getRegistryNames } from './registry-names.ts'
 import type { Scenario } from './scenario.ts'
 import { validateScenario } from './validate.ts'
-import { findScenarioWarnings } from './warnings.ts'
 
 /** Options for {@link parseScenario}. */
 export interface ParseOptions {

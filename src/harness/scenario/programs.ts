@@ -1,7 +1,7 @@
-import type { Action } from '../../world/runtime/action.ts'
-import { APP_PROGRAM } from '../../world/runtime/app-call.ts'
-import type { MachineConfig } from '../../world/runtime/config.ts'
-import { createIssue } from './issues.ts'
+import type { Action } from '../../world/actions/action.ts'
+import { APP_PROGRAM } from '../../world/app-call.ts'
+import type { MachineConfig } from '../../world/config.ts'
+import { createIssue } from './errors/issues.ts'
 import type { ResolveContext } from './resolve/context.ts'
 import type { StepShape } from './schema.ts'
 

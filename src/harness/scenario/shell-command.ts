@@ -2,7 +2,7 @@ import { throwIssue } from '../../base/errors.ts'
 import { type EtcdVersion, hasV3Api } from '../../base/version.ts'
 import { parseEtcdctlArgs } from '../../etcd/etcdctl/command-line.ts'
 import { findShellOperator, shellSplit } from '../../etcd/etcdctl/shell-split.ts'
-import { createIssue } from './issues.ts'
+import { createIssue } from './errors/issues.ts'
 import type { Step } from './schema.ts'
 
 /** A shell command entered on a machine. */

@@ -1,5 +1,5 @@
+import { createIssue, type DocumentPath } from './errors/issues.ts'
 import { readIncludedFile } from './included-file.ts'
-import { createIssue, type DocumentPath } from './issues.ts'
 import type { ResolveContext } from './resolve/context.ts'
 
 /** The text of user-data and its file name. The file name is null for inline user-data. */

@@ -1,8 +1,8 @@
-import type { DocumentPath, ScenarioIssue } from './issues.ts'
+import type { DocumentPath, ScenarioIssue } from './errors/issues.ts'
+import { convertZodIssues } from './errors/zod-issues.ts'
 import { type ResolveOptions, resolveScenario } from './resolve/resolve.ts'
 import type { Scenario } from './scenario.ts'
 import { scenarioSchema } from './schema.ts'
-import { convertZodIssues } from './zod-issues.ts'
 
 export type ValidationResult =
   | {

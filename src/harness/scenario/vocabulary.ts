@@ -15,25 +15,24 @@ import {
   parseEtcdVersion,
   V3_VERSIONS,
 } from '../../base/version.ts'
-import type { Action } from '../../world/runtime/action.ts'
+import type { Action } from '../../world/actions/action.ts'
 import {
   ACTION_KINDS,
   hasProperty,
   isFault,
   isRequestAction,
-} from '../../world/runtime/action-properties.ts'
-import { APP_PROGRAM } from '../../world/runtime/app-call.ts'
-import { isV3Registry } from '../../world/runtime/config.ts'
-import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../world/runtime/host-roles.ts'
-import { isEtcd } from '../../world/runtime/is-etcd.ts'
+} from '../../world/actions/action-properties.ts'
+import { withoutTrigger } from '../../world/actions/triggers.ts'
+import { APP_PROGRAM } from '../../world/app-call.ts'
+import { isV3Registry } from '../../world/config.ts'
+import { DISCOVERY_HOSTS, isDiscoveryHost } from '../../world/host-roles.ts'
 import {
   type EventPattern,
   listMachines,
   matchesValue,
   type PatternValue,
-} from '../../world/runtime/pattern.ts'
-import type { TraceRecord } from '../../world/runtime/trace-record.ts'
-import { withoutTrigger } from '../../world/runtime/triggers.ts'
+} from '../../world/pattern.ts'
+import { isEtcd } from '../../world/processes/is-etcd.ts'
 import {
   type Domain,
   EVENT_KINDS,
@@ -43,6 +42,7 @@ import {
   type Feature,
   type Format,
 } from '../../world/trace/event-schema.ts'
+import type { TraceRecord } from '../../world/trace-record.ts'
 import { findStartablePrograms } from './programs.ts'
 import type { Scenario } from './scenario.ts'
 

@@ -4,7 +4,7 @@
 // only through `System` (system.ts), which provides clocks, timers, HTTP, randomness, logging and a
 // `Disk` (disk.ts). Programs do no real I/O, so runs are deterministic and can be forked.
 // `MemberView` (member-view.ts) exposes an etcd member's state to assertions. This folder only
-// declares the interfaces; `world/runtime` implements them.
+// declares the interfaces; `world` implements them.
 
 import type { EtcdVersion } from '../../base/version.ts'
 import type { NetworkInput, RejectedHandshake } from '../network/environment.ts'

@@ -1,6 +1,6 @@
 // The descriptions of members and messages that the playground's Raft view shows. Both Raft
 // implementations (goraft and etcd-io/raft) produce these types. They are computed only while a
-// `RaftObserver` (`world/runtime/raft-observer.ts`) is attached to the world.
+// `RaftObserver` (`world/raft-observer.ts`) is attached to the world.
 
 import type { TimerName } from './process.ts'
 

@@ -13,7 +13,7 @@ import type { Mvcc, SavedMvcc } from '../../etcd/mvcc/mvcc.ts'
 import { COMPARE_RESULT, COMPARE_TARGET, type TxnRequest } from '../../etcd/mvcc/request.ts'
 import { evaluateCompares } from '../../etcd/mvcc/transaction.ts'
 import type { VoteRequest } from '../../etcd/raft/bug-hooks.ts'
-import type { InjectedBug, WorldHooks } from '../runtime/bug-hooks.ts'
+import type { InjectedBug, WorldHooks } from '../bug-hooks.ts'
 
 /** Returns the fields of a bug that replaces one hook. */
 function replaceHook<C extends keyof WorldHooks, H extends keyof WorldHooks[C] & string>(

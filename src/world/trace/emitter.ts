@@ -1,7 +1,7 @@
 import { EventEmitter } from 'eventemitter3'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
-import type { TraceEvent, TraceRecord, WorldSink } from '../runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../trace-record.ts'
 
 /** An event kind to subscribe to, or `*` for all kinds. */
 export type EventKind = TraceEvent['kind'] | '*'

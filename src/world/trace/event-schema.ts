@@ -7,7 +7,7 @@ import type { V3OperationKind } from '../../etcd/server/apply/v3/internal-raft-r
 import type { EtcdCommand } from '../../etcd/v04/apply/command.ts'
 import type { Signal } from '../../sim/host/program.ts'
 import type { ConnectionFailure } from '../../sim/network/http.ts'
-import type { TraceEvent } from '../runtime/trace-record.ts'
+import type { TraceEvent } from '../trace-record.ts'
 
 /**
  * The type of an event field in a trace file. A trailing `?` also allows null. `record` has

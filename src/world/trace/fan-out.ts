@@ -1,7 +1,7 @@
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { type EventBatch, emitAll } from '../../sim/kernel/sink.ts'
-import type { TraceRecord, WorldSink } from '../runtime/trace-record.ts'
+import type { TraceRecord, WorldSink } from '../trace-record.ts'
 
 /** Forwards a world's output to several sinks, in order. */
 export class FanOut implements WorldSink {

@@ -1,5 +1,5 @@
 import { hashCombine, hashText } from '../../base/hash.ts'
-import type { TraceRecord } from '../runtime/trace-record.ts'
+import type { TraceRecord } from '../trace-record.ts'
 
 /** Version of the trace file format. Increment it when an old reader would misread a new file. */
 export const TRACE_SCHEMA = 3

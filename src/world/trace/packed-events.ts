@@ -1,6 +1,6 @@
 import { assert, assertDefined } from '../../base/assert.ts'
 import type { SimTime } from '../../base/time.ts'
-import type { TraceRecord } from '../runtime/trace-record.ts'
+import type { TraceRecord } from '../trace-record.ts'
 
 /**
  * A compact encoding of consecutive events. It takes a tenth of the memory of the objects, and its

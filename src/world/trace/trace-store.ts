@@ -14,7 +14,7 @@ import { isJsonObject } from '../../base/json.ts'
 import { partitionPoint } from '../../base/sorted.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import { type EventBatch, emitAll } from '../../sim/kernel/sink.ts'
-import type { TraceEvent, TraceRecord, WorldSink } from '../runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../trace-record.ts'
 import { EventPacker, EventReader, type PackedEvents } from './packed-events.ts'
 
 /**

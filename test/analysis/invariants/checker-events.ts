@@ -1,6 +1,6 @@
 import type { CheckerEvent } from '../../../src/analysis/invariants/invariant.ts'
 import type { EtcdTransientEvent } from '../../../src/etcd/shared/event.ts'
-import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../../src/world/trace-record.ts'
 
 /** Builds sequentially numbered checker events from `[time, machine, event]` tuples. */
 export function toCheckerEvents(

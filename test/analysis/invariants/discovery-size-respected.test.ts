@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { discoverySizeRespected } from '../../../src/analysis/invariants/discovery-size-respected.ts'
 import type { DiscoveryRules } from '../../../src/etcd/discovery/bug-hooks.ts'
 import { type InjectedBug, runScenario, scenario } from '../../../src/index.ts'
-import { DISCOVERY_HOST } from '../../../src/world/runtime/host-roles.ts'
+import { DISCOVERY_HOST } from '../../../src/world/host-roles.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 import { violationsOf } from './verdict.ts'
 

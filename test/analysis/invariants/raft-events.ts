@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../../src/world/trace-record.ts'
 
 const CLUSTER_ID = 'm1@1'
 

@@ -3,8 +3,8 @@ import { ms, seconds } from '../../../src/base/time.ts'
 import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import type { EtcdServer, Server } from '../../../src/etcd/server/state.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
-import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
+import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
 import { MACHINES, SmallCluster, type V2Request } from '../../property/etcd-34-cluster.ts'
 
 /** A single-member cluster whose state is corrupted before each input. */

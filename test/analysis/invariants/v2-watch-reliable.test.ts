@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { v2WatchReliable } from '../../../src/analysis/invariants/v2-watch-reliable.ts'
 import type { EtcdTransientEvent, V2WatchStartedEvent } from '../../../src/etcd/shared/event.ts'
-import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../../src/world/trace-record.ts'
 import { toCheckerEvents } from './checker-events.ts'
 import { violationsOf } from './verdict.ts'
 

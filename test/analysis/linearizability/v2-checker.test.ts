@@ -6,12 +6,8 @@ import type {
   KnownChange,
 } from '../../../src/analysis/linearizability/v2-history.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import {
-  CORRECT_HOOKS,
-  type InjectedBug,
-  type WorldHooks,
-} from '../../../src/world/runtime/bug-hooks.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import { CORRECT_HOOKS, type InjectedBug, type WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { MACHINES, SmallCluster } from '../../property/etcd-34-cluster.ts'
 
 type Line = readonly [

@@ -2,7 +2,7 @@ import type { Narration } from '../../../src/analysis/render/narration.ts'
 import type { WalkOptions } from '../../../src/analysis/render/walk/options.ts'
 import { ms } from '../../../src/base/time.ts'
 import type { ExchangeId, Method } from '../../../src/sim/network/http.ts'
-import type { TraceEvent } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../../src/world/trace-record.ts'
 import { type EventSpec, runOf } from '../../world/trace/run-builder.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'

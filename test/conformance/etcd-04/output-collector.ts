@@ -1,6 +1,6 @@
 import type { DomainEvent } from '../../../src/sim/host/event.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'
-import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
 
 /** An HTTP request and its response in the simulated run. */
 export interface SimExchange {

@@ -5,9 +5,9 @@ import {
   discoveryService2014,
 } from '../../../src/etcd/discovery/service/2014/program.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
-import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
+import { World } from '../../../src/world/world.ts'
 import { createInstrumentedEtcd } from './instrumented-etcd.ts'
 import { RecordedListings } from './listing-order.ts'
 import { OutputCollector } from './output-collector.ts'

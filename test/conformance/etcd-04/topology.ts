@@ -1,4 +1,4 @@
-import type { DiscoveryConfig, MachineConfig } from '../../../src/world/runtime/config.ts'
+import type { DiscoveryConfig, MachineConfig } from '../../../src/world/config.ts'
 import type { EnvironmentEntry, Recording, StartOperation } from './recording.ts'
 
 const ADDRESS = /^\d{1,3}(\.\d{1,3}){3}$/

@@ -1,6 +1,6 @@
 import { seconds } from '../../../src/base/time.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import type { ScheduledStep } from '../../../src/world/config.ts'
 import type { Vector } from './vector.ts'
 
 export const MACHINE = 'm1'

@@ -1,11 +1,11 @@
 import { seconds } from '../../../src/base/time.ts'
 import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import type { DomainEvent } from '../../../src/sim/host/event.ts'
-import { CORRECT_HOOKS } from '../../../src/world/runtime/bug-hooks.ts'
-import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
-import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
+import { World } from '../../../src/world/world.ts'
 import type { Run } from './compare-run.ts'
 import {
   buildSteps,

@@ -6,9 +6,9 @@ import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import { CORRECT_HOOKS } from '../../../src/world/runtime/bug-hooks.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
 
 /** An etcd process, with everything it has printed. */
 export interface LabProcess {

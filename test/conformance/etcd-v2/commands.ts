@@ -1,5 +1,5 @@
 import { formatDecimalId } from '../../../src/etcd/server/ids.ts'
-import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/config.ts'
 import { exchangeAt, recordedRequest, requestStep } from './external-request.ts'
 import type { EtcdctlOperation, Recording } from './recording.ts'
 import { COMMAND_REQUEST_INTERVAL_MS, COMMAND_START_MS } from './rules.ts'

@@ -1,5 +1,5 @@
-import type { Action } from '../../../src/world/runtime/action.ts'
-import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import type { ScheduledStep } from '../../../src/world/config.ts'
 import { findEarlyBlocks } from './early-blocks.ts'
 import { filterKey, type Guess } from './guess.ts'
 import type { EnvironmentEntry, Recording } from './recording.ts'

@@ -1,6 +1,6 @@
 import { ms } from '../../../src/base/time.ts'
 import type { Headers, Method } from '../../../src/sim/network/http.ts'
-import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/config.ts'
 import { type ExchangeRecord, isExchange, type Recording } from './recording.ts'
 import { TIMEOUT_SLACK_MS, worldTime } from './rules.ts'
 

@@ -1,4 +1,4 @@
-import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/config.ts'
 import { requestStep } from './external-request.ts'
 import type { Guess } from './guess.ts'
 import type { Observation, Recording } from './recording.ts'

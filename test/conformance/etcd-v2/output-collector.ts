@@ -1,6 +1,6 @@
 import type { DomainEvent } from '../../../src/sim/host/event.ts'
 import type { ExchangeId, Headers } from '../../../src/sim/network/http.ts'
-import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
 import { recordingMs } from './rules.ts'
 import { MEMBER_PROGRAM, SECONDARY_PROGRAM } from './steps.ts'
 import { ENDPOINT_HOST } from './topology.ts'

@@ -1,14 +1,10 @@
 import { ms, seconds } from '../../../src/base/time.ts'
 import { createEtcdServer } from '../../../src/etcd/server/program.ts'
 import type { Server } from '../../../src/etcd/server/state.ts'
-import { CORRECT_HOOKS } from '../../../src/world/runtime/bug-hooks.ts'
-import {
-  DEFAULT_NETWORK,
-  type ScheduledStep,
-  type WorldConfig,
-} from '../../../src/world/runtime/config.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import { CORRECT_HOOKS } from '../../../src/world/bug-hooks.ts'
+import { DEFAULT_NETWORK, type ScheduledStep, type WorldConfig } from '../../../src/world/config.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
+import { World } from '../../../src/world/world.ts'
 import { pinPeerActiveSince } from './connected-since.ts'
 import { DataDirectories } from './disks.ts'
 import { createEndpointProgram } from './endpoint.ts'

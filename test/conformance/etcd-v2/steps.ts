@@ -1,4 +1,4 @@
-import type { ScheduledStep } from '../../../src/world/runtime/config.ts'
+import type { ScheduledStep } from '../../../src/world/config.ts'
 import { commandSteps } from './commands.ts'
 import { environmentSteps } from './environment.ts'
 import { exchangeAt, recordedRequest, requestStep } from './external-request.ts'

@@ -1,4 +1,4 @@
-import type { MachineConfig } from '../../../src/world/runtime/config.ts'
+import type { MachineConfig } from '../../../src/world/config.ts'
 import type { Recording, StartOperation } from './recording.ts'
 
 /** Host name of the discovery endpoint. */

@@ -2,7 +2,7 @@ import { NEVER } from '../../../src/base/time.ts'
 import type { StartOptions } from '../../../src/sim/host/process.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { HttpRequest, ResponseHead } from '../../../src/sim/network/http.ts'
-import type { WorldSink } from '../../../src/world/runtime/trace-record.ts'
+import type { WorldSink } from '../../../src/world/trace-record.ts'
 import type { ReceivedResponse } from './target-member.ts'
 
 /** A request and the part of its response received so far. */

@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createDefaultScenario } from '../../../src/frontends/gateway/default-scenario.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { createDefaultScenario } from '../../../src/frontends/serve/default-scenario.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import type { Scenario } from '../../../src/index.ts'
 import { type ServedWorld, serve } from '../../interop/served-world.ts'
 

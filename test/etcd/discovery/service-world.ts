@@ -7,9 +7,9 @@ import {
   type DiscoveryService,
   type MachineConfig,
   type WorldConfig,
-} from '../../../src/world/runtime/config.ts'
-import type { TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+} from '../../../src/world/config.ts'
+import type { TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
+import { World } from '../../../src/world/world.ts'
 
 export interface ClientResponse {
   readonly status: number

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
-import type { DiscoveryService } from '../../../src/world/runtime/config.ts'
+import type { DiscoveryService } from '../../../src/world/config.ts'
 import { createService } from './service-world.ts'
 
 const TOKEN = '6a28e078895c5ec737174db2419bb2f3'

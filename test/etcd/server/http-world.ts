@@ -23,12 +23,12 @@ import {
 } from '../../../src/etcd/server/transport/transport.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { System } from '../../../src/sim/host/system.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
-import type { WorldSink } from '../../../src/world/runtime/trace-record.ts'
-import { World } from '../../../src/world/runtime/world.ts'
-import { RecordingSink, toyMachine } from '../../world/runtime/toy.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
+import type { WorldSink } from '../../../src/world/trace-record.ts'
+import { World } from '../../../src/world/world.ts'
+import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
 /** The test members. Machine `a` has ID `aaaa` and address 10.0.0.1, and so on. */
 const MEMBERS = [

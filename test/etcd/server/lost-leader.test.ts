@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
+import { World } from '../../../src/world/world.ts'
 import { MACHINES, type MachineName, SmallCluster } from '../../property/etcd-34-cluster.ts'
-import { RecordingSink, toyMachine } from '../../world/runtime/toy.ts'
+import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
 const FORM = [['Content-Type', 'application/x-www-form-urlencoded']] as const
 const addressOf = (machine: string) => `10.0.0.${machine.slice(1)}`

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { computeMemberId } from '../../../src/etcd/server/ids.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import { World } from '../../../src/world/world.ts'
 import { requestStep } from '../../conformance/etcd-v2/external-request.ts'
 import { IDLE_34 } from '../../support/idle-34.ts'
-import { RecordingSink } from '../../world/runtime/toy.ts'
+import { RecordingSink } from '../../world/toy.ts'
 
 // Observed with etcd 3.4.23: 0 to 4 cancelled attempts over 60 starts, each count half as frequent
 // as the previous one.

@@ -4,9 +4,9 @@ import { seconds } from '../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../src/base/version.ts'
 import { Simulation } from '../../../src/harness/run/simulation.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
+import { findAssumptions } from '../../../src/harness/scenario/errors/warnings.ts'
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
 import { parseScenarioWithWarnings } from '../../../src/harness/scenario/parse.ts'
-import { findAssumptions } from '../../../src/harness/scenario/warnings.ts'
 import { runScenario } from '../../../src/index.ts'
 
 /** A cluster whose members have been connected for long enough to change the membership. */

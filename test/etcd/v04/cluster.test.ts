@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { REAL_DISCOVERY_RULES } from '../../../src/etcd/discovery/bug-hooks.ts'
-import type { InjectedBug } from '../../../src/world/runtime/bug-hooks.ts'
+import type { InjectedBug } from '../../../src/world/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
 import { EventRecorder, Lab, nameOf } from './lab.ts'
 

@@ -3,15 +3,11 @@ import { inspectEtcd04 } from '../../../src/etcd/v04/inspect.ts'
 import type { DomainEvent, JournalLine } from '../../../src/sim/host/event.ts'
 import type { MemberView } from '../../../src/sim/host/member-view.ts'
 import type { Method } from '../../../src/sim/network/http.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import type { InjectedBug } from '../../../src/world/runtime/bug-hooks.ts'
-import {
-  DEFAULT_NETWORK,
-  type ScheduledStep,
-  type WorldConfig,
-} from '../../../src/world/runtime/config.ts'
-import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/runtime/trace-record.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import type { InjectedBug } from '../../../src/world/bug-hooks.ts'
+import { DEFAULT_NETWORK, type ScheduledStep, type WorldConfig } from '../../../src/world/config.ts'
+import type { TraceEvent, TraceRecord, WorldSink } from '../../../src/world/trace-record.ts'
+import { World } from '../../../src/world/world.ts'
 
 const TOKEN = '506f6c1bc729377252232a0121247119'
 

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { etcdsim, IDLE_MACHINE, writeTempFile } from './run-cli.ts'
 
-const DIAGNOSER = '../../../src/harness/run/fixes/diagnoser.ts'
+const DIAGNOSER = '../../../src/harness/run/explain/diagnoser.ts'
 
 /** Runs a scenario in freshly loaded modules, because other tests have already loaded diagnosis. */
 async function runInFreshModules(text: string) {

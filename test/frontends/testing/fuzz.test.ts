@@ -7,7 +7,7 @@ import { type FuzzSearchOptions, fuzz } from '../../../src/frontends/testing/tes
 import { shrink } from '../../../src/harness/explore/shrink.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { type InjectedBug, type Invariant, runScenario, scenario } from '../../../src/index.ts'
-import { injectBugs } from '../../../src/world/runtime/bug-hooks.ts'
+import { injectBugs } from '../../../src/world/bug-hooks.ts'
 import { etcdsim } from '../cli/run-cli.ts'
 
 const tutorial = readFileSync('docs/tutorials/properties.md', 'utf8')

@@ -1,6 +1,7 @@
 import { assert, expect, test } from 'vitest'
 import { detectBug, shrinkDetectedBug } from '../../../scripts/bench/bug-detection.ts'
 import { SimError } from '../../../src/base/errors.ts'
+import { loadScenario } from '../../../src/frontends/files/load-scenario.ts'
 import { attempt, reproduceFailure } from '../../../src/harness/explore/failure.ts'
 import {
   listOptionalFlags,
@@ -10,7 +11,6 @@ import {
 import { withoutMachine } from '../../../src/harness/explore/shrink-steps.ts'
 import type { FailureFacts } from '../../../src/harness/run/failure.ts'
 import type { Scenario } from '../../../src/harness/scenario/scenario.ts'
-import { loadScenario } from '../../../src/load-scenario.ts'
 import { findBugs } from '../../../src/world/bugs/registry.ts'
 
 /**

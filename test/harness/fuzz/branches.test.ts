@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { attempt } from '../../../src/harness/explore/failure.ts'
 import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 const OPTIONS = { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['branches'] } as const

@@ -6,7 +6,7 @@ import { generateFuzzScenario } from '../../../src/harness/fuzz/generate.ts'
 import { formatFuzzName, parseFuzzName } from '../../../src/harness/fuzz/names.ts'
 import type { FuzzKind } from '../../../src/harness/scenario/fuzz-options.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario, type Scenario, Simulation } from '../../../src/index.ts'
 import { IS_LONG_SUITE, longTest, sampleCases } from '../../support/long-suite.ts'
 

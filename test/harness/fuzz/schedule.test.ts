@@ -3,7 +3,7 @@ import { Random } from '../../../src/base/random.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
 import { endOf } from '../../../src/harness/fuzz/faults.ts'
 import { generateFaultSchedule, generateSingleFaults } from '../../../src/harness/fuzz/schedule.ts'
-import { withoutTrigger } from '../../../src/world/runtime/triggers.ts'
+import { withoutTrigger } from '../../../src/world/actions/triggers.ts'
 
 const OPTIONS = {
   cluster: {

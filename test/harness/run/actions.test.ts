@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { evaluateRun } from '../../../src/harness/run/run.ts'
 import { runScenario, Simulation, seconds } from '../../../src/index.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
 import { threeMachines } from './small-scenario.ts'
 
 const CRASH = { kind: 'crash', machine: 'm3', disk: 'kept' } as const

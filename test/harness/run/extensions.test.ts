@@ -10,7 +10,7 @@ import {
   seconds,
 } from '../../../src/index.ts'
 import type { DomainEvent } from '../../../src/sim/host/event.ts'
-import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../src/world/trace-record.ts'
 import { threeMachines } from './small-scenario.ts'
 
 interface CounterEvent {

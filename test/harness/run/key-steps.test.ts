@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { collectOutcomes } from '../../../src/analysis/requests/outcome.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { roundTrip } from '../scenario/round-trip.ts'
 
 const TARGETS = [

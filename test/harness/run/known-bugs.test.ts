@@ -13,7 +13,7 @@ import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { DEFAULT_DISCOVERY_URL } from '../../../src/harness/scenario/resolve/discovery.ts'
 import type { InjectedBug, Invariant, Run, RunOptions, TraceRecord } from '../../../src/index.ts'
 import { runScenario } from '../../../src/index.ts'
-import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
+import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { longTest } from '../../support/long-suite.ts'
 
 const SHOWN = readdirSync('scenarios/upstream').map((file) => file.replace('.yaml', ''))

@@ -1,7 +1,7 @@
 // Scenarios that look as if they checked something, and how each of them is caught.
 
 import { describe, expect, test } from 'vitest'
-import { diagnoser } from '../../../src/harness/run/fixes/diagnoser.ts'
+import { diagnoser } from '../../../src/harness/run/explain/diagnoser.ts'
 import { parseSavedRun } from '../../../src/harness/run/saved-run.ts'
 import { serializeTrace } from '../../../src/harness/run/view/trace.ts'
 import { renderWalkthrough } from '../../../src/harness/run/view/walk.ts'

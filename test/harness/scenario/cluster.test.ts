@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario, SimError, Simulation, seconds } from '../../../src/index.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 

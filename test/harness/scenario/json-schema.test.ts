@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { builtinScenarios } from '../../../src/frontends/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { scenarioJsonSchema } from '../../../src/harness/scenario/schema.ts'
 import { scenario } from '../../../src/index.ts'
-import { builtinScenarios } from '../../../src/package.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 
 const validate = new Ajv2020({ strict: false, allErrors: true }).compile(scenarioJsonSchema())

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { DEFAULT_ETCD_VERSION } from '../../../src/base/version.ts'
+import { builtinScenarios } from '../../../src/frontends/files/package.ts'
 import { findNextScenario, LESSONS } from '../../../src/harness/scenario/lessons.ts'
 import { loadScenario } from '../../../src/node.ts'
-import { builtinScenarios } from '../../../src/package.ts'
 
 const lessonScenarios = LESSONS.flatMap(({ scenarios }) => scenarios)
 

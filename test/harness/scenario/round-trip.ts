@@ -1,6 +1,6 @@
 import { decodeUtf8Lossless } from '../../../src/base/text/utf8.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import type { Scenario } from '../../../src/index.ts'
 
 /** Removes file names and source locations, which a round trip does not preserve. */

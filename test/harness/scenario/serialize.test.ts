@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import { builtinScenarios } from '../../../src/frontends/files/package.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
-import { serializeScenario } from '../../../src/harness/scenario/serialize.ts'
+import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
-import { builtinScenarios } from '../../../src/package.ts'
 import { longTest, sampleCases } from '../../support/long-suite.ts'
 import { roundTrip, withoutSourceInfo } from './round-trip.ts'
 

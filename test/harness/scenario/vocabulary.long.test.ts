@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { Vocabulary } from '../../../src/harness/scenario/vocabulary.ts'
 import { runScenario } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
-import { isDiscoveryHost } from '../../../src/world/runtime/host-roles.ts'
+import { isDiscoveryHost } from '../../../src/world/host-roles.ts'
 import { eventDomainsOf } from '../../../src/world/trace/event-schema.ts'
 
 const FILES = readdirSync('scenarios', { recursive: true, encoding: 'utf8' })

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { days, seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
-import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
+import { World } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
 
 const MACHINE_ID = '0d79b4791be9688332cc05367366551e'

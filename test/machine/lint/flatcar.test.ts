@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { formatIssue } from '../../../src/base/errors.ts'
+import { findScenarioWarnings } from '../../../src/harness/scenario/errors/warnings.ts'
 import { lintDocument } from '../../../src/harness/scenario/lint-document.ts'
-import { findScenarioWarnings } from '../../../src/harness/scenario/warnings.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 const lint = (text: string): readonly string[] =>

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { JournalLine } from '../../../src/sim/host/event.ts'
-import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
-import { World } from '../../../src/world/runtime/world.ts'
+import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
+import { World } from '../../../src/world/world.ts'
 import { EventRecorder } from '../../etcd/v04/lab.ts'
 
 // The expected lines are what systemd 252 logged for the same units and commands, without

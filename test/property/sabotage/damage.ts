@@ -5,7 +5,7 @@ import { memoize } from '../../../src/base/memoize.ts'
 import { formatDuration } from '../../../src/base/text/duration.ts'
 import { ms, seconds } from '../../../src/base/time.ts'
 import type { World } from '../../../src/frontends/testing/testing.ts'
-import { latestBootOf } from '../../../src/world/runtime/config.ts'
+import { latestBootOf } from '../../../src/world/config.ts'
 import {
   type Document,
   type Fields,

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest'
 import { ms, NEVER } from '../../../src/base/time.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { Headers } from '../../../src/sim/network/http.ts'
-import { DEFAULT_NETWORK } from '../../../src/world/runtime/config.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
-import { World } from '../../../src/world/runtime/world.ts'
-import { RecordingSink, toyMachine } from '../../world/runtime/toy.ts'
+import { DEFAULT_NETWORK } from '../../../src/world/config.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
+import { World } from '../../../src/world/world.ts'
+import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
 const NO_TIMEOUTS = { dial: NEVER, header: NEVER, total: NEVER }
 

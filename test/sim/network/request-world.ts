@@ -1,11 +1,11 @@
 import { ms, NEVER } from '../../../src/base/time.ts'
 import type { Program } from '../../../src/sim/host/program.ts'
 import type { ConnectionFailure, ExchangeId } from '../../../src/sim/network/http.ts'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/runtime/config.ts'
-import { eraseProgramTypes } from '../../../src/world/runtime/programs.ts'
-import { World } from '../../../src/world/runtime/world.ts'
-import { RecordingSink, toyMachine } from '../../world/runtime/toy.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
+import { DEFAULT_NETWORK, type WorldConfig } from '../../../src/world/config.ts'
+import { eraseProgramTypes } from '../../../src/world/processes/programs.ts'
+import { World } from '../../../src/world/world.ts'
+import { RecordingSink, toyMachine } from '../../world/toy.ts'
 
 /** The outcome and duration of one request. */
 export interface RequestResult {

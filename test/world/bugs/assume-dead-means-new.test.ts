@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
 import { mayBootstrap } from '../../../src/etcd/discovery/bug-hooks.ts'
+import { CORRECT_HOOKS, injectBugs } from '../../../src/world/bug-hooks.ts'
 import {
   BUG_NAMES,
   findBugs,
   mayBootstrapWhenUnreachable,
 } from '../../../src/world/bugs/registry.ts'
-import { CORRECT_HOOKS, injectBugs } from '../../../src/world/runtime/bug-hooks.ts'
 
 describe('assume-dead-means-new', () => {
   test.each([

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/bug-hooks.ts'
 import { BUGS } from '../../../src/world/bugs/registry.ts'
-import { CORRECT_HOOKS, type WorldHooks } from '../../../src/world/runtime/bug-hooks.ts'
 
 /** Returns all hooks, keyed by `component.hook`. */
 const flatten = (hooks: WorldHooks): ReadonlyMap<string, unknown> =>

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { loadScenario } from '../../../src/frontends/files/load-scenario.ts'
 import { attempt } from '../../../src/harness/explore/failure.ts'
 import { scenarioSize } from '../../../src/harness/explore/scenario-size.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
-import { loadScenario } from '../../../src/load-scenario.ts'
 import { BUG_NAMES } from '../../../src/world/bugs/registry.ts'
 import { sampleCases } from '../../support/long-suite.ts'
 

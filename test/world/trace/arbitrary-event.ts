@@ -1,11 +1,11 @@
 import fc from 'fast-check'
-import type { Action } from '../../../src/world/runtime/action.ts'
-import type { TraceEvent, TraceRecord } from '../../../src/world/runtime/trace-record.ts'
+import type { Action } from '../../../src/world/actions/action.ts'
 import {
   EVENT_KINDS,
   eventFieldsOf,
   type FieldType,
 } from '../../../src/world/trace/event-schema.ts'
+import type { TraceEvent, TraceRecord } from '../../../src/world/trace-record.ts'
 
 const machines = ['m1', 'm2', 'm3', 'discovery', 'operator'] as const
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import { RunEvents } from '../../../src/world/trace/emitter.ts'
 import { FanOut } from '../../../src/world/trace/fan-out.ts'
+import type { TraceRecord } from '../../../src/world/trace-record.ts'
 import { runOf } from './run-builder.ts'
 
 const RUN = runOf(

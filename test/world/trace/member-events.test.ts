@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import type { Invariant } from '../../../src/analysis/invariants/invariant.ts'
 import { runScenario } from '../../../src/harness/run/run.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
-import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import { EVENT_KINDS, eventFieldsOf } from '../../../src/world/trace/event-schema.ts'
+import type { TraceRecord } from '../../../src/world/trace-record.ts'
 
 const removedIsNeverElected: Invariant<Set<string>, TraceRecord> = {
   name: 'removed-is-never-elected',

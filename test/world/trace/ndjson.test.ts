@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SimError } from '../../../src/base/errors.ts'
-import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import {
   hashEvents,
   serializeTraceLines,
@@ -9,6 +8,7 @@ import {
   type TraceHeader,
 } from '../../../src/world/trace/ndjson.ts'
 import { readTrace } from '../../../src/world/trace/ndjson-reader.ts'
+import type { TraceRecord } from '../../../src/world/trace-record.ts'
 import { anyRun } from './arbitrary-event.ts'
 import { runOf } from './run-builder.ts'
 

@@ -1,4 +1,4 @@
-import type { TraceEvent, TraceRecord } from '../../../src/world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord } from '../../../src/world/trace-record.ts'
 
 /**
  * One event of a handwritten trace. `t` is in microseconds, and `cause` defaults to the previous

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { TraceRecord } from '../../../src/world/runtime/trace-record.ts'
 import { TraceStore } from '../../../src/world/trace/trace-store.ts'
+import type { TraceRecord } from '../../../src/world/trace-record.ts'
 import { anyRun } from './arbitrary-event.ts'
 
 const recordAt = (seq: number): TraceRecord => ({

@@ -1,6 +1,6 @@
 import { hostPortOf } from '../../../base/address.ts'
 import type { DialBlocked } from '../../../sim/network/event.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /** A dial to another machine's peer address that a firewall or a missing route blocked. */
 export interface BlockedPeer {

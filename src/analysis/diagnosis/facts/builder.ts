@@ -2,7 +2,7 @@ import type { SimTime } from '../../../base/time.ts'
 import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
-import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../../world/trace-record.ts'
 import type { RequestOutcome } from '../../requests/outcome.ts'
 import type {
   AlteredDisk,

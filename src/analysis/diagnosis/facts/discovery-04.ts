@@ -1,8 +1,8 @@
 import { hostPortOf } from '../../../base/address.ts'
 import type { DiscoveryFailureReason } from '../../../etcd/shared/discovery-event.ts'
 import type { ConnectionFailure } from '../../../sim/network/http.ts'
-import { isEtcd } from '../../../world/runtime/is-etcd.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /** A failed etcd 0.4 discovery attempt, with global knowledge that the machine itself lacks. */
 export interface FailedDiscovery {

@@ -1,6 +1,6 @@
 import type { DiscoveryFailureReason } from '../../../etcd/shared/discovery-event.ts'
-import { isEtcd } from '../../../world/runtime/is-etcd.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /**
  * A failed v2 discovery attempt (etcd 3.4), with global knowledge that the machine itself lacks.

@@ -3,7 +3,7 @@
 
 import { parseEtcdctlArgs } from '../../../etcd/etcdctl/command-line.ts'
 import type { ParsedFlags } from '../../../etcd/etcdctl/flags.ts'
-import type { Action } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/actions/action.ts'
 
 /** An etcdctl command line, as etcdctl parses it. Variables such as `$m2` are not expanded. */
 export interface ParsedCommand extends ParsedFlags {

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
+import type { TraceEvent } from '../../../world/trace-record.ts'
 import { type FactsBuilder, findRunningMember } from './builder.ts'
 import type { EtcdStart, RunFacts } from './facts.ts'
 import { findIntendedClusters } from './intended.ts'

@@ -1,5 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findClaims } from '../claims.ts'
 import { type BoundStep, bindNarration, type Narration } from '../narration.ts'
 import { joinKeyEvents, type KeyEvent } from './key-events.ts'

@@ -1,6 +1,6 @@
 import { hostOf, isLocalAddress } from '../../../base/address.ts'
-import type { RequestAction } from '../../../world/runtime/action-properties.ts'
-import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { RequestAction } from '../../../world/actions/action-properties.ts'
+import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
 import { type RequestOutcome, updateOutcomes } from '../../requests/outcome.ts'
 import {
   describeEtcdctlCall,

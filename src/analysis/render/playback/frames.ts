@@ -1,5 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { PlaybackMachine } from './messages.ts'
 import { findIsolatedGroups } from './partitions.ts'
 import { type Scene, SceneBuilder } from './scene.ts'

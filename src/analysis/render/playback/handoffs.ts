@@ -1,6 +1,6 @@
 import type { RaftEntryView } from '../../../sim/host/raft-view.ts'
-import type { ObservedMember, RaftHistory } from '../../../world/runtime/raft-history.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { ObservedMember, RaftHistory } from '../../../world/raft-history.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { type Moment, quorumOf } from './raft-state.ts'
 
 /** The stages of one membership change. */

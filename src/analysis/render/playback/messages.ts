@@ -1,7 +1,7 @@
 import { hostOf } from '../../../base/address.ts'
 import type { ClientEvent, ClientResponded } from '../../../etcd/client/event.ts'
 import type { HttpRequested } from '../../../sim/network/event.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { formatConnectionFailure } from '../format-event.ts'
 import {
   type ClientCall,

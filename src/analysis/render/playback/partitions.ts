@@ -1,5 +1,5 @@
-import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /** An active network partition. */
 export interface ActivePartition {

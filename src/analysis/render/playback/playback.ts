@@ -12,8 +12,8 @@
 
 import { summarizeJsonLogLine } from '../../../base/text/log-line.ts'
 import type { SimTime } from '../../../base/time.ts'
-import type { RaftHistory } from '../../../world/runtime/raft-history.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { RaftHistory } from '../../../world/raft-history.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { matchesJournalFilter } from '../journal-match.ts'
 import { collectJournalUnits } from '../journal-units.ts'

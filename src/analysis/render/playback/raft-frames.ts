@@ -3,8 +3,8 @@
 // cluster, so only the first one or two rounds of heartbeats after any other event get frames.
 
 import type { SimTime } from '../../../base/time.ts'
-import type { ObservedMember, RaftHistory } from '../../../world/runtime/raft-history.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { ObservedMember, RaftHistory } from '../../../world/raft-history.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Frame } from './frames.ts'
 import { isInFlight, isPeriodic, memberAt } from './raft-state.ts'
 

@@ -1,8 +1,8 @@
 // Selects what the Raft view shows of the members' logs in a frame: which members share a log, and
 // which of its entries get a column.
 
-import type { ObservedMember } from '../../../world/runtime/raft-history.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { ObservedMember } from '../../../world/raft-history.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /**
  * From the event `seq` on, the member on `machine` is in the cluster `clusterId`, which is empty if

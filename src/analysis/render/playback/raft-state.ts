@@ -1,9 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type {
-  ObservedMember,
-  ObservedMessage,
-  RaftHistory,
-} from '../../../world/runtime/raft-history.ts'
+import type { ObservedMember, ObservedMessage, RaftHistory } from '../../../world/raft-history.ts'
 import type { Frame } from './frames.ts'
 
 /** A point in a run: a time, and the last trace event so far. */

@@ -1,5 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 
 /** One key in the discovery registry. */
 export interface RegistryRow {

@@ -1,7 +1,7 @@
 // Divides the frames of a run into steps, and decides what the stage shows during each of them.
 
-import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { classifyExchange } from '../format-http.ts'
 import type { Caption } from './captions.ts'
 import { type Frame, frameIndexOf } from './frames.ts'

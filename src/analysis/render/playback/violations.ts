@@ -1,5 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import type { KeyEvent } from './key-events.ts'
 

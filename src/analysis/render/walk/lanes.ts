@@ -1,6 +1,6 @@
 import { timeColumnWidth } from '../../../base/text/format-time.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
+import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Style } from '../ansi.ts'
 import { displayWidth } from '../display-width.ts'
 import { abbreviateHost } from '../format-http.ts'

@@ -1,5 +1,5 @@
 import type { SimTime } from '../../../base/time.ts'
-import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
+import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import type { DiagnosisText } from '../format-diagnosis.ts'
 import type { ApplicationLogRow } from './application-rows.ts'

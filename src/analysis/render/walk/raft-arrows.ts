@@ -1,8 +1,8 @@
 // The arrows for Raft messages. The trace does not record these messages, so they come from a
 // `RaftObserver`. Each arrow carries the time at which its message arrives or is lost.
 
-import type { ObservedMessage } from '../../../world/runtime/raft-history.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { ObservedMessage } from '../../../world/raft-history.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { isPeriodic } from '../playback/raft-state.ts'
 import { formatIndexes, type IndexRange } from './replication-rows.ts'
 import type { ArrowRow } from './row.ts'

@@ -3,7 +3,7 @@
 
 import { hostOf } from '../../../base/address.ts'
 import type { RaftAppended } from '../../../etcd/shared/event.ts'
-import type { TraceEvent, TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceEvent, TraceRecord } from '../../../world/trace-record.ts'
 import type { MarkerRow } from './row.ts'
 
 /** The entries that one member appends, or applies, at one instant. */

@@ -10,7 +10,7 @@
 // `harness/run/view` supplies their input.
 
 import type { SimTime } from '../../../base/time.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { findClaims, formatClaim } from '../claims.ts'
 import { collapseBootstrap } from '../collapse-bootstrap.ts'
 import { collapseRetries } from '../collapse-retries.ts'

@@ -14,11 +14,11 @@ import {
 } from '../../../harness/scenario/lint-document.ts'
 import { parseScenario } from '../../../harness/scenario/parse.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
-import { IncludedFiles, readDocument } from '../../../load-scenario.ts'
 import { DATASOURCES } from '../../../machine/cloudinit/datasource.ts'
 import { isButane, looksLikeIgnition } from '../../../machine/cloudinit/user-data.ts'
 import { runCloudinitValidator } from '../../../machine/cloudinit/validate.ts'
 import { runButane } from '../../../machine/ignition/butane.ts'
+import { IncludedFiles, readDocument } from '../../files/load-scenario.ts'
 import { renderIssue } from '../error-handler.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
 

@@ -10,9 +10,9 @@ import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { ClientCall } from '../../faults/profile.ts'
-import { runToEnd } from '../../gateway/controller.ts'
-import { Gateway } from '../../gateway/gateway.ts'
-import { bootstrapTimeOf, describeEndpoints } from '../../gateway/server.ts'
+import { Gateway } from '../../serve/bridge.ts'
+import { runToEnd } from '../../serve/controller.ts'
+import { bootstrapTimeOf, describeEndpoints } from '../../serve/server.ts'
 import { type ProcessEnd, runProcessTree } from './process-tree.ts'
 
 export interface ExecutionSettings {

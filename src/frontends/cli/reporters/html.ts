@@ -1,6 +1,10 @@
 import { formatIssue, unlessInvalid } from '../../../base/errors.ts'
 import { parseFuzzName } from '../../../harness/fuzz/names.ts'
-import type { CustomScenario, ReportedFailure, ReportedScenario } from '../../web/embedded.ts'
+import type {
+  CustomScenario,
+  ReportedFailure,
+  ReportedScenario,
+} from '../../playground/embedded.ts'
 import { embedInPage, readCustomScenario, readPage } from '../playground-page.ts'
 import {
   formatEarlyStop,

@@ -12,7 +12,7 @@ import type { Extensions } from '../../../harness/explore/failure.ts'
 import { describeExtensionError } from '../../../harness/explore/search.ts'
 import { createWorldExtensions } from '../../../harness/run/compile.ts'
 import { SIMULATION_OPTIONS } from '../../../harness/run/simulation-options.ts'
-import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/runtime/bug-hooks.ts'
+import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/bug-hooks.ts'
 
 /** The options that change how every run of a job is checked. Plain JSON data. */
 export interface ExtensionOptions {

@@ -12,7 +12,7 @@ import {
 import type { Extensions } from '../../../harness/explore/failure.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
-import { formatFields } from '../../../harness/scenario/serialize-assertions.ts'
+import { formatFields } from '../../../harness/scenario/serialize/assertions.ts'
 import { loadDiagnoserIfAsserted } from '../load-diagnosis.ts'
 import type { RunReport } from '../reporters/run-report.ts'
 import { loadScenarioSource } from '../scenario-files.ts'

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Run } from '../../../harness/run/run.ts'
 import { serializeTrace } from '../../../harness/run/view/trace.ts'
-import { packageVersion } from '../../../package.ts'
+import { packageVersion } from '../../files/package.ts'
 import { joinIntoBlocks } from '../buffered-output.ts'
 import { createOutputDirectory, writeAtomically } from '../write-file.ts'
 

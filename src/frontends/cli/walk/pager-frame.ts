@@ -1,6 +1,6 @@
 import { formatRole } from '../../../analysis/render/format-role.ts'
 import type { WalkSections } from '../../../analysis/render/walk/walk.ts'
-import type { MachineView, RunningMember } from '../../../world/runtime/view.ts'
+import type { MachineView, RunningMember } from '../../../world/view.ts'
 
 /** The state from which the pager draws one frame. */
 export interface PagerView {

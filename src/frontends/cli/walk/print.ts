@@ -1,4 +1,4 @@
-import { diagnoser } from '../../../harness/run/fixes/diagnoser.ts'
+import { diagnoser } from '../../../harness/run/explain/diagnoser.ts'
 import { formatReproCommand, type Run, runScenario } from '../../../harness/run/run.ts'
 import { renderWalkthrough } from '../../../harness/run/view/walk.ts'
 import type { WalkthroughOptions } from '../../../harness/run/view/walk-style.ts'

@@ -5,10 +5,10 @@
 
 import { formatAction, formatHealedFault } from '../../../analysis/render/format-action.ts'
 import { MIN_IDLE_US } from '../../../sim/network/connection-faults.ts'
-import type { Action, Fault } from '../../../world/runtime/action.ts'
-import { hasProperty } from '../../../world/runtime/action-properties.ts'
-import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
-import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
+import type { Action, Fault } from '../../../world/actions/action.ts'
+import { hasProperty } from '../../../world/actions/action-properties.ts'
+import { APP_PROGRAM } from '../../../world/app-call.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Apps } from '../runtime/apps.ts'
 import type { Runtime } from '../runtime/process.ts'
 

@@ -6,8 +6,8 @@ import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { ScenarioStep } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { maxStallAfter } from '../../../sim/network/link.ts'
-import { isDisruptive, isFault } from '../../../world/runtime/action-properties.ts'
-import { withoutTrigger } from '../../../world/runtime/triggers.ts'
+import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
+import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 
 /**

@@ -1,9 +1,9 @@
 import type { Micros } from '../../../base/time.ts'
 import { matchesRequest } from '../../../sim/network/deliver.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { type AppCallEvent, isAppCall } from '../../../world/runtime/app-call.ts'
-import { formatPattern } from '../../../world/runtime/pattern.ts'
-import type { ArmedTrigger } from '../../../world/runtime/triggers.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import type { ArmedTrigger } from '../../../world/actions/triggers.ts'
+import { type AppCallEvent, isAppCall } from '../../../world/app-call.ts'
+import { formatPattern } from '../../../world/pattern.ts'
 import type { ClientCall } from '../../faults/profile.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 

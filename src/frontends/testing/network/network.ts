@@ -14,7 +14,7 @@ import { destinationAddress, resolveHost, sourceAddress } from '../../../sim/net
 import { NO_ROUTE_TIMEOUT_US } from '../../../sim/network/exchange.ts'
 import { retransmitDelay } from '../../../sim/network/link.ts'
 import { findLink, latencyRange, type Network } from '../../../sim/network/state.ts'
-import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { Hosts } from '../runtime/hosts.ts'
 import type { Scheduler } from '../runtime/scheduler.ts'
 import type { Timeline } from '../timeline.ts'

@@ -1,5 +1,5 @@
 import { type SimTime, seconds } from '../../../base/time.ts'
-import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
+import { APP_PROGRAM } from '../../../world/app-call.ts'
 import { describeBadResult } from '../condition.ts'
 import type { Contacts } from '../network/contacts.ts'
 import { AppProcess, type Exit, type Runtime } from './process.ts'

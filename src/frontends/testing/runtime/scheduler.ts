@@ -10,7 +10,7 @@
 import { partitionPoint } from '../../../base/sorted.ts'
 import { minutes, type SimTime } from '../../../base/time.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
-import type { Action } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/actions/action.ts'
 import type { EventKind, RunListener } from '../../../world/trace/emitter.ts'
 import { runAs, setActiveTest, type TaskOwner } from './context.ts'
 import { EventLoopMonitor } from './event-loop.ts'

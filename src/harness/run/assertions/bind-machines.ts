@@ -1,5 +1,5 @@
-import { renameMachines } from '../../../world/runtime/pattern.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { renameMachines } from '../../../world/pattern.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
 import type { Aliases, RunView } from '../run-view.ts'

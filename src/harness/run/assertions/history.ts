@@ -8,9 +8,9 @@ import {
   requestIdOf,
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
-import { matchesPattern } from '../../../world/runtime/pattern.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { matchesPattern } from '../../../world/pattern.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Assertion, CommandAssertion, ResponseAssertion } from '../../scenario/scenario.ts'
 import type { HistoryAssertion } from '../../scenario/timing.ts'
 import { matchesOutput, matchesText } from './text.ts'

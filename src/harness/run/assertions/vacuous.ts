@@ -8,9 +8,9 @@ import {
   readOutput,
 } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { isDiscoveryHost } from '../../../world/runtime/host-roles.ts'
-import { isEtcd } from '../../../world/runtime/is-etcd.ts'
-import { type EventPattern, listMachines } from '../../../world/runtime/pattern.ts'
+import { isDiscoveryHost } from '../../../world/host-roles.ts'
+import { type EventPattern, listMachines } from '../../../world/pattern.ts'
+import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import { eventNeedsOf, type Feature } from '../../../world/trace/event-schema.ts'
 import type { Assertion, TextMatcher, Timing } from '../../scenario/scenario.ts'
 import { deadlineOf, isNegative } from '../../scenario/timing.ts'

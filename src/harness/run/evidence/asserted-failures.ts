@@ -3,9 +3,9 @@
 
 import { hasFailed, isSuccessStatus } from '../../../analysis/requests/outcome.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { hasProperty, isDisruptive, isFault } from '../../../world/runtime/action-properties.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
-import { withoutTrigger } from '../../../world/runtime/triggers.ts'
+import { hasProperty, isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
+import { withoutTrigger } from '../../../world/actions/triggers.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import { holdsInitially } from '../../scenario/resolve/soundness.ts'
 import type { Assertion } from '../../scenario/scenario.ts'
 import { deadlineOf } from '../../scenario/timing.ts'

@@ -1,11 +1,11 @@
 // Evidence that every fault touched something. The world counts what each action touches
-// (world/runtime/effects.ts), and this file attributes those counts to the steps of a run.
+// (world/actions/effects.ts), and this file attributes those counts to the steps of a run.
 
 import { formatAction } from '../../../analysis/render/format-action.ts'
 import { formatLiteral } from '../../../base/text/format-literal.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { isHarmful } from '../../../world/runtime/action-properties.ts'
-import { type Effect, isEffective } from '../../../world/runtime/effects.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { isHarmful } from '../../../world/actions/action-properties.ts'
+import { type Effect, isEffective } from '../../../world/actions/effects.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
 import type { FailureFacts } from '../failure.ts'

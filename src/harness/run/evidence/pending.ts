@@ -2,7 +2,7 @@
 // started but not ended.
 
 import { formatDuration } from '../../../base/text/duration.ts'
-import { formatPattern } from '../../../world/runtime/pattern.ts'
+import { formatPattern } from '../../../world/pattern.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { type FailureFacts, failureNameOf } from '../failure.ts'
 import type { Simulation } from '../simulation.ts'

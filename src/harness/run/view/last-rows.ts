@@ -1,7 +1,7 @@
 import { renderWalkSections, type WalkSections } from '../../../analysis/render/walk/walk.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { addressOf } from '../../../world/runtime/config.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { addressOf } from '../../../world/config.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Simulation } from '../simulation.ts'
 
 /**

@@ -1,9 +1,9 @@
 import { addPacketLossRows, formatMermaid } from '../../../analysis/render/mermaid.ts'
 import { buildWalkRows } from '../../../analysis/render/walk/rows.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { addressOf } from '../../../world/runtime/config.ts'
-import { DISCOVERY_HOST } from '../../../world/runtime/host-roles.ts'
-import type { TraceRecord } from '../../../world/runtime/trace-record.ts'
+import { addressOf } from '../../../world/config.ts'
+import { DISCOVERY_HOST } from '../../../world/host-roles.ts'
+import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { Run } from '../run.ts'
 
 /** A range of virtual time in microseconds, inclusive at both ends. Default: the whole run. */

@@ -1,6 +1,6 @@
 import { createPlayback, type Playback } from '../../../analysis/render/playback/playback.ts'
 import type { SimTime } from '../../../base/time.ts'
-import type { RaftHistory } from '../../../world/runtime/raft-history.ts'
+import type { RaftHistory } from '../../../world/raft-history.ts'
 import type { Run } from '../run.ts'
 
 /** User interactions that the scenario's narration does not cover. */

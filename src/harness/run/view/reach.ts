@@ -9,8 +9,8 @@ import { parseUrl } from '../../../base/go/url.ts'
 import { ms, type SimTime, seconds } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
 import type { Reachability } from '../../../sim/network/reachability.ts'
-import type { TraceEvent } from '../../../world/runtime/trace-record.ts'
-import type { MachineView } from '../../../world/runtime/view.ts'
+import type { TraceEvent } from '../../../world/trace-record.ts'
+import type { MachineView } from '../../../world/view.ts'
 import type { Simulation } from '../simulation.ts'
 
 export interface ReachOptions {

@@ -1,6 +1,6 @@
 import type { ApplicationLogRow } from '../../../analysis/render/walk/application-rows.ts'
 import { type JsonValue, serializeTraceLines, TRACE_SCHEMA } from '../../../world/trace/ndjson.ts'
-import { serializeScenario } from '../../scenario/serialize.ts'
+import { serializeScenario } from '../../scenario/serialize/serialize.ts'
 import { compile } from '../compile.ts'
 import type { Run } from '../run.ts'
 import type { SavedRun } from '../saved-run.ts'

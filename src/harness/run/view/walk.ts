@@ -14,10 +14,10 @@ import {
   renderWalkSections,
   type WalkSections,
 } from '../../../analysis/render/walk/walk.ts'
-import { addressOf } from '../../../world/runtime/config.ts'
-import { DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
+import { addressOf } from '../../../world/config.ts'
+import { DISCOVERY_HOSTS } from '../../../world/host-roles.ts'
+import { formatHealth } from '../explain/health.ts'
 import { listExpectedViolations } from '../failure.ts'
-import { formatHealth } from '../fixes/health.ts'
 import type { Run } from '../run.ts'
 import type { SavedRun } from '../saved-run.ts'
 import { explainFirstFailure } from './violation-timeline.ts'

@@ -1,10 +1,10 @@
 // Expands `cluster` into the machines and the SRV records that it stands for. The discovery service
-// of a cluster is resolved in `discovery.ts`, and `../serialize-hosts.ts` has the inverse of both.
+// of a cluster is resolved in `discovery.ts`, and `../serialize/hosts.ts` has the inverse of both.
 
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
 import type { DiscoveryAddress } from '../discovery-address.ts'
-import { createIssue } from '../issues.ts'
+import { createIssue } from '../errors/issues.ts'
 import {
   BOOTSTRAPS,
   type Bootstrap,

@@ -7,14 +7,14 @@ import {
   hasV3Api,
   parseEtcdVersion,
 } from '../../../base/version.ts'
-import type { DiscoveryConfig, MachineConfig, MicrosRange } from '../../../world/runtime/config.ts'
-import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../../world/runtime/host-roles.ts'
+import type { DiscoveryConfig, MachineConfig, MicrosRange } from '../../../world/config.ts'
+import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../../world/host-roles.ts'
 import {
   createIssue,
   type DocumentPath,
   type ScenarioIssue,
   type SourceLocation,
-} from '../issues.ts'
+} from '../errors/issues.ts'
 
 /** State shared by the resolvers during one parse. */
 export interface ResolveContext {

@@ -5,8 +5,8 @@ import {
   PROVIDER_NAMES,
 } from '../../../machine/cloudinit/datasource.ts'
 import { CUSTOM_URL_PROVIDERS, METADATA_SERVICES } from '../../../machine/cloudinit/fetch-urls.ts'
-import type { DatasourceConfig } from '../../../world/runtime/config.ts'
-import { createIssue, type DocumentPath } from '../issues.ts'
+import type { DatasourceConfig } from '../../../world/config.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { MachineShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
 import { type ResolveContext, resolveDuration } from './context.ts'

@@ -5,15 +5,15 @@ import { isIpv4, pathOf } from '../../../base/address.ts'
 import { capabilitiesOf, hasV3Api } from '../../../base/version.ts'
 import { V3_REGISTRY_ROOT } from '../../../etcd/discovery/v3/registry.ts'
 import type { SrvRecord } from '../../../sim/network/dns.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { isFault } from '../../../world/runtime/action-properties.ts'
-import type { DiscoveryConfig, DiscoveryService } from '../../../world/runtime/config.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { isFault } from '../../../world/actions/action-properties.ts'
+import type { DiscoveryConfig, DiscoveryService } from '../../../world/config.ts'
 import {
   type DiscoveryAddress,
   findDiscoveryAddress,
   toSettingsText,
 } from '../discovery-address.ts'
-import { createIssue, type DocumentPath } from '../issues.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { Bootstrap, ClusterOptions, DiscoveryShape, ScenarioShape } from '../schema.ts'
 import { toClusterOptions, usesDiscovery } from './cluster.ts'
 import type { ResolveContext } from './context.ts'

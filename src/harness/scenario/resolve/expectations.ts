@@ -1,7 +1,7 @@
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import type { SimTime } from '../../../base/time.ts'
-import { EVENT_MACHINE, EVENT_PEER } from '../../../world/runtime/triggers.ts'
-import { createIssue, type DocumentPath } from '../issues.ts'
+import { EVENT_MACHINE, EVENT_PEER } from '../../../world/actions/triggers.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { Assertion, Expectation, Timing } from '../scenario.ts'
 import type {
   AssertionsShape,
@@ -9,7 +9,7 @@ import type {
   SingleExpectation,
   WrittenAssertions,
 } from '../schema.ts'
-import { formatFields } from '../serialize-assertions.ts'
+import { formatFields } from '../serialize/assertions.ts'
 import { type AssertionScope, resolveAssertions } from './assertions.ts'
 import { type ResolveContext, resolveDuration } from './context.ts'
 import { validateSoundness } from './soundness.ts'

@@ -1,8 +1,8 @@
 import { isIpv4 } from '../../../base/address.ts'
-import type { MachineConfig } from '../../../world/runtime/config.ts'
-import { machineIdOf } from '../../../world/runtime/machine-id.ts'
+import type { MachineConfig } from '../../../world/config.ts'
+import { machineIdOf } from '../../../world/machine-id.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import { resolveEtcdService } from '../etcd-service.ts'
-import { createIssue, type DocumentPath } from '../issues.ts'
 import type { MachineShape, ScenarioShape } from '../schema.ts'
 import { resolveUserData } from '../user-data.ts'
 import {

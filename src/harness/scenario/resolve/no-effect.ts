@@ -2,8 +2,8 @@
 // Steps that merely happen to touch nothing are found after the run, in run/evidence/faults.ts.
 
 import { parseDuration } from '../../../base/text/duration.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { hasProperty, isFault } from '../../../world/runtime/action-properties.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { hasProperty, isFault } from '../../../world/actions/action-properties.ts'
 import type { StepShape } from '../schema.ts'
 import { listStepTypes } from '../steps/registry.ts'
 import { isMachineGroup, type ResolveContext } from './context.ts'

@@ -1,8 +1,8 @@
 // Resolves the event patterns of expectations, triggers and narration.
 
-import type { EventPattern, PatternValue } from '../../../world/runtime/pattern.ts'
+import type { EventPattern, PatternValue } from '../../../world/pattern.ts'
 import { EVENT_KINDS, eventFieldsOf, type FieldType } from '../../../world/trace/event-schema.ts'
-import { createIssue, type DocumentPath } from '../issues.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { PatternShape } from '../schema.ts'
 import type { Vocabulary } from '../vocabulary.ts'
 import { locateNames, type ResolveContext, validateHostName } from './context.ts'

@@ -12,18 +12,18 @@ import { tryParseJson } from '../../../base/json.ts'
 import { formatDuration, parseDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { DEFAULT_ETCD_VERSION, type EtcdVersion, parseEtcdVersion } from '../../../base/version.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { isFault } from '../../../world/runtime/action-properties.ts'
-import type { MachineConfig } from '../../../world/runtime/config.ts'
-import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/runtime/config.ts'
-import { type EventPattern, listMachines } from '../../../world/runtime/pattern.ts'
-import { readIncludedFile } from '../included-file.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { isFault } from '../../../world/actions/action-properties.ts'
+import type { MachineConfig } from '../../../world/config.ts'
+import { DEFAULT_NETWORK, latestBootOf, type NetworkConfig } from '../../../world/config.ts'
+import { type EventPattern, listMachines } from '../../../world/pattern.ts'
 import {
   createIssue,
   type DocumentPath,
   type ScenarioIssue,
   type SourceLocation,
-} from '../issues.ts'
+} from '../errors/issues.ts'
+import { readIncludedFile } from '../included-file.ts'
 import { resolveLimits } from '../limits.ts'
 import { findStartablePrograms, warnOfUnknownPrograms } from '../programs.ts'
 import type { Scenario, ScenarioStep } from '../scenario.ts'

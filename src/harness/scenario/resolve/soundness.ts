@@ -3,7 +3,7 @@
 // checked by the `ExpectationMonitor`.
 
 import { formatDuration } from '../../../base/text/duration.ts'
-import { createIssue, type DocumentPath } from '../issues.ts'
+import { createIssue, type DocumentPath } from '../errors/issues.ts'
 import type { Assertion, Timing } from '../scenario.ts'
 import type { AssertionsShape, SingleExpectation } from '../schema.ts'
 import { deadlineOf, isHistoryAssertion, isNegative } from '../timing.ts'

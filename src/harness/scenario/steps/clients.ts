@@ -4,8 +4,8 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { curlRequest, replaceMemberVariable } from '../../../etcd/client/v2-requests.ts'
 import { findShellOperator } from '../../../etcd/etcdctl/shell-split.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { createIssue } from '../issues.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { createIssue } from '../errors/issues.ts'
 import {
   isRoleOrAlias,
   resolveDuration,

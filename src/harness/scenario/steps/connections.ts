@@ -1,4 +1,4 @@
-import type { Action } from '../../../world/runtime/action.ts'
+import type { Action } from '../../../world/actions/action.ts'
 import { locateNames, validateHostName } from '../resolve/context.ts'
 import { machineNamesSchema } from '../schema-primitives.ts'
 import { defineFaultStep, defineInstantStep, type StepContext } from './define-step.ts'

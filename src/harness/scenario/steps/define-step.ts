@@ -1,9 +1,8 @@
 import type * as z from 'zod'
 import type { EtcdVersion } from '../../../base/version.ts'
-import type { Action, Fault } from '../../../world/runtime/action.ts'
-import type { MachineConfig } from '../../../world/runtime/config.ts'
-import type { CompanionFiles } from '../companion-files.ts'
-import type { DocumentPath } from '../issues.ts'
+import type { Action, Fault } from '../../../world/actions/action.ts'
+import type { MachineConfig } from '../../../world/config.ts'
+import type { DocumentPath } from '../errors/issues.ts'
 import {
   locateNames,
   type Names,
@@ -11,6 +10,7 @@ import {
   validateHostName,
   validateMachineName,
 } from '../resolve/context.ts'
+import type { CompanionFiles } from '../serialize/companion-files.ts'
 
 export type ActionOfKind<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
 

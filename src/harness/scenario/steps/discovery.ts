@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
-import { createIssue } from '../issues.ts'
+import { createIssue } from '../errors/issues.ts'
 import { resolveDuration } from '../resolve/context.ts'
 import {
   durationSchema,

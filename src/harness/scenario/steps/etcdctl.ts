@@ -8,7 +8,7 @@ import {
 } from '../../../etcd/etcdctl/command-line.ts'
 import { findIdVariables } from '../../../etcd/etcdctl/id-variables.ts'
 import { findShellOperator, shellSplit } from '../../../etcd/etcdctl/shell-split.ts'
-import { createIssue, type DocumentPath, type ScenarioIssue } from '../issues.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from '../errors/issues.ts'
 import { isMachineGroup, isRoleOrAlias, type ResolveContext } from '../resolve/context.ts'
 import {
   durationSchema,

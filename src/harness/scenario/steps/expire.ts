@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { hasV3Api } from '../../../base/version.ts'
-import { createIssue } from '../issues.ts'
+import { createIssue } from '../errors/issues.ts'
 import { stringSchema } from '../schema-primitives.ts'
 import { type ActionOfKind, defineInstantStep } from './define-step.ts'
 

@@ -1,5 +1,5 @@
 import type { FirewallRule } from '../../../sim/network/firewall.ts'
-import type { DocumentPath } from '../issues.ts'
+import type { DocumentPath } from '../errors/issues.ts'
 import { type ResolveContext, validateHostName } from '../resolve/context.ts'
 
 /** A firewall rule as written in a scenario file. */

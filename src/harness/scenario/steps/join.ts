@@ -2,8 +2,8 @@ import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { createIssue } from '../issues.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { createIssue } from '../errors/issues.ts'
 import { durationSchema, machineNameSchema } from '../schema-primitives.ts'
 import {
   type ActionOfKind,

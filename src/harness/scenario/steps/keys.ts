@@ -14,8 +14,8 @@ import {
   watchRequest,
 } from '../../../etcd/client/v2-requests.ts'
 import { toEtcdctlCommand } from '../../../etcd/etcdctl/key-request.ts'
-import type { Action } from '../../../world/runtime/action.ts'
-import { createIssue } from '../issues.ts'
+import type { Action } from '../../../world/actions/action.ts'
+import { createIssue } from '../errors/issues.ts'
 import {
   durationSchema,
   machineNameSchema,

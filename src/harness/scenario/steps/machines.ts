@@ -1,10 +1,10 @@
 import * as z from 'zod'
 import { isIpv4 } from '../../../base/address.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
-import type { Action, MachineChange } from '../../../world/runtime/action.ts'
-import { APP_PROGRAM } from '../../../world/runtime/app-call.ts'
+import type { Action, MachineChange } from '../../../world/actions/action.ts'
+import { APP_PROGRAM } from '../../../world/app-call.ts'
+import { createIssue } from '../errors/issues.ts'
 import { type EtcdServiceShape, resolveEtcdService, serializeEtcdService } from '../etcd-service.ts'
-import { createIssue } from '../issues.ts'
 import {
   declareAlias,
   MACHINE_ROLES,

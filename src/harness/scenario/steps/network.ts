@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import type { Micros } from '../../../base/time.ts'
-import { createIssue } from '../issues.ts'
+import { createIssue } from '../errors/issues.ts'
 import {
   discoveryHostNames,
   locateNames,

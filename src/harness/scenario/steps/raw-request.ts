@@ -2,11 +2,11 @@ import * as z from 'zod'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { decodeUtf8, encodeUtf8 } from '../../../base/text/utf8.ts'
 import { type Endpoint, type GrpcBody, parseHttpMethod } from '../../../sim/network/http.ts'
-import { type CompanionFiles, canInline } from '../companion-files.ts'
+import { createIssue } from '../errors/issues.ts'
 import { readIncludedFile } from '../included-file.ts'
-import { createIssue } from '../issues.ts'
 import { resolveDuration, validateHostName } from '../resolve/context.ts'
 import { durationSchema, machineNameSchema, stringSchema } from '../schema-primitives.ts'
+import { type CompanionFiles, canInline } from '../serialize/companion-files.ts'
 import {
   type ActionOfKind,
   defineInstantStep,

@@ -7,7 +7,7 @@
 
 import type * as z from 'zod'
 import { assert } from '../../../base/assert.ts'
-import type { Action, Fault } from '../../../world/runtime/action.ts'
+import type { Action, Fault } from '../../../world/actions/action.ts'
 import { CLIENT_STEPS } from './clients.ts'
 import { CONNECTION_STEPS } from './connections.ts'
 import type { ActionOfKind, SerializeContext } from './define-step.ts'

@@ -1,6 +1,6 @@
 import type { Micros } from '../../../base/time.ts'
 import { capabilitiesOf } from '../../../base/version.ts'
-import { addressOf } from '../../../world/runtime/config.ts'
+import { addressOf } from '../../../world/config.ts'
 import { resolveDuration, validateHostName, validateMachineName } from '../resolve/context.ts'
 import type { SerializeContext, StepContext } from './define-step.ts'
 

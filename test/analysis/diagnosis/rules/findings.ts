@@ -3,7 +3,7 @@ import { observeRecord, toRunFacts } from '../../../../src/analysis/diagnosis/fa
 import type { RunFacts } from '../../../../src/analysis/diagnosis/facts/facts.ts'
 import { RULES } from '../../../../src/analysis/diagnosis/registry.ts'
 import { type Finding, runRule } from '../../../../src/analysis/diagnosis/rule.ts'
-import type { TraceRecord } from '../../../../src/world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../../src/world/trace-record.ts'
 
 /** Collects the facts of a hand-written trace. */
 export function factsOf(events: readonly TraceRecord[]): RunFacts {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { loadScenario } from '../../../../src/frontends/files/load-scenario.ts'
 import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
-import { loadScenario } from '../../../../src/load-scenario.ts'
 import { longTest } from '../../../support/long-suite.ts'
 
 type Machine = NonNullable<ScenarioInput['machines']>[number]

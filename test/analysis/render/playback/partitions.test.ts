@@ -5,7 +5,7 @@ import {
   findPartitionBetween,
   updatePartitions,
 } from '../../../../src/analysis/render/playback/partitions.ts'
-import type { Action } from '../../../../src/world/runtime/action.ts'
+import type { Action } from '../../../../src/world/actions/action.ts'
 
 function after(...actions: readonly Action[]): readonly ActivePartition[] {
   return actions.reduce<readonly ActivePartition[]>(

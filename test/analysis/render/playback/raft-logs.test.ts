@@ -4,8 +4,8 @@ import {
   groupByCluster,
 } from '../../../../src/analysis/render/playback/raft-logs.ts'
 import { memberAt } from '../../../../src/analysis/render/playback/raft-state.ts'
-import { layoutRaft } from '../../../../src/frontends/web/raft/layout.ts'
-import { playValid } from '../../../frontends/web/library.ts'
+import { layoutRaft } from '../../../../src/frontends/playground/stage/raft/layout.ts'
+import { playValid } from '../../../frontends/playground/library.ts'
 
 /** Returns what the Raft view shows in a run's last frame: by group, the columns of each machine. */
 function showLastFrame(spec: Parameters<typeof playValid>[0]) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createPeerDialer, findHttpProxy } from '../../../../src/etcd/server/options/peer-dialer.ts'
-import { findAssumptions } from '../../../../src/harness/scenario/warnings.ts'
+import { findAssumptions } from '../../../../src/harness/scenario/errors/warnings.ts'
 import { longTest } from '../../../support/long-suite.ts'
 import {
   addressOf,

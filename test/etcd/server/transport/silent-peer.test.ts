@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
 import type { EtcdVersion } from '../../../../src/base/version.ts'
-import { assessHealth } from '../../../../src/harness/run/fixes/health.ts'
+import { assessHealth } from '../../../../src/harness/run/explain/health.ts'
 import { Simulation } from '../../../../src/harness/run/simulation.ts'
 import { type Run, runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { resultsOf } from '../bare-cluster.ts'

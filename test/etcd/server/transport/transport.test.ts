@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
 import { longTest } from '../../../support/long-suite.ts'
-import { NULL_SINK } from '../../../world/runtime/toy.ts'
+import { NULL_SINK } from '../../../world/toy.ts'
 import { TransportWorld } from '../http-world.ts'
 
 const ALL = ['a', 'b', 'c'] as const

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { builtinScenarios } from '../../../../src/frontends/files/package.ts'
 import { loadScenario } from '../../../../src/node.ts'
-import { builtinScenarios } from '../../../../src/package.ts'
 import { BUG_NAMES } from '../../../../src/world/bugs/registry.ts'
 import { sampleCases } from '../../../support/long-suite.ts'
 import { etcdsim, runCli } from '../run-cli.ts'

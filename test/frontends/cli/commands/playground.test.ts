@@ -3,8 +3,8 @@ import { get, type IncomingMessage } from 'node:http'
 import { dirname, join } from 'node:path/posix'
 import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
-import { type EmbeddedContent, HELP_LINK } from '../../../../src/frontends/web/embedded.ts'
-import { PLAYGROUND_PAGE } from '../../../../src/package.ts'
+import { PLAYGROUND_PAGE } from '../../../../src/frontends/files/package.ts'
+import { type EmbeddedContent, HELP_LINK } from '../../../../src/frontends/playground/embedded.ts'
 import { etcdsim, IDLE_MACHINE, runCli, writeTempFile } from '../run-cli.ts'
 
 /** Serves the playground until the page has been fetched. Returns the page, its URL and its guide. */

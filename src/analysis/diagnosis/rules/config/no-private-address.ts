@@ -1,6 +1,6 @@
 import type { ConfigWarning } from '../../../../machine/cloudinit/event.ts'
 import { describeWarning } from '../../../../machine/lint/messages.ts'
-import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../../world/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'

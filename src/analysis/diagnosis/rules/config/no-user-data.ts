@@ -1,5 +1,5 @@
 import type { DatasourceFailed } from '../../../../machine/cloudinit/event.ts'
-import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../../world/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { advice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'

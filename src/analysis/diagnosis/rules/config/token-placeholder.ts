@@ -1,4 +1,4 @@
-import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../../world/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { newTokenAdvice } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'

@@ -1,6 +1,6 @@
 import { seconds } from '../../../../base/time.ts'
-import { isEtcd } from '../../../../world/runtime/is-etcd.ts'
-import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
+import { isEtcd } from '../../../../world/processes/is-etcd.ts'
+import type { TraceRecord } from '../../../../world/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { advice, usesV3Discovery } from '../../fixes/fix.ts'
 import { type DiagnosisRule, type Finding, fromEvidence } from '../../rule.ts'

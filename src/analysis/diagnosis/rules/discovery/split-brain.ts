@@ -1,4 +1,4 @@
-import type { TraceRecord } from '../../../../world/runtime/trace-record.ts'
+import type { TraceRecord } from '../../../../world/trace-record.ts'
 import type { RunFacts } from '../../facts/facts.ts'
 import { involvedMachines } from '../../facts/members.ts'
 import { runbook } from '../../fixes/runbooks.ts'

@@ -1,5 +1,5 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { isDiscoveryHost } from '../../../../world/runtime/host-roles.ts'
+import { isDiscoveryHost } from '../../../../world/host-roles.ts'
 import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'

@@ -1,0 +1,260 @@
+import {
+  closeSync,
+  openSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  type Stats,
+  statSync,
+} from 'node:fs'
+import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { requireArgument, STRING } from '../../base/arguments.ts'
+import { errorMessage, SimError, throwIssue } from '../../base/errors.ts'
+import { decodeUtf8Lossless } from '../../base/text/utf8.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import { type ScenarioArgument, toScenario } from '../../harness/scenario/build.ts'
+import { type ParsedScenario, parseScenarioWithWarnings } from '../../harness/scenario/parse.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { MachineConfig } from '../../world/config.ts'
+
+const MEBIBYTE = 1_048_576
+/** In bytes. Larger files cannot be scenarios or user-data, so they are not read. */
+const MAX_FILE_SIZE = 4 * MEBIBYTE
+/** In bytes. The limit for steps files and request bodies, which can be large. */
+const MAX_DATA_FILE_SIZE = 128 * MEBIBYTE
+
+const CLI_HINT = 'Check the path, or use a built-in scenario such as new-cluster.'
+const LIBRARY_HINT =
+  'Check the path. Only the command line accepts a name such as new-cluster or fuzz:3.6. In code, load node_modules/etcdsim/scenarios/new-cluster.yaml, or call `fuzz` from etcdsim/testing, whose `onRun` receives each generated scenario.'
+
+/**
+ * Loads a scenario file. The files it refers to, such as user-data, are resolved relative to it.
+ * They must be in its directory or the working directory, and not hidden, unless the environment
+ * variable ETCDSIM_ALLOW_READ lists a directory that contains them.
+ *
+ * @param path - Absolute, or relative to the working directory.
+ * @param displayName - The file name to show in messages and commands. Default: `path`.
+ * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE, FILE_TOO_LARGE, or all
+ *   `TEXT_*`, `YAML_*` and `SCENARIO_*` issues of the file.
+ * @example
+ * ```ts
+ * import { loadScenario } from 'etcdsim/node'
+ *
+ * const { title, etcdVersion } = loadScenario('scenarios/new-cluster.yaml')
+ * ```
+ */
+export function loadScenario(path: string, displayName: string = path): Scenario {
+  requireArgument('path', path, STRING)
+  requireArgument('display name', displayName, STRING)
+  statFile(path, displayName, LIBRARY_HINT)
+  return loadScenarioWithWarnings(path, displayName).scenario
+}
+
+/**
+ * Resolves the first argument of `simulate`, `check` or `serve`. The paths of user-data in it are
+ * relative to the working directory.
+ *
+ * @throws {SimError} as `scenario` does.
+ */
+export const loadScenarioArgument = (
+  argument: ScenarioArgument,
+  appHosts: readonly MachineConfig[] = [],
+): Scenario =>
+  toScenario(argument, { read: new IncludedFiles(resolve('scenario.yaml')).read, appHosts })
+
+export interface LoadedScenario extends ParsedScenario {
+  /** The real path of each file that the scenario includes, by the name that it uses. */
+  readonly includedFiles: ReadonlyMap<string, string>
+}
+
+/**
+ * Like {@link loadScenario}, but also returns warnings and the included files.
+ *
+ * @throws {SimError} as `loadScenario` does.
+ */
+export function loadScenarioWithWarnings(
+  path: string,
+  displayName: string,
+  etcdVersion?: EtcdVersion,
+): LoadedScenario {
+  const text = readScenarioText(path, displayName)
+  const { read, readBytes, paths } = new IncludedFiles(path)
+  const parsed = parseScenarioWithWarnings(text, {
+    file: displayName,
+    read,
+    readBytes,
+    etcdVersion,
+  })
+  return { ...parsed, includedFiles: paths }
+}
+
+function readScenarioText(path: string, displayName: string): string {
+  const stats = statFile(path, displayName)
+  if (stats.size > MAX_FILE_SIZE) throwTooLarge(displayName, `${Math.ceil(stats.size / MEBIBYTE)}`)
+  try {
+    const text = stats.isFile() ? readFileSync(path, 'utf8') : readStream(path)
+    return text ?? throwTooLarge(displayName, `more than ${MAX_FILE_SIZE / MEBIBYTE}`)
+  } catch (error) {
+    if (error instanceof SimError) throw error
+    const reason = errorMessage(error)
+    return throwIssue({
+      code: 'FILE_UNREADABLE',
+      file: displayName,
+      message: `The file cannot be read: ${reason}.`,
+      hint: 'Check its permissions, for example with `ls -l`.',
+    })
+  }
+}
+
+function throwTooLarge(displayName: string, mebibytes: string): never {
+  return throwIssue({
+    code: 'FILE_TOO_LARGE',
+    file: displayName,
+    message: `The file is ${mebibytes} MiB, but a scenario may be at most 1 MiB.`,
+    hint: 'Pass a scenario file, such as scenarios/new-cluster.yaml.',
+  })
+}
+
+/** Reads a pipe or device, which may never end. Returns undefined if it exceeds `MAX_FILE_SIZE`. */
+function readStream(path: string): string | undefined {
+  const file = openSync(path, 'r')
+  try {
+    const content = Buffer.alloc(MAX_FILE_SIZE + 1)
+    let size = 0
+    while (size < content.length) {
+      const count = readSync(file, content, size, content.length - size, null)
+      if (count === 0) return content.toString('utf8', 0, size)
+      size += count
+    }
+    return undefined
+  } finally {
+    closeSync(file)
+  }
+}
+
+function statFile(path: string, displayName: string, hintIfMissing = CLI_HINT): Stats {
+  const stats = tryStat(path)
+  if (stats === undefined) {
+    return throwIssue({
+      code: 'FILE_MISSING',
+      file: displayName,
+      message: 'File not found.',
+      hint: hintIfMissing,
+    })
+  }
+  if (stats.isDirectory()) {
+    return throwIssue({
+      code: 'FILE_IS_FOLDER',
+      file: displayName,
+      message: 'This is a directory.',
+      hint: 'Pass a scenario file. Only `etcdsim run` accepts directories.',
+    })
+  }
+  return stats
+}
+
+/** Returns undefined if the path does not exist or is not accessible. */
+function tryStat(path: string): Stats | undefined {
+  try {
+    return statSync(path, { throwIfNoEntry: false })
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Reads a user-supplied file. Returns its text or, for a gzip file, its bytes with one character
+ * per byte.
+ *
+ * @throws {SimError} FILE_MISSING, FILE_IS_FOLDER, FILE_UNREADABLE or FILE_TOO_LARGE.
+ */
+export function readDocument(path: string): string {
+  const text = readScenarioText(path, path)
+  // U+FFFD indicates gzip data or invalid UTF-8. Read the file again to get the original bytes.
+  if (!text.includes('\ufffd') || tryStat(path)?.isFile() !== true) return text
+  return text.startsWith('\x1f\ufffd')
+    ? readFileSync(path, 'latin1')
+    : decodeUtf8Lossless(readFileSync(path))
+}
+
+/** Reads the files that one scenario names, and remembers them. */
+export class IncludedFiles {
+  /** The real path of each file that was requested, by the name that the scenario uses. */
+  readonly paths = new Map<string, string>()
+  private readonly directory: string
+
+  constructor(scenarioPath: string) {
+    this.directory = dirname(scenarioPath)
+  }
+
+  /**
+   * Returns a file as `readDocument` does, or undefined if it is missing.
+   * @throws {SimError} SCENARIO_FILE_NOT_ALLOWED, FILE_TOO_LARGE, FILE_UNREADABLE.
+   */
+  readonly read = (file: string): string | undefined => {
+    const path = this.find(file, MAX_FILE_SIZE)
+    return path === undefined ? undefined : readDocument(path)
+  }
+
+  /** Like `read`, but returns one character per byte and accepts larger files. */
+  readonly readBytes = (file: string): string | undefined => {
+    const path = this.find(file, MAX_DATA_FILE_SIZE)
+    try {
+      return path === undefined ? undefined : readFileSync(path, 'latin1')
+    } catch {
+      return undefined
+    }
+  }
+
+  private find(file: string, maxSize: number): string | undefined {
+    const path = resolveIncludedFile(this.directory, file)
+    this.paths.set(file, path)
+    const stats = tryStat(path)
+    if (stats?.isFile() !== true) return undefined
+    if (stats.size <= maxSize) return path
+    return throwIssue({
+      code: 'FILE_TOO_LARGE',
+      message: `The file "${file}" is ${Math.ceil(stats.size / MEBIBYTE)} MiB, but at most ${maxSize / MEBIBYTE} MiB are read.`,
+      hint: 'Use a smaller file. For a recording, record a shorter session.',
+    })
+  }
+}
+
+/**
+ * Returns the real path of a file that a scenario names. A scenario may come from anyone, and the
+ * content of its files ends up in error messages and shared pages. So, with symbolic links
+ * resolved, the file must be in the scenario's directory or the working directory, and not hidden
+ * there, as `.env` and `.git/config` are. The directories in ETCDSIM_ALLOW_READ are exempt.
+ *
+ * @throws {SimError} SCENARIO_FILE_NOT_ALLOWED.
+ */
+function resolveIncludedFile(directory: string, file: string): string {
+  const path = toRealPath(resolve(directory, file))
+  const partsBelow = (root: string): readonly string[] | undefined => {
+    const below = relative(toRealPath(resolve(root)), path)
+    return isAbsolute(below) || below.split(sep)[0] === '..' ? undefined : below.split(sep)
+  }
+  const allowed = (process.env.ETCDSIM_ALLOW_READ ?? '').split(delimiter).filter(Boolean)
+  if (allowed.some((root) => partsBelow(root) !== undefined)) return path
+  const inProject = [directory, '.'].map(partsBelow).filter((parts) => parts !== undefined)
+  if (inProject.some((parts) => !parts.some((part) => part.startsWith('.')))) return path
+  const problem =
+    inProject.length > 0
+      ? 'is hidden'
+      : "is outside the scenario's directory and the working directory"
+  return throwIssue({
+    code: 'SCENARIO_FILE_NOT_ALLOWED',
+    message: `The file "${file}" ${problem}, so it is not read.`,
+    hint: `Copy it next to the scenario. If you trust the scenario, set ETCDSIM_ALLOW_READ=${dirname(path)}.`,
+  })
+}
+
+/** Resolves symbolic links in as much of an absolute path as exists. */
+function toRealPath(path: string): string {
+  try {
+    return realpathSync(path)
+  } catch {
+    const parent = dirname(path)
+    return parent === path ? path : join(toRealPath(parent), basename(path))
+  }
+}

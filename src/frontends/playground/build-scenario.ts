@@ -1,0 +1,130 @@
+import { SimError } from '../../base/errors.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
+import { generateFuzzScenario } from '../../harness/fuzz/generate.ts'
+import { parseFuzzName } from '../../harness/fuzz/names.ts'
+import { diagnoser } from '../../harness/run/explain/diagnoser.ts'
+import { parseSavedRun, type SavedRun } from '../../harness/run/saved-run.ts'
+import { parseScenario } from '../../harness/scenario/parse.ts'
+import { parseStepsText } from '../../harness/scenario/parse-steps.ts'
+import type { Scenario, ScenarioStep } from '../../harness/scenario/scenario.ts'
+import { decodeDocument, encodeDocument } from '../../harness/scenario/serialize/companion-files.ts'
+import { serializeScenario } from '../../harness/scenario/serialize/serialize.ts'
+import { mapTimes } from '../../harness/scenario/timing.ts'
+import { findBugs } from '../../world/bugs/registry.ts'
+import { ADDED_STEPS_LABEL, type AddedStep, isWeekSkip, timeOf, WEEK_US } from './added-step.ts'
+import { SCENARIO_FILE } from './documents.ts'
+import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { formatSandboxScenario, sandboxOf } from './sandbox.ts'
+
+/** A run continues for at least this long after an added step, so that its effects are visible. */
+const MIN_RUN_AFTER_STEP_US = seconds(30)
+
+/**
+ * The most recently parsed trace. Every request from the page includes the text of the open trace,
+ * which is slow to parse.
+ */
+let lastTrace: { readonly text: string; readonly saved: SavedRun } | undefined
+
+/**
+ * Returns the run in the spec's trace file, or undefined if it has none.
+ *
+ * @throws {SimError} all codes of `parseSavedRun`.
+ */
+export function readSavedRun({ trace, file, scenarioName }: RunSpec): SavedRun | undefined {
+  if (trace === undefined) return undefined
+  if (lastTrace?.text !== trace) {
+    lastTrace = { text: trace, saved: parseSavedRun(trace, file ?? scenarioName, diagnoser) }
+  }
+  return lastTrace.saved
+}
+
+/** Returns the text of the scenario file. */
+export function readScenarioText(spec: RunSpec, library: ScenarioLibrary): string {
+  const { scenarioName, edits, trace } = spec
+  const edited = edits[SCENARIO_FILE]
+  if (edited !== undefined) return edited
+  if (trace !== undefined) return readSavedRun(spec)?.replay.yaml ?? ''
+  const sandbox = sandboxOf(spec)
+  if (sandbox !== undefined) return formatSandboxScenario(sandbox, spec.steps)
+  const generated = generateScenario(spec)
+  if (generated !== undefined) return serializeScenario(generated).yaml
+  return library.scenarios[scenarioName] ?? ''
+}
+
+function generateScenario({ scenarioName, seed = '1', bugs = [] }: RunSpec): Scenario | undefined {
+  const options = parseFuzzName(scenarioName)
+  return options === undefined ? undefined : generateFuzzScenario(options, seed, { bugs })
+}
+
+/**
+ * Parses or generates the scenario, and adds the user's seed, bugs and steps to it.
+ *
+ * @throws {SimError} BUG_UNKNOWN, and all codes of `parseScenario` and `parseStepsText`.
+ */
+export function buildScenario(spec: RunSpec, library: ScenarioLibrary): Scenario {
+  const { edits, bugs = [] } = spec
+  findBugs(bugs)
+  const base = (SCENARIO_FILE in edits ? undefined : generateScenario(spec)) ?? parse(spec, library)
+  const seed = spec.seed ?? base.seed
+  return withSteps({ ...base, seed, bugs: [...new Set([...base.bugs, ...bugs])] }, spec.steps)
+}
+
+function parse(spec: RunSpec, library: ScenarioLibrary): Scenario {
+  const saved = readSavedRun(spec)
+  const read = (path: string): string | undefined => {
+    const bytes = saved?.replay.files.get(path)
+    return spec.edits[path] ?? (bytes === undefined ? library.files[path] : decodeDocument(bytes))
+  }
+  const readBytes = (path: string): string | undefined => {
+    const text = read(path)
+    return text === undefined ? undefined : encodeDocument(text)
+  }
+  const file = spec.file ?? spec.scenarioName
+  const scenario = parseScenario(readScenarioText(spec, library), { file, read, readBytes })
+  // Restore the fuzz options of a saved fuzz run. Only in a fuzz run can a known upstream bug make
+  // a failure expected.
+  const fuzz = parseFuzzName(saved?.scenario.file ?? '')
+  return fuzz === undefined ? scenario : { ...scenario, fuzz }
+}
+
+/**
+ * Adds the user's steps, so that the CLI can run the result and get the same fingerprint.
+ * `skip-week` instead delays all later steps, boots and assertions by a week.
+ */
+function withSteps(scenario: Scenario, steps: readonly AddedStep[]): Scenario {
+  if (steps.length === 0) return scenario
+  // A run that has been changed is no longer the one that the fuzzer generated.
+  const { fuzz: _, ...fixed } = scenario
+  let result: Scenario = fixed
+  for (const [position, step] of steps.entries()) {
+    const at = timeOf(step)
+    result = { ...result, endsAt: Math.max(result.endsAt, at + MIN_RUN_AFTER_STEP_US) }
+    // An entry that has other keys besides `at` and `skip-week` is parsed as an ordinary step, so
+    // that the parser reports the error.
+    if (isWeekSkip(step) && Object.keys(step).length === 2) result = delayByWeek(result, at)
+    else {
+      const all = [...result.steps, ...parseAddedStep(step, position, result)]
+      result = { ...result, steps: all.sort((a, b) => a.at - b.at) }
+    }
+  }
+  return result
+}
+
+/** Parses a step and allows it to fail: the user is experimenting, and the page shows the result. */
+function parseAddedStep(
+  step: AddedStep,
+  position: number,
+  scenario: Scenario,
+): readonly ScenarioStep[] {
+  try {
+    const parsed = parseStepsText(JSON.stringify(step), '', { scenario, now: timeOf(step) })
+    return parsed.map(({ check: _, ...unchecked }) => unchecked)
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    const location = { file: ADDED_STEPS_LABEL, line: position + 1 }
+    throw new SimError(thrown.issues.map((issue) => ({ ...issue, ...location })))
+  }
+}
+
+const delayByWeek = (scenario: Scenario, from: SimTime): Scenario =>
+  mapTimes(scenario, (at) => (at >= from ? at + WEEK_US : at))

@@ -1,0 +1,220 @@
+import { OPERATION_MARKS } from '../../../analysis/render/playback/client-operations.ts'
+import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
+import { saveRun, seek } from '../player/player.ts'
+import { FailureFacts, formatFailureTitle } from '../report/failure-view.tsx'
+import { selectedFailure, showFailure } from '../report/failures.ts'
+import { differsFromReport } from '../report/report.tsx'
+import type { ShownFailure } from '../report/result.ts'
+import {
+  currentFrame,
+  currentRun,
+  cursor,
+  formatTimestamp,
+  frameIndexOf,
+  frameIndexOfPoint,
+  highlightedFailures,
+  playback,
+  violations,
+} from '../state.ts'
+import { Diagnoses } from './diagnosis.tsx'
+
+/** Shows why the run fails, its steps and assertions, the diagnosis, and the invariants that hold. */
+export function ChecksPanel() {
+  const { checks, result, isLesson } = currentRun.value
+  const highlighted = highlightedFailures.value
+  const isHighlighted = (invariant: string): boolean =>
+    highlighted.some(({ kind, name }) => kind === 'invariant' && name === invariant)
+  const violated = violations.value.filter(({ invariant }) => !isHighlighted(invariant))
+  const last = violated.at(-1)
+  const held = checks.filter(
+    ({ name }) => !isHighlighted(name) && !violated.some(({ invariant }) => invariant === name),
+  )
+  return (
+    <>
+      {differsFromReport.value && (
+        <p class="problem" role="alert">
+          This is not the run in the report. The scenario or the version of etcdsim has changed
+          since.
+        </p>
+      )}
+      {!isLesson && result.remarks.map((remark) => <p key={remark}>{remark}</p>)}
+      <Failures failures={highlighted} fallback={highlighted[0]} />
+      {last !== undefined && <ViolationDetails key={last.invariant} violation={last} />}
+      {violated.length > 1 && <h3>Earlier violations</h3>}
+      {violated.slice(0, -1).map(({ invariant, seq, short }) => (
+        <p key={invariant}>
+          <button type="button" class="link" onClick={() => seek(frameIndexOfEvent(seq))}>
+            {short}
+          </button>
+        </p>
+      ))}
+      <StepResults />
+      <Diagnoses />
+      {isLesson && result.failures.length > 0 && (
+        <>
+          <h3>After your changes, the scenario fails</h3>
+          <Failures failures={result.failures} fallback={undefined} />
+        </>
+      )}
+      <h3>
+        {held.length === checks.length
+          ? 'All invariants hold'
+          : `The other ${held.length} invariants hold`}
+      </h3>
+      <ul class="invariants">
+        {held.map(({ name, description }) => (
+          <li key={name}>{description}</li>
+        ))}
+      </ul>
+      <Reproduction />
+    </>
+  )
+}
+
+interface FailuresProps {
+  readonly failures: readonly ShownFailure[]
+  /** The failure that is expanded until the user chooses one. */
+  readonly fallback: ShownFailure | undefined
+}
+
+function Failures({ failures, fallback }: FailuresProps) {
+  const expanded = failures.find((failure) => failure === selectedFailure.value) ?? fallback
+  return (
+    <>
+      {failures.map((failure) => (
+        <section key={`${failure.at} ${failure.message}`} class="failure">
+          <h2>
+            <button
+              type="button"
+              aria-expanded={failure === expanded}
+              onClick={() => showFailure(failure)}
+            >
+              <span class="bad" aria-hidden="true">
+                ✕
+              </span>{' '}
+              {formatFailureTitle(failure)}
+            </button>
+          </h2>
+          {failure === expanded && <FailureFacts failure={failure} />}
+          {failure === expanded && <LeadingEvents failure={failure} />}
+        </section>
+      ))}
+    </>
+  )
+}
+
+function LeadingEvents({ failure: { events } }: { failure: ShownFailure }) {
+  if (events.length === 0) return null
+  const current = events.findLast(({ seq }) => seq <= currentFrame.value.seq)
+  return (
+    <details class="leading-events">
+      <summary>Events leading to the failure</summary>
+      <ol class="journal">
+        {events.map((event) => (
+          <li key={event.seq} aria-current={event === current ? 'step' : undefined}>
+            <button type="button" onClick={() => seek(frameIndexOfEvent(event.seq))}>
+              <time>{formatTimestamp(event.t)}</time>
+              <span>{event.text}</span>
+            </button>
+          </li>
+        ))}
+      </ol>
+    </details>
+  )
+}
+
+const STEP_MARKS = { ...OPERATION_MARKS, applied: '•' }
+
+/**
+ * Lists the steps and assertions with their results. A row is red only if it makes the run fail.
+ */
+function StepResults() {
+  const { result, isLesson } = currentRun.value
+  if (result.steps.length === 0) return null
+  const rows = result.steps.map((step, position) => ({
+    ...step,
+    position,
+    frame: frameIndexOfPoint(playback.value.frames, step),
+    failure: result.failures[step.failure ?? -1],
+  }))
+  const current = rows.findLast(({ frame }) => frame <= cursor.value)
+  return (
+    <details class="step-results" open={!isLesson}>
+      <summary>Steps and assertions</summary>
+      <ol class="journal">
+        {rows.map(({ position, frame, at, name, outcome, response, failure }) => (
+          <li key={position} aria-current={position === current?.position ? 'step' : undefined}>
+            <button
+              type="button"
+              onClick={() => (failure === undefined ? seek(frame) : showFailure(failure))}
+            >
+              <time>{formatTimestamp(at)}</time>
+              <span class={failure === undefined ? 'step-result' : 'step-result bad'}>
+                <span role="img" aria-label={outcome}>
+                  {STEP_MARKS[outcome]}
+                </span>{' '}
+                {name}
+                {response !== '' && <span class="quiet"> → {response}</span>}
+              </span>
+            </button>
+          </li>
+        ))}
+      </ol>
+    </details>
+  )
+}
+
+function Reproduction() {
+  const { fingerprint, seed, result, canRerun } = currentRun.value
+  return (
+    <>
+      <p class="quiet">
+        Seed {seed}, fingerprint <span class="code">{fingerprint}</span>.
+      </p>
+      {result.reproCommand !== null && <pre class="shell">{result.reproCommand}</pre>}
+      {canRerun ? (
+        <p class="quiet">
+          <button type="button" class="link" onClick={() => void saveRun('yaml')}>
+            Save this run as a scenario
+          </button>{' '}
+          to reproduce it with <span class="code">etcdsim run</span>.
+        </p>
+      ) : (
+        <p class="quiet">
+          This trace can only be viewed. It depends on code that is not in it, such as a test, or on
+          another version of etcdsim.
+        </p>
+      )}
+    </>
+  )
+}
+
+const frameIndexOfEvent = (seq: number): number => frameIndexOf(playback.value.frames, seq)
+
+function ViolationDetails({ violation }: { violation: PlaybackViolation }) {
+  const { invariant, message: description, causes, seq } = violation
+  const title = invariant.replaceAll('-', ' ')
+  return (
+    <section>
+      <p class="bad">✕ Invariant violated</p>
+      <h2>
+        <button type="button" onClick={() => seek(frameIndexOfEvent(seq))}>
+          {title.charAt(0).toUpperCase() + title.slice(1)}
+        </button>
+      </h2>
+      <p>{description}</p>
+      <h3>Events leading to the violation</h3>
+      <ol class="causes">
+        {causes.map(({ t, text }, position) => (
+          <li
+            key={`${t} ${text}`}
+            aria-current={position === causes.length - 1 ? 'step' : undefined}
+          >
+            <time>{formatTimestamp(t)}</time>
+            <span>{text}</span>
+          </li>
+        ))}
+      </ol>
+    </section>
+  )
+}

@@ -1,0 +1,122 @@
+import { useSignal } from '@preact/signals'
+import { useEffect, useRef } from 'preact/hooks'
+import type { Issue } from '../../../base/errors.ts'
+import { SCENARIO_FILE } from '../documents.ts'
+import { lintText, load } from '../player/player.ts'
+import { currentRun, isBusy, issues, runSpec } from '../state.ts'
+
+/** Delay between the last keystroke and validation. */
+const LINT_DELAY_MS = 250
+
+/** An editor for the scenario file and the machines' user-data. */
+export function ConfigPanel() {
+  const { documents } = currentRun.value
+  const shown = useSignal(documents[1]?.file ?? SCENARIO_FILE)
+  const document = documents.find(({ file }) => file === shown.value) ?? documents[0]
+  if (document === undefined) return <p class="quiet">There is nothing to edit.</p>
+  return (
+    <>
+      <label class="file">
+        <span>File</span>
+        <select
+          value={document.file}
+          onChange={({ currentTarget }) => (shown.value = currentTarget.value)}
+        >
+          {documents.map(({ file, machines }) => (
+            <option key={file} value={file}>
+              {file === SCENARIO_FILE
+                ? 'Scenario'
+                : `${machines.join(', ')}: ${file.replace(/^.*\//, '')}`}
+            </option>
+          ))}
+        </select>
+      </label>
+      <Editor key={`${runSpec.value.scenarioName} ${document.file}`} {...document} />
+    </>
+  )
+}
+
+function Editor({ file, text }: { file: string; text: string }) {
+  const draft = useSignal(runSpec.value.edits[file] ?? text)
+  const lintIssues = useSignal<readonly Issue[]>([])
+  const area = useRef<HTMLTextAreaElement>(null)
+  const written = draft.value
+  useEffect(() => {
+    let isLatest = true
+    const timer = setTimeout(async () => {
+      const found = await lintText(file, written)
+      if (isLatest) lintIssues.value = found
+    }, LINT_DELAY_MS)
+    return () => {
+      isLatest = false
+      clearTimeout(timer)
+    }
+  }, [file, written, lintIssues])
+  const all = [...lintIssues.value, ...issues.value.filter((issue) => issue.file !== file)]
+  const isChanged = written !== text
+  const boot = (): void => {
+    const edits = { ...runSpec.value.edits, [file]: written }
+    void load({ ...runSpec.value, edits, steps: [] })
+  }
+  return (
+    <>
+      <div class="editor">
+        <Gutter count={written.split('\n').length} issues={lintIssues.value} />
+        <textarea
+          ref={area}
+          aria-label={
+            file === SCENARIO_FILE ? 'Contents of the scenario file' : `Contents of ${file}`
+          }
+          aria-describedby="issues"
+          spellcheck={false}
+          wrap="off"
+          rows={Math.max(12, written.split('\n').length + 1)}
+          value={written}
+          onInput={({ currentTarget }) => (draft.value = currentTarget.value)}
+        />
+      </div>
+      <IssueList issues={all} goTo={(issue) => goTo(area.current, issue)} />
+      <button type="button" class="boot" disabled={!isChanged || isBusy.value} onClick={boot}>
+        {file === SCENARIO_FILE ? 'Run this scenario' : 'Boot with this config'}
+      </button>
+    </>
+  )
+}
+
+function IssueList({ issues, goTo }: { issues: readonly Issue[]; goTo: (issue: Issue) => void }) {
+  return (
+    <ul class="issues" id="issues" data-testid="issues">
+      {issues.map((issue) => (
+        <li key={`${issue.line} ${issue.column} ${issue.message}`}>
+          <button type="button" onClick={() => goTo(issue)}>
+            <b class={issue.severity === 'error' ? 'bad' : ''}>Line {issue.line ?? 1}</b>{' '}
+            {issue.message} {issue.hint}
+          </button>
+        </li>
+      ))}
+    </ul>
+  )
+}
+
+function Gutter({ count, issues }: { count: number; issues: readonly Issue[] }) {
+  const marked = new Set(issues.map(({ line = 1 }) => line))
+  const numbers = Array.from({ length: count }, (_, position) => position + 1)
+  return (
+    <div class="gutter" aria-hidden="true">
+      {numbers.map((number) => (
+        <div key={number} class={marked.has(number) ? 'bad' : ''}>
+          {number}
+        </div>
+      ))}
+    </div>
+  )
+}
+
+/** Moves the caret to the location of an issue. */
+function goTo(area: HTMLTextAreaElement | null, { line = 1, column = 1 }: Issue): void {
+  if (area === null) return
+  const before = area.value.split('\n').slice(0, line - 1)
+  const at = before.reduce((sum, text) => sum + text.length + 1, 0) + column - 1
+  area.focus()
+  area.setSelectionRange(at, at)
+}

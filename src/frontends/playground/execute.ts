@@ -1,0 +1,114 @@
+import { firstDivergence } from '../../analysis/render/divergence.ts'
+import { SimError } from '../../base/errors.ts'
+import { hours } from '../../base/time.ts'
+import { Simulation } from '../../harness/run/explain/library.ts'
+import { evaluateRun, type Run } from '../../harness/run/run.ts'
+import type { SavedRun } from '../../harness/run/saved-run.ts'
+import { toVerdict } from '../../harness/run/verdict.ts'
+import type { StopReason } from '../../sim/kernel/run-loop.ts'
+import { isWeekSkip } from './added-step.ts'
+import { buildScenario, readSavedRun } from './build-scenario.ts'
+import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+
+/** A finished run, evaluated as `etcdsim run` evaluates it. */
+export interface Execution {
+  readonly run: Run
+  /** Null for a trace that this version of etcdsim cannot reproduce. */
+  readonly simulation: Simulation | null
+  /** The parsed trace file. Null if there is none, or if the user has changed the run. */
+  readonly saved: SavedRun | null
+  /** Whether the run hit the event limit before the end of the scenario. */
+  readonly isTruncated: boolean
+}
+
+/**
+ * Runs a scenario with the user's changes. A trace is replayed from the scenario in its header,
+ * which makes it possible to inject faults and to check health. If the replay produces different
+ * events, the recorded events are used instead.
+ *
+ * @param observesRaft - Whether to record what the Raft view needs. Default: false.
+ * @throws {SimError} all codes of `buildScenario` and `readSavedRun`.
+ */
+export function execute(spec: RunSpec, library: ScenarioLibrary, observesRaft = false): Execution {
+  const { steps, edits, seed } = spec
+  const isChanged = steps.length > 0 || seed !== undefined || Object.keys(edits).length > 0
+  const saved = isChanged ? undefined : readSavedRun(spec)
+  const run = (): Execution => simulate(spec, library, observesRaft)
+  if (saved === undefined) return run()
+  const replayed = tryReplay(saved, run)
+  if (replayed === undefined) return { run: saved, simulation: null, saved, isTruncated: false }
+  // Keep the recorded failures: they refer to the original files, and include the errors of an
+  // application test.
+  const { failures } = saved
+  const verdict = toVerdict(replayed.run.scenario, failures, replayed.simulation)
+  return { ...replayed, run: Object.assign(replayed.run, { failures, verdict }), saved }
+}
+
+function tryReplay(saved: SavedRun, run: () => Execution): Execution | undefined {
+  try {
+    const replayed = run()
+    // A test can fail between two events of the same microsecond, so the replay may have extra
+    // events at the end.
+    const differing = firstDivergence(saved.trace, replayed.run.trace)?.left ?? null
+    return differing === null ? replayed : undefined
+  } catch (thrown) {
+    if (thrown instanceof SimError) return undefined
+    throw thrown
+  }
+}
+
+/**
+ * The Raft view has a row for each machine, so it is not available for scenarios with more machines
+ * than this.
+ */
+const MAX_OBSERVED_MACHINES = 9
+
+function simulate(spec: RunSpec, library: ScenarioLibrary, observesRaft: boolean): Execution {
+  const simulation = Simulation.start(buildScenario(spec, library))
+  const { endsAt, machines, endsWithWorkload = false } = simulation.scenario
+  if (observesRaft && machines.length <= MAX_OBSERVED_MACHINES) simulation.observeRaft()
+  const isShort = endsAt <= SLICE_US || endsWithWorkload
+  const run = evaluateRun(
+    simulation,
+    isShort ? simulation.runToEnd() : runInSlices(simulation, spec),
+  )
+  return {
+    run: spec.steps.length === 0 ? run : withoutBrokenNarration(run),
+    simulation,
+    saved: null,
+    isTruncated: !isShort && simulation.now < endsAt,
+  }
+}
+
+/**
+ * Idle periods are fast-forwarded, but a week of failed elections is not, so runs have an event
+ * limit.
+ */
+const [SLICE_US, MAX_EVENTS] = [hours(1), 30_000]
+
+/**
+ * Runs until the scenario ends or the event limit is reached. Each step after the last `skip-week`
+ * raises the limit by `MAX_EVENTS`.
+ */
+function runInSlices(simulation: Simulation, { steps }: RunSpec): StopReason {
+  const { endsAt } = simulation.scenario
+  const maxEvents = MAX_EVENTS * (steps.length - steps.findLastIndex(isWeekSkip))
+  let end = simulation.runUntil(SLICE_US)
+  while (simulation.now < endsAt && simulation.trace.length < maxEvents) {
+    end = simulation.runUntil(Math.min(endsAt, simulation.now + SLICE_US))
+  }
+  return end
+}
+
+/**
+ * Removes the narration if an injected fault has made it untrue, so that the narration does not
+ * fail the run.
+ */
+function withoutBrokenNarration(run: Run): Run {
+  const failures = run.failures.filter(({ kind }) => kind !== 'narration')
+  if (failures.length === run.failures.length) return run
+  const narration = { ...run.scenario.narration, steps: [], takeaway: '' }
+  const scenario = { ...run.scenario, narration }
+  // Use `Object.assign`: spreading `run` would call the getter that computes its diagnoses.
+  return Object.assign(run, { scenario, failures, verdict: toVerdict(scenario, failures) })
+}

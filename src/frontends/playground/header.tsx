@@ -1,0 +1,266 @@
+import { signal } from '@preact/signals'
+import { useEffect, useRef } from 'preact/hooks'
+import { findVersionCounterpart } from '../../harness/scenario/lessons.ts'
+import { formatStep, isCommand, timeOf } from './added-step.ts'
+import { GUIDE_PATH } from './embedded.ts'
+import { rerunWithSeed, switchScenario, undoCommands, undoStep } from './player/player.ts'
+import { Verdict } from './report/failure-view.tsx'
+import { ReportLink } from './report/report.tsx'
+import { ScenarioMenu } from './scenario-menu.tsx'
+import { ExportDialog } from './stage/export-dialog.tsx'
+import { viewpoint } from './stage/machine-view.ts'
+import { MessageInspector } from './stage/raft/inspector.tsx'
+import {
+  currentRun,
+  findScenario,
+  formatTime,
+  isEdited,
+  loadingScenario,
+  openDialog,
+  runSpec,
+  sandbox,
+} from './state.ts'
+import { currentUrl } from './url-state.ts'
+
+/** Undefined in a saved page, which may be opened where the documentation is not installed. */
+const guideUrl = document.querySelector<HTMLLinkElement>('link[rel=help]')?.href
+
+const isCopied = signal(false)
+
+/** Copies a link to the current view to the clipboard. */
+export async function copyLink(): Promise<void> {
+  await navigator.clipboard.writeText(currentUrl())
+  isCopied.value = true
+  setTimeout(() => (isCopied.value = false), 1600)
+}
+
+/** Shows the scenario title, a chip for each change that the user made, and the run's actions. */
+export function Header() {
+  const { seed, steps } = runSpec.value
+  const loading = loadingScenario.value
+  // The sandbox panel already lists the history, so a sandbox gets an undo chip only for its last
+  // step.
+  const isSandbox = sandbox.value !== undefined
+  const typed = isSandbox ? 0 : steps.filter(isCommand).length
+  return (
+    <header class="header">
+      <span class="brand">etcdsim</span>
+      <ReportLink />
+      <h1 class="title">
+        <button
+          type="button"
+          aria-haspopup="dialog"
+          onClick={() => (openDialog.value = 'scenarios')}
+        >
+          {loading === null ? currentRun.value.title : (findScenario(loading)?.title ?? loading)}
+        </button>
+      </h1>
+      <Verdict />
+      {/* If the chips overflow, scroll to the most recent one. */}
+      <div class="chips" ref={(chips) => chips?.scrollTo(9999, 0)}>
+        {seed !== undefined && (
+          <Chip label={`seed ${seed}`} isShort onUndo={() => rerunWithSeed()} />
+        )}
+        {steps.map(
+          (step, position) =>
+            (isSandbox ? position === steps.length - 1 : !isCommand(step)) && (
+              <Chip
+                key={JSON.stringify(step)}
+                label={formatStep(step)}
+                at={timeOf(step)}
+                onUndo={() => undoStep(position)}
+              />
+            ),
+        )}
+        {typed > 0 && (
+          <Chip
+            label={typed === 1 ? '1 command' : `${typed} commands`}
+            isShort
+            onUndo={undoCommands}
+          />
+        )}
+        {viewpoint.value !== null && (
+          <Chip
+            label={`viewing as ${viewpoint.value.name}`}
+            isShort
+            onUndo={() => (viewpoint.value = null)}
+          />
+        )}
+      </div>
+      <span class="right">
+        <Actions help="?" />
+      </span>
+      <button
+        type="button"
+        class="menu"
+        aria-label="More"
+        aria-haspopup="dialog"
+        onClick={() => (openDialog.value = 'more')}
+      >
+        ⋯
+      </button>
+    </header>
+  )
+}
+
+interface ChipProps {
+  readonly label: string
+  /** Time at which the fault was injected. */
+  readonly at?: number
+  /** Whether the label is short enough never to need truncation. */
+  readonly isShort?: boolean
+  readonly onUndo: () => void
+}
+
+/** Shows one change to the run or the view. Clicking the chip undoes the change. */
+function Chip({ label, at, isShort, onUndo }: ChipProps) {
+  return (
+    <button
+      type="button"
+      class={isShort ? 'chip short' : 'chip'}
+      title={label}
+      aria-label={`Undo: ${label}`}
+      onClick={onUndo}
+    >
+      <span>{at === undefined ? label : `${label} at ${formatTime(at)}`}</span>
+      <span aria-hidden="true">×</span>
+    </button>
+  )
+}
+
+/** Actions on the whole run. They appear in the header, or in the More dialog on phones. */
+function Actions({ help }: { help: string }) {
+  const { etcdVersion } = currentRun.value
+  const counterpart = findScenario(findVersionCounterpart(runSpec.value.scenarioName))
+  const switchVersion = (name: string): void => {
+    openDialog.value = null
+    void switchScenario(name)
+  }
+  return (
+    <>
+      <span>etcd {etcdVersion}</span>
+      {counterpart !== undefined && (
+        <button
+          type="button"
+          title={`Opens another scenario: ${counterpart.title}`}
+          onClick={() => switchVersion(counterpart.name)}
+        >
+          Open {counterpart.etcdVersion} variant
+        </button>
+      )}
+      {!isEdited.value && (
+        <button type="button" onClick={() => void copyLink()}>
+          {isCopied.value ? 'Copied' : 'Copy link'}
+        </button>
+      )}
+      <button type="button" aria-haspopup="dialog" onClick={() => (openDialog.value = 'save')}>
+        Save
+      </button>
+      {guideUrl === undefined ? (
+        <button type="button" aria-haspopup="dialog" onClick={() => (openDialog.value = 'help')}>
+          Docs
+        </button>
+      ) : (
+        <a href={guideUrl} target="_blank" rel="noopener">
+          Docs
+        </a>
+      )}
+      <button type="button" aria-label="Help" onClick={() => (openDialog.value = 'help')}>
+        {help}
+      </button>
+    </>
+  )
+}
+
+const NAMES = {
+  scenarios: 'Scenarios',
+  save: 'Save',
+  help: 'Help',
+  more: 'More',
+  message: 'Raft message',
+} as const
+
+export function Dialogs() {
+  const element = useRef<HTMLDialogElement>(null)
+  const shown = openDialog.value
+  useEffect(() => {
+    if (shown === null) element.current?.close()
+    else if (element.current?.open === false) element.current.showModal()
+    element.current?.querySelector<HTMLElement>('[type=search]')?.focus()
+  }, [shown])
+  return (
+    <dialog
+      ref={element}
+      aria-label={shown === null ? '' : NAMES[shown]}
+      onClose={() => (openDialog.value = null)}
+    >
+      <button type="button" class="close" onClick={() => (openDialog.value = null)}>
+        Close
+      </button>
+      {shown === 'scenarios' && <ScenarioMenu />}
+      {shown === 'message' && <MessageInspector />}
+      {shown === 'save' && <ExportDialog />}
+      {shown === 'help' && <Help />}
+      {shown === 'more' && (
+        <div class="actions">
+          <Actions help="Help" />
+        </div>
+      )}
+    </dialog>
+  )
+}
+
+const KEYS: readonly (readonly [string, string])[] = [
+  ['→  ←', 'next step, previous step'],
+  ['.  ,', 'next frame, previous frame'],
+  ['Space', 'play, pause'],
+  ['Home  End', 'first frame, last frame'],
+  ['1 to 9', "show a machine's journal"],
+  ['B  Esc', 'open, close the fault menu'],
+  ['V', 'switch between the cluster view and the Raft view'],
+  ['M', 'inspect the Raft messages in flight'],
+  ['/', 'search the scenarios'],
+  ['L', 'view as the selected machine'],
+  ['Y', 'copy a link to this view'],
+  ['?', 'show this help'],
+]
+
+const LEGEND: readonly (readonly [string, string])[] = [
+  ['off', 'powered off or booting'],
+  ['running', 'running, but not a cluster member'],
+  ['candidate', 'candidate or pre-candidate'],
+  ['follower', 'follower'],
+  ['leader', 'leader'],
+]
+
+function Help() {
+  return (
+    <>
+      <h2>Documentation</h2>
+      <p>
+        The guide to this page is <span class="code">{GUIDE_PATH}</span>, in{' '}
+        <span class="code">node_modules/etcdsim</span> or in a checkout of etcdsim.
+      </p>
+      <h2>Legend</h2>
+      <ul class="legend">
+        {LEGEND.map(([state, description]) => (
+          <li key={state}>
+            <svg width="40" height="40" class={`machine ${state}`} aria-hidden="true">
+              <rect class="box" x="4" y="4" width="32" height="32" rx="8" />
+            </svg>
+            {description}
+          </li>
+        ))}
+      </ul>
+      <h2>Keyboard shortcuts</h2>
+      <dl>
+        {KEYS.map(([key, description]) => (
+          <div key={key}>
+            <dt>{key}</dt>
+            <dd>{description}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  )
+}

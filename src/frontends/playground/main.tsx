@@ -1,0 +1,183 @@
+// Entry point of the playground, a Preact app that is built into one HTML file by
+// `scripts/build/page.ts`.
+//
+// The simulator runs in a web worker (`worker.ts`, `play.ts`). It turns a `RunSpec` (scenario,
+// seed, added steps and edited files) into a `PlaygroundRun`, which holds every frame of the playback.
+// Injecting a fault reruns the scenario from the start, which determinism makes equivalent to
+// forking it.
+//
+// `build-scenario.ts` makes the scenario, `execute.ts` runs it or replays a trace, and `result.ts`
+// gives the verdict, with the list of `step-results.ts`. The CLI can add files and a report
+// (`report.tsx`) to the page: `embedded.ts`.
+//
+// `state.ts` holds the UI state as signals, `player.ts` has the operations on it, and
+// `url-state.ts` mirrors it in the URL. The page consists of `header.tsx`, `stage.tsx` (the cluster
+// view, or the Raft view in `raft/`), `captions.tsx`, `timeline.tsx` and the side panel in `dock/`.
+
+import { effect } from '@preact/signals'
+import { render } from 'preact'
+import { SimError } from '../../base/errors.ts'
+import { Dock, visibleTabs } from './dock/dock.tsx'
+import { JournalText } from './dock/journal-text.tsx'
+import { SandboxOpener } from './dock/sandbox-panel.tsx'
+import { Dialogs, Header } from './header.tsx'
+import { installFocusRecovery } from './keep-focus.ts'
+import { confirmLoaded, installFileDrop, reject } from './open-file.tsx'
+import type { PlaygroundRun } from './play.ts'
+import { CaptionBar } from './player/captions.tsx'
+import { load, seek, toggleViewpoint, warmUpWorker } from './player/player.ts'
+import { installShortcuts } from './player/shortcuts.ts'
+import { Timeline } from './player/timeline.tsx'
+import { showInitialView } from './report/failures.ts'
+import { isReportShown, ReportPage } from './report/report.tsx'
+import { viewpoint } from './stage/machine-view.ts'
+import { chosenView } from './stage/raft/state.ts'
+import { Stage } from './stage/stage.tsx'
+import {
+  activeTab,
+  baselineRun,
+  currentRun,
+  cursor,
+  embedded,
+  focusedMachine,
+  formatTimestamp,
+  frameIndexOf,
+  isBusy,
+  isDockOpen,
+  isPlaying,
+  journalSoFar,
+  loadingScenario,
+  playback,
+  runSpec,
+  sandbox,
+  selectedMachine,
+  violations,
+} from './state.ts'
+import { parseUrlState, type UrlState, updateAddressBar } from './url-state.ts'
+
+function Page() {
+  if (isReportShown.value && embedded.report !== undefined)
+    return <ReportPage report={embedded.report} />
+  return (
+    <main
+      class={`page${loadingScenario.value === null ? '' : ' loading'}${isPlaying.value ? ' playing' : ''}`}
+      aria-busy={isBusy.value}
+    >
+      <Header />
+      <Stage />
+      <CaptionBar />
+      <Timeline />
+      <CurrentJournalLine />
+      <Dock />
+      <Dialogs />
+    </main>
+  )
+}
+
+/** Shows the current journal line on narrow windows. Clicking it opens the dock. */
+function CurrentJournalLine() {
+  if (sandbox.value !== undefined) return <SandboxOpener />
+  const line = journalSoFar.value.at(-1)
+  return (
+    <button type="button" class="current-line" onClick={() => (isDockOpen.value = true)}>
+      <time>{formatTimestamp(line?.t ?? 0)}</time>
+      <span>
+        <JournalText
+          text={line?.text ?? `${focusedMachine.value} $ journalctl -u ${playback.value.unit}`}
+        />
+      </span>
+    </button>
+  )
+}
+
+/**
+ * Parses a URL fragment or, if it is empty, the initial fragment embedded in the page. Reports a
+ * damaged link.
+ */
+function parseStart(hash: string): UrlState | undefined {
+  try {
+    return parseUrlState(hash.length > 1 ? hash : embedded.start)
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    reject('the link', thrown.issues)
+    return undefined
+  }
+}
+
+/** Applies a URL fragment. Returns true if that started loading a run. */
+function open(hash: string): boolean {
+  const urlState = parseStart(hash)
+  isReportShown.value = urlState === undefined && embedded.report !== undefined
+  if (urlState === undefined) return false
+  const { scenarioName, seed, steps, file, bugs } = urlState.runSpec
+  const { value: now } = runSpec
+  const isShown =
+    scenarioName === now.scenarioName &&
+    seed === now.seed &&
+    file === now.file &&
+    bugs === now.bugs &&
+    steps.length + now.steps.length === 0
+  const at = (loaded: PlaygroundRun): number =>
+    frameIndexOf(loaded.playback.frames, urlState.seq) + urlState.offset
+  if (isShown) {
+    seek(at(currentRun.value))
+    void restoreSelection(urlState)
+  } else {
+    void load(urlState.runSpec, at).then(() => {
+      if (confirmLoaded(urlState.runSpec)) void restoreSelection(urlState)
+    })
+  }
+  return !isShown
+}
+
+/** Restores the tab, the selected machine and the viewpoint from the URL, ignoring unknown names. */
+async function restoreSelection(urlState: UrlState): Promise<void> {
+  if (urlState.seq === 0) showInitialView()
+  chosenView.value = urlState.view
+  const shown = visibleTabs().find((name) => name === urlState.tab)
+  if (shown !== undefined) activeTab.value = shown
+  const known = (name: string | null): string | null =>
+    currentRun.value.machines.find((machine) => machine.name === name)?.name ?? null
+  const viewpointMachine = known(urlState.viewpointMachine)
+  if (viewpointMachine === null) viewpoint.value = null
+  else if (viewpoint.value?.name !== viewpointMachine) await toggleViewpoint(viewpointMachine)
+  selectedMachine.value = known(urlState.selectedMachine) ?? viewpointMachine
+}
+
+// Hide the run that is built into the page if the URL requests another scenario.
+const requested = parseStart(location.hash)?.runSpec.scenarioName
+if (requested !== undefined && requested !== runSpec.value.scenarioName)
+  loadingScenario.value = requested
+const app = document.getElementById('app')
+if (app !== null) render(<Page />, app)
+performance.mark('shown')
+// Switch to the Checks tab when playback reaches a new violation.
+let known = 0
+effect(() => {
+  const count = violations.value.length
+  if (count > known) activeTab.value = 'checks'
+  known = count
+})
+installShortcuts()
+installFileDrop()
+installFocusRecovery()
+// The engine's source follows this script in the HTML, so wait until it has been parsed.
+addEventListener('DOMContentLoaded', () => {
+  if (!open(location.hash)) {
+    loadingScenario.value = null
+    setTimeout(warmUpWorker, 300)
+  }
+  addEventListener('hashchange', () => open(location.hash))
+  let timer = 0
+  effect(() => {
+    void [cursor.value, runSpec.value, activeTab.value, selectedMachine.value, viewpoint.value]
+    void chosenView.value
+    clearTimeout(timer)
+    if (!isReportShown.value && loadingScenario.value === null)
+      timer = window.setTimeout(updateAddressBar, 200)
+  })
+})
+// Exposed for the browser tests and for debugging in the console.
+Object.defineProperty(window, 'etcdsim', {
+  value: { runSpec, currentRun, baselineRun, cursor, isBusy, seek, load },
+})

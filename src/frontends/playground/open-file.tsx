@@ -1,0 +1,130 @@
+import { signal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
+import type { Issue } from '../../base/errors.ts'
+import { ADDED_STEPS_LABEL } from './added-step.ts'
+import { SCENARIO_FILE, scenarioNameOf } from './documents.ts'
+import { load } from './player/player.ts'
+import { showInitialView } from './report/failures.ts'
+import type { RunSpec } from './run-spec.ts'
+import { activeTab, defaultRunSpec, issues, openDialog, runSpec } from './state.ts'
+
+type Problem = Pick<Issue, 'file' | 'line' | 'message' | 'hint'>
+
+/** The last file or link that could not be opened, with its errors. */
+const rejected = signal<{ readonly name: string; readonly problems: readonly Problem[] } | null>(
+  null,
+)
+
+const MAX_PROBLEMS = 5
+
+/**
+ * Returns true if `spec` has become the current run. If it was invalid, shows the errors in the
+ * scenario menu.
+ */
+export function confirmLoaded(spec: RunSpec): boolean {
+  if (runSpec.value === spec) return true
+  if (issues.value.length > 0) reject(spec.file ?? spec.scenarioName, issues.value)
+  issues.value = []
+  return false
+}
+
+/** Shows why a file or link cannot be opened, in the scenario menu. */
+export function reject(name: string, problems: readonly Problem[]): void {
+  rejected.value = { name, problems }
+  openDialog.value = 'scenarios'
+}
+
+/** Loads a run that the user has chosen. If it is invalid, keeps the current run and returns false. */
+export async function openRun(spec: RunSpec): Promise<boolean> {
+  await load(spec)
+  if (!confirmLoaded(spec)) return false
+  // Leave the Config tab, whose editor would still show the previous text.
+  if (activeTab.value === 'config') activeTab.value = 'journal'
+  showInitialView()
+  return true
+}
+
+/** Opens a scenario or a trace, which may be gzipped. See `openRun`. */
+async function openFile(file: File): Promise<boolean> {
+  const { name } = file
+  let text: string
+  try {
+    const stream = name.endsWith('.gz')
+      ? file.stream().pipeThrough(new DecompressionStream('gzip'))
+      : file.stream()
+    text = await new Response(stream).text()
+  } catch {
+    const problem = {
+      message: 'The file is damaged or cannot be read.',
+      hint: 'Download it again.',
+    }
+    reject(name, [problem])
+    return false
+  }
+  const isTrace = /\.ndjson(\.gz)?$/.test(name) || text.startsWith('{"kind":"etcdsim-trace"')
+  const content = isTrace ? { edits: {}, trace: text } : { edits: { [SCENARIO_FILE]: text } }
+  return openRun({ scenarioName: scenarioNameOf(name), file: name, steps: [], ...content })
+}
+
+/**
+ * Offers the alternatives to a built-in scenario, such as opening a file, and shows the errors of
+ * the last attempt.
+ */
+export function OpenFile({ onOpened }: { onOpened: () => void }) {
+  useEffect(() => () => (rejected.value = null), [])
+  const finish = (isOpen: boolean): void => {
+    if (isOpen) onOpened()
+  }
+  const pick = (): void => {
+    const input = document.createElement('input')
+    input.type = 'file'
+    input.accept = '.yaml,.yml,.ndjson,.gz'
+    input.onchange = () => {
+      const [file] = input.files ?? []
+      if (file !== undefined) void openFile(file).then(finish)
+    }
+    input.click()
+  }
+  const { name = '', problems = [] } = rejected.value ?? {}
+  return (
+    <section class="open-file">
+      <p class="buttons">
+        <button type="button" onClick={() => void openRun(defaultRunSpec('sandbox')).then(finish)}>
+          New sandbox
+        </button>
+        <button type="button" onClick={pick}>
+          Open a scenario or trace
+        </button>
+      </p>
+      {problems.length > 0 && (
+        <div role="alert">
+          <p>
+            <b class="bad">Cannot open {name}.</b> The current run is unchanged.
+          </p>
+          {problems.slice(0, MAX_PROBLEMS).map(({ file, line, message, hint }) => (
+            <p key={`${line} ${message}`}>
+              {line !== undefined && (
+                <b>{`${file === ADDED_STEPS_LABEL ? 'Step' : 'Line'} ${line}`}</b>
+              )}{' '}
+              {message} {hint}
+            </p>
+          ))}
+          {problems.length > MAX_PROBLEMS && <p class="quiet">There are more errors.</p>}
+        </div>
+      )}
+    </section>
+  )
+}
+
+/** Opens a file that is dropped on the page. */
+export function installFileDrop(): void {
+  addEventListener('dragover', (event) => {
+    if (event.dataTransfer?.types.includes('Files')) event.preventDefault()
+  })
+  addEventListener('drop', (event) => {
+    const [file] = event.dataTransfer?.files ?? []
+    if (file === undefined) return
+    event.preventDefault()
+    void openFile(file)
+  })
+}

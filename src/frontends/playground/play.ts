@@ -1,0 +1,213 @@
+import { INVARIANTS } from '../../analysis/invariants/registry.ts'
+import type { Playback } from '../../analysis/render/playback/playback.ts'
+import type { ApplicationLogRow } from '../../analysis/render/walk/application-rows.ts'
+import { type Issue, SimError } from '../../base/errors.ts'
+import type { SimTime } from '../../base/time.ts'
+import type { EtcdVersion } from '../../base/version.ts'
+import { v3MembersPrefix } from '../../etcd/discovery/v3/registry.ts'
+import type { Run } from '../../harness/run/run.ts'
+import { createRunPlayback } from '../../harness/run/view/playback.ts'
+import { lintDocument } from '../../harness/scenario/lint-document.ts'
+import type { Scenario } from '../../harness/scenario/scenario.ts'
+import { type ShellCommand, shellCommandToStep } from '../../harness/scenario/shell-command.ts'
+import { isV3Registry } from '../../world/config.ts'
+import { ADDED_STEPS_LABEL, isCommand, isWeekSkip, timeOf, type UntimedStep } from './added-step.ts'
+import { readScenarioText } from './build-scenario.ts'
+import { type CommandResult, collectCommands, collectResults, withJournalRows } from './commands.ts'
+import { SCENARIO_FILE } from './documents.ts'
+import { type Execution, execute } from './execute.ts'
+import { createRunResult, type RunResult } from './report/result.ts'
+import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+
+/** A completed run, or the errors that prevented it from starting. */
+export type PlayResult = { readonly kind: 'run'; readonly run: PlaygroundRun } | InvalidInput
+
+export interface InvalidInput {
+  readonly kind: 'invalid'
+  readonly issues: readonly Issue[]
+}
+
+/** A run's playback and the metadata that the UI shows with it. */
+export interface PlaygroundRun {
+  readonly title: string
+  /** The narration's description and takeaway. Each is empty if absent. */
+  readonly description: string
+  readonly takeaway: string
+  readonly etcdVersion: EtcdVersion
+  readonly seed: string
+  readonly fingerprint: string
+  /** Abbreviated discovery URL without `https://`, or null if the scenario has none. */
+  readonly service: string | null
+  /**
+   * Directory key of the discovery registry and the index of its first write. Null if it is never
+   * written.
+   */
+  readonly directory: { readonly key: string; readonly index: number } | null
+  /** The key prefix of the registrations if the scenario uses v3 discovery, otherwise null. */
+  readonly v3Prefix: string | null
+  /** Wall-clock time at the start of the run, in microseconds since the Unix epoch. */
+  readonly startUs: number
+  readonly machines: readonly { readonly name: string; readonly ip: string }[]
+  readonly playback: Playback
+  /** Whether the run hit the event limit before the end of the scenario. */
+  readonly isTruncated: boolean
+  /** Sequence number of the response to the user's last command, or null if there is none. */
+  readonly lastResponseSeq: number | null
+  readonly checks: readonly { readonly name: string; readonly description: string }[]
+  readonly result: RunResult
+  /**
+   * Whether this is an unedited built-in scenario. Users inject faults or change the seed in order
+   * to break its assertions, so its failures are listed but not highlighted.
+   */
+  readonly isLesson: boolean
+  /**
+   * False for a trace that can only be viewed: either it cannot be reproduced, or it comes from an
+   * application test, whose application would not react to a change.
+   */
+  readonly canRerun: boolean
+  /** Empty unless the run is the trace of an application test. */
+  readonly applicationLog: readonly ApplicationLogRow[]
+  /** One per added step; null for a step that is not a command. */
+  readonly commandResults: readonly (CommandResult | null)[]
+  readonly endedAt: SimTime
+  /** The scenario file, followed by the user-data files. */
+  readonly documents: readonly EditableFile[]
+}
+
+/** A file that can be edited in the Config tab, and the machines that boot with it. */
+export interface EditableFile {
+  readonly file: string
+  readonly text: string
+  readonly machines: readonly string[]
+}
+
+/** Runs a scenario with the user's steps. Invalid input is returned as issues, not thrown. */
+export function play(spec: RunSpec, library: ScenarioLibrary): PlayResult {
+  try {
+    return { kind: 'run', run: toPlaygroundRun(execute(spec, library, true), spec, library) }
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    const fileOf = ({ file }: Issue): string =>
+      file === ADDED_STEPS_LABEL ? ADDED_STEPS_LABEL : SCENARIO_FILE
+    const issues = thrown.issues.map((issue) => ({ ...issue, file: fileOf(issue) }))
+    return { kind: 'invalid', issues }
+  }
+}
+
+/** Converts a line that was typed at the prompt to a step. */
+export function parseCommand(
+  command: ShellCommand,
+): { readonly kind: 'step'; readonly step: UntimedStep } | InvalidInput {
+  try {
+    return { kind: 'step', step: shellCommandToStep(command) }
+  } catch (thrown) {
+    if (!(thrown instanceof SimError)) throw thrown
+    const issues = thrown.issues.map((issue) => ({ ...issue, file: ADDED_STEPS_LABEL }))
+    return { kind: 'invalid', issues }
+  }
+}
+
+function toPlaygroundRun(
+  execution: Execution,
+  spec: RunSpec,
+  library: ScenarioLibrary,
+): PlaygroundRun {
+  const { run, simulation, saved, isTruncated } = execution
+  const { steps, edits, bugs = [] } = spec
+  const text = readScenarioText(spec, library)
+  const isLesson =
+    text === library.scenarios[spec.scenarioName] && spec.file === undefined && bugs.length === 0
+  const applicationLog = saved?.applicationLog ?? []
+  const isApplicationTest =
+    applicationLog.length > 0 || run.failures.some(({ kind }) => kind === 'test')
+  const result = createRunResult(execution, spec)
+  // Commands do not invalidate the narration, but all other steps do.
+  const change = steps.find((step) => !isCommand(step))
+  // The narration does not apply if the user-data was edited and the scenario was not.
+  const hasEditedUserData =
+    !(SCENARIO_FILE in edits) &&
+    Object.entries(edits).some(([file, text]) => text !== library.files[file])
+  const { rows, responseSeqs } = collectCommands(run, steps)
+  // Prefer the simulation's scenario. Its narration still sets where playback starts, even if `run`
+  // has dropped that narration because of a fault.
+  const source = { scenario: (simulation ?? run).scenario, trace: run.trace }
+  const playback = createRunPlayback(
+    { ...source, violations: run.violations, raft: simulation?.raftHistory },
+    {
+      frameStarts: responseSeqs,
+      checkTimes: isLesson
+        ? []
+        : [...result.failures, ...result.steps].flatMap(({ at, seq }) => (seq === null ? at : [])),
+      changedAt: hasEditedUserData ? 0 : change === undefined ? null : timeOf(change),
+      pauses: steps.filter(isWeekSkip).map((step) => timeOf(step) - 1),
+    },
+  )
+  const { scenario, fingerprint, seed } = run
+  const { title, etcdVersion, machines, token, discovery, narration } = scenario
+  return {
+    title,
+    description: narration.description,
+    takeaway: hasEditedUserData ? '' : narration.takeaway,
+    etcdVersion,
+    seed,
+    fingerprint,
+    service:
+      token === null
+        ? null
+        : `${discovery?.names[0] ?? discovery?.ip ?? 'token'}/${token.slice(0, 8)}…`,
+    directory: findRegistryDirectory(run),
+    v3Prefix: token !== null && isV3Registry(discovery) ? v3MembersPrefix(token) : null,
+    startUs: scenario.startUs,
+    machines: machines.map(({ name, privateIpv4, publicIpv4 }) => ({
+      name,
+      ip: privateIpv4 ?? publicIpv4 ?? '',
+    })),
+    playback: withJournalRows(playback, rows),
+    isTruncated,
+    lastResponseSeq: responseSeqs.at(-1) ?? null,
+    checks: INVARIANTS.map(({ name, description }) => ({ name, description })),
+    result,
+    isLesson,
+    canRerun: simulation !== null && !isApplicationTest,
+    applicationLog,
+    commandResults: collectResults(run, steps),
+    endedAt: run.end.at,
+    documents:
+      simulation === null
+        ? []
+        : [{ file: SCENARIO_FILE, text, machines: [] }, ...collectUserData(scenario)],
+  }
+}
+
+function findRegistryDirectory({ registry, trace, scenario }: Run): PlaygroundRun['directory'] {
+  if (!registry) return null
+  const { directory: key, token } = registry
+  // The service's initial tokens are stored before the run starts, with one write each.
+  const position = scenario.discovery?.tokens.indexOf(token) ?? -1
+  if (position >= 0) return { key, index: position + 1 }
+  for (const { event } of trace.of(new Set(['store.changed']))) {
+    if (event.kind === 'store.changed' && event.key.startsWith(key))
+      return { key, index: event.storeIndex }
+  }
+  return null
+}
+
+function collectUserData({ machines }: Scenario): readonly EditableFile[] {
+  const documents = new Map<string, EditableFile>()
+  for (const { name, userData, userDataFile } of machines) {
+    if (userData === null || userDataFile === null) continue
+    const known = documents.get(userDataFile)
+    documents.set(userDataFile, {
+      file: userDataFile,
+      text: userData,
+      machines: [...(known?.machines ?? []), name],
+    })
+  }
+  return [...documents.values()]
+}
+
+/** Returns the issues that `etcdsim validate` reports for a file, in line order. */
+export function lintFile(file: string, text: string, library: ScenarioLibrary): readonly Issue[] {
+  const read = (path: string): string | undefined => library.files[path]
+  return lintDocument(file, text, { read })
+}

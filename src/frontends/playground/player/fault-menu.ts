@@ -1,0 +1,35 @@
+import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import { findLeader } from '../../../sim/host/cluster-status.ts'
+import type { UntimedStep } from '../added-step.ts'
+import type { PlaygroundRun } from '../play.ts'
+
+const MAX_CHOICES = 4
+
+/** Suggests faults for a frame, most instructive first. The last choice always skips a week. */
+export function suggestFaults(
+  { machines, service }: PlaygroundRun,
+  frame: Frame,
+): readonly UntimedStep[] {
+  const { actors, isolatedGroups, partitions, focus } = frame
+  const names = machines.map(({ name }) => name)
+  const stateOf = (name: string): string => actors[name]?.state ?? 'off'
+  const running = names.filter((name) => stateOf(name) !== 'off')
+  const free = running.filter((name) => !isolatedGroups.flat().includes(name))
+  const leader = findLeader(
+    free.map((name) => ({ name, view: { role: stateOf(name), term: actors[name]?.term ?? 0 } })),
+  )?.name
+  const off = names.find((name) => actors[name]?.status === 'off' && frame.t > 0)
+  const cut = [focus, ...free].find((name) => free.includes(name) && name !== leader)
+  const victim = leader ?? running[0]
+  const choices: readonly (UntimedStep | false)[] = [
+    partitions.length > 0 && { heal: true },
+    victim !== undefined && { crash: victim },
+    cut !== undefined && { isolate: cut },
+    service !== null && running.length < names.length && { discovery: 'silent' },
+    off !== undefined && { boot: off },
+    off !== undefined && { wipe: off },
+    leader !== undefined && { isolate: leader },
+  ]
+  const fitting = choices.filter((choice) => choice !== false)
+  return [...fitting.slice(0, MAX_CHOICES - 1), { 'skip-week': true }]
+}

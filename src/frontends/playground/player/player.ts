@@ -1,0 +1,399 @@
+import type { DiagnosisText } from '../../../analysis/render/format-diagnosis.ts'
+import type { Issue } from '../../../base/errors.ts'
+import {
+  appendStep,
+  isCommand,
+  isWeekSkip,
+  timeOf,
+  type UntimedStep,
+  WEEK_US,
+} from '../added-step.ts'
+import { isGeneratedScenario, SCENARIO_FILE, scenarioNameOf } from '../documents.ts'
+import type { PlaygroundRun } from '../play.ts'
+import type { RunDifference } from '../report/difference.ts'
+import type { RunSpec } from '../run-spec.ts'
+import { sandboxOf } from '../sandbox.ts'
+import type { ExportFormat } from '../save.ts'
+import { viewpoint } from '../stage/machine-view.ts'
+import { chosenView, hasRaftView } from '../stage/raft/state.ts'
+import {
+  baselineRun,
+  currentFrame,
+  currentRun,
+  cursor,
+  defaultRunSpec,
+  faultPreview,
+  frameIndexAt,
+  frameIndexOf,
+  frameIndexOfPoint,
+  highlightedFailures,
+  injectionTime,
+  isBusy,
+  isDockOpen,
+  isPlaying,
+  issues,
+  loadingScenario,
+  playback,
+  runSpec,
+  selectedMachine,
+  selectedSeq,
+  speed,
+  stepIndex,
+  violations,
+} from '../state.ts'
+import type { WorkerRequest, WorkerResponse } from '../worker.ts'
+import { createQuiz, isQuizPending, quiz, resetQuizOnRewind } from './quiz.ts'
+
+/**
+ * Durations at normal speed: the time per frame, the maximum time per narration step, and the pause
+ * after a narration step.
+ */
+const [FRAME_MS, MAX_STEP_MS, REST_MS] = [450, 8000, 2500]
+
+let timer = 0
+/** The number of times that the user has pressed "next step" while a scenario was loading. */
+let queuedSteps = 0
+
+/** Stops playback and shows the frame at an index, clamped to the valid range. */
+export function seek(to: number): void {
+  clearTimeout(timer)
+  isPlaying.value = false
+  selectedSeq.value = null
+  // Keep the viewpoint machine selected, since it cannot see other machines' journals.
+  selectedMachine.value = viewpoint.value?.name ?? null
+  const from = cursor.value
+  cursor.value = Math.max(0, Math.min(playback.value.frames.length - 1, to))
+  resetQuizOnRewind(from)
+}
+
+/**
+ * Plays to the end of the current step, or of the next step if the current one has ended. If
+ * playback is already running, jumps to that end instead.
+ */
+export function nextStep(): void {
+  if (loadingScenario.value !== null) queuedSteps += 1
+  else advance(!isPlaying.value, () => seek(cursor.value))
+}
+
+/** Pauses, or plays step after step until the end of the run or an invariant violation. */
+export function togglePlayback(): void {
+  if (loadingScenario.value !== null) return
+  const isOver = (): boolean => cursor.value === playback.value.frames.length - 1
+  const playNextStep = (): void => {
+    const known = violations.value.length
+    advance(true, () => {
+      if (isOver() || violations.value.length > known) seek(cursor.value)
+      else timer = window.setTimeout(playNextStep, REST_MS / speed.value)
+    })
+  }
+  if (isPlaying.value) seek(cursor.value)
+  else {
+    if (isOver()) seek(0)
+    playNextStep()
+  }
+}
+
+/** Moves to the next frame at which playback pauses, and then calls `onRest`. */
+function advance(mayAnimate: boolean, onRest: () => void): void {
+  // Continuing skips an unanswered quiz question.
+  if (isQuizPending.value) quiz.value = null
+  const step = playback.value.stops.find(({ last }) => last > cursor.value)
+  seek(cursor.value)
+  if (step === undefined) return
+  const end = nextViolationIndex(step.last) ?? step.last
+  const isAnimated =
+    mayAnimate && !step.isCollapsed && !matchMedia('(prefers-reduced-motion: reduce)').matches
+  isPlaying.value = true
+  const path = isAnimated
+    ? framesUpTo(end, hasRaftView.value && (chosenView.value ?? step.view) === 'raft')
+    : [end]
+  const frameMs = Math.max(40, Math.min(FRAME_MS, MAX_STEP_MS / path.length))
+  const stride = Math.ceil((path.length * frameMs) / MAX_STEP_MS - 0.01)
+  const show = (position: number): void => {
+    cursor.value = path[position] ?? end
+    if (cursor.value === end) onRest()
+    else timer = window.setTimeout(show, frameMs / speed.value, position + stride)
+  }
+  show(0)
+}
+
+/**
+ * Returns the indexes of the frames to animate. The cluster view skips the frames that only the
+ * Raft view needs.
+ */
+function framesUpTo(end: number, showsRaft: boolean): readonly number[] {
+  const { frames } = playback.value
+  return Array.from(
+    { length: end - cursor.value },
+    (_, passed) => cursor.value + passed + 1,
+  ).filter((at) => showsRaft || at === end || frames[at]?.source === 'trace')
+}
+
+/** Returns the frame index of the next violation or failure up to `end`. Playback pauses there. */
+function nextViolationIndex(end: number): number | undefined {
+  const { frames, violations } = playback.value
+  const later = [
+    ...violations.map(({ seq }) => frameIndexOf(frames, seq)),
+    ...highlightedFailures.value.map((failure) => frameIndexOfPoint(frames, failure)),
+  ].filter((at) => at > cursor.value && at <= end)
+  return later.length === 0 ? undefined : Math.min(...later)
+}
+
+/** Seeks to the end of the previous step, or to the first frame. */
+export const previousStep = (): void => seek(playback.value.stops[stepIndex.value - 1]?.last ?? 0)
+
+let worker: Promise<Worker> | undefined
+let count = 0
+const pendingRequests = new Map<number, (response: WorkerResponse) => void>()
+
+/** Starts the worker from the engine source, which the page embeds gzipped and in base64. */
+async function startWorker(): Promise<Worker> {
+  const packed = atob(document.getElementById('engine')?.textContent ?? '')
+  const bytes = new Uint8Array(packed.length)
+  for (let at = 0; at < packed.length; at += 1) bytes[at] = packed.charCodeAt(at)
+  const source = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))
+  const started = new Worker(URL.createObjectURL(await new Response(source).blob()))
+  started.onmessage = ({ data }: MessageEvent<WorkerResponse>) => {
+    pendingRequests.get(data.id)?.(data)
+    pendingRequests.delete(data.id)
+  }
+  // An uncaught error is a bug in etcdsim. Keep the current run; the browser console has the
+  // details.
+  started.onerror = () => {
+    isBusy.value = false
+    loadingScenario.value = null
+    faultPreview.value = undefined
+  }
+  return started
+}
+
+type WithoutId<W> = W extends WorkerRequest ? Omit<W, 'id'> : never
+
+function callWorker(request: WithoutId<WorkerRequest>): Promise<WorkerResponse> {
+  count += 1
+  const id = count
+  return new Promise((resolve) => {
+    pendingRequests.set(id, resolve)
+    worker ??= startWorker()
+    void worker.then((started) => started.postMessage({ ...request, id }))
+  })
+}
+
+/** Starts the worker in advance, so that the first fault is injected without delay. */
+export const warmUpWorker = (): void =>
+  void callWorker({ kind: 'lint', file: SCENARIO_FILE, text: 'title: none' })
+
+export async function lintText(file: string, text: string): Promise<readonly Issue[]> {
+  const response = await callWorker({ kind: 'lint', file, text })
+  return response.kind === 'issues' ? response.issues : []
+}
+
+/** Downloads `content` as a file named after the scenario. */
+export function downloadFile(content: BlobPart, extension: string): void {
+  const name = runSpec.value.scenarioName.replace(/^.*[\\/]/, '').replaceAll(':', '-')
+  download(content, `${scenarioNameOf(name)}.${extension}`)
+}
+
+function download(content: BlobPart, name: string): void {
+  const link = document.createElement('a')
+  link.href = URL.createObjectURL(new Blob([content]))
+  link.download = name
+  link.click()
+  URL.revokeObjectURL(link.href)
+}
+
+/** Downloads the run as a scenario file, a trace or an asciinema recording. */
+export async function saveRun(as: ExportFormat): Promise<void> {
+  const response = await callWorker({ kind: 'save', runSpec: runSpec.value, as })
+  if (response.kind !== 'export') return
+  downloadFile(response.exported.text, as)
+  for (const [name, bytes] of response.exported.files) {
+    download(
+      Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)),
+      name,
+    )
+  }
+}
+
+/**
+ * Diagnoses a run, which can take seconds. Resolves to null if the worker
+ * reports an error.
+ */
+export async function diagnose(spec: RunSpec): Promise<readonly DiagnosisText[] | null> {
+  const response = await callWorker({ kind: 'diagnose', runSpec: spec })
+  return response.kind === 'diagnoses' ? response.diagnoses : null
+}
+
+/** Switches the stage to a machine's point of view, or back to the global view. */
+export async function toggleViewpoint(name: string): Promise<void> {
+  const spec = runSpec.value
+  if (viewpoint.value?.name === name) viewpoint.value = null
+  else if (currentRun.value.canRerun) {
+    isBusy.value = true
+    const response = await callWorker({ kind: 'contacts', runSpec: spec })
+    isBusy.value = false
+    const isStillShown = runSpec.value === spec
+    if (response.kind !== 'contacts' || !isStillShown) return
+    viewpoint.value = { name, contacts: response.contacts }
+    selectedMachine.value = name
+  }
+}
+
+let latestLoadId = 0
+
+/**
+ * Runs a scenario in the worker. Until the result arrives, the current run stays on screen if it is
+ * of the same scenario.
+ *
+ * @param selectFrame - Selects the initial frame of the new run. Default: the first frame.
+ */
+export async function load(
+  spec: RunSpec,
+  selectFrame: (currentRun: PlaygroundRun) => number = () => 0,
+): Promise<void> {
+  seek(cursor.value)
+  latestLoadId += 1
+  const loadId = latestLoadId
+  isBusy.value = true
+  const isOther = spec.scenarioName !== runSpec.value.scenarioName
+  loadingScenario.value = isOther ? spec.scenarioName : null
+  const response = await callWorker({ kind: 'play', runSpec: spec })
+  if (loadId !== latestLoadId) return
+  isBusy.value = false
+  loadingScenario.value = null
+  const steps = queuedSteps
+  queuedSteps = 0
+  if (response.kind === 'invalid') issues.value = response.issues
+  if (response.kind !== 'run') return
+  const before = runSpec.value
+  const baselineSpec = baselineSpecOf(spec)
+  if (!isSame(baselineSpec, baselineSpecOf(before)))
+    baselineRun.value = isSame(baselineSpec, before) ? currentRun.value : null
+  issues.value = []
+  faultPreview.value = undefined
+  quiz.value = null
+  viewpoint.value = null
+  runSpec.value = spec
+  currentRun.value = response.run
+  if (isOther) chosenView.value = null
+  seek(selectFrame(response.run))
+  for (let step = 0; step < steps; step += 1) advance(false, () => seek(cursor.value))
+  if (baselineSpec !== undefined && baselineRun.value === null)
+    void loadBaseline(baselineSpec, loadId)
+}
+
+/**
+ * Returns the run to compare with. That is the same run without its added steps or, if it has none,
+ * without its custom seed or else its edited user-data. Returns undefined for an unmodified
+ * scenario.
+ */
+function baselineSpecOf({ seed, ...spec }: RunSpec): RunSpec | undefined {
+  if (sandboxOf(spec) !== undefined) return undefined
+  // A generated scenario has no baseline, because each fuzz seed generates a different scenario.
+  if (spec.steps.length === 0 && isGeneratedScenario(spec.scenarioName)) return undefined
+  if (spec.steps.length === 0 && seed === undefined) {
+    const unmodified = defaultRunSpec(spec.scenarioName)
+    const isCustom = SCENARIO_FILE in spec.edits || spec.trace !== undefined
+    return isCustom || isSame(unmodified, spec) ? undefined : unmodified
+  }
+  if (spec.steps.length === 0) return spec
+  return { ...spec, steps: [], ...(seed === undefined ? {} : { seed }) }
+}
+
+const isSame = (frame: RunSpec | undefined, other: RunSpec | undefined): boolean =>
+  JSON.stringify(frame) === JSON.stringify(other)
+
+async function loadBaseline(baselineSpec: RunSpec, loadId: number): Promise<void> {
+  const response = await callWorker({ kind: 'play', runSpec: baselineSpec })
+  if (loadId === latestLoadId && response.kind === 'run') baselineRun.value = response.run
+}
+
+/** Finds the first event at which the current run diverges from its baseline, or null. */
+export async function findFirstDifference(): Promise<RunDifference | null> {
+  const from = baselineSpecOf(runSpec.value)
+  if (from === undefined) return null
+  const response = await callWorker({ kind: 'compare', runSpec: runSpec.value, baselineSpec: from })
+  return response.kind === 'difference' ? response.difference : null
+}
+
+/** Returns a selector for the last frame at or before time `t`. */
+const positionAt =
+  (t: number) =>
+  ({ playback: { frames } }: PlaygroundRun): number =>
+    frameIndexAt(frames, t)
+
+/** Reruns with another seed. Default: the scenario's seed. */
+export function rerunWithSeed(seed?: string): void {
+  isDockOpen.value = false
+  const { seed: _, ...spec } = runSpec.value
+  void load(seed === undefined ? spec : { ...spec, seed }, positionAt(currentFrame.value.t))
+}
+
+/**
+ * Injects a fault, discards any later steps and reruns the scenario.
+ *
+ * @param t - Default: the time of the current frame.
+ */
+export async function injectFault(step: UntimedStep, t = injectionTime.value): Promise<void> {
+  isDockOpen.value = false
+  const before = currentFrame.value
+  const spec = withStep(step, t)
+  await load(spec, ({ playback: { frames } }) =>
+    isWeekSkip(step)
+      ? frames.findLastIndex((frame) => frame.t <= t + WEEK_US)
+      : frames.findIndex((frame) => frame.t > t),
+  )
+  if (runSpec.value === spec) quiz.value = createQuiz(currentRun.value, before, step)
+}
+
+/** Returns the current spec with one more step, which follows time `t`, and without later steps. */
+export const withStep = (step: UntimedStep, t = injectionTime.value): RunSpec => ({
+  ...runSpec.value,
+  steps: appendStep(runSpec.value.steps, t, step),
+})
+
+/** Loads another scenario, keeping the current step number and the selected machine. */
+export async function switchScenario(scenarioName: string): Promise<void> {
+  const [step, name] = [cursor.value === 0 ? -1 : stepIndex.value, selectedMachine.value]
+  await load(
+    defaultRunSpec(scenarioName),
+    ({ playback: { stops } }) => stops[Math.min(step, stops.length - 1)]?.last ?? 0,
+  )
+  if (currentRun.value.machines.some((machine) => machine.name === name))
+    selectedMachine.value = name
+}
+
+/**
+ * Runs a command on a machine at the current frame and seeks to its response. Returns false if the
+ * command is invalid.
+ */
+export async function runCommand(machine: string, line: string): Promise<boolean> {
+  const t = injectionTime.value
+  const { etcdVersion } = currentRun.value
+  isBusy.value = true
+  const response = await callWorker({ kind: 'command', command: { line, machine, etcdVersion } })
+  isBusy.value = false
+  if (response.kind === 'invalid') issues.value = response.issues
+  if (response.kind !== 'step') return false
+  const spec = withStep(response.step, t)
+  await load(spec, ({ playback: { frames }, lastResponseSeq }) =>
+    frameIndexOf(frames, lastResponseSeq ?? 0),
+  )
+  if (runSpec.value !== spec) return false
+  selectedMachine.value = machine
+  return true
+}
+
+/** Removes all commands and keeps the other steps. */
+export function undoCommands(): void {
+  const steps = runSpec.value.steps.filter((step) => !isCommand(step))
+  void load({ ...runSpec.value, steps }, positionAt(currentFrame.value.t))
+}
+
+/** Removes a step and all later ones. */
+export function undoStep(position: number): void {
+  const { steps } = runSpec.value
+  const step = steps[position]
+  if (step === undefined) return
+  void load({ ...runSpec.value, steps: steps.slice(0, position) }, positionAt(timeOf(step) - 1))
+}

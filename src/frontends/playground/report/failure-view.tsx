@@ -1,0 +1,118 @@
+import type { RunFailure } from '../../../harness/run/failure.ts'
+import { formatCause } from '../../../harness/run/format-failures.ts'
+import { activeTab, currentRun, highlightedFailures, isDockOpen, sandbox } from '../state.ts'
+import { showFailure } from './failures.ts'
+import type { RunResult, ShownFailure } from './result.ts'
+
+const OUTCOME_LABELS: Readonly<Record<RunResult['outcome'], string>> = {
+  passed: '✓ Passed',
+  failed: '✕ Failed',
+  'expected-failure': 'Failed as expected',
+  incomplete: 'Incomplete',
+}
+
+/** Names a failure in a few words. */
+export function formatFailureTitle({ kind, name, location }: RunFailure): string {
+  const where = location === null ? '' : ` on line ${location.line}`
+  switch (kind) {
+    case 'expectation':
+      return `${location === null ? 'An' : 'The'} assertion${where} fails`
+    case 'step':
+      return `${location === null ? 'A' : 'The'} step${where} fails`
+    case 'test':
+      return `The test fails${where}`
+    case 'invariant':
+      return `The invariant ${name} is violated`
+    case 'narration':
+      return `Narration ${name} never happens`
+    case 'system':
+      return name === 'exit' ? 'etcd exits' : 'The cluster does not run'
+    case 'limit':
+      return 'The run reaches a limit'
+  }
+}
+
+/** Shows a failure's message, its expected and received values, and its source line. */
+export function FailureFacts({ failure }: { failure: RunFailure }) {
+  const { expected, received, nearest, location, hint } = failure
+  return (
+    <div class="failure-facts">
+      <p class="failure-message">{formatCause(failure)}</p>
+      {expected !== undefined && (
+        <dl class="values">
+          <dt>Expected</dt>
+          <dd data-testid="expected">{expected}</dd>
+          <dt class="bad">Received</dt>
+          <dd data-testid="received">{received}</dd>
+          {nearest !== undefined && (
+            <>
+              <dt>Nearest</dt>
+              <dd>{nearest}</dd>
+            </>
+          )}
+        </dl>
+      )}
+      {location !== null && <SourceLine location={location} />}
+      {hint !== undefined && <p class="quiet">{hint}</p>}
+    </div>
+  )
+}
+
+/**
+ * Shows a code frame. The failing line is highlighted instead of marked with a caret, so that lines
+ * can wrap.
+ */
+function SourceLine({ location }: { location: NonNullable<RunFailure['location']> }) {
+  const { file, line, column, excerpt } = location
+  const rows = excerpt.split('\n').slice(0, -1)
+  return (
+    <figure class="source">
+      <figcaption>
+        {file}:{line}:{column}
+      </figcaption>
+      {rows.map((row, position) => (
+        <pre key={row} class={position === rows.length - 1 ? 'failing' : ''}>
+          {row}
+        </pre>
+      ))}
+    </figure>
+  )
+}
+
+function openDetails(): void {
+  activeTab.value = 'checks'
+  isDockOpen.value = true
+}
+
+/** Replaces the caption in the frame in which a failure occurs. */
+export function FailureCaption({ failure }: { failure: ShownFailure }) {
+  return (
+    <div aria-live="polite">
+      <p class="caption long" data-testid="caption">
+        <span class="bad">✕</span> {formatFailureTitle(failure)}.
+      </p>
+      <p class="note failure-note">{formatCause(failure).split('\n', 1)}</p>
+      <button type="button" class="link show-details" onClick={openDetails}>
+        Show the details
+      </button>
+    </div>
+  )
+}
+
+/** Shows the verdict in the header. Clicking it returns to the first failure. */
+export function Verdict() {
+  const { isLesson, result } = currentRun.value
+  const [first] = highlightedFailures.value
+  if (isLesson || (sandbox.value !== undefined && first === undefined)) return null
+  return (
+    <button
+      type="button"
+      class={`verdict ${result.outcome}`}
+      data-testid="verdict"
+      title={first === undefined ? 'Show the checks' : 'Go to the first failure'}
+      onClick={() => (first === undefined ? openDetails() : showFailure(first))}
+    >
+      {OUTCOME_LABELS[result.outcome]}
+    </button>
+  )
+}

@@ -1,0 +1,45 @@
+import { computed, signal } from '@preact/signals'
+import type { PlaygroundRun } from '../play.ts'
+import { seek } from '../player/player.ts'
+import {
+  activeTab,
+  currentRun,
+  cursor,
+  frameIndexOfPoint,
+  highlightedFailures,
+  playback,
+  sandbox,
+} from '../state.ts'
+import type { ShownFailure } from './result.ts'
+
+/** The failure that the user selected most recently. It may belong to an earlier run. */
+export const selectedFailure = signal<ShownFailure | null>(null)
+
+/** The failure that occurs in the current frame, if any. */
+export const currentFailure = computed(() => {
+  const here = highlightedFailures.value.filter(
+    (failure) => frameIndexOfPoint(playback.value.frames, failure) === cursor.value,
+  )
+  return here.find((failure) => failure === selectedFailure.value) ?? here[0]
+})
+
+/** Seeks to a failure and shows its details. */
+export function showFailure(failure: ShownFailure): void {
+  seek(frameIndexOfPoint(playback.value.frames, failure))
+  selectedFailure.value = failure
+  activeTab.value = 'checks'
+}
+
+/**
+ * Sets the initial view of a newly opened run: the controls of a sandbox, or else the first
+ * failure.
+ */
+export function showInitialView(): void {
+  const [first] = highlightedFailures.value
+  if (sandbox.value !== undefined) {
+    seek(lastFrameOf(currentRun.value))
+    activeTab.value = 'sandbox'
+  } else if (first !== undefined) showFailure(first)
+}
+
+export const lastFrameOf = (run: PlaygroundRun): number => run.playback.frames.length - 1

@@ -1,0 +1,75 @@
+import type { RunPoint } from '../../../analysis/render/playback/frames.ts'
+import type { RunFailure } from '../../../harness/run/failure.ts'
+import { formatReproCommand, type Run } from '../../../harness/run/run.ts'
+import type { Execution } from '../execute.ts'
+import type { RunSpec } from '../run-spec.ts'
+import { sandboxOf } from '../sandbox.ts'
+import { listStepResults, type StepResult } from './step-results.ts'
+
+/** The verdict on a run. */
+export interface RunResult {
+  /** `incomplete`: the run hit the page's event limit without having failed. */
+  readonly outcome: Run['verdict']['kind'] | 'incomplete'
+  /** Full sentences about the run as a whole, including its warnings. */
+  readonly remarks: readonly string[]
+  /** The failures, in time order. */
+  readonly failures: readonly ShownFailure[]
+  /** The steps, the assertions and the failures, in time order. */
+  readonly steps: readonly StepResult[]
+  /**
+   * The command that reproduces the run, or null if the run would first have to be saved to a file.
+   */
+  readonly reproCommand: string | null
+}
+
+/** A failure. It is shown at the event that violates an invariant, or else at its time. */
+export interface ShownFailure extends RunFailure, RunPoint {}
+
+export function createRunResult(execution: Execution, spec: RunSpec): RunResult {
+  const { run, isTruncated } = execution
+  // A run that hit the event limit reports its pending assertions and steps as failed. Ignore those
+  // failures.
+  const decided = run.failures.filter(({ at }) => !isTruncated || at < run.end.at)
+  const isIncomplete = isTruncated && decided.length === 0
+  const { outcome, remarks } = isIncomplete ? INCOMPLETE : summarizeVerdict(run)
+  const failures = decided
+    .map((failure) => ({ ...failure, seq: findViolatingEvent(run, failure) }))
+    .sort((a, b) => a.at - b.at)
+  return {
+    outcome,
+    remarks: [
+      ...remarks,
+      ...(decided.length === 0 || execution.simulation === null
+        ? run.warnings
+        : execution.simulation.warnings),
+    ],
+    failures,
+    steps: listStepResults(run, failures),
+    reproCommand: findReproCommand(execution, spec),
+  }
+}
+
+const summarizeVerdict = ({ verdict, failures }: Run) => ({
+  outcome: verdict.kind,
+  remarks: verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length),
+})
+
+const INCOMPLETE = {
+  outcome: 'incomplete',
+  remarks: ['The run has too many events for the playground. Check the rest with etcdsim run.'],
+} as const
+
+const findViolatingEvent = ({ violations }: Run, { kind, name }: RunFailure): number | null =>
+  violations.find(({ invariant }) => kind === 'invariant' && invariant === name)?.seq ?? null
+
+function findReproCommand({ run, saved }: Execution, spec: RunSpec): string | null {
+  const { steps, edits, file, trace, bugs = [] } = spec
+  if (saved !== null)
+    return run.failures.some(({ kind }) => kind === 'test') ? null : saved.reproCommand
+  const isOnlyInPage =
+    steps.length > 0 ||
+    trace !== undefined ||
+    (file === undefined && Object.keys(edits).length > 0) ||
+    sandboxOf(spec) !== undefined
+  return isOnlyInPage ? null : formatReproCommand(run.scenario, run.seed, bugs)
+}

@@ -1,0 +1,120 @@
+import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
+import type { Participant } from '../../../../analysis/render/playback/scene.ts'
+import type { ObservedMember } from '../../../../world/raft-history.ts'
+import { currentFrame } from '../../state.ts'
+import { formatMachineNote, MachineButton, participantWithPreview } from '../stage-parts.tsx'
+import { type RaftLayout, truncate } from './layout.ts'
+import { members } from './state.ts'
+
+interface MemberProps {
+  readonly layout: RaftLayout
+  readonly name: string
+  readonly ip: string
+}
+
+/** Draws a machine and its election timer, with its role, term and votes beside it. */
+export function Member({ layout, name, ip }: MemberProps) {
+  const actor = participantWithPreview(name)
+  if (actor === undefined) return null
+  const { box, nodeX, statusX, logX, isPhone, isCompact, cell, width, margin } = layout
+  const member = actor.term === null ? undefined : members.value.get(name)
+  const shown = refineRole(name, actor, member)
+  const note = formatMachineNote(name, ip, actor)
+  const x = statusX - nodeX
+  const room = isPhone ? width - margin - statusX : logX - statusX - 6
+  const term = actor.term === null ? '' : `term ${actor.term}`
+  const y = isPhone ? -cell.height / 2 - (isCompact ? 5 : 8) : member === undefined ? -3 : -12
+  return (
+    <MachineButton name={name} actor={shown} note={note} centre={{ x: nodeX, y: 0 }}>
+      <rect x="-24" y="-24" width="48" height="48" fill="transparent" />
+      {member?.timer && <ElectionTimer box={box} timer={member.timer} />}
+      <rect
+        class="box"
+        x={-box / 2}
+        y={-box / 2}
+        width={box}
+        height={box}
+        rx={isCompact ? 10 : 12}
+      />
+      <text class="name little" y="5">
+        {truncate(name, box, 8)}
+      </text>
+      <text
+        class="start"
+        x={x}
+        y={isPhone && member === undefined && !members.value.has(name) ? 4 : y}
+      >
+        <tspan class="role">{truncate(shown.status, room, 7.4)}</tspan>
+        {isPhone && member !== undefined && (
+          <tspan class="quiet" dx="6">
+            {[term, formatVotes(name, member)].filter(Boolean).join(' · ')}
+          </tspan>
+        )}
+      </text>
+      {!isPhone &&
+        (member === undefined ? [note] : describeElection(name, term, member)).map((line, at) => (
+          <text key={line} class="start quiet tiny" x={x} y={y + 18 + at * 16}>
+            {truncate(line, room, 5.6)}
+          </text>
+        ))}
+      {!isPhone && member !== undefined && member.votes > 0 && (
+        <VoteTally x={x + 52} y={y + 14} member={member} />
+      )}
+    </MachineButton>
+  )
+}
+
+/**
+ * Shows a follower as a learner if its member list says so. The trace alone does not distinguish
+ * the two.
+ */
+function refineRole(name: string, actor: Participant, member?: ObservedMember): Participant {
+  if (actor.state !== 'follower') return actor
+  return member?.learners.includes(name) ? { ...actor, status: 'learner' } : actor
+}
+
+function describeElection(name: string, term: string, member: ObservedMember): readonly string[] {
+  const { timer, votes } = member
+  if (votes > 0) return [term, formatVotes(name, member)]
+  const remainingMs = timer && Math.max(0, Math.floor((timer.to - currentFrame.value.t) / 1000))
+  const vote = formatVotes(name, member)
+  return remainingMs === null
+    ? [term, vote]
+    : [[term, vote].filter(Boolean).join(' · '), `timeout in ${remainingMs} ms`]
+}
+
+function formatVotes(name: string, member: ObservedMember): string {
+  const { role, term, votes, votedFor } = member
+  if (votes > 0) return `${votes} of ${quorumOf(member)} votes`
+  if (role !== 'leader') return votedFor === '' ? '' : `voted ${votedFor}`
+  const voters = [...members.value.values()].filter(
+    (other) => other.term === term && other.votedFor === name,
+  )
+  return voters.length < quorumOf(member) ? '' : `won ${voters.length} votes`
+}
+
+/** One dot for each vote that a candidate needs, filled if it has been granted. */
+function VoteTally({ x, y, member }: { x: number; y: number; member: ObservedMember }) {
+  return (
+    <g>
+      {Array.from({ length: quorumOf(member) }, (_, vote) => x + 12 + vote * 12).map((cx, vote) => (
+        <circle key={cx} class={vote < member.votes ? 'vote won' : 'vote'} cx={cx} cy={y} r="4" />
+      ))}
+    </g>
+  )
+}
+
+/** A ring around the machine, which shrinks until the election timeout. */
+function ElectionTimer({ box, timer }: { box: number; timer: { from: number; to: number } }) {
+  const left = Math.max(0, (timer.to - currentFrame.value.t) / (timer.to - timer.from))
+  const [half, r] = [box / 2 + 7, 18]
+  const side = 2 * (half - r)
+  const corner = (dx: number, dy: number): string => `a${r} ${r} 0 0 1 ${dx * r} ${dy * r}`
+  const ring = `M0 ${-half}H${half - r}${corner(1, 1)}v${side}${corner(-1, 1)}h${-side}${corner(-1, -1)}v${-side}${corner(1, -1)}Z`
+  return (
+    <g>
+      <path class="timer-track" d={ring} />
+      <path class="timer" d={ring} pathLength="1" stroke-dasharray={`${left.toFixed(3)} 1`} />
+    </g>
+  )
+}

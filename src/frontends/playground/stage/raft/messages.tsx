@@ -1,0 +1,166 @@
+import { isPeriodic } from '../../../../analysis/render/playback/raft-state.ts'
+import type { ObservedMessage } from '../../../../world/raft-history.ts'
+import { cursor, isPlaying, playback } from '../../state.ts'
+import { arrowheadPath, type Point, roundedPath } from '../layout.ts'
+import { describeMessage, inspect } from './inspector.tsx'
+import { type RaftLayout, routeBetweenRows, truncate } from './layout.ts'
+import { messagesInFlight } from './state.ts'
+
+/** A message to draw. */
+interface Arrow {
+  readonly ends: readonly [fromY: number, toY: number]
+  readonly isResponse: boolean
+  readonly isLost: boolean
+  /** Alternative labels, longest first. */
+  readonly labels: readonly string[]
+  /**
+   * The Raft message. Undefined for a message from a client or a joining member, which cannot be
+   * inspected.
+   */
+  readonly raft?: ObservedMessage
+}
+
+/**
+ * Draws the messages in flight. A row has room for the labels of one request and one response, so
+ * additional messages are only counted. The inspector lists them all.
+ */
+export function Messages({ layout }: { layout: RaftLayout }) {
+  const raft = messagesInFlight.value
+    .toSorted((a, b) => Number(isPeriodic(a)) - Number(isPeriodic(b)))
+    .map((message): Arrow => {
+      const { from, to, response, fate } = message
+      return {
+        ends: [layout.rows.get(from) ?? 0, layout.rows.get(to) ?? 0],
+        isResponse: response !== null,
+        isLost: fate !== 'delivered',
+        labels: labelMessage(message),
+        raft: message,
+      }
+    })
+  const slots = new Map<number, readonly Arrow[]>()
+  for (const arrow of [...raft, ...findOtherMessage(layout)]) {
+    const { y } = routeBetweenRows(layout, arrow.ends, arrow.isResponse).label
+    slots.set(y, [...(slots.get(y) ?? []), arrow])
+  }
+  const shown = [...slots.values()].flatMap(([arrow, ...more]) => {
+    if (arrow === undefined) return []
+    const route = routeBetweenRows(layout, arrow.ends, arrow.isResponse)
+    return [{ arrow, more: more.length, ...route, key: `${route.label.y} ${arrow.raft?.sentAt}` }]
+  })
+  return (
+    <g class={isPlaying.value ? 'plays' : ''}>
+      {shown.map(({ key, arrow, points }) => (
+        <Line key={key} points={points} isLost={arrow.isLost} />
+      ))}
+      {shown.map(({ key, arrow, more, label }) => (
+        <Pill key={`label ${key}`} layout={layout} arrow={arrow} more={more} centre={label} />
+      ))}
+    </g>
+  )
+}
+
+/**
+ * Returns an arrow for the frame's non-Raft message, such as a join request, if the message is new
+ * in this frame.
+ */
+function findOtherMessage({ rows, clientY }: RaftLayout): readonly Arrow[] {
+  const { frames } = playback.value
+  const message = frames[cursor.value]?.message
+  if (!message || message.isInferred || message.seq <= (frames[cursor.value - 1]?.seq ?? 0))
+    return []
+  const { from, to, label, request, isLost } = message
+  const [fromY, toY] = [from, to].map(
+    (host) => rows.get(host) ?? (/^(client|operator)$/.test(host) ? clientY : null),
+  )
+  if (typeof fromY !== 'number' || typeof toY !== 'number') return []
+  return [{ ends: [fromY, toY], isResponse: request !== null, isLost, labels: label }]
+}
+
+function labelMessage(message: ObservedMessage): readonly string[] {
+  const { type, name, response, acknowledged, entries } = message
+  if (type === 'other') return [name.replace(/^Msg/, '')]
+  if (response === 'rejected') return [`${type} rejected`, 'no']
+  if (response !== null) {
+    if (acknowledged !== null) return [`ack ${acknowledged}`, 'ack']
+    return type === 'vote' || type === 'pre-vote'
+      ? [`${type} granted`, 'yes']
+      : [`${type} ack`, 'ack']
+  }
+  if (type === 'vote' || type === 'pre-vote') return [`request ${type}`, 'vote?']
+  if (type === 'heartbeat') return [type, 'beat']
+  if (type !== 'append') return [type, type.slice(0, 4)]
+  const [first, last] = [entries[0]?.index, entries.at(-1)?.index]
+  if (first === undefined) return [`commit ${message.fields.commit}`, 'commit']
+  const range = first === last ? `${first}` : `${first}–${last}`
+  return [`append ${range}`, `+${range}`, 'app']
+}
+
+function Line({ points, isLost }: { points: readonly Point[]; isLost: boolean }) {
+  const { x = 0, y = 0 } = points.at(-1) ?? {}
+  return isLost ? (
+    <g>
+      <path class="path undelivered" d={roundedPath(points, 12, 14)} />
+      <path class="lost" d={`M${x - 10} ${y - 5}l10 10m0 -10l-10 10`} />
+    </g>
+  ) : (
+    <g>
+      <path class="path now" d={roundedPath(points, 12, 10)} pathLength="1" />
+      <path class="tip now" d={arrowheadPath(points)} />
+    </g>
+  )
+}
+
+interface PillProps {
+  readonly layout: RaftLayout
+  readonly arrow: Arrow
+  /** The number of further messages at this position, which share this label. */
+  readonly more: number
+  readonly centre: Point
+}
+
+function Pill({ layout: { isPhone, nodeX }, arrow: { labels, raft }, more, centre }: PillProps) {
+  const room = isPhone ? 42 : nodeX - 106
+  const fitting = labels.find((label) => label.length * 6.4 <= room) ?? labels.at(-1) ?? ''
+  const text = truncate(fitting, room, 6.4)
+  const width = Math.max(36, text.length * 6.4 + (isPhone ? 6 : 20))
+  const look = raft !== undefined && isPeriodic(raft) ? 'raft-message periodic' : 'raft-message'
+  const content = (
+    <>
+      {isPhone && <rect x="-22" y="-22" width="44" height="44" fill="transparent" />}
+      {more > 0 && (
+        <rect class="pill" x={3 - width / 2} y="-15" width={width} height="24" rx="12" />
+      )}
+      <rect class="pill box" x={-width / 2} y="-12" width={width} height="24" rx="12" />
+      <text class="on-now tiny" y="4">
+        {text}
+      </text>
+    </>
+  )
+  const transform = `translate(${centre.x} ${centre.y})`
+  if (raft === undefined) {
+    return (
+      <g class={look} transform={transform} data-testid="message">
+        {content}
+      </g>
+    )
+  }
+  return (
+    <g
+      class={look}
+      transform={transform}
+      role="button"
+      tabindex={0}
+      aria-haspopup="dialog"
+      aria-label={`${text}: inspect ${describeMessage(raft)}${more > 0 ? ` and ${more} more` : ''}`}
+      onClick={() => inspect(raft)}
+      onKeyDown={(event) => {
+        if (event.key !== 'Enter' && event.key !== ' ') return
+        // Prevent the same key press from also activating the dialog's first button.
+        event.preventDefault()
+        inspect(raft)
+      }}
+    >
+      {content}
+    </g>
+  )
+}

@@ -1,0 +1,62 @@
+import { computed, signal } from '@preact/signals'
+import type { Frame } from '../../../../analysis/render/playback/frames.ts'
+import { isInFlight, memberAt } from '../../../../analysis/render/playback/raft-state.ts'
+import type { StageView } from '../../../../analysis/render/playback/steps.ts'
+import type { ObservedMember, ObservedMessage } from '../../../../world/raft-history.ts'
+import { currentFrame, playback, stepIndex } from '../../state.ts'
+import { viewpoint } from '../machine-view.ts'
+
+/** The view that the user chose for all steps, or null to show each step in its default view. */
+export const chosenView = signal<StageView | null>(null)
+/** The message that the inspector shows. */
+export const inspectedMessage = signal<ObservedMessage | null>(null)
+
+const currentStep = computed(() => playback.value.stops[stepIndex.value])
+
+/**
+ * Whether the Raft view is available. It shows all members at once, so it is disabled in a single
+ * machine's viewpoint.
+ */
+export const hasRaftView = computed(() => playback.value.raft !== null && viewpoint.value === null)
+
+export const stageView = computed(() =>
+  hasRaftView.value ? (chosenView.value ?? currentStep.value?.view ?? 'cluster') : 'cluster',
+)
+
+/**
+ * Switches the stage to a view. Choosing the current step's default view clears the choice, so that
+ * each step uses its default again.
+ */
+export function chooseView(view: StageView): void {
+  if (hasRaftView.value) chosenView.value = view === currentStep.value?.view ? null : view
+}
+
+/**
+ * The frame before the current step. The Raft view compares the current frame with this one to
+ * highlight changes.
+ */
+export const frameBeforeStep = computed(() => {
+  const step = currentStep.value
+  return step === undefined || step.isCollapsed ? undefined : playback.value.frames[step.first - 1]
+})
+
+function membersIn(frame: Frame | undefined): ReadonlyMap<string, ObservedMember> {
+  const { raft } = playback.value
+  if (raft === null || frame === undefined) return new Map()
+  return new Map(
+    Object.keys(raft.members).flatMap((name) => {
+      const member = memberAt(raft, name, frame)
+      return member === undefined ? [] : [[name, member]]
+    }),
+  )
+}
+
+/** The members in the current frame and before the current step, by machine. */
+export const members = computed(() => membersIn(currentFrame.value))
+export const membersBeforeStep = computed(() => membersIn(frameBeforeStep.value))
+
+/** The Raft messages in flight, newest first. */
+export const messagesInFlight = computed(() => {
+  const { t } = currentFrame.value
+  return playback.value.raft?.messages.filter((message) => isInFlight(message, t)).reverse() ?? []
+})

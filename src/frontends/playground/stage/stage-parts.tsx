@@ -1,0 +1,130 @@
+// Components and helpers that the stage's cluster view and Raft view share.
+
+import type { ComponentChildren } from 'preact'
+import type { Frame } from '../../../analysis/render/playback/frames.ts'
+import { findPartitionBetween } from '../../../analysis/render/playback/partitions.ts'
+import type { Participant } from '../../../analysis/render/playback/scene.ts'
+import {
+  activeTab,
+  currentFrame,
+  faultPreview,
+  focusedMachine,
+  playback,
+  selectedMachine,
+} from '../state.ts'
+import type { Point } from './layout.ts'
+import { viewpoint, visibleFrame } from './machine-view.ts'
+
+interface MachineButtonProps {
+  readonly name: string
+  readonly actor: Participant
+  readonly note: string
+  readonly centre: Point
+  /** True if the diagram has so many machines that they share one tab stop. Default: false. */
+  readonly isCrowded?: boolean
+  readonly children: ComponentChildren
+}
+
+/** Wraps the drawing of a machine in a button that shows its journal. */
+export function MachineButton({
+  name,
+  actor,
+  note,
+  centre,
+  isCrowded,
+  children,
+}: MachineButtonProps) {
+  const choose = (): void => {
+    selectedMachine.value = name
+    activeTab.value = 'journal'
+  }
+  return (
+    <g
+      class={`machine ${actor.state}`}
+      transform={`translate(${centre.x} ${centre.y})`}
+      data-testid={name}
+      role="button"
+      tabindex={!isCrowded || focusedMachine.value === name ? 0 : -1}
+      aria-label={`${name}, ${actor.status}, ${note}`}
+      aria-pressed={focusedMachine.value === name}
+      onClick={choose}
+      onKeyDown={(event) => {
+        if (event.key === 'Enter') choose()
+        else if (isCrowded) moveFocusBetweenMachines(event)
+      }}
+    >
+      {children}
+    </g>
+  )
+}
+
+/** Moves focus between machines with the arrow keys. */
+function moveFocusBetweenMachines(event: KeyboardEvent): void {
+  const { key, currentTarget } = event
+  const isArrow = key === 'ArrowRight' || key === 'ArrowLeft'
+  if (!isArrow || !(currentTarget instanceof Element)) return
+  event.stopPropagation()
+  const { nextElementSibling, previousElementSibling } = currentTarget
+  const next = key === 'ArrowRight' ? nextElementSibling : previousElementSibling
+  if (next instanceof SVGElement) next.focus()
+}
+
+export const describeFrame = ({ actors }: Frame): string =>
+  Object.entries(actors)
+    .map(([name, { status }]) => `${name}: ${status}`)
+    .join(', ')
+
+/** Returns the isolated groups, including the effect of the fault being previewed. */
+export function isolatedGroupsWithPreview({ isolatedGroups }: Frame): Frame['isolatedGroups'] {
+  const { heal, isolate } = faultPreview.value ?? {}
+  if (heal === true) return []
+  return typeof isolate === 'string' ? [...isolatedGroups, [isolate]] : isolatedGroups
+}
+
+/** A blocked link between two machines. One-way blocks are drawn with an arrow. */
+export interface BlockedLink {
+  readonly from: string
+  readonly to: string
+  readonly isOneWay: boolean
+}
+
+/** Finds blocked links within a group. Links between isolated groups are implied and not drawn. */
+export function findBlockedLinks({ partitions, isolatedGroups }: Frame, names: readonly string[]) {
+  const links: BlockedLink[] = []
+  if (partitions.length === 0) return links
+  const groupIndexOf = (name: string): number =>
+    isolatedGroups.findIndex((group) => group.includes(name))
+  for (const from of names) {
+    for (const to of names) {
+      if (groupIndexOf(from) !== groupIndexOf(to) || !findPartitionBetween(partitions, from, to))
+        continue
+      const isOneWay = !findPartitionBetween(partitions, to, from)
+      if (isOneWay || from < to) links.push({ from, to, isOneWay })
+    }
+  }
+  return links
+}
+
+/** Returns a machine's state, including the effect of the fault being previewed. */
+export function participantWithPreview(name: string): Participant | undefined {
+  const actor = visibleFrame.value.actors[name]
+  if (faultPreview.value?.crash !== name) return actor
+  return { state: 'off', status: 'no power', term: null }
+}
+
+export function formatMachineNote(name: string, ip: string, { status, term }: Participant): string {
+  const { t } = currentFrame.value
+  const boot = playback.value.boots[name]?.find((at) => at >= t)
+  if (status === 'off' && boot !== undefined) return `boots at ${formatRoundedTime(boot)}`
+  // A single machine cannot know whether other terms exist, so its view always shows terms.
+  const hasTerms = playback.value.hasTerms || viewpoint.value !== null
+  return hasTerms && term !== null ? `term ${term}` : ip
+}
+
+function formatRoundedTime(t: number): string {
+  const seconds = Math.round(t / 1e6)
+  if (seconds < 600) return `${seconds} s`
+  return seconds < 86_400
+    ? `${Math.round(seconds / 60)} min`
+    : `day ${Math.floor(seconds / 86_400)}`
+}

@@ -1,0 +1,227 @@
+import { computed } from '@preact/signals'
+import type { PlaybackViolation } from '../../../analysis/render/playback/violations.ts'
+import { RegistryCard } from '../dock/registry-card.tsx'
+import { type Size, useSize } from '../size.ts'
+import { currentRun, formatQuorum, loadingScenario, playback, violations } from '../state.ts'
+import {
+  arrowheadPath,
+  layoutStage,
+  MIN_CELL_FOR_NOTE,
+  PHONE_WIDTH,
+  roundedPath,
+  routeMessage,
+  type StageLayout,
+} from './layout.ts'
+import { viewpoint, visibleFrame } from './machine-view.ts'
+import { Message } from './message.tsx'
+import { RaftStage } from './raft/raft-stage.tsx'
+import { stageView } from './raft/state.ts'
+import {
+  type BlockedLink,
+  describeFrame,
+  findBlockedLinks,
+  formatMachineNote,
+  isolatedGroupsWithPreview,
+  MachineButton,
+  participantWithPreview,
+} from './stage-parts.tsx'
+
+/** Draws the current frame in the cluster view or the Raft view. */
+export function Stage() {
+  const [element, size] = useSize<HTMLDivElement>()
+  const View = stageView.value === 'raft' ? RaftStage : ClusterStage
+  return (
+    <div class="stage" ref={element}>
+      {size.value !== null && loadingScenario.value === null && <View {...size.value} />}
+    </div>
+  )
+}
+
+/** Number of distinct registry entries over the whole run. */
+const rows = computed(
+  () => new Set(playback.value.frames.flatMap(({ registry }) => Object.keys(registry))).size,
+)
+
+/** Draws the discovery registry, the machines, partitions and the current message. */
+function ClusterStage({ width, height }: Size) {
+  const { machines, service } = currentRun.value
+  const names = machines.map(({ name }) => name)
+  const layout = layoutStage({ width, height, machines: names, rows: rows.value || null })
+  const shown = visibleFrame.value
+  // A single machine cannot observe an invariant violation.
+  const violation = viewpoint.value === null ? violations.value.at(-1) : undefined
+  return (
+    <svg width={width} height={height} role="group" aria-label={describeFrame(shown)}>
+      <defs>
+        <pattern
+          id="hatch"
+          width="8"
+          height="8"
+          patternUnits="userSpaceOnUse"
+          patternTransform="rotate(45)"
+        >
+          <path class="hatch" d="M0 0V8" />
+        </pattern>
+      </defs>
+      {layout.card !== null && (
+        <RegistryCard
+          card={layout.card}
+          registry={shown.registry}
+          t={shown.t}
+          service={service ?? ''}
+        />
+      )}
+      {isolatedGroupsWithPreview(shown).map((group) => (
+        <PartitionOutline key={group.join()} layout={layout} group={group} />
+      ))}
+      {findBlockedLinks(shown, names).map((link) => (
+        <BlockedLinkLine key={`${link.from} ${link.to}`} layout={layout} link={link} />
+      ))}
+      {violation !== undefined && <ViolationBracket layout={layout} violation={violation} />}
+      {machines.map(({ name, ip }) => (
+        <Machine key={name} layout={layout} name={name} ip={ip} violation={violation} />
+      ))}
+      {shown.message !== null && (
+        <Message key={shown.seq} layout={layout} message={shown.message} />
+      )}
+    </svg>
+  )
+}
+
+function BlockedLinkLine({ layout, link }: { layout: StageLayout; link: BlockedLink }) {
+  const route = routeMessage(layout, link, false)
+  if (route === undefined) return null
+  const { x, y } = route.label
+  return (
+    <g>
+      <path class="blocked-link" d={roundedPath(route.points, 20)} />
+      {link.isOneWay && <path class="tip" d={arrowheadPath(route.points)} />}
+      <path class="lost" d={`M${x - 5} ${y - 5}l10 10m0 -10l-10 10`} />
+    </g>
+  )
+}
+
+function PartitionOutline({ layout, group }: { layout: StageLayout; group: readonly string[] }) {
+  const centres = group.flatMap((name) => layout.at.get(name) ?? [])
+  const { box, hasLabels, foot, card } = layout
+  const around = hasLabels ? Math.min(40, (layout.cell - box) / 2 - 2) : 8
+  const isOneLine = hasLabels && centres.length > 0
+  const xs = centres.map(({ x }) => x)
+  const [left, right] = [Math.min(...xs) - box / 2 - around, Math.max(...xs) + box / 2 + around]
+  const y = centres[0]?.y ?? 0
+  const boxes = isOneLine
+    ? [{ x: left, y: y - box / 2 - 24, width: right - left, height: box / 2 + foot + 36 }]
+    : centres.map((at) => {
+        const side = box + around * 2
+        return { x: at.x - side / 2, y: at.y - side / 2, width: side, height: side }
+      })
+  const votes = formatQuorum(group)
+  return (
+    <g>
+      {boxes.map((rect) => (
+        <rect key={`${rect.x} ${rect.y}`} class="partition" rx={isOneLine ? 24 : 16} {...rect} />
+      ))}
+      {isOneLine && card === null && (
+        <text class="quiet small" x={(left + right) / 2} y={y + foot + 38}>
+          {votes === '' ? 'partitioned' : `partitioned: ${votes}`}
+        </text>
+      )}
+    </g>
+  )
+}
+
+function ViolationBracket({
+  layout,
+  violation,
+}: {
+  layout: StageLayout
+  violation: PlaybackViolation
+}) {
+  const centres = violation.machines.flatMap((name) => layout.at.get(name) ?? [])
+  const xs = centres.map(({ x }) => x)
+  const [left, right] = [Math.min(...xs), Math.max(...xs)]
+  const [first] = centres
+  if (first === undefined) return null
+  const y = Math.min(...centres.map((centre) => centre.y)) - layout.box / 2 - 10
+  const high = layout.card === null ? 62 : 24
+  const r = Math.min(12, (right - left) / 2)
+  const charWidth = layout.width < 700 ? 9 : 12
+  const reach = (violation.short.length * charWidth) / 2 + 8
+  const middle = Math.max(reach, Math.min(layout.width - reach, (left + right) / 2))
+  const path = `M${left} ${y}V${y - high + r}a${r} ${r} 0 0 1 ${r} ${-r}H${right - r}a${r} ${r} 0 0 1 ${r} ${r}V${y}`
+  return (
+    <g class="violation">
+      {right > left && <path class="bracket" d={path} pathLength="1" />}
+      <text class="fault big aside" x={middle} y={y - high - 16}>
+        {violation.short}
+      </text>
+    </g>
+  )
+}
+
+/** Minimum touch target size, in pixels. */
+const MIN_TOUCH_SIZE = 44
+
+interface MachineProps {
+  readonly layout: StageLayout
+  readonly name: string
+  readonly ip: string
+  readonly violation: PlaybackViolation | undefined
+}
+
+function Machine({ layout, name, ip, violation }: MachineProps) {
+  const actor = participantWithPreview(name)
+  const centre = layout.at.get(name)
+  if (actor === undefined || centre === undefined) return null
+  const { box, hasLabels } = layout
+  const half = box / 2
+  const isViolating =
+    playback.value.hasTerms &&
+    actor.state === 'leader' &&
+    violation?.machines.includes(name) === true
+  const note = formatMachineNote(name, ip, actor)
+  return (
+    <MachineButton name={name} actor={actor} note={note} centre={centre} isCrowded={!hasLabels}>
+      <MachineBox layout={layout} name={name} />
+      {hasLabels && (
+        <text class={layout.cell < MIN_CELL_FOR_NOTE ? 'role tiny' : 'role'} y={half + 28}>
+          {truncateWords(actor.status, layout.cell, layout.cell < MIN_CELL_FOR_NOTE ? 6.8 : 8)}
+        </text>
+      )}
+      {hasLabels && layout.cell >= MIN_CELL_FOR_NOTE && (
+        <text class={`${isViolating ? 'fault' : 'quiet'} small`} y={half + 50}>
+          {note}
+        </text>
+      )}
+    </MachineButton>
+  )
+}
+
+function MachineBox({ layout: { box, cell, width }, name }: Pick<MachineProps, 'layout' | 'name'>) {
+  const [half, reach] = [box / 2, MIN_TOUCH_SIZE / 2]
+  const size = box > 60 ? '' : box > 40 ? ' little' : ' little tiny'
+  return (
+    <>
+      {box < MIN_TOUCH_SIZE && cell >= MIN_TOUCH_SIZE && width < PHONE_WIDTH && (
+        <rect
+          x={-reach}
+          y={-reach}
+          width={MIN_TOUCH_SIZE}
+          height={MIN_TOUCH_SIZE}
+          fill="transparent"
+        />
+      )}
+      <rect class="box" x={-half} y={-half} width={box} height={box} rx={box > 60 ? 20 : box / 4} />
+      <text class={`name${size}`} y={box > 60 ? 9 : 5}>
+        {name}
+      </text>
+    </>
+  )
+}
+
+/** Drops trailing words until the text fits in `room` pixels. */
+function truncateWords(text: string, room: number, charWidth: number): string {
+  const words = text.split(' ')
+  while (words.length > 1 && words.join(' ').length * charWidth > room) words.pop()
+  return words.join(' ')
+}

@@ -1,0 +1,96 @@
+// The web worker that runs the simulator, so that long runs never block the UI thread.
+
+import type { DiagnosisText } from '../../analysis/render/format-diagnosis.ts'
+import type { Issue } from '../../base/errors.ts'
+import type { ShellCommand } from '../../harness/scenario/shell-command.ts'
+import type { UntimedStep } from './added-step.ts'
+import { execute } from './execute.ts'
+import { lintFile, type PlayResult, parseCommand, play } from './play.ts'
+import { findRunDifference, type RunDifference } from './report/difference.ts'
+import type { RunSpec, ScenarioLibrary } from './run-spec.ts'
+import { type ExportedRun, type ExportFormat, exportRun } from './save.ts'
+import { type ContactIntervals, computeContactIntervals } from './stage/contact-intervals.ts'
+
+export type WorkerRequest =
+  | { readonly id: number; readonly kind: 'play'; readonly runSpec: RunSpec }
+  | {
+      readonly id: number
+      readonly kind: 'save'
+      readonly runSpec: RunSpec
+      readonly as: ExportFormat
+    }
+  | { readonly id: number; readonly kind: 'contacts' | 'diagnose'; readonly runSpec: RunSpec }
+  | {
+      readonly id: number
+      readonly kind: 'compare'
+      readonly runSpec: RunSpec
+      readonly baselineSpec: RunSpec
+    }
+  | { readonly id: number; readonly kind: 'lint'; readonly file: string; readonly text: string }
+  | { readonly id: number; readonly kind: 'command'; readonly command: ShellCommand }
+
+export type WorkerResponse = { readonly id: number } & WorkerResult
+
+type WorkerResult =
+  | PlayResult
+  | { readonly kind: 'step'; readonly step: UntimedStep }
+  | { readonly kind: 'issues'; readonly issues: readonly Issue[] }
+  | { readonly kind: 'contacts'; readonly contacts: ContactIntervals }
+  | { readonly kind: 'difference'; readonly difference: RunDifference | null }
+  | { readonly kind: 'export'; readonly exported: ExportedRun }
+  | { readonly kind: 'diagnoses'; readonly diagnoses: readonly DiagnosisText[] }
+
+/** Defined by the build. */
+declare const LIBRARY: ScenarioLibrary
+
+function handleRequest(request: WorkerRequest): WorkerResult {
+  switch (request.kind) {
+    case 'play':
+      return play(request.runSpec, LIBRARY)
+    case 'save':
+      return { kind: 'export', exported: exportRun(request.runSpec, LIBRARY, request.as) }
+    case 'contacts': {
+      const { simulation } = execute(request.runSpec, LIBRARY)
+      return {
+        kind: 'contacts',
+        contacts: simulation === null ? {} : computeContactIntervals(simulation),
+      }
+    }
+    case 'diagnose':
+      return { kind: 'diagnoses', diagnoses: execute(request.runSpec, LIBRARY).run.explain() }
+    case 'compare': {
+      const [current, baseline] = [
+        execute(request.runSpec, LIBRARY).run,
+        execute(request.baselineSpec, LIBRARY).run,
+      ]
+      return { kind: 'difference', difference: findRunDifference(current, baseline) }
+    }
+    case 'command':
+      return parseCommand(request.command)
+    case 'lint':
+      return { kind: 'issues', issues: lintFile(request.file, request.text, LIBRARY) }
+  }
+}
+
+/**
+ * Handles a request and converts any exception to an error result. A damaged trace can throw long
+ * after it was parsed, and the page must always get a response.
+ */
+function tryRequest(request: WorkerRequest): WorkerResult {
+  try {
+    return handleRequest(request)
+  } catch (thrown) {
+    console.error(thrown)
+    const message = `The run cannot be shown: ${thrown instanceof Error ? thrown.message : thrown}.`
+    const hint = 'Regenerate the file. If it is intact, this is a bug in etcdsim.'
+    return {
+      kind: 'invalid',
+      issues: [{ severity: 'error', code: 'FILE_UNREADABLE', message, hint }],
+    }
+  }
+}
+
+addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
+  const response: WorkerResponse = { id: data.id, ...tryRequest(data) }
+  postMessage(response)
+})

@@ -1,0 +1,35 @@
+import type { ScenarioArgument } from '../../harness/scenario/build.ts'
+import { loadScenarioArgument } from '../files/load-scenario.ts'
+import type { ServedCluster, ServeOptions } from './served-cluster.ts'
+
+/**
+ * Serves a simulated cluster on real ports, in this process. By default it takes free ports on
+ * 127.0.0.1, so any number of clusters can run at once.
+ *
+ * The cluster shares the event loop with the caller: a synchronous call to a client, such as
+ * `execFileSync`, blocks it.
+ *
+ * @param cluster A scenario, or a number N for `{ cluster: N }`, as for `simulate`. `close` checks
+ *   its steps and expectations. Default: 3.
+ * @throws {SimError} A `SCENARIO_*` code, GATEWAY_ADDRESS_IN_USE, GATEWAY_BAD_TLS or another
+ *   `GATEWAY_*` code. No port is left open after an error.
+ * @example
+ * ```ts
+ * import { serve } from 'etcdsim/node'
+ *
+ * const etcd = await serve(3)
+ * await etcd.apply({ partition: [['m1'], ['m2', 'm3']], duration: '5s' })
+ * const response = await fetch(`${etcd.endpoints[1]}/version`)
+ * await response.json()
+ * await etcd.close()
+ * ```
+ */
+export async function serve(
+  cluster: ScenarioArgument = 3,
+  options: ServeOptions = {},
+): Promise<ServedCluster> {
+  // Loaded on demand, so that other users of `etcdsim/node` do not pay for HTTP/2 and TLS.
+  const { rejectOptionsInScenario, startServer } = await import('./server.ts')
+  rejectOptionsInScenario(cluster)
+  return startServer(loadScenarioArgument(cluster), options, true)
+}

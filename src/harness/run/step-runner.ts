@@ -1,0 +1,178 @@
+// Applies the steps of a test, and reports failed steps of the test or its scenario. `World` and
+// `serve` both use `StepRunner`, each with its own `StepClock`.
+
+import { getLifetime, type RequestOutcome } from '../../analysis/requests/outcome.ts'
+import { type RequestResult, toRequestResult } from '../../analysis/requests/result.ts'
+import { MAX_DURATION_US } from '../../base/text/duration.ts'
+import { minutes, type SimTime } from '../../base/time.ts'
+import { responseNameOf } from '../scenario/parse-steps.ts'
+import type { ScenarioStep } from '../scenario/scenario.ts'
+import type { Step } from '../scenario/schema.ts'
+import { deadlineOf } from '../scenario/timing.ts'
+import { addLeadingEvents, type FailureFacts } from './failure.ts'
+import { formatFailures } from './format-failures.ts'
+import type { Simulation } from './simulation.ts'
+import { decideVerdict } from './verdict.ts'
+
+/** The longest time to wait for a request. */
+const REQUEST_TIMEOUT_US = minutes(5)
+
+/** The longest time to wait for a workload's audit. */
+const AUDIT_TIMEOUT_US = minutes(1)
+
+type RequestKey = 'put' | 'get' | 'delete' | 'watch' | 'curl' | 'etcdctl' | 'etcdutl'
+
+/** A step that sends a request at once, so that `apply` resolves with its result. */
+export type RequestStep = {
+  [K in RequestKey]: Required<Pick<Step, K>>
+}[RequestKey] & { at?: never; when?: never }
+
+/** Advances the virtual time of a simulation. */
+export interface StepClock {
+  readonly now: SimTime
+  /** The simulation at `now`. */
+  readonly simulation: Simulation
+  /**
+   * The same object as `simulation`, but its clock may be behind `now` if no event is due in
+   * between.
+   */
+  readonly lagging: Simulation
+  /** Resolves at a time, or earlier once `isDone` holds. */
+  runUntil(time: SimTime, isDone?: () => boolean): Promise<unknown>
+}
+
+/** The error for a run whose verdict is `failed`. */
+export class FailedRunError extends Error {}
+
+export class StepRunner {
+  private readonly clock: StepClock
+  private readonly steps: ScenarioStep[]
+  /** The names of the requests that are being waited for. */
+  private readonly awaited = new Set<string>()
+
+  /** @param from The runner to copy, if the clock's simulation is a fork. */
+  constructor(clock: StepClock, from?: StepRunner) {
+    this.clock = clock
+    this.steps = [...(from?.steps ?? [])]
+  }
+
+  /** Returns true if `apply` or `runToEnd` is waiting for the named request. */
+  isAwaiting(name: string): boolean {
+    return this.awaited.has(name)
+  }
+
+  /**
+   * Schedules steps, and waits until those without a delay have run and their requests and joins
+   * have ended.
+   * Returns the result of the last such request.
+   * @param error Thrown, with another message, if one of those steps fails. Its stack shows the call.
+   */
+  async apply(steps: readonly ScenarioStep[], error: Error): Promise<RequestResult | undefined> {
+    const { clock } = this
+    const { simulation } = clock
+    const dueAt = simulation.now + 1
+    const listFailures = simulation.collectStepFailures()
+    simulation.scheduleSteps(steps)
+    this.steps.push(...steps)
+    await clock.runUntil(dueAt)
+    if (steps.some((step) => step.at <= dueAt && isJoin(step))) await this.waitForJoins()
+    const ineffective = listFailures()
+    const names = steps
+      .filter(({ at, actions }) => at <= dueAt && actions.every(({ kind }) => kind !== 'trigger'))
+      .flatMap((step) => responseNameOf(step) ?? [])
+    await this.waitForRequests(names)
+    const failed = simulation.requestFailures(names)
+    for (const { message } of ineffective) simulation.reportedSteps.add(message)
+    for (const { name } of failed) simulation.reportedSteps.add(name)
+    throwIfAny([...ineffective, ...failed], error)
+    const last = names.at(-1)
+    return last === undefined ? undefined : toRequestResult(simulation.outcomeOf(last) ?? null)
+  }
+
+  /**
+   * Runs on to the end of the scenario, and past the test's own steps. Without a `duration`, the
+   * scenario ends after its last deadline, step, workload and request.
+   */
+  async runToEnd(): Promise<void> {
+    const { clock } = this
+    const { steps, expect, endsAt } = clock.lagging.scenario
+    const allSteps = [...steps, ...this.steps]
+    const deadlines = [endsAt, ...expect.map(({ timing }) => deadlineOf(timing))]
+    const end = [...deadlines, ...allSteps.map(({ at }) => at)].reduce(laterIfFinite, 0)
+    if (end > clock.now) await clock.runUntil(end)
+    if (endsAt < MAX_DURATION_US) return
+    if (allSteps.some(isJoin)) await this.waitForJoins()
+    await this.waitForWorkloads()
+    const checked = allSteps.filter(({ check }) => check !== undefined)
+    const names = checked.flatMap((step) => responseNameOf(step) ?? [])
+    await this.waitForRequests(
+      names.filter((name) => !clock.lagging.reportedSteps.has(name) && !this.isListening(name)),
+    )
+  }
+
+  /**
+   * Ends the run, with the verdict of `etcdsim run`.
+   * @throws {FailedRunError} With the reasons, if the run has failed.
+   */
+  requireSuccess(): void {
+    const { simulation } = this.clock
+    simulation.decideExpectations()
+    const { verdict, failures } = decideVerdict(simulation)
+    if (verdict.kind !== 'failed') return
+    const lines =
+      failures.length === 0
+        ? verdict.reasons
+        : formatFailures(addLeadingEvents(failures, simulation))
+    throw new FailedRunError(lines.join('\n'))
+  }
+
+  private isListening(name: string): boolean {
+    const outcome = this.clock.lagging.outcomeOf(name)
+    return outcome != null && getLifetime(outcome.action) === 'listening'
+  }
+
+  private async waitForJoins(): Promise<void> {
+    const { clock } = this
+    const isDone = () => clock.lagging.pendingJoins.every(({ kind }) => kind !== 'join')
+    if (!isDone()) await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
+  }
+
+  private async waitForWorkloads(): Promise<void> {
+    const { clock } = this
+    const isDone = () => clock.lagging.workloads.every(({ isFinished }) => isFinished)
+    const end = Math.max(clock.now, ...clock.lagging.workloads.map(({ endsAt }) => endsAt))
+    if (!isDone()) await clock.runUntil(end + AUDIT_TIMEOUT_US, isDone)
+  }
+
+  private async waitForRequests(names: readonly string[]): Promise<void> {
+    const { clock, awaited } = this
+    const isDone = () => names.every((name) => hasResult(clock.lagging.outcomeOf(name) ?? null))
+    if (isDone()) return
+    for (const name of names) awaited.add(name)
+    await clock.runUntil(clock.now + REQUEST_TIMEOUT_US, isDone)
+    for (const name of names) awaited.delete(name)
+  }
+}
+
+const isJoin = ({ actions }: ScenarioStep): boolean => actions.some(({ kind }) => kind === 'join')
+
+/**
+ * Returns the later of two times, but ignores `MAX_DURATION_US`. That time stands for the end of a
+ * scenario without a `duration`, and for the deadlines of its `always` and `never` expectations.
+ */
+const laterIfFinite = (latest: SimTime, time: SimTime): SimTime =>
+  time < MAX_DURATION_US ? Math.max(latest, time) : latest
+
+/**
+ * Returns true if a request has ended, or is a command that keeps running and has printed.
+ * @param outcome Null if the request was not sent, because no machine had its role.
+ */
+const hasResult = (outcome: RequestOutcome | null): boolean =>
+  outcome === null ||
+  outcome.endedAt !== null ||
+  (outcome.text !== '' && getLifetime(outcome.action) !== 'finite')
+
+function throwIfAny(failures: readonly FailureFacts[], error: Error): void {
+  if (failures.length === 0) return
+  throw Object.assign(error, { message: formatFailures(failures).join('\n') })
+}

@@ -1,0 +1,85 @@
+import { suggestNames } from '../../../base/text/suggest.ts'
+import { truncate } from '../../../base/text/truncate.ts'
+import { DOCUMENTED_STEP_TYPES, STEP_TYPES } from '../steps/registry.ts'
+import { createIssue, type DocumentPath, type ScenarioIssue } from './issues.ts'
+
+/** A key that the schema does not allow in its mapping. */
+export interface UnknownKey {
+  /** The location of the mapping. */
+  readonly path: DocumentPath
+  readonly name: string
+  readonly value: unknown
+  /** The keys that the mapping allows. */
+  readonly known: readonly string[]
+  /** The keys that the enclosing mapping allows. Empty for the root and for an item of a list. */
+  readonly knownOutside: readonly string[]
+  /** The keys of this mapping whose own mappings allow `name`. */
+  readonly owners: readonly string[]
+}
+
+/** Returns true for the location of an item of `steps`. */
+export const isStepPath = (path: DocumentPath): boolean => path.length === 2 && path[0] === 'steps'
+
+/**
+ * Common wrong keys that are too different from the right one for a spelling suggestion. An entry
+ * applies only to mappings that allow the key `beside`.
+ */
+const MISTAKEN_KEYS: readonly (readonly [name: string, beside: string, instead: string])[] = [
+  [
+    'restart',
+    'reboot',
+    'Use "reboot" for the machine, or "kill" for etcd, which systemd restarts.',
+  ],
+  ['block', 'firewall', 'Use "firewall", which takes the same keys.'],
+  ['respawn', 'crash', 'Write `start: m1`, which repeats the last "start" of that machine.'],
+  ['member', 'etcdctl', 'Use "join" to add a member, or write `etcdctl: member remove $m3`.'],
+  ['create-token', 'etcdctl', 'Use "etcdctl" to put the size of the token, or `discovery.tokens`.'],
+  ['args', 'flags', 'Use "flags".'],
+  ['version', 'flags', 'Use "etcd-version". For a cluster, it is a key at the top level.'],
+  ['version', 'etcd-version', 'Use "etcd-version".'],
+  ['discovery', 'bootstrap', 'Write `bootstrap: discovery`.'],
+  ['kind', 'crash', 'The type of a step is its key, as in `kill: m1`.'],
+  ['for', 'crash', 'Use "duration".'],
+  ['from', 'since', 'Use "since" for the start of the window, or "on" for a machine.'],
+]
+
+/** Describes an unknown key. The issue for a step lists no keys, because a step has too many. */
+export function createUnknownKeyIssue(unknown: UnknownKey): ScenarioIssue {
+  const { path, name, value, known } = unknown
+  const at = [...path, name]
+  const [, , instead = describeMove(unknown)] =
+    MISTAKEN_KEYS.find(([mistaken, beside]) => mistaken === name && known.includes(beside)) ?? []
+  if (instead !== undefined) {
+    return createIssue('SCENARIO_MISTAKEN_KEY', at, { name, instead }, 'key')
+  }
+  if (!isStepPath(path)) return createIssue('SCENARIO_UNKNOWN_KEY', at, { name, known }, 'key')
+  if (name === 'do') {
+    return createIssue('SCENARIO_NESTED_STEP', at, { flat: formatFlatStep(value) }, 'key')
+  }
+  const options = known.filter((key) => !Object.hasOwn(STEP_TYPES, key))
+  const suggestions = suggestNames(name, [...DOCUMENTED_STEP_TYPES, ...options])
+  return createIssue('SCENARIO_UNKNOWN_STEP_KEY', at, { name, suggestions }, 'key')
+}
+
+/** Returns the hint for a key that belongs one level further in or out, or else undefined. */
+function describeMove({ path, name, knownOutside, owners }: UnknownKey): string | undefined {
+  const [owner] = owners
+  if (owner !== undefined) return `Move it into "${owner}", as in \`${owner}: { ${name}: ... }\`.`
+  // A step cannot have a second type.
+  const isSecondType = isStepPath(path.slice(0, -1)) && Object.hasOwn(STEP_TYPES, name)
+  if (isSecondType || !knownOutside.includes(name)) return undefined
+  return `Move it out of "${path.at(-1)}", and write it beside that key.`
+}
+
+/**
+ * Formats the value of a `do` key (the notation of etcdsim 0.3) in the current notation, for the
+ * error's hint.
+ */
+function formatFlatStep(nested: unknown): string {
+  if (nested === 'heal') return 'heal: true'
+  const [entry] = typeof nested === 'object' && nested !== null ? Object.entries(nested) : []
+  if (entry === undefined) return 'stop: m1'
+  const [type, value] = entry
+  if (Array.isArray(value)) return `${type}: [...]`
+  return `${type}: ${typeof value === 'object' ? '{ ... }' : truncate(String(value), 60)}`
+}

@@ -1,0 +1,228 @@
+import { Document, isMap, visit } from 'yaml'
+import { formatRfc3339 } from '../../../base/date.ts'
+import { formatDuration, formatDurationRange } from '../../../base/text/duration.ts'
+import { toEscape } from '../../../base/text/escape.ts'
+import type { Bytes } from '../../../sim/network/http.ts'
+import {
+  type DatasourceConfig,
+  DEFAULT_NETWORK,
+  type MachineConfig,
+  type NetworkConfig,
+} from '../../../world/config.ts'
+import { machineIdOf } from '../../../world/machine-id.ts'
+import { applyAddressChanges, findAddressChanges } from '../address-changes.ts'
+import { serializeEtcdService } from '../etcd-service.ts'
+import { serializeLimits } from '../limits.ts'
+import type { Scenario } from '../scenario.ts'
+import type { MachineShape, ScenarioInput } from '../schema.ts'
+import { serializeFirewallRule } from '../steps/firewall-rule.ts'
+import { serializeExpectation } from './assertions.ts'
+import { CompanionFiles, inlineOrStoreSteps } from './companion-files.ts'
+import { serializeHosts } from './hosts.ts'
+import { type StepInput, serializeStep } from './step.ts'
+
+/** The result of {@link serializeScenario}. */
+export interface SerializedScenario {
+  /** The text of the scenario file. */
+  readonly yaml: string
+  /** Files to save in the same directory as the scenario file, by name. */
+  readonly files: ReadonlyMap<string, Bytes>
+}
+
+/**
+ * Serializes a scenario to YAML. Parsing the result yields the same scenario, except for its name,
+ * the names of user-data files and the source locations of expectations.
+ */
+export function serializeScenario(scenario: Scenario): SerializedScenario {
+  const companionFiles = new CompanionFiles()
+  const document = new Document(toScenarioInput(scenario, companionFiles), {
+    aliasDuplicateObjects: false,
+  })
+  visit(document, {
+    // Put each machine, step and expectation on one line, unless it contains a multi-line string.
+    Collection: (_, node, path) => {
+      const isEntry = path.length >= 4 || (path.length === 3 && isMap(node))
+      if (isEntry && !hasNewline(node.toJSON())) node.flow = true
+    },
+    Scalar: (_, node) => {
+      if (typeof node.value === 'string' && NEEDS_ESCAPE.test(node.value))
+        node.type = 'QUOTE_DOUBLE'
+    },
+  })
+  const yaml = document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: 1e9 })
+  return {
+    yaml: yaml.replace(new RegExp(NEEDS_ESCAPE, 'gu'), toEscape),
+    files: companionFiles.files,
+  }
+}
+
+/** Control and other special characters, which must be escaped in a double-quoted string. */
+const NEEDS_ESCAPE = /(?![\t\n])[\p{Cc}\p{Cs}\u2028\u2029\ufeff\ufffd]/u
+
+const hasNewline = (value: unknown): boolean => JSON.stringify(value).includes('\\n')
+
+function toStepInputs(
+  { steps, machines, etcdVersion }: Scenario,
+  companionFiles: CompanionFiles,
+): readonly StepInput[] {
+  const machinesByName = new Map(machines.map((machine) => [machine.name, machine]))
+  const addressChanges = findAddressChanges(steps)
+  const items: StepInput[] = []
+  for (const step of steps) {
+    const current =
+      addressChanges.length === 0
+        ? machinesByName
+        : applyAddressChanges(machinesByName, addressChanges, step.at)
+    const context = { etcdVersion, machines: [...current.values()], companionFiles }
+    items.push(...serializeStep(context, step, items.length))
+  }
+  return items
+}
+
+function toScenarioInput(scenario: Scenario, companionFiles: CompanionFiles): ScenarioInput {
+  const { title, source, etcdVersion, seed, startUs, network, discovery, machines } = scenario
+  const { bugs, expect, narration, endsAt } = scenario
+  const { hosts, srv } = serializeHosts({
+    version: etcdVersion,
+    discovery,
+    machines: machines.map((machine) => toMachineInput(machine, companionFiles)),
+    srv: groupSrvRecords(network),
+  })
+  return {
+    title,
+    ...(narration.description === '' ? {} : { description: narration.description }),
+    ...(source === null ? {} : { source }),
+    'etcd-version': etcdVersion,
+    seed,
+    ...(scenario.fixedSeed ? { 'fixed-seed': true } : {}),
+    ...(scenario.allowsEtcdFailure === true ? { 'allow-etcd-failure': true } : {}),
+    ...(scenario.expectedFailure === null
+      ? {}
+      : { 'expected-failure': [...scenario.expectedFailure] }),
+    start: formatRfc3339(startUs, 6),
+    ...unlessEmptyObject('network', toNetworkInput(network, srv)),
+    ...unlessEmptyObject('limits', serializeLimits(scenario.limits ?? {})),
+    ...hosts,
+    ...inlineOrStoreSteps(companionFiles, toStepInputs(scenario, companionFiles)),
+    ...unlessEmptyList('bugs', [...bugs]),
+    ...unlessEmptyList('expect', expect.map(serializeExpectation)),
+    ...unlessEmptyList(
+      'narration',
+      narration.steps.map(
+        ({ step, text, when, clauses = [], claims = [], collapse, replication }) => ({
+          step,
+          text,
+          when: { ...when },
+          ...unlessEmptyList(
+            'clauses',
+            clauses.map((clause) => ({ text: clause.text, when: { ...clause.when } })),
+          ),
+          ...(collapse ? { collapse } : {}),
+          ...(replication ? { replication } : {}),
+          ...unlessEmptyList('claims', [...claims]),
+        }),
+      ),
+    ),
+    ...(narration.takeaway === '' ? {} : { takeaway: narration.takeaway }),
+    duration: formatDuration(endsAt),
+    ...(scenario.endsWithWorkload === true ? { 'end-with-workload': true } : {}),
+  }
+}
+
+const unlessEmptyObject = <K extends string, V extends object>(
+  key: K,
+  value: V,
+): { [P in K]?: V } =>
+  Object.keys(value).length === 0 ? {} : ({ [key]: value } as { [P in K]?: V })
+
+const unlessEmptyList = <K extends string, V>(key: K, list: readonly V[]): { [P in K]?: V[] } =>
+  list.length === 0 ? {} : ({ [key]: list } as { [P in K]?: V[] })
+
+const NETWORK_RANGES = [
+  ['latency', 'latency'],
+  ['inter-region-latency', 'interRegionLatency'],
+  ['loopback', 'loopback'],
+  ['service-time', 'serviceTime'],
+  ['start-time', 'startTime'],
+  ['boot-time', 'bootTime'],
+  ['fsync-latency', 'fsyncLatency'],
+] as const
+
+function groupSrvRecords(network: NetworkConfig): Record<string, string[]> {
+  const srv: Record<string, string[]> = {}
+  for (const { name, host, port } of network.srv ?? [])
+    srv[name] = [...(srv[name] ?? []), `${host}:${port}`]
+  return srv
+}
+
+function toNetworkInput(
+  network: NetworkConfig,
+  srv: Record<string, string[]>,
+): NonNullable<ScenarioInput['network']> {
+  const ranges = NETWORK_RANGES.flatMap(([inputKey, key]) => {
+    const range = formatDurationRange(network[key])
+    return range === formatDurationRange(DEFAULT_NETWORK[key]) ? [] : [[inputKey, range]]
+  })
+  const links = network.links.map(({ from, to, latency }) => {
+    return { from, to, latency: formatDurationRange(latency) }
+  })
+  return {
+    ...Object.fromEntries(ranges),
+    ...unlessEmptyObject('srv', srv),
+    ...unlessEmptyList('links', links),
+    ...unlessEmptyList('firewall', network.firewall.map(serializeFirewallRule)),
+  }
+}
+
+function toMachineInput(machine: MachineConfig, companionFiles: CompanionFiles): MachineShape {
+  const { name, machineId, privateIpv4, publicIpv4, names, region } = machine
+  const { provider, bare, etcd } = machine
+  const sources = (machine.datasources ?? []).map((source) =>
+    toDatasourceInput(source, companionFiles),
+  )
+  return {
+    name,
+    ...(privateIpv4 === '' ? {} : { 'private-ipv4': privateIpv4 }),
+    ...(publicIpv4 === null ? {} : { 'public-ipv4': publicIpv4 }),
+    ...(names === undefined ? {} : { names: [...names] }),
+    ...(region === undefined ? {} : { region }),
+    ...(machine.etcdVersion === undefined ? {} : { 'etcd-version': machine.etcdVersion }),
+    ...(provider === undefined ? {} : { provider: provider as MachineShape['provider'] }),
+    ...(machineId === machineIdOf(name) ? {} : { 'machine-id': machineId }),
+    ...(bare ? { bare } : { 'boot-at': formatBootTime(machine) }),
+    ...(etcd === undefined ? {} : { etcd: serializeEtcdService(etcd) }),
+    ...toUserDataInput(machine.userData, companionFiles),
+    ...unlessEmptyList('datasources', sources),
+  }
+}
+
+const formatBootTime = ({ bootAt, bootSpreadUs = 0 }: MachineConfig): string =>
+  bootAt === null ? 'never' : formatDurationRange({ from: bootAt, to: bootAt + bootSpreadUs })
+
+type DatasourceInput = NonNullable<MachineShape['datasources']>[number]
+
+function toDatasourceInput(
+  source: DatasourceConfig,
+  companionFiles: CompanionFiles,
+): DatasourceInput {
+  const { provider, userData, path, url, availableAt, status, metadataStatus } = source
+  const { recoversAt } = source
+  return {
+    provider: provider as DatasourceInput['provider'],
+    ...toUserDataInput(userData, companionFiles),
+    ...(path === undefined ? {} : { path }),
+    ...(url === undefined ? {} : { url }),
+    ...(availableAt === undefined
+      ? {}
+      : { available: availableAt === null ? 'never' : formatDuration(availableAt) }),
+    ...(status === undefined ? {} : { status }),
+    ...(metadataStatus === undefined ? {} : { 'metadata-status': metadataStatus }),
+    ...(recoversAt === undefined ? {} : { 'recovers-at': formatDuration(recoversAt) }),
+  }
+}
+
+const toUserDataInput = (
+  text: string | null,
+  companionFiles: CompanionFiles,
+): { 'user-data'?: string } =>
+  text === null ? {} : { 'user-data': companionFiles.addUserData(text) }

@@ -1,0 +1,123 @@
+import { isLoopbackAddress } from '../../base/address.ts'
+import {
+  type RawRequestOptions,
+  type RawRequestState,
+  rawRequestProgram,
+} from '../../etcd/client/raw-request.ts'
+import { replaceMemberVariable } from '../../etcd/client/v2-requests.ts'
+import { expandIdVariables } from '../../etcd/etcdctl/id-variables.ts'
+import type { EtcdctlOptions } from '../../etcd/etcdctl/process-io.ts'
+import { etcdctl } from '../../etcd/etcdctl/program.ts'
+import { findLeader, findNewestMember } from '../../sim/host/cluster-status.ts'
+import { writeRequestChunk } from '../../sim/network/request-stream.ts'
+import { addressOf } from '../config.ts'
+import type { Core } from '../core.ts'
+import { signalProcess, spawnProcess } from '../processes/process-lifecycle.ts'
+import type { Process } from '../processes/processes.ts'
+import { findEntry, listRunningMembers } from '../view.ts'
+import type { Action } from './action.ts'
+
+type Of<K extends Action['kind']> = Extract<Action, { readonly kind: K }>
+
+/** Spawns a client program on a host with no start delay. */
+function runClient(core: Core, via: string, program: string, options: object): void {
+  const spawned = { program, source: program, options, parent: 0, delayUs: 0 }
+  spawnProcess(core, core.machineByName(via), spawned)
+}
+
+export function sendHttpRequest(core: Core, action: Of<'request'>): void {
+  const { id, from, method, headers, body, redirects, timeoutUs, connectTimeoutUs } = action
+  const url = replaceMemberVariable(action.url, (name) => expandMemberId(core, name))
+  const base = { method, url, headers, body, redirects, timeoutUs }
+  const request = connectTimeoutUs === undefined ? base : { ...base, connectTimeoutUs }
+  runClient(core, from, 'curl', { id, request })
+}
+
+/**
+ * Returns the ID of a machine's member. If the machine is not on the member list, returns its name
+ * instead, so that etcd reports the error.
+ */
+function expandMemberId(core: Core, name: string): string {
+  const machine = core.machines.find((one) => one.name === name && one.config !== null)
+  const newest = findNewestMember(listRunningMembers(core))
+  const entry = machine && newest && findEntry(machine, newest)
+  return (entry && newest?.view.detailsOf?.(entry)?.id) ?? name
+}
+
+export function runEtcdctl(core: Core, action: Of<'etcdctl'>): void {
+  const { id, tool, from, limitUs, keyRequest } = action
+  const hostsOf = (name: string): readonly string[] | undefined => {
+    const number = core.hostNumbers.get(name)
+    const config = number === undefined ? null : core.machine(number).config
+    if (config === null) return undefined
+    const { publicIpv4, names = [] } = config
+    return [addressOf(config), ...(publicIpv4 === null ? [] : [publicIpv4]), ...names]
+  }
+  const getRevision = () => findLeader(listRunningMembers(core))?.view.keys().v3?.revision ?? 0
+  const expand = (text: string) =>
+    keyRequest === undefined ? expandIdVariables(text, hostsOf, getRevision) : text
+  const args = action.args.map(expand)
+  const input = expand(action.input)
+  const endpoints = action.endpoints.map((url) => url.replace('http://', ''))
+  const unexpanded = { args: action.args, input: action.input }
+  const { etcdVersion } = core.machineByName(from)
+  runClient(core, from, etcdctl.name, {
+    id,
+    tool,
+    etcdVersion,
+    unexpanded,
+    args,
+    input,
+    endpoints,
+    limitUs,
+    keyRequest,
+  })
+}
+
+export function sendRawRequest(core: Core, action: Of<'raw-request'>): void {
+  const {
+    id,
+    from,
+    to,
+    method,
+    path,
+    headers,
+    body,
+    isOpen = false,
+    connectTimeoutUs,
+    timeoutUs,
+  } = action
+  const isRelayed =
+    isLoopbackAddress(to.host) || core.network.names.get(to.host) === core.hostNumbers.get(from)
+  const flags = { ...(isOpen ? { isOpen } : {}), ...(isRelayed ? { isRelayed } : {}) }
+  const request = { method, path, headers, body, ...flags }
+  const timeouts = { connectTimeoutUs, timeoutUs }
+  runClient(core, from, rawRequestProgram.name, { id, to, request, ...timeouts })
+}
+
+export function findRelay(core: Core, id: string): Process | undefined {
+  return [...core.processes.values()].find(
+    ({ program, options }) =>
+      program === rawRequestProgram.name && (options as RawRequestOptions).id === id,
+  )
+}
+
+export function findCommand(core: Core, id: string): Process | undefined {
+  return [...core.processes.values()].find(
+    ({ program, options }) => program === etcdctl.name && (options as EtcdctlOptions).id === id,
+  )
+}
+
+export function sendRequestChunk(core: Core, { id, body }: Of<'send'>): void {
+  const process = findRelay(core, id)
+  if (process?.status !== 'running') return
+  writeRequestChunk(core.network, core, (process.state as RawRequestState).exchange, body)
+}
+
+/** Aborts a pending raw request, or sends SIGINT to an etcdctl command. */
+export function disconnectClient(core: Core, id: string): void {
+  const command = findCommand(core, id)
+  if (command !== undefined) signalProcess(core, command, 'SIGINT')
+  const rawRequest = findRelay(core, id)
+  if (rawRequest !== undefined) signalProcess(core, rawRequest, 'SIGKILL')
+}

@@ -1,0 +1,436 @@
+// Implements the `join` and `replace-member` actions by simulating an operator who changes the
+// membership in the order that etcd documents. That order keeps committed data on a quorum: remove
+// the member, erase its disk, add it, and start it with the new member list.
+//
+// The operator polls the members and repeats each request until the member list shows its effect.
+// The name and peer URLs of a joiner can depend on its user-data, so the machine boots first, and
+// its etcd is held back until it has been added (`Machine.join`), as by an `ExecStartPre=` script.
+//
+// Source: etcd v3.5, "Runtime reconfiguration".
+
+import { hostPortOf } from '../../base/address.ts'
+import { assertDefined } from '../../base/assert.ts'
+import { formatDuration } from '../../base/text/duration.ts'
+import { ms, type SimTime, seconds } from '../../base/time.ts'
+import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../base/version.ts'
+import { curlRequest } from '../../etcd/client/v2-requests.ts'
+import { parseEtcdConfig } from '../../etcd/server/options/config.ts'
+import { type InitialMember, staticMemberFlags } from '../../etcd/shared/member-flags.ts'
+import {
+  type ClusterStatus,
+  clusterStatus,
+  findNewestMember,
+} from '../../sim/host/cluster-status.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import type { ListedMember } from '../../sim/host/member-view.ts'
+import type { StartOptions } from '../../sim/host/process.ts'
+import { addressOf, type MachineConfig } from '../config.ts'
+import type { Core } from '../core.ts'
+import type { JoinEvent, WorldEvent } from '../event.ts'
+import type { Machine } from '../machines.ts'
+import { crashMachine, powerOn, shutDown } from '../power.ts'
+import { isEtcd } from '../processes/is-etcd.ts'
+import { startProcess } from '../processes/process-lifecycle.ts'
+import type { Process } from '../processes/processes.ts'
+import { findEntry, listRunningMembers, type RunningMember } from '../view.ts'
+import type { Action } from './action.ts'
+import { isRequestAction } from './action-properties.ts'
+import { withJoinSettings } from './join-settings.ts'
+
+const POLL_INTERVAL_US = ms(100)
+const RETRY_INTERVAL_US = seconds(2)
+const REQUEST_TIMEOUT_US = seconds(1.5)
+
+type JoinAction = Extract<Action, { readonly kind: 'join' | 'replace-member' }>
+
+export const isJoinAction = (action: Action): action is JoinAction =>
+  action.kind === 'join' || action.kind === 'replace-member'
+
+const REQUEST_PREFIX = 'operator:'
+
+/** Returns whether an action in a trace was applied by the join of one of these machines. */
+export function isPartOfJoin(action: Action, joining: ReadonlySet<string | null>): boolean {
+  if (action.kind === 'start') return joining.has(action.machine)
+  return isRequestAction(action) && action.id.startsWith(REQUEST_PREFIX)
+}
+
+/** A `join` or `replace-member` action that has not finished. */
+export interface PendingJoin {
+  readonly kind: JoinAction['kind']
+  readonly machine: string
+  /** Why the action has not finished, as a clause for use in a message. */
+  readonly reason: string
+}
+
+interface Task {
+  readonly action: JoinAction
+  /**
+   * The number of the `replace-member` fault. The machine does not rejoin while that fault is
+   * active.
+   */
+  readonly fault: number
+  /**
+   * The current phase. A `join` action skips the first two. In the `start` phase, the machine is
+   * already on the member list.
+   */
+  phase: 'remove' | 'stay-out' | 'erase' | 'add' | 'start'
+  reason: string
+  /** The time at which a `join` fails. It is set once the earlier joins have finished. */
+  deadline: SimTime | null
+  /** The earliest time at which to send the next request or to try again to start etcd. */
+  retryAt: SimTime
+  /** The number of attempts to run etcdctl. */
+  attempts: number
+  /** The ID of the latest request. */
+  request: string
+}
+
+/** The name and peer URLs with which an etcd 3.x will start. */
+interface Identity {
+  readonly name: string
+  readonly peerUrls: readonly string[]
+}
+
+/** What `Joins` needs from its world. */
+export interface JoinEnv {
+  readonly core: Core
+  readonly execute: (action: Action) => void
+  /** Schedules a call of `Joins.wake`. */
+  readonly wakeAt: (at: SimTime) => void
+}
+
+/** Carries out the `join` and `replace-member` actions of a world. Machines join one at a time. */
+export class Joins {
+  private readonly env: JoinEnv
+  private readonly core: Core
+  private tasks: readonly Task[]
+  private requestCount: number
+  private isWakeScheduled: boolean
+
+  constructor(env: JoinEnv, from?: Joins) {
+    this.env = env
+    this.core = env.core
+    this.tasks = from?.tasks.map((task) => ({ ...task })) ?? []
+    this.requestCount = from?.requestCount ?? 0
+    this.isWakeScheduled = from?.isWakeScheduled ?? false
+  }
+
+  /**
+   * The unfinished actions, except for `replace-member` faults that are still keeping their machine
+   * out of the cluster on purpose.
+   */
+  get pending(): readonly PendingJoin[] {
+    return this.tasks
+      .filter((task) => !this.staysOut(task))
+      .map(({ action, reason }) => ({ kind: action.kind, machine: action.machine, reason }))
+  }
+
+  /** Begins an action that has just been applied. */
+  start(action: JoinAction): void {
+    const isDuplicate = this.tasks.some((other) => other.action.machine === action.machine)
+    const task: Task = {
+      action,
+      fault: this.core.effects.all.length,
+      phase: action.kind === 'join' ? 'erase' : 'remove',
+      reason: QUEUED,
+      deadline: null,
+      retryAt: 0,
+      attempts: 0,
+      request: '',
+    }
+    this.tasks = [...this.tasks, task]
+    if (isDuplicate) this.fail(task, `${action.machine} is already joining or being replaced`)
+    else this.advanceAll()
+  }
+
+  /**
+   * Handles a recorded event: saves the error of a failed etcdctl command as the task's `reason`,
+   * and schedules a call of `wake` when a fault may have ended.
+   */
+  observe(recorded: DomainEvent): void {
+    if (this.tasks.length === 0) return
+    const event = recorded as WorldEvent
+    if (event.kind === 'etcdctl.exited' && event.code !== 0) {
+      const task = this.tasks.find(({ request }) => request === event.id)
+      const error = event.output.trimEnd().split('\n').at(-1)?.replace('Error: ', '')
+      if (task?.phase === 'add' || task?.phase === 'remove')
+        task.reason = `"member ${task.phase}" failed with "${error}"`
+    }
+    const isHeal = event.kind === 'action.applied' && event.action.kind === 'heal'
+    if (isHeal || event.kind === 'fault.healed') this.scheduleWake(1)
+  }
+
+  wake(): void {
+    this.isWakeScheduled = false
+    this.advanceAll()
+  }
+
+  private scheduleWake(delayUs: number): void {
+    if (!this.isWakeScheduled) this.env.wakeAt(this.core.now + delayUs)
+    this.isWakeScheduled = true
+  }
+
+  private staysOut({ phase, fault }: Task): boolean {
+    return phase === 'stay-out' && this.core.faults.some(({ number }) => number === fault)
+  }
+
+  private advanceAll(): void {
+    const { core } = this
+    const members = listRunningMembers(core)
+    const status = clusterStatus(
+      members.filter(({ machine }) => !core.machineByName(machine).paused),
+    )
+    for (const task of this.tasks) {
+      if (task.phase === 'remove') this.remove(task, status.leader)
+      if (task.phase === 'stay-out' && !this.staysOut(task)) task.phase = 'erase'
+    }
+    const current =
+      this.tasks.find(({ phase }) => phase === 'add' || phase === 'start') ??
+      this.tasks.find(({ phase }) => phase === 'erase')
+    if (current !== undefined) this.join(current, status)
+    // Do not poll while every task is only waiting for its fault to end, so that this period can be
+    // fast-forwarded.
+    if (this.pending.length > 0) this.scheduleWake(POLL_INTERVAL_US)
+  }
+
+  private remove(task: Task, leader: RunningMember | undefined): void {
+    const machine = this.core.machineByName(task.action.machine)
+    const entry = leader && findEntry(machine, leader)
+    if (leader === undefined) task.reason = NO_LEADER
+    else if (entry === undefined) {
+      this.erase(machine)
+      task.phase = 'stay-out'
+      task.reason = QUEUED
+    } else if (hasV3Api(machine.etcdVersion)) {
+      this.runEtcdctl(task, leader, ['member', 'remove', `$${machine.name}`])
+    } else if (this.mayRetry(task)) {
+      // etcd 0.4 has no members API. Its admin API, on the peer port, can remove a member.
+      const url = `${ownEntry(leader)?.peerUrl}/v2/admin/machines/${entry.name}`
+      const request = curlRequest({ url, method: 'DELETE', timeoutUs: REQUEST_TIMEOUT_US })
+      task.reason = `${machine.name} has not been removed`
+      this.env.execute({ kind: 'request', id: this.nextId(task), from: leader.machine, ...request })
+    }
+  }
+
+  private join(task: Task, status: ClusterStatus<RunningMember>): void {
+    const { action } = task
+    const machine = this.core.machineByName(action.machine)
+    const { following, leader = this.findMemberAwaiting(machine) } = status
+    const member = following.find((other) => other.machine === machine.name)
+    if (action.kind === 'join') task.deadline ??= this.core.now + action.timeoutUs
+    if (task.phase === 'start' && member !== undefined && ownEntry(member)?.clientUrl) {
+      this.end(task, { kind: 'join.finished' })
+    } else if (action.kind === 'join' && this.core.now >= (task.deadline ?? 0)) {
+      this.fail(task, `it timed out after ${formatDuration(action.timeoutUs)}: ${task.reason}`)
+    } else if (leader === undefined) {
+      if (task.phase !== 'start') task.reason = NO_LEADER
+    } else if (task.phase !== 'erase') this.addAndStart(task, machine, leader)
+    else if (findEntry(machine, leader)?.clientUrl) {
+      this.fail(task, `${machine.name} is already a member`)
+    } else {
+      this.erase(machine)
+      // Like a `boot` action, this ends a crash that is already in effect. If the machine crashes
+      // later, the join waits for it to come back.
+      this.boot(machine)
+      task.phase = 'add'
+      task.attempts = 0
+      this.addAndStart(task, machine, leader)
+    }
+  }
+
+  /**
+   * Finds a running member whose member list already includes `machine`. A member that has been
+   * added but not started may be needed for the quorum. There is then no leader until it starts, so
+   * another member has to supply the member list.
+   */
+  private findMemberAwaiting(machine: Machine): RunningMember | undefined {
+    const newest = findNewestMember(listRunningMembers(this.core))
+    return newest && findEntry(machine, newest)?.clientUrl === '' ? newest : undefined
+  }
+
+  /** Powers a machine off and erases its disk, because etcd cannot join with an old data directory. */
+  private erase(machine: Machine): void {
+    if (machine.boot > 0 || machine.disks.size > 0) crashMachine(this.core, machine, 'wiped')
+    machine.join = 'held'
+  }
+
+  private boot(machine: Machine): void {
+    const config = configOf(machine)
+    if (!hasUnits(config) && !config.bare && machine.lastStart === null)
+      machine.config = { ...config, etcd: { args: defaultFlags(machine), env: {}, files: {} } }
+    powerOn(this.core, machine)
+  }
+
+  private addAndStart(task: Task, machine: Machine, leader: RunningMember): void {
+    const { core } = this
+    const process = [...core.processes.values()].find(
+      (one) => one.machine === machine.number && isEtcd(one.program) && one.status !== 'ended',
+    )
+    const options = findOptions(machine, process)
+    if (machine.power !== 'on' || machine.paused || options === undefined) {
+      task.reason = describeAbsence(machine)
+      return
+    }
+    const cluster = hasV3Api(machine.etcdVersion)
+      ? this.add(task, leader, readIdentity(options, process?.etcdVersion ?? machine.etcdVersion))
+      : leader.view.members.filter((entry) => entry !== findEntry(machine, leader))
+    if (cluster === undefined) return
+    task.phase = 'start'
+    const role = listRunningMembers(core).find((one) => one.machine === machine.name)?.view.role
+    task.reason =
+      role === 'standby'
+        ? `${machine.name} is a standby, because the cluster is full`
+        : `etcd on ${machine.name} has not caught up with the leader`
+    machine.join = cluster
+    if (process !== undefined) startProcess(core, process.id)
+    else if (this.mayRetry(task)) {
+      const { args, env } = withJoinSettings(options, cluster, machine.etcdVersion)
+      const start = { kind: 'start', machine: machine.name, program: 'etcd' } as const
+      this.env.execute({ ...machine.lastStart, ...start, args, env: Object.fromEntries(env) })
+    }
+  }
+
+  /**
+   * Asks the leader to add a member. Returns the new member's `--initial-cluster` once the leader's
+   * member list includes it, and undefined until then.
+   */
+  private add(
+    task: Task,
+    leader: RunningMember,
+    identity: Identity | { readonly error: string },
+  ): readonly InitialMember[] | undefined {
+    const { action } = task
+    if ('error' in identity) {
+      this.fail(task, `etcd on ${action.machine} rejects its settings: ${identity.error}`)
+      return undefined
+    }
+    const { members, detailsOf } = leader.view
+    const own = members.find(({ peerUrl }) => identity.peerUrls.includes(peerUrl))
+    if (own !== undefined) {
+      if (task.phase === 'add') task.retryAt = 0
+      return members.flatMap((entry) => {
+        const name = entry === own ? identity.name : entry.name || hostPortOf(entry.peerUrl)
+        return (detailsOf?.(entry)?.peerUrls ?? []).map((peerUrl) => ({ name, peerUrl }))
+      })
+    }
+    if (task.phase === 'start') task.reason = `${action.machine} has been removed again`
+    else {
+      const learner = action.kind === 'join' && action.isLearner ? ['--learner'] : []
+      const urls = `--peer-urls=${identity.peerUrls.join()}`
+      this.runEtcdctl(task, leader, ['member', 'add', identity.name, urls, ...learner])
+    }
+    return undefined
+  }
+
+  /**
+   * Runs etcdctl, unless the last attempt was recent. It runs on the leader's machine first, and
+   * then on the others in turn: `--strict-reconfig-check` uses one member's view of its peers, in
+   * which a peer can stay inactive after a late dial failure.
+   */
+  private runEtcdctl(task: Task, leader: RunningMember, args: readonly string[]): void {
+    const followers = listRunningMembers(this.core).filter(
+      ({ machine, view }) =>
+        machine !== task.action.machine &&
+        view.role === 'follower' &&
+        view.leader === leader.view.name &&
+        !view.isLearner,
+    )
+    const server = [leader, ...followers][task.attempts % (followers.length + 1)] ?? leader
+    const url = ownEntry(server)?.clientUrl
+    if (!this.mayRetry(task)) return
+    task.attempts += 1
+    if (!url) return
+    if (!task.reason.startsWith('"member')) task.reason = `"member ${args[1]}" has not finished`
+    this.env.execute({
+      kind: 'etcdctl',
+      id: this.nextId(task),
+      from: server.machine,
+      args,
+      input: '',
+      endpoints: [`http://${hostPortOf(url)}`],
+      limitUs: REQUEST_TIMEOUT_US,
+    })
+  }
+
+  private mayRetry(task: Task): boolean {
+    if (this.core.now < task.retryAt) return false
+    task.retryAt = this.core.now + RETRY_INTERVAL_US
+    return true
+  }
+
+  private nextId(task: Task): string {
+    this.requestCount += 1
+    task.request = `${REQUEST_PREFIX}${this.requestCount}`
+    return task.request
+  }
+
+  /** Powers off a machine that was not added, so that its etcd does not start with its own flags. */
+  private fail(task: Task, reason: string): void {
+    const machine = this.core.machineByName(task.action.machine)
+    if (task.phase === 'add') {
+      shutDown(this.core, machine)
+      machine.join = null
+    }
+    this.end(task, { kind: 'join.failed', reason })
+  }
+
+  private end(task: Task, event: JoinEvent): void {
+    this.tasks = this.tasks.filter((other) => other !== task)
+    this.core.record(this.core.machineByName(task.action.machine).number, event)
+  }
+}
+
+const QUEUED = 'an earlier join has not finished'
+const NO_LEADER = 'the cluster has no leader'
+
+const configOf = ({ config }: Machine): MachineConfig =>
+  assertDefined(config, 'only a configured machine can join')
+
+/** Whether systemd starts the machine's etcd, as opposed to `start` actions. */
+const hasUnits = ({ etcd, userData, datasources }: MachineConfig): boolean =>
+  etcd !== undefined || userData !== null || datasources !== undefined
+
+const ownEntry = ({ view }: RunningMember): ListedMember | undefined =>
+  view.members.find(({ name }) => name === view.name)
+
+/** Returns the settings of a machine's etcd, or undefined if no unit has tried to start it yet. */
+function findOptions(machine: Machine, process: Process | undefined): StartOptions | undefined {
+  if (hasUnits(configOf(machine))) return process?.options as StartOptions | undefined
+  const { args = defaultFlags(machine), env = {} } = machine.lastStart ?? {}
+  return { args, env: new Map(Object.entries(env)) }
+}
+
+/** The flags of a machine for which the scenario configures no etcd. */
+function defaultFlags(machine: Machine): readonly string[] {
+  const { name, etcdVersion } = machine
+  const { clientPort, peerPort } = capabilitiesOf(etcdVersion)
+  const ip = addressOf(configOf(machine))
+  if (!hasV3Api(etcdVersion))
+    return [`-name=${name}`, `-addr=${ip}:${clientPort}`, `-peer-addr=${ip}:${peerPort}`]
+  const [peerUrl, clientUrl] = [`http://${ip}:${peerPort}`, `http://${ip}:${clientPort}`]
+  return staticMemberFlags({ name, peerUrl, clientUrl })
+}
+
+function readIdentity(
+  options: StartOptions,
+  etcdVersion: EtcdVersion,
+): Identity | { readonly error: string } {
+  const { args, env, files } = withJoinSettings(options, [], etcdVersion)
+  const parsed = parseEtcdConfig({ etcdVersion, args, env, files: (path) => files?.get(path) })
+  if (parsed.kind === 'config')
+    return { name: parsed.config.name, peerUrls: parsed.config.advertisePeerUrls }
+  const errors = parsed.lines.flatMap((line) => {
+    if ('text' in line) return line.isFatal === true ? line.text : []
+    return line.fields?.error === undefined ? [] : String(line.fields.error)
+  })
+  return { error: errors[0] ?? `it exits with code ${parsed.code}` }
+}
+
+function describeAbsence({ name, power, paused, exits }: Machine): string {
+  if (power !== 'on') return `${name} is ${power === 'off' ? 'powered off' : 'booting'}`
+  if (paused) return `${name} is paused`
+  const code = exits.findLast(({ program }) => isEtcd(program))?.code
+  return code == null
+    ? `no unit on ${name} has started etcd`
+    : `etcd on ${name} exited with code ${code}`
+}

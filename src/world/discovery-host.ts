@@ -1,0 +1,148 @@
+import { assert } from '../base/assert.ts'
+import { encodeUtf8 } from '../base/text/utf8.ts'
+import { hasV3Api } from '../base/version.ts'
+import { PUBLIC_URL_VARIABLE } from '../etcd/discovery/service/response.ts'
+import { v3SizeKey } from '../etcd/discovery/v3/registry.ts'
+import { NO_ID } from '../etcd/mvcc/event.ts'
+import { beginWriteTxn, endWriteTxn, putKey } from '../etcd/mvcc/write.ts'
+import { KEYS_NAMESPACE } from '../etcd/server/apply/v2.ts'
+import { type Backend, createBackend, saveBackend } from '../etcd/server/apply/v3/backend.ts'
+import { restoreDataDir } from '../etcd/server/boot/restore.ts'
+import { createStore, type Store } from '../etcd/v2store/store.ts'
+import { setKey } from '../etcd/v2store/write.ts'
+import { dataFilePaths } from '../etcd/v04/raft/data-files.ts'
+import { writeInitialStore } from '../etcd/v04/raft/persistence.ts'
+import type { Action } from './actions/action.ts'
+import { type DiscoveryConfig, isV3Registry } from './config.ts'
+import type { Core } from './core.ts'
+import {
+  type DiscoveryBackend,
+  discoveryServiceOf,
+  getTokenLocation,
+  listDiscoveryBackends,
+} from './discovery-storage.ts'
+import { DISCOVERY } from './hosts.ts'
+import { connectMachine } from './power.ts'
+import { ProcessDisk } from './processes/process-disk.ts'
+import { signalProcess, spawnProcess } from './processes/process-lifecycle.ts'
+
+/** The service predates the run, so its backing etcd opens as early as possible. */
+const STORAGE_OPENS_US = 1_000
+
+/**
+ * Starts the discovery service before the first event: a backing etcd cluster of one or three
+ * members and, for the public service, the front end on the first host.
+ */
+export function startDiscovery(core: Core): void {
+  const storages = listDiscoveryBackends(core.worldConfig)
+  for (const storage of storages) connectMachine(core, core.machine(storage.number))
+  core.prng.stub('opening-time discovery', [STORAGE_OPENS_US])
+  for (const storage of storages) {
+    storeTokens(core, storage)
+    startStorage(core, storage)
+  }
+  startFrontEnd(core)
+}
+
+/**
+ * Writes the tokens into a backend's data directory before the backend starts. Creating them with
+ * requests would race with the first member and with the first fault.
+ */
+function storeTokens(core: Core, { number, env }: DiscoveryBackend): void {
+  const { discovery } = core.worldConfig
+  if (discovery === null || discovery.tokens.length === 0) return
+  const { etcdVersion } = core.machine(number)
+  const disk = new ProcessDisk(core, core.machine(number), { id: 0, program: 'etcd' })
+  const get = (variable: string): string => env.get(`ETCD_${variable}`) ?? ''
+  const store = createStore(hasV3Api(etcdVersion) ? '3.4' : '0.4')
+  const backend = createBackend(0)
+  for (const token of discovery.tokens) {
+    if (isV3Registry(discovery)) createV3Token(backend, discovery, token)
+    else createV2Token(store, discovery, token)
+    const { size } = discovery
+    if (size !== undefined)
+      core.publishTransient(number, { kind: 'discovery.token-stored', token, size })
+  }
+  if (!hasV3Api(etcdVersion)) {
+    writeInitialStore(dataFilePaths(get('DATA_DIR')), store, disk)
+    return
+  }
+  const options = {
+    name: get('NAME'),
+    dataDir: get('DATA_DIR'),
+    initialCluster: get('INITIAL_CLUSTER'),
+    initialClusterToken: 'etcd-cluster',
+    advertisePeerUrls: get('INITIAL_ADVERTISE_PEER_URLS'),
+    revisionBump: 0,
+    etcdVersion,
+    store,
+  }
+  const snapshot = { v3: saveBackend(backend), clusterVersion: null }
+  const { kind } = restoreDataDir(snapshot, options, disk, { lookUpAddress: (ip) => ip })
+  assert(kind === 'restored', 'the settings of a discovery backend are valid')
+}
+
+function createV3Token({ keys }: Backend, { size }: DiscoveryConfig, token: string): void {
+  const txn = beginWriteTxn(keys)
+  putKey(txn, { key: encodeUtf8(v3SizeKey(token)), value: String(size), lease: NO_ID })
+  endWriteTxn(txn)
+}
+
+/**
+ * Writes the token's `_config/size` key, as the discovery service's `/new` endpoint would. If no
+ * size is configured, creates only the token's directory.
+ */
+function createV2Token(store: Store, discovery: DiscoveryConfig, token: string): void {
+  const { size } = discovery
+  const namespace = store.etcdVersion === '0.4' ? '' : KEYS_NAMESPACE
+  const directory = `${namespace}${getTokenLocation(discoveryServiceOf(discovery)).directory}/${token}`
+  const isDirectory = size === undefined
+  const key = encodeUtf8(isDirectory ? directory : `${directory}/_config/size`)
+  setKey(store, key, { isDirectory, value: `${size ?? ''}`, expirationUs: null, nowUs: 0 })
+}
+
+function startStorage(core: Core, { number, env, delayUs }: DiscoveryBackend): void {
+  const options = { env, args: [] }
+  const spawned = { program: 'etcd', source: 'etcd', options, parent: 0, delayUs }
+  spawnProcess(core, core.machine(number), spawned)
+}
+
+function startFrontEnd(core: Core): void {
+  const { discovery } = core.worldConfig
+  const { kind } = discoveryServiceOf(discovery)
+  if (kind === 'registry') return
+  const url = discovery?.publicUrl
+  const env = new Map(url === undefined ? [] : [[PUBLIC_URL_VARIABLE, url]])
+  const program = kind === 'public-2014' ? 'discovery-front' : 'discovery-front-2019'
+  spawnProcess(core, core.machine(DISCOVERY), {
+    program,
+    source: program,
+    options: { env, args: [] },
+    parent: 0,
+    delayUs: 0,
+  })
+}
+
+/**
+ * Switches the service's DNS records and backing etcd to a state. The caller sets how the host
+ * treats packets.
+ */
+export function setDiscoveryState(
+  core: Core,
+  state: Extract<Action, { kind: 'discovery' }>['state'],
+): void {
+  const { discovery } = core.worldConfig
+  if (discovery === null) return
+  for (const name of discovery.names) {
+    if (state === 'unknown-host') core.network.names.delete(name)
+    else core.network.names.set(name, DISCOVERY)
+  }
+  for (const storage of listDiscoveryBackends(core.worldConfig)) {
+    const etcd = [...core.processes.values()].find(
+      (process) => process.machine === storage.number && process.program === 'etcd',
+    )
+    const isRunning = etcd !== undefined && etcd.status !== 'ended'
+    if (state === 'storage-down' && isRunning) signalProcess(core, etcd, 'SIGKILL')
+    if (state !== 'storage-down' && !isRunning) startStorage(core, { ...storage, delayUs: 0 })
+  }
+}

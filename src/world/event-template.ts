@@ -1,0 +1,61 @@
+import type { AppendOnlyList } from '../base/append-only-list.ts'
+import { UNLIMITED_PERIODS } from '../base/extrapolate.ts'
+import type { Micros, SimTime } from '../base/time.ts'
+import type { DomainEvent, JournalLine } from '../sim/host/event.ts'
+import type { TimestampFormatter } from '../sim/host/system.ts'
+import type { SnapshotComparison } from './fast-forward/steady-state.ts'
+
+/** A recorded event with the context needed to record it again at a later time. */
+export interface EventTemplate {
+  readonly at: SimTime
+  /** Host number, or null for world-level events. */
+  readonly host: number | null
+  readonly cause: number
+  /** Cumulative counts of handled events and PRNG draws. */
+  readonly handled: number
+  readonly draws: number
+  /** Journal lines are stored without their timestamp prefix. */
+  readonly event: DomainEvent
+  readonly date: TimestampFormatter | undefined
+}
+
+/** Event templates, indexed by `seq`. */
+export type EventTemplates = AppendOnlyList<EventTemplate>
+
+/** Prepends the program's timestamp to a journal line. Other events are returned unchanged. */
+export function withTimestamp(
+  event: DomainEvent,
+  date: TimestampFormatter | undefined,
+  wallClock: Micros,
+): DomainEvent {
+  if (date === undefined || event.kind !== 'journal.line') return event
+  // Avoids object spread for speed, as in machines.ts: a third of all events are journal lines.
+  const { kind, source, pid, text } = event as JournalLine
+  return { kind, source, pid, text: date(wallClock) + text } as JournalLine
+}
+
+/**
+ * Returns how many more cycles can repeat the last `count` events, judging by the last three
+ * cycles.
+ *
+ * Causes are compared only for the last two cycles, because those of the first may predate the
+ * cycle. Each cause must either stay the same or advance by exactly one cycle.
+ */
+export function countEventRepeats(
+  templates: EventTemplates,
+  count: number,
+  cycleUs: Micros,
+  comparison: SnapshotComparison,
+): number {
+  let times = count === 0 || templates.length >= 3 * count ? UNLIMITED_PERIODS : 0
+  for (let index = templates.next - count; index < templates.next && times > 0; index += 1) {
+    const [one, two] = [templates.at(index - 2 * count), templates.at(index - count)]
+    const three = templates.at(index)
+    if (one === undefined || two === undefined || three === undefined) return 0
+    const causeShift = three.cause - two.cause
+    if (two.at + cycleUs !== three.at || (causeShift !== 0 && causeShift !== count)) return 0
+    const first = { ...one, cause: two.cause - causeShift }
+    times = Math.min(times, comparison.timesOf(first, two, three))
+  }
+  return times
+}

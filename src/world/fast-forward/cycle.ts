@@ -1,0 +1,115 @@
+import { UNLIMITED_PERIODS } from '../../base/extrapolate.ts'
+import type { Micros } from '../../base/time.ts'
+import type { Core } from '../core.ts'
+import { countEventRepeats, type EventTemplates } from '../event-template.ts'
+import { comparePendingEvents, shiftPendingEvents } from '../pending-events.ts'
+import { liveStateOf, type RoundCheckpoint } from './checkpoint.ts'
+import { repeatEvents } from './repeat-events.ts'
+import { SnapshotComparison, StateExtrapolator } from './steady-state.ts'
+
+/** Skipping fewer events than this is slower than executing them. */
+const MIN_SKIPPED_EVENTS = 500
+
+/** A state change that has occurred twice in a row and can be extrapolated. */
+export interface Cycle {
+  /** Checkpoints from two cycles ago, one cycle ago, and now. */
+  readonly first: RoundCheckpoint
+  readonly before: RoundCheckpoint
+  readonly now: RoundCheckpoint
+  readonly lengthUs: Micros
+  readonly comparison: SnapshotComparison
+  /** Maximum number of further repetitions that the world's state allows. */
+  readonly times: number
+}
+
+/** Returns the shortest cycle that has just completed twice, if there is one. */
+export function findCycle(
+  checkpoints: readonly RoundCheckpoint[],
+  now: RoundCheckpoint,
+  templates: EventTemplates,
+): Cycle | undefined {
+  for (let index = checkpoints.length - 1; index >= 0; index -= 1) {
+    const before = checkpoints[index]
+    const first = checkpoints.find(
+      ({ at }) => before !== undefined && at === 2 * before.at - now.at,
+    )
+    if (before === undefined || first === undefined) continue
+    const comparison = new SnapshotComparison()
+    const times = compare(first, before, now, templates, comparison)
+    if (times > 0) {
+      return { first, before, now, lengthUs: now.at - before.at, comparison, times }
+    }
+  }
+  return undefined
+}
+
+/**
+ * Returns how many more times the change between three checkpoints can repeat, or 0 if it is not a
+ * cycle.
+ */
+function compare(
+  first: RoundCheckpoint,
+  second: RoundCheckpoint,
+  third: RoundCheckpoint,
+  templates: EventTemplates,
+  comparison: SnapshotComparison,
+): number {
+  // A cheap first test: most candidates differ in their event counts.
+  if (comparison.timesOf(first.counts, second.counts, third.counts) === 0) return 0
+  const lengthUs = third.at - second.at
+  const pending = [first.pending, second.pending, third.pending] as const
+  const { times, nextOneOffAt } = comparePendingEvents(pending, lengthUs, comparison)
+  const recorded = third.counts.recorded - second.counts.recorded
+  const maxTimes = Math.min(
+    times,
+    Math.floor((nextOneOffAt - 1 - third.at) / lengthUs),
+    countEventRepeats(templates, recorded, lengthUs, comparison),
+    cyclesUntilLimit(first.fastForwardLimits, second.fastForwardLimits, third.fastForwardLimits),
+  )
+  if (maxTimes * (third.counts.handled - second.counts.handled) < MIN_SKIPPED_EVENTS) return 0
+  return Math.min(maxTimes, comparison.timesOf(first.state, second.state, third.state))
+}
+
+/** Returns how many more cycles can pass before any of the limits changes sign. */
+function cyclesUntilLimit(
+  first: readonly number[],
+  second: readonly number[],
+  third: readonly number[],
+): number {
+  if (first.length !== third.length || second.length !== third.length) return 0
+  const times = third.map((left, index) => {
+    const [one = left, two = left] = [first[index], second[index]]
+    if (one === left && two === left) return UNLIMITED_PERIODS
+    const delta = left - two
+    if (two - one !== delta) return 0
+    // A limit that has already crossed zero may have changed the program's behaviour.
+    if (one >= 0 !== left >= 0) return 0
+    if (left >= 0) return delta > 0 ? UNLIMITED_PERIODS : Math.floor(left / -delta)
+    return delta < 0 ? UNLIMITED_PERIODS : Math.floor((-1 - left) / delta)
+  })
+  return Math.min(UNLIMITED_PERIODS, ...times)
+}
+
+/** Advances the world by `times` cycles in one step. */
+export function skipCycles(
+  core: Core,
+  cycle: Cycle,
+  times: number,
+  templates: EventTemplates,
+): void {
+  const { before, now, lengthUs, comparison } = cycle
+  repeatEvents(core, templates, {
+    count: now.counts.recorded - before.counts.recorded,
+    times,
+    comparison,
+  })
+  const extrapolator = new StateExtrapolator(comparison, times)
+  extrapolator.extrapolate(before.state, liveStateOf(core), now.state)
+  shiftPendingEvents(core, before.pending, now.pending, extrapolator)
+  const [handled, draws] = [now.counts.handled, now.counts.draws]
+  core.skipTo(
+    now.at + times * lengthUs,
+    handled + times * (handled - before.counts.handled),
+    draws + times * (draws - before.counts.draws),
+  )
+}

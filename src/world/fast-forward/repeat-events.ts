@@ -1,0 +1,110 @@
+import { assertDefined } from '../../base/assert.ts'
+import { createExtrapolator } from '../../base/extrapolate.ts'
+import { foldValue } from '../../base/hash.ts'
+import type { Micros } from '../../base/time.ts'
+import type { DomainEvent } from '../../sim/host/event.ts'
+import { type MachineClock, wallClockAt } from '../../sim/kernel/clock.ts'
+import { type EventBatch, emitAll } from '../../sim/kernel/sink.ts'
+import type { Core } from '../core.ts'
+import { type EventTemplate, type EventTemplates, withTimestamp } from '../event-template.ts'
+import { fingerprintedPartOf } from '../fingerprinted.ts'
+import type { TraceRecord } from '../trace-record.ts'
+import type { SnapshotComparison } from './steady-state.ts'
+
+interface RepeatOptions {
+  /** The last `count` events are repeated `times` times. */
+  readonly count: number
+  readonly times: number
+  /** The comparison of those events with the previous cycles. */
+  readonly comparison: SnapshotComparison
+}
+
+/**
+ * Records the events of the skipped cycles, extrapolating their changing fields, and appends them
+ * to `templates`.
+ */
+export function repeatEvents(
+  core: Core,
+  templates: EventTemplates,
+  { count, times, comparison }: RepeatOptions,
+): void {
+  if (count === 0) return
+  const before = templates.slice(templates.next - 2 * count, templates.next - count)
+  const last = templates.slice(templates.next - count, templates.next)
+  const events = new RepeatedEvents(core, before, last, times)
+  const digests = last.map(({ event }, index) => {
+    if (comparison.isConstant(event)) return constantly(foldValue(0, fingerprintedPartOf(event)))
+    const extrapolation = createExtrapolator(before[index]?.event ?? event, event)
+    return (time: number) => foldValue(0, fingerprintedPartOf(extrapolation(time)))
+  })
+  for (let time = 1; time <= times; time += 1) {
+    for (let index = 0; index < count; index += 1) {
+      const [previous, current, digestAt] = [before[index], last[index], digests[index]]
+      if (previous === undefined || current === undefined || digestAt === undefined) break
+      const at = current.at + (current.at - previous.at) * time
+      const handled = current.handled + (current.handled - previous.handled) * time
+      const draws = current.draws + (current.draws - previous.draws) * time
+      core.fingerprint.fold(at, current.host ?? -1, handled, digestAt(time), draws)
+    }
+  }
+  core.seq += events.length
+  templates.repeat(
+    last.map((_, index) => events.templateAt(events.length - count + index)),
+    times,
+  )
+  emitAll(core.sink, events)
+}
+
+const constantly = (digest: number) => () => digest
+
+/** The events of the skipped cycles, computed on demand. */
+class RepeatedEvents implements EventBatch<TraceRecord<DomainEvent>> {
+  readonly length: number
+  readonly kinds: ReadonlySet<string>
+  /** For each event of the cycle, a function that returns its value after some number of cycles. */
+  private readonly extrapolations: readonly ((times: number) => EventTemplate)[]
+  /** The `seq` of the last event before the repetition. */
+  private readonly seq: number
+  private readonly startUs: Micros
+  /** Indexed by host number. */
+  private readonly hosts: readonly { readonly name: string; readonly clock: MachineClock }[]
+
+  constructor(
+    core: Core,
+    before: readonly EventTemplate[],
+    last: readonly EventTemplate[],
+    times: number,
+  ) {
+    this.length = last.length * times
+    this.kinds = new Set(last.map(({ event }) => event.kind))
+    this.extrapolations = last.map((template, index) =>
+      createExtrapolator(before[index] ?? template, template),
+    )
+    this.seq = core.seq
+    this.startUs = core.worldConfig.startUs
+    this.hosts = core.machines.map(({ name, clock }) => ({ name, clock }))
+  }
+
+  templateAt(index: number): EventTemplate {
+    const { extrapolations } = this
+    const extrapolation = assertDefined(
+      extrapolations[index % extrapolations.length],
+      'a repetition has at least one event',
+    )
+    return extrapolation(Math.floor(index / extrapolations.length) + 1)
+  }
+
+  at(index: number): TraceRecord<DomainEvent> {
+    const { at, host, cause, event, date } = this.templateAt(index)
+    const hostInfo = host === null ? undefined : this.hosts[host]
+    const wallClock = hostInfo === undefined ? 0 : wallClockAt(hostInfo.clock, at, this.startUs)
+    const machine = hostInfo?.name ?? null
+    return {
+      seq: this.seq + index + 1,
+      t: at,
+      machine,
+      cause,
+      event: withTimestamp(event, date, wallClock),
+    }
+  }
+}

@@ -1,0 +1,15 @@
+import type { ClientEvent } from '../etcd/client/event.ts'
+import type { DomainEvent } from '../sim/host/event.ts'
+import { withGrpcPreview } from '../sim/network/grpc-preview.ts'
+
+type Chunk = Extract<ClientEvent, { readonly kind: 'client.chunk' }>
+
+const isChunk = (event: DomainEvent): event is Chunk => event.kind === 'client.chunk'
+
+/**
+ * Returns the part of an event that the fingerprint covers. A gRPC response can be megabytes long,
+ * so only its preview is covered. The rest of the response is determined by the requests, which are
+ * covered in full.
+ */
+export const fingerprintedPartOf = (event: DomainEvent): object =>
+  isChunk(event) && event.grpc !== undefined ? withGrpcPreview({ id: event.id }, event.grpc) : event

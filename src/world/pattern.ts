@@ -1,0 +1,125 @@
+import type { DomainEvent } from '../sim/host/event.ts'
+
+/** The parts of a trace record that a pattern can match. */
+export interface ObservedEvent {
+  readonly machine: string | null
+  readonly event: DomainEvent
+}
+
+/** The expected value of an event field: an exact value, or a `contains` or `matches` condition. */
+export type PatternValue =
+  | string
+  | number
+  | boolean
+  | null
+  /** An array, compared element by element. */
+  | readonly (string | number)[]
+  /** Matches a string that contains this substring, or an array that contains this element. */
+  | { readonly contains: string | number }
+  /**
+   * Matches a string, or a number in decimal form, against this regular expression (unanchored,
+   * without flags).
+   */
+  | { readonly matches: string }
+
+/**
+ * A pattern that matches events. Every listed field must match, and other fields are ignored. A
+ * dotted name selects a nested field: `'action.kind': 'boot'`. `machine` is the machine on which
+ * the event occurred, or a list of machines on any of which it occurred.
+ */
+export interface EventPattern {
+  readonly kind: string
+  readonly [field: string]: PatternValue
+}
+
+export function matchesPattern(pattern: EventPattern, record: ObservedEvent): boolean {
+  if (record.event.kind !== pattern.kind) return false
+  for (const field of Object.keys(pattern)) {
+    const expected = pattern[field]
+    if (field === 'kind' || expected === undefined) continue
+    const isMatch =
+      field === 'machine' && Array.isArray(expected)
+        ? expected.includes(record.machine)
+        : matchesValue(expected, fieldOf(record, field))
+    if (!isMatch) return false
+  }
+  return true
+}
+
+/**
+ * Returns the names in a pattern's `machine` field. Returns none if the field holds a condition
+ * such as `contains`.
+ */
+export const listMachines = ({
+  machine,
+}: {
+  readonly [field: string]: unknown
+}): readonly string[] => [machine].flat().filter((name) => typeof name === 'string')
+
+/** Replaces each name in the `machine` of a pattern with one name or a list of names. */
+export function renameMachines(
+  pattern: EventPattern,
+  rename: (name: string) => string | readonly string[],
+): EventPattern {
+  const { machine } = pattern
+  if (typeof machine === 'string') return { ...pattern, machine: rename(machine) }
+  if (!Array.isArray(machine)) return pattern
+  return { ...pattern, machine: listMachines(pattern).flatMap((name) => rename(name)) }
+}
+
+/** Formats a pattern for messages: `discovery.registered on m1 with url "http://..."`. */
+export function formatPattern(pattern: EventPattern): string {
+  const { kind, machine, ...others } = pattern
+  const location = machine === undefined ? '' : ` on ${formatValue(machine)}`
+  const rest = Object.entries(others).map(
+    ([field, expected]) => `${field} ${formatValue(expected)}`,
+  )
+  return `${kind}${location}${rest.length === 0 ? '' : ` with ${rest.join(', ')}`}`
+}
+
+/** Returns the value that a field of a pattern refers to. */
+export function fieldOf(record: ObservedEvent, field: string): unknown {
+  if (field === 'machine') return record.machine
+  let value: unknown = record.event
+  for (const part of field.split('.')) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, part)) return undefined
+    value = Reflect.get(value, part)
+  }
+  return value
+}
+
+export function matchesValue(expected: PatternValue, value: unknown): boolean {
+  if (typeof expected !== 'object' || expected === null) return expected === value
+  if ('contains' in expected) return contains(value, expected.contains)
+  if ('matches' in expected) {
+    const isText = typeof value === 'string' || typeof value === 'number'
+    return isText && compile(expected.matches)?.test(String(value)) === true
+  }
+  return isSameList(expected, value)
+}
+
+function contains(value: unknown, part: string | number): boolean {
+  if (typeof value === 'string') return value.includes(String(part))
+  return Array.isArray(value) && value.includes(part)
+}
+
+function isSameList(expected: readonly (string | number)[], value: unknown): boolean {
+  if (!Array.isArray(value) || value.length !== expected.length) return false
+  return expected.every((element, index) => element === value[index])
+}
+
+/** Returns undefined if the regular expression is invalid. */
+function compile(source: string): RegExp | undefined {
+  try {
+    return new RegExp(source)
+  } catch {
+    return undefined
+  }
+}
+
+function formatValue(expected: PatternValue): string {
+  if (typeof expected !== 'object' || expected === null) return JSON.stringify(expected)
+  if ('contains' in expected) return `containing ${JSON.stringify(expected.contains)}`
+  if ('matches' in expected) return `matching /${expected.matches}/`
+  return JSON.stringify(expected)
+}

@@ -1,0 +1,205 @@
+import { assert } from '../base/assert.ts'
+import { hashToHexId } from '../base/hash.ts'
+import type { Micros } from '../base/time.ts'
+import { hasV3Api } from '../base/version.ts'
+import { isButane, looksLikeIgnition } from '../machine/cloudinit/user-data.ts'
+import type { InitOptions } from '../machine/init/boot.ts'
+import type { DiskCrashMode, MachineEvent } from '../machine/init/event.ts'
+import { adjustClock, toMonotonicDelay, toTrueDelay } from '../sim/kernel/clock.ts'
+import { eventClassOf, eventRank, TIMER_EVENT } from '../sim/kernel/event-priority.ts'
+import { handlePacketArrival } from '../sim/network/deliver.ts'
+import { assignAddresses } from '../sim/network/dns.ts'
+import { dropHostConnections } from '../sim/network/teardown.ts'
+import { deactivateFaults, keepsPaused, keepsPoweredOff } from './actions/active-faults.ts'
+import type { MachineConfig } from './config.ts'
+import type { Core } from './core.ts'
+import { toHostAddresses } from './hosts.ts'
+import { CLOUD_INIT_PID, getOrCreateDisk, type Machine } from './machines.ts'
+import { releaseProcess, signalProcess, spawnProcess } from './processes/process-lifecycle.ts'
+import { createUserDataSources } from './user-data-sources.ts'
+
+/**
+ * Powers a machine on. Init reads the user-data after the boot time. Has no effect unless the
+ * machine is off.
+ */
+export function powerOn(core: Core, machine: Machine): void {
+  if (machine.power !== 'off' || machine.config === null) return
+  deactivateFaults(core, (fault) => keepsPoweredOff(fault, machine.name))
+  const settings = machine.change ?? {}
+  const hasNewSettings = settings.etcd !== undefined || settings.userData !== undefined
+  if (hasNewSettings && machine.join !== 'held') machine.join = null
+  const config = { ...machine.config, ...settings }
+  if (machine.change !== null) {
+    machine.config = config
+    machine.change = null
+  }
+  assignAddresses(core.network, machine.number, toHostAddresses(config))
+  machine.boot += 1
+  const options = initOptions(core, machine, config)
+  machine.nextPid = CLOUD_INIT_PID + new Set(options.sources.map(({ unit }) => unit)).size
+  if (config.bare) connectMachine(core, machine)
+  const event: MachineEvent = {
+    kind: 'machine.powered-on',
+    boot: machine.boot,
+    machineId: config.machineId,
+  }
+  core.record(machine.number, event)
+  if (config.bare) return
+  machine.power = 'booting'
+  const { from, to } = core.worldConfig.network.bootTime
+  const delayUs = core.prng.between(core.prng.stream(`boot-time ${machine.name}`), from, to)
+  machine.init = spawnProcess(core, machine, {
+    program: 'init',
+    source: 'systemd',
+    options,
+    parent: 0,
+    delayUs,
+  })
+}
+
+function initOptions(core: Core, machine: Machine, config: MachineConfig): InitOptions {
+  const { etcd } = config
+  const sources =
+    etcd === undefined ? createUserDataSources(config, { clock: machine.clock, now: core.now }) : []
+  const isForIgnition = sources.some(
+    ({ userData }) => userData !== null && (isButane(userData) || looksLikeIgnition(userData)),
+  )
+  const setUpBy = hasV3Api(core.worldConfig.etcdVersion) && isForIgnition ? 'ignition' : 'cloudinit'
+  const { machineId } = config
+  const bootId = hashToHexId(`boot-id ${machineId} ${machine.boot}`)
+  // Infer the CoreOS image from the etcd version, not from the simulated date (2014 by default).
+  // Only images with etcd 0.4 have the old fleet unit.
+  const hasOldFleet = !hasV3Api(core.worldConfig.etcdVersion)
+  const options = {
+    env: new Map(),
+    args: [],
+    machineId,
+    bootId,
+    setUpBy,
+    hasOldFleet,
+    sources,
+  } as const
+  return etcd === undefined ? options : { ...options, etcd }
+}
+
+/** Connects a host to the network: when init starts, or immediately for hosts that do not boot. */
+export function connectMachine(core: Core, machine: Machine): void {
+  machine.power = 'on'
+  const host = core.network.hosts[machine.number]
+  assert(host !== undefined, 'every machine must have a network host')
+  host.powered = true
+}
+
+/** Shuts a machine down cleanly: init stops the units, then the machine powers off. */
+export function shutDown(core: Core, machine: Machine): void {
+  const init = core.processes.get(machine.init)
+  if (machine.power === 'off') return
+  if (init?.status === 'running') signalProcess(core, init, 'SIGTERM')
+  else powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
+}
+
+/** Powers a machine off after init exits, and on again if it is rebooting. */
+export function handleInitExit(core: Core, machine: Machine): void {
+  powerOff(core, machine, { kind: 'machine.powered-off' }, 'kept')
+  if (!machine.rebooting) return
+  machine.rebooting = false
+  powerOn(core, machine)
+}
+
+/** Cuts a machine's power. `disk` selects which data survives. */
+export function crashMachine(core: Core, machine: Machine, disk: DiskCrashMode): void {
+  if (machine.power === 'off') {
+    if (disk === 'wiped') wipeDisk(core, machine)
+    return
+  }
+  powerOff(core, machine, { kind: 'machine.crashed', disk }, disk)
+}
+
+function powerOff(core: Core, machine: Machine, event: MachineEvent, end: DiskCrashMode): void {
+  const deferred = machine.deferred
+  deactivateFaults(core, (fault) => keepsPaused(fault, machine.name))
+  machine.power = 'off'
+  machine.paused = false
+  machine.deferred = []
+  machine.init = 0
+  machine.listeners = []
+  core.record(machine.number, event)
+  for (const process of [...core.processes.values()]) {
+    if (process.machine !== machine.number) continue
+    if (process.status !== 'ended') releaseProcess(core, process, { code: null, signal: null })
+    core.removeProcess(process)
+  }
+  dropHostConnections(core.network, core, machine.number)
+  const host = core.network.hosts[machine.number]
+  if (host !== undefined) host.powered = false
+  for (const { packet } of deferred)
+    if (packet !== null) handlePacketArrival(core.network, core, packet)
+  for (const disk of machine.disks.values()) disk.crash(end)
+}
+
+export function backUpDisk(machine: Machine): void {
+  const copy = new Map([...machine.disks].map(([program, disk]) => [program, disk.clone()]))
+  // The backup includes writes that have not been synced yet.
+  for (const disk of copy.values()) disk.crash('kept')
+  machine.backup = copy
+}
+
+/** Replaces a machine's disk with another machine's backup, if there is one. */
+export function restoreDisk(core: Core, machine: Machine, { backup }: Machine): void {
+  if (backup === null) return
+  wipeDisk(core, machine)
+  for (const [program, disk] of backup) machine.disks.set(program, disk.clone())
+}
+
+/**
+ * Erases the disk. Running processes keep using their open files, which new processes cannot see.
+ */
+export function wipeDisk(core: Core, machine: Machine): void {
+  for (const process of core.processes.values()) {
+    if (process.machine !== machine.number || process.status !== 'running') continue
+    machine.deletedFiles.set(process.id, getOrCreateDisk(machine, process))
+  }
+  machine.disks.clear()
+  core.record(machine.number, { kind: 'machine.wiped' } satisfies MachineEvent)
+}
+
+/** Freezes all processes of a machine. Events for them are deferred until it resumes. */
+export function pauseMachine(core: Core, machine: Machine): void {
+  if (machine.power === 'off' || machine.paused) return
+  machine.paused = true
+  core.record(machine.number, { kind: 'machine.paused' } satisfies MachineEvent)
+}
+
+/** Resumes a paused machine and requeues its deferred events in their original order. */
+export function resumeMachine(core: Core, machine: Machine): void {
+  if (!machine.paused) return
+  machine.paused = false
+  core.record(machine.number, { kind: 'machine.resumed' } satisfies MachineEvent)
+  const { deferred } = machine
+  machine.deferred = []
+  const seen = new Set<string>()
+  for (const { rank, serial, packet } of deferred) {
+    // Coalesce duplicate signals and duplicate fsync completions.
+    const identity = `${rank} ${serial}`
+    if (seen.has(identity)) continue
+    seen.add(identity)
+    if (eventClassOf(rank) === TIMER_EVENT) core.deadlines.arm(rank, serial, core.now, core.cause)
+    else core.queue.push(core.now, rank, serial, packet, core.cause)
+  }
+}
+
+/**
+ * Shifts a machine's wall clock, sets its drift, and reschedules armed timers for the new drift.
+ */
+export function skewClock(core: Core, machine: Machine, byUs: Micros, driftPpm: number): void {
+  const before = machine.clock
+  machine.clock = adjustClock(before, core.now, byUs, driftPpm)
+  core.record(machine.number, { kind: 'clock.skewed', byUs, driftPpm } satisfies MachineEvent)
+  for (const process of core.processes.values()) {
+    if (process.machine !== machine.number) continue
+    core.deadlines.rearm(eventRank(TIMER_EVENT, process.id), (at) => {
+      const remainingUs = toMonotonicDelay(before, Math.max(0, at - core.now))
+      return core.now + toTrueDelay(machine.clock, remainingUs)
+    })
+  }
+}

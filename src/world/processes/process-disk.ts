@@ -1,0 +1,102 @@
+import type { AppendOnlyList } from '../../base/append-only-list.ts'
+import type { StoredDisk } from '../../machine/init/disk.ts'
+import type { Disk, WriteId } from '../../sim/host/disk.ts'
+import { eventRank, WRITE_EVENT } from '../../sim/kernel/event-priority.ts'
+import type { Fault } from '../actions/action.ts'
+import type { Core } from '../core.ts'
+import { getOrCreateDisk, type Machine } from '../machines.ts'
+import type { Process } from './processes.ts'
+
+/** A process, and the program whose files it accesses. */
+type DiskUser = Pick<Process, 'id' | 'program'>
+
+type DiskFault = Extract<Fault, { readonly kind: 'slow-disk' | 'full-disk' }>
+
+/** A process's view of its machine's disk. */
+export class ProcessDisk implements Disk {
+  private readonly core: Core
+  private readonly machine: Machine
+  private readonly process: DiskUser
+  /** PRNG stream for fsync latencies, or -1 before the first fsync. */
+  private syncStream = -1
+
+  constructor(core: Core, machine: Machine, process: DiskUser) {
+    this.core = core
+    this.machine = machine
+    this.process = process
+  }
+
+  private get stored(): StoredDisk {
+    return getOrCreateDisk(this.machine, this.process)
+  }
+
+  append(file: string, record: object): WriteId {
+    return this.stored.append(file, record)
+  }
+
+  truncate(file: string, length: number): WriteId {
+    return this.stored.truncate(file, length)
+  }
+
+  replace(file: string, value: object): WriteId {
+    return this.stored.replace(file, value)
+  }
+
+  commit(file: string, value: object): void {
+    this.stored.commit(file, value)
+  }
+
+  rewrite(file: string, records: readonly object[] | AppendOnlyList<object>): WriteId {
+    return this.stored.rewrite(file, records)
+  }
+
+  remove(file: string): WriteId {
+    return this.stored.remove(file)
+  }
+
+  records(file: string): readonly object[] {
+    return this.stored.records(file)
+  }
+
+  value(file: string): object | undefined {
+    return this.stored.value(file)
+  }
+
+  files(): readonly string[] {
+    return this.stored.names()
+  }
+
+  lock(file: string): boolean {
+    return this.stored.lock(file, this.process.id)
+  }
+
+  get isFull(): boolean {
+    return this.meetFaults('full-disk').length > 0
+  }
+
+  flush(): void {
+    this.stored.markDurable(this.stored.lastWriteId)
+  }
+
+  sync(): WriteId {
+    if (this.stored.isSyncing(this.process.id)) return this.stored.lastWriteId
+    const upTo = this.stored.beginSync(this.process.id)
+    const { from, to } = this.core.worldConfig.network.fsyncLatency
+    if (this.syncStream < 0) this.syncStream = this.core.prng.stream(`sync ${this.machine.name}`)
+    const latencyUs = this.core.prng.between(this.syncStream, from, to)
+    let at = this.core.now + latencyUs
+    if (this.core.faults.length > 0) for (const { byUs } of this.meetFaults('slow-disk')) at += byUs
+    this.core.queue.push(at, eventRank(WRITE_EVENT, this.process.id), upTo, null, this.core.cause)
+    return upTo
+  }
+
+  /** Returns this disk's active faults of one kind, and counts an operation for each. */
+  private meetFaults<K extends DiskFault['kind']>(
+    kind: K,
+  ): readonly Extract<DiskFault, { kind: K }>[] {
+    const isMet = (fault: Fault): fault is Extract<DiskFault, { kind: K }> =>
+      fault.kind === kind && 'machine' in fault && fault.machine === this.machine.name
+    this.core.effects.countActive(isMet)
+    return this.core.faults.map(({ action }) => action).filter(isMet)
+  }
+}

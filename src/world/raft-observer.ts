@@ -1,0 +1,212 @@
+// Records the Raft state of every member and every Raft message, for the playground's Raft view.
+//
+// The trace contains neither, because heartbeats would outnumber all other events. The observer
+// never modifies the world, so it does not change the fingerprint. It is attached only by
+// `World.observeRaft`, so it does not slow down other runs.
+
+import type { SimTime } from '../base/time.ts'
+import { describeRaftMessage } from '../etcd/server/inspect-raft.ts'
+import { isRaftMessage } from '../etcd/server/transport/stream-reader.ts'
+import { describeGoRaftMessage } from '../etcd/v04/inspect-raft.ts'
+import type { MachineResolver, RaftEntryView, RaftView } from '../sim/host/raft-view.ts'
+import {
+  entityOf,
+  eventClassOf,
+  eventRank,
+  STEP_EVENT,
+  TIMER_EVENT,
+} from '../sim/kernel/event-priority.ts'
+import type { Packet } from '../sim/network/packet.ts'
+import { raftMessageIn } from './actions/message-drops.ts'
+import { type Core, type CoreObserver, timerSerial } from './core.ts'
+import type { Machine } from './machines.ts'
+import type { Process } from './processes/processes.ts'
+import type { LogItem, ObservedMember, ObservedMessage, RaftHistory } from './raft-history.ts'
+
+/** The number of `LogItem`s that are kept from the end of each log. */
+const LOG_WINDOW = 24
+/**
+ * The maximum number of log entries read in one observation. Fast-forwarding can append thousands
+ * of periodic entries at once.
+ */
+const MAX_READ = 256
+/** Observation stops after this many changes and messages, which bounds its memory. */
+const MAX_RECORDS = 100_000
+
+export class RaftObserver implements CoreObserver {
+  private readonly core: Core
+  private readonly changes = new Map<string, ObservedMember[]>()
+  private readonly messages: ObservedMessage[] = []
+  /**
+   * Maps a member ID to the machine on which the member was last seen, or else to the machine in
+   * its peer URL.
+   */
+  private readonly machines = new Map<string, string>()
+  /** For each machine, the process last seen on it and that process's Raft status as JSON. */
+  private readonly seen = new Map<string, { readonly process: number; readonly status: string }>()
+  /**
+   * For each link, the time at which a Raft message last arrived, and the number that arrived at
+   * that time.
+   */
+  private readonly arrivals = new Map<string, { readonly at: SimTime; readonly count: number }>()
+  private records = 0
+  private until: SimTime = Number.MAX_SAFE_INTEGER
+  private skipped = 0
+
+  constructor(core: Core) {
+    this.core = core
+  }
+
+  get history(): RaftHistory {
+    const messages = this.messages.toSorted((a, b) => a.sentAt - b.sentAt)
+    return { members: Object.fromEntries(this.changes), messages, until: this.until }
+  }
+
+  onPacket(packet: Packet, fate: ObservedMessage['fate']): void {
+    const message = raftMessageIn(packet)
+    const { now, machines } = this.core
+    const [from, to] = [machines[packet.from], machines[packet.to]]
+    if (message === undefined || !from?.config || !to?.config || now > this.until) return
+    const link = `${from.name} ${to.name}`
+    const last = this.arrivals.get(link)
+    const nth = last?.at === now ? last.count + 1 : 1
+    this.arrivals.set(link, { at: now, count: nth })
+    const isRetransmitted = packet.attempt > 0
+    if (isRetransmitted && fate !== 'delivered' && fate !== 'dropped') return
+    this.messages.push({
+      ...(isRaftMessage(message)
+        ? describeRaftMessage(message, this.machineOf)
+        : describeGoRaftMessage(message, this.machineOf)),
+      from: from.name,
+      to: to.name,
+      // A packet does not record the time of its retransmission, so a retransmitted message is
+      // shown as sent just before it arrives.
+      sentAt: isRetransmitted ? now - 1 : packet.sentAt,
+      arrivesAt: now,
+      nth,
+      isRetransmitted,
+      fate,
+    })
+    this.records += 1
+  }
+
+  afterEvent(rank: number, packet: Packet | null): void {
+    const { core } = this
+    if (core.now > this.until) return
+    const isStep = eventClassOf(rank) === STEP_EVENT
+    const host = isStep ? undefined : (packet?.to ?? core.processes.get(entityOf(rank))?.machine)
+    // Observe all machines after a scenario step, the end of a fault or a fast-forward, since those
+    // can change any member.
+    if (host === undefined || core.skipped !== this.skipped) {
+      for (const machine of core.machines) this.observe(machine)
+    } else this.observe(core.machine(host))
+    this.skipped = core.skipped
+    if (this.records > MAX_RECORDS) this.until = core.now
+  }
+
+  private readonly machineOf: MachineResolver = (id, peerUrl = '') => {
+    const known = this.machines.get(id)
+    if (known !== undefined) return known
+    const [, host = ''] = /\/\/([^/:]*)/.exec(peerUrl) ?? []
+    const { network, machines } = this.core
+    const name = machines[network.names.get(host) ?? -1]?.name ?? host
+    if (name !== '') this.machines.set(id, name)
+    return name || id.slice(0, 6)
+  }
+
+  private observe(machine: Machine): void {
+    if (machine.config === null) return
+    const { name } = machine
+    const before = this.changes.get(name)?.at(-1)
+    const found = this.findMember(machine)
+    if (found === undefined) {
+      this.seen.delete(name)
+      const log = machine.disks.size === 0 ? [] : (before?.log ?? [])
+      if (before !== undefined && (before.isRunning || log.length < before.log.length)) {
+        this.record(name, { ...before, isRunning: false, timer: null, log, overwritten: [] })
+      }
+      return
+    }
+    const [process, view] = found
+    this.machines.set(view.id, name)
+    const seen = this.seen.get(name)
+    const previous = seen?.process === process.id ? before : undefined
+    const log = this.readLog(view, previous?.log ?? [])
+    // The log must be read before the status: only the log has the peer URL of a member that has
+    // not started yet, and `machineOf` needs that URL.
+    const status = view.status(this.machineOf)
+    const isIdle = status.role === 'leader' || machine.paused
+    const timer = isIdle ? null : this.readTimer(process, view, previous?.timer ?? null)
+    const text = JSON.stringify(status)
+    if (text === seen?.status && log === previous?.log && timer === previous.timer) return
+    this.seen.set(name, { process: process.id, status: text })
+    const overwritten = findOverwritten(view, previous)
+    this.record(name, { ...status, isRunning: true, timer, log, overwritten })
+  }
+
+  private record(machine: string, state: Omit<ObservedMember, 't' | 'seq'>): void {
+    const changes = this.changes.get(machine) ?? []
+    changes.push({ ...state, t: this.core.now, seq: this.core.seq })
+    this.changes.set(machine, changes)
+    this.records += 1
+  }
+
+  private findMember({ number }: Machine): readonly [Process, RaftView] | undefined {
+    for (const process of this.core.processes.values()) {
+      if (process.machine !== number || process.status !== 'running') continue
+      const view = this.core.programOf(process).program.inspectRaft?.(process.state)
+      if (view !== undefined) return [process, view]
+    }
+    return undefined
+  }
+
+  private readTimer(process: Process, view: RaftView, before: ObservedMember['timer']) {
+    const { core } = this
+    const number = core.programOf(process).timerNumbers.get(view.electionTimer) ?? 0
+    const to = core.deadlines.dueAt(eventRank(TIMER_EVENT, process.id), timerSerial(number, 0))
+    if (to === undefined) return null
+    return to === before?.to ? before : { from: core.now, to }
+  }
+
+  /**
+   * Returns the last `LOG_WINDOW` items of the log, or the same array `known` if the log is
+   * unchanged.
+   */
+  private readLog(view: RaftView, known: readonly LogItem[]): readonly LogItem[] {
+    const { lastIndex } = view
+    const kept = known.findLastIndex(({ last, term }) => view.termAt(last) === term) + 1
+    const keptUpTo = known[kept - 1]?.last ?? 0
+    if (kept === known.length && keptUpTo === lastIndex) return known
+    let added: readonly LogItem[] = []
+    let index = lastIndex
+    for (; index > Math.max(keptUpTo, lastIndex - MAX_READ); index -= 1) {
+      const entry = view.entryAt(index, this.machineOf)
+      if (entry === undefined) break
+      added = joinItems([{ ...entry, last: index }], added)
+    }
+    if (added.length === 0 && known.length === 0) return known
+    return joinItems(index === keptUpTo ? known.slice(0, kept) : [], added).slice(-LOG_WINDOW)
+  }
+}
+
+/** Concatenates two parts of a log, merging periodic entries of one term where they meet. */
+function joinItems(left: readonly LogItem[], right: readonly LogItem[]): readonly LogItem[] {
+  const [end, start] = [left.at(-1), right[0]]
+  if (end?.kind !== 'periodic' || start?.kind !== 'periodic' || end.term !== start.term) {
+    return [...left, ...right]
+  }
+  return [...left.slice(0, -1), { ...end, last: start.last }, ...right.slice(1)]
+}
+
+/**
+ * Returns the uncommitted entries that were in the member's log earlier and have since been
+ * overwritten.
+ */
+function findOverwritten(view: RaftView, before?: ObservedMember): readonly RaftEntryView[] {
+  if (before === undefined) return []
+  const { overwritten, log, commitIndex } = before
+  const uncommitted = log.filter(({ index, kind }) => index > commitIndex && kind !== 'periodic')
+  return [...overwritten, ...uncommitted]
+    .filter(({ index, term }) => view.termAt(index) !== term)
+    .slice(-LOG_WINDOW)
+}

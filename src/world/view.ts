@@ -1,0 +1,181 @@
+import { hostOf } from '../base/address.ts'
+import type { Micros } from '../base/time.ts'
+import type { ListedMember, MemberView } from '../sim/host/member-view.ts'
+import { wallClockAt } from '../sim/kernel/clock.ts'
+import { describeHost } from '../sim/network/dns.ts'
+import { findLink, type HostMode } from '../sim/network/state.ts'
+import type { ListenerTls } from '../sim/network/tls.ts'
+import { addressOf } from './config.ts'
+import type { Core } from './core.ts'
+import type { Machine, ProcessExit } from './machines.ts'
+import type { Process } from './processes/processes.ts'
+
+/** A read-only snapshot of one machine. */
+export interface MachineView {
+  /** The machine's name in the scenario, such as "m1". */
+  readonly name: string
+  /** `booting` lasts from power-on until the machine's first process starts. */
+  readonly power: 'off' | 'booting' | 'on'
+  /** True while a `pause` fault stops the machine's processes. */
+  readonly paused: boolean
+  /** The number of times that the machine has been powered on. */
+  readonly boot: number
+  /**
+   * The private IPv4 address. It is the public address instead if the machine has no private one or
+   * is behind NAT.
+   */
+  readonly ip: string
+  /** The program name of each running process, such as "etcd". */
+  readonly programs: readonly string[]
+  /** The last 64 process exits, oldest first. */
+  readonly exits: readonly ProcessExit[]
+  /**
+   * Offset of the wall clock from virtual time, in microseconds. Negative if the clock is behind.
+   */
+  readonly clockOffsetUs: Micros
+  /**
+   * Hosts, including "discovery", that are partitioned from this machine in at least one direction.
+   */
+  readonly partitionedFrom: readonly string[]
+}
+
+/** A listening port. */
+export interface OpenPort {
+  /** A machine name, or "discovery". */
+  readonly host: string
+  /** The addresses at which other hosts can reach the port, private address first. */
+  readonly addresses: readonly string[]
+  /** The TCP port. */
+  readonly port: number
+  /** How the host currently responds to connections. */
+  readonly mode: HostMode
+  /** The TLS mode of the listener. Undefined if it accepts any client. */
+  readonly tls: ListenerTls | undefined
+}
+
+/** Resource counts of a world. All of them stay bounded however long a run lasts. */
+export interface WorldLoad {
+  /** Queued events, including the stale entries of postponed or cleared timers. */
+  readonly pending: number
+  /** Timers and network timeouts, whether armed or suspended. */
+  readonly deadlines: number
+  readonly connections: number
+  readonly exchanges: number
+  readonly processes: number
+  /** Events deferred until a paused machine resumes. */
+  readonly deferred: number
+}
+
+/** A running cluster member and its local view of the cluster. */
+export interface RunningMember {
+  /** The name of the machine that the member runs on. */
+  readonly machine: string
+  /** The program name: "etcd" or a custom program. */
+  readonly program: string
+  /** The member's own state, which may lag behind that of the cluster. */
+  readonly view: MemberView
+}
+
+/** A file that a program has written. Each program has a separate namespace of paths. */
+export interface StoredFileName {
+  readonly machine: string
+  readonly program: string
+  readonly path: string
+}
+
+export const listFiles = ({ machines }: Core): readonly StoredFileName[] =>
+  machines
+    .filter(({ config }) => config !== null)
+    .flatMap(({ name: machine, disks }) =>
+      [...disks].flatMap(([program, disk]) =>
+        disk.names().map((path) => ({ machine, program, path })),
+      ),
+    )
+
+export function listOpenPorts({ machines, network }: Core): readonly OpenPort[] {
+  return machines.flatMap(({ name, number, listeners }) => {
+    const { addresses, mode } = describeHost(network, number)
+    return [...new Set(listeners.map(({ port }) => port))].map((port) => {
+      const open = listeners.filter((listener) => listener.port === port)
+      const isOpen = (candidate: string) =>
+        open.some(({ address }) => address === '' || address === candidate)
+      return { host: name, addresses: addresses.filter(isOpen), port, mode, tls: open[0]?.tls }
+    })
+  })
+}
+
+export function measureLoad({ queue, deadlines, network, processes, machines }: Core): WorldLoad {
+  return {
+    pending: queue.size,
+    deadlines: deadlines.size,
+    connections: network.connections.size,
+    exchanges: network.exchanges.size,
+    processes: processes.size,
+    deferred: machines.reduce((count, machine) => count + machine.deferred.length, 0),
+  }
+}
+
+export function listMachines(core: Core): readonly MachineView[] {
+  return core.machines.flatMap((machine) => toMachineView(core, machine) ?? [])
+}
+
+export function findMachine(core: Core, name: string): MachineView | undefined {
+  const machine = core.machines.find((candidate) => candidate.name === name)
+  return machine === undefined ? undefined : toMachineView(core, machine)
+}
+
+/** Returns undefined for a host that is not a configured machine, such as the discovery host. */
+function toMachineView(core: Core, machine: Machine): MachineView | undefined {
+  if (machine.config === null) return undefined
+  return {
+    name: machine.name,
+    power: machine.power,
+    paused: machine.paused,
+    boot: machine.boot,
+    ip: addressOf(machine.config),
+    programs: runningOn(core, machine.number).map(({ program }) => program),
+    exits: [...machine.exits],
+    clockOffsetUs: wallClockAt(machine.clock, core.now, 0) - core.now,
+    partitionedFrom: listPartitionedHosts(core, machine.number),
+  }
+}
+
+function listPartitionedHosts({ network }: Core, host: number): readonly string[] {
+  const isCut = (from: number, to: number) => findLink(network, from, to)?.cut === true
+  return network.hosts
+    .filter((_, other) => isCut(host, other) || isCut(other, host))
+    .map(({ name }) => name)
+}
+
+export function listRunningMembers(core: Core): readonly RunningMember[] {
+  return core.machines
+    .filter((machine) => machine.config !== null)
+    .flatMap(({ number, name }) =>
+      inspectMembers(core, number).map((member) => ({ machine: name, ...member })),
+    )
+}
+
+/** Returns the entry for a machine in a running member's member list, matched by peer URL. */
+export function findEntry({ config }: Machine, { view }: RunningMember): ListedMember | undefined {
+  const hosts = [config?.privateIpv4, config?.publicIpv4, ...(config?.names ?? [])]
+  return view.members.find(({ peerUrl }) => hosts.includes(hostOf(peerUrl)))
+}
+
+/** Returns the members running on one host, oldest first. */
+export function membersOn(core: Core, host: number): readonly MemberView[] {
+  return inspectMembers(core, host).map(({ view }) => view)
+}
+
+function inspectMembers(core: Core, host: number): readonly Omit<RunningMember, 'machine'>[] {
+  return runningOn(core, host).flatMap((process) => {
+    const { program } = core.programOf(process)
+    if (program.inspect === undefined) return []
+    return [{ program: process.program, view: program.inspect(process.state) }]
+  })
+}
+
+function runningOn({ processes }: Core, host: number): readonly Process[] {
+  return [...processes.values()].filter(
+    ({ machine, status }) => machine === host && status === 'running',
+  )
+}

@@ -1,0 +1,89 @@
+import { expect, test } from 'vitest'
+import { seconds } from '../../../src/base/time.ts'
+import {
+  type AddedStep,
+  appendStep,
+  type UntimedStep,
+} from '../../../src/frontends/playground/added-step.ts'
+import {
+  createRemovalStep,
+  formatSandboxScenario,
+  parseSandboxName,
+} from '../../../src/frontends/playground/sandbox.ts'
+import { parseScenario } from '../../../src/harness/scenario/parse.ts'
+import { runScenario } from '../../../src/index.ts'
+import { longTest } from '../../support/long-suite.ts'
+import { playValid, saveScenario } from './library.ts'
+
+/** Times the steps as the page does when each follows the end of the run. */
+const session = (...steps: readonly UntimedStep[]): readonly AddedStep[] =>
+  steps.reduce<readonly AddedStep[]>(
+    (earlier, step, position) => appendStep(earlier, seconds(15 + 30 * position) - 1, step),
+    [],
+  )
+
+const VALUE = `-it's "é" & $`
+
+function checkRegression(scenarioName: string): void {
+  const version = parseSandboxName(scenarioName)?.version ?? '3.6'
+  const steps = session(
+    { put: { key: '/a b', value: VALUE, from: 'm2' } },
+    { join: 'm4' },
+    { stop: 'm1' },
+    createRemovalStep('m1', { name: 'm2', ip: '10.10.10.2' }, version),
+    { join: 'm5' },
+    { crash: 'm2' },
+  )
+  const spec = { scenarioName, steps }
+  const saved = saveScenario(spec)
+  const run = runScenario(saved)
+
+  expect([run.verdict, run.warnings]).toEqual([{ kind: 'passed' }, []])
+  expect(run.fingerprint).toBe(playValid(spec).fingerprint)
+  expect(saved.expect.flatMap(({ assertions }) => assertions)).toEqual(
+    expect.arrayContaining([
+      { kind: 'members', machines: ['m2', 'm3', 'm4', 'm5'], on: null },
+      { kind: 'store', on: 'm5', key: '/a b', value: VALUE },
+    ]),
+  )
+  const withoutJoiner = { ...saved, steps: saved.steps.toSpliced(4, 1) }
+  expect(runScenario(withoutJoiner).verdict.kind).toBe('failed')
+}
+
+longTest(
+  'saves a session as a scenario that passes, and fails if the cluster behaves differently',
+  () => {
+    // One sandbox for each way to change the membership.
+    for (const name of ['0.4:3', '0.4:3:discovery', '3.6:3', '3.5:3:discovery'])
+      checkRegression(`sandbox:${name}`)
+  },
+)
+
+test('the steps of a link give the same run when they are pasted into a scenario', () => {
+  const steps = session({ put: { key: 'a', value: 'b', from: 'm1' } }, { isolate: 'leader' })
+  const sandbox = formatSandboxScenario({ version: '3.6', size: 3, bootstrap: 'static' }, [])
+  const text = `${sandbox.replace('15s', '75s')}steps: ${JSON.stringify(steps)}`
+
+  const run = runScenario(parseScenario(text, { file: 'pasted.yaml', read: () => undefined }))
+
+  expect(run.verdict).toEqual({ kind: 'passed' })
+  expect(run.fingerprint).toBe(playValid({ scenarioName: 'sandbox', steps }).fingerprint)
+})
+
+longTest('shows why etcd refuses a new member', () => {
+  const spec = { scenarioName: 'sandbox', steps: session({ stop: 'm3' }, { join: 'm4' }) }
+  const { commandResults } = playValid(spec)
+
+  expect(commandResults).toMatchObject([
+    null,
+    { isOk: false, output: expect.stringContaining('unhealthy cluster') },
+  ])
+  expect(runScenario(saveScenario(spec)).verdict).toEqual({ kind: 'passed' })
+})
+
+test.each(['sandbox:3.6:0', 'sandbox:3.6:8', 'sandbox:2.0:3', 'sandbox:3.6', 'sandbox:3.6:3:x'])(
+  '%s is not a sandbox',
+  (name) => {
+    expect(parseSandboxName(name)).toBeUndefined()
+  },
+)
