@@ -18,7 +18,10 @@ const DETERMINISTIC_FOLDERS = [
 ]
 
 const NONDETERMINISTIC_API =
-  /\b(Math\.(random|log|exp|pow|sin|cos)|Date\.now|new Date|performance\.|setTimeout|setInterval|setImmediate|process\.(env|hrtime|cpuUsage)|localeCompare|toLocale\w+|Intl\.|structuredClone|async |await )/
+  /\b(Math\.(random|log|exp|pow|sin|cos)|Date\.now|new Date|performance\.|setTimeout|setInterval|setImmediate|process\.(env|hrtime|cpuUsage)|localeCompare|toLocale\w+|Intl\.|structuredClone)/
+const ASYNCHRONY = /\b(async|await) /
+/** The step runner awaits a front end, which advances the time. It is not part of simulated state. */
+const MAY_AWAIT = 'step-runner.ts'
 const COMMENT = /^\s*(\*|\/\/|\/\*)/
 
 test.each(DETERMINISTIC_FOLDERS)('%s uses no real clock, randomness or environment', (folder) => {
@@ -29,7 +32,10 @@ test.each(DETERMINISTIC_FOLDERS)('%s uses no real clock, randomness or environme
     readFileSync(join(SRC, folder, file), 'utf8')
       .split('\n')
       .flatMap((line, index) =>
-        !COMMENT.test(line) && NONDETERMINISTIC_API.test(line) ? [`${file}:${index + 1}`] : [],
+        !COMMENT.test(line) &&
+        (NONDETERMINISTIC_API.test(line) || (file !== MAY_AWAIT && ASYNCHRONY.test(line)))
+          ? [`${file}:${index + 1}`]
+          : [],
       ),
   )
 

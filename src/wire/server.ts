@@ -3,7 +3,7 @@
 // Simulated members exchange whole HTTP messages, and gRPC messages as objects. Node's own
 // HTTP/1 and HTTP/2 servers do the parsing: protocol-mux.ts chooses between them, and
 // http-request.ts, websocket.ts and grpc/ pass each request to an `Upstream`. Nothing here opens a
-// port or knows how time advances, so the gateway uses it behind real listeners and the test library
+// port or knows how time advances, so `serve` uses it behind real listeners and the test library
 // behind in-memory sockets.
 //
 // The wire behaviour follows Go's net/http, cmux and grpc-go as used in etcd's embed/serve.go.

@@ -3,7 +3,7 @@ import type { Action } from '../world/actions/action.ts'
 import type { TraceEvent } from '../world/trace-record.ts'
 
 /**
- * A simulated port to which the wire server forwards requests. The gateway and the test library
+ * A simulated port to which the wire server forwards requests. `serve` and the test library
  * each implement this interface.
  */
 export interface Upstream {

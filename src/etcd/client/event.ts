@@ -1,7 +1,7 @@
 import type { GrpcPreview } from '../../sim/network/grpc-preview.ts'
 import type { ConnectionFailure, GrpcBody, Headers } from '../../sim/network/http.ts'
 
-/** Trace events of a client request made by a scenario step, a test or the gateway. */
+/** Trace events of a client request made by a scenario step, a test or `serve`. */
 export type ClientEvent =
   | ({
       readonly kind: 'client.requested'

@@ -9,7 +9,7 @@ import {
   OTHER_RELEASE_HINT,
   parseEtcdVersion,
 } from '../../base/version.ts'
-import { STEP_FAULT_KINDS } from '../../harness/explore/enumerate.ts'
+import { PLACED_FAULT_KINDS } from '../../harness/explore/enumerate.ts'
 import { FUZZ_KINDS } from '../../harness/scenario/fuzz-options.ts'
 import { PROVIDER_NAMES } from '../../machine/cloudinit/datasource.ts'
 import {
@@ -126,7 +126,7 @@ function defineFuzz({ program, terminal, setExitCode }: CommandContext): void {
     .addOption(
       new Option(
         '--kind <KIND...>',
-        `kinds of run: ${FUZZ_KINDS.join(', ')}. With FILE, kinds of fault: ${STEP_FAULT_KINDS.join(', ')}`,
+        `kinds of run: ${FUZZ_KINDS.join(', ')}. With FILE, kinds of fault: ${PLACED_FAULT_KINDS.join(', ')}`,
       ),
     )
     .option('--duration <TIME>', 'with FILE: how long each fault lasts (default: 10s)', parseTime)

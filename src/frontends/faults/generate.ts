@@ -3,7 +3,7 @@
 //
 // A search first runs without faults, and profile.ts reads from that run what the clients do.
 // placement.ts draws faults of the kinds in kinds.ts to fit the profile, this file turns them into
-// steps, and arbitrary.ts shrinks them. situations.ts lists the situations that a run reached.
+// steps, and arbitrary.ts shrinks them. coverage.ts lists the coverage points that a run reached.
 
 import fc from 'fast-check'
 import {
@@ -212,7 +212,7 @@ export function createFaultArbitrary(
 }
 
 /**
- * The faults that `exec` does not generate by default. The gateway responds to a real client's
+ * The faults that `exec` does not generate by default. `serve` responds to a real client's
  * keepalive pings itself, so even a correct client would never notice a silent connection.
  * Replacing a member takes longer than most commands run.
  */

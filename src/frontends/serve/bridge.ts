@@ -1,7 +1,7 @@
 // Exposes a simulation on real TCP ports, so that unmodified etcd clients can connect to it.
 //
-// serve.ts is the entry point, for the library and for `etcdsim serve`. It opens a `Gateway`, and a
-// `Controller` for faults, which the control API (control.ts) offers over HTTP. The gateway listens
+// serve.ts is the entry point, for the library and for `etcdsim serve`. It opens a `Bridge`, and a
+// `Controller` for faults, which the control API (control.ts) offers over HTTP. The bridge listens
 // (listeners.ts) on the real ports that a `Router` assigns to simulated ones, terminates TLS
 // (tls.ts), and turns the requests that ../../wire/ decodes into actions (external-request.ts) on a
 // `Session`, which owns the simulation. clients.ts decides from which host a request comes. Since
@@ -25,7 +25,7 @@ import { Session } from './session.ts'
 import { type Speed, Ticker } from './speed.ts'
 import { TlsTerminator } from './tls.ts'
 
-export interface GatewayOptions {
+export interface BridgeOptions {
   readonly speed: Speed
   /** Virtual time to run to before accepting requests. */
   readonly from: SimTime
@@ -52,7 +52,7 @@ const FREE_PORTS = { first: { address: '127.0.0.1', port: 0 }, advertiseHost: '1
  */
 const PORT_STEP = 10
 /**
- * An address and port that no machine uses. A gateway listens there to keep other gateways from
+ * An address and port that no machine uses. A bridge listens there to keep other bridges from
  * using the same IP prefix.
  */
 const PREFIX_LOCK = { octet: 7, port: 7378 }
@@ -81,21 +81,21 @@ const PROPAGATION_US = 5_000
 const MAX_EVENTS_PER_TURN = 50_000
 
 /** Connects real listeners to a simulation, and advances its virtual time. */
-export class Gateway {
+export class Bridge {
   readonly session: Session
   readonly clients: Clients
   readonly router: Router
   /** The router of each client that has its own ports, by the client's host. */
   readonly clientRouters = new Map<string, Router>()
   readonly tls: TlsTerminator
-  private readonly options: GatewayOptions
+  private readonly options: BridgeOptions
   private readonly ticker: Ticker
   private readonly listeners: Listeners
   private readonly ports = new Map<string, RealPort>()
   private currentSpeed: Speed
   private lastSyncMs = 0
 
-  private constructor(scenario: Scenario, options: GatewayOptions) {
+  private constructor(scenario: Scenario, options: BridgeOptions) {
     const { speed, from, isRecording, binding, tls, onError } = options
     this.options = options
     this.currentSpeed = speed
@@ -133,22 +133,22 @@ export class Gateway {
 
   /**
    * Runs a scenario to the time at which serving starts, and opens its real ports.
-   * @throws {SimError} GATEWAY_BAD_TLS, or the codes of `listen`. No port is left open after an
+   * @throws {SimError} SERVE_BAD_TLS, or the codes of `listen`. No port is left open after an
    *   error.
    */
-  static async open(scenario: Scenario, options: GatewayOptions): Promise<Gateway> {
+  static async open(scenario: Scenario, options: BridgeOptions): Promise<Bridge> {
     const failures: Error[] = []
     let isOpen = false
     const onError = (error: Error): void => {
       if (isOpen) options.onError(error)
       else failures.push(error)
     }
-    const gateway = new Gateway(scenario, { ...options, onError })
-    await gateway.openPorts().catch(onError)
+    const bridge = new Bridge(scenario, { ...options, onError })
+    await bridge.openPorts().catch(onError)
     isOpen = true
     const [failure] = failures
-    if (failure === undefined) return gateway
-    await gateway.close()
+    if (failure === undefined) return bridge
+    await bridge.close()
     throw failure
   }
 

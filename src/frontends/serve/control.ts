@@ -23,14 +23,14 @@ export function createControlServer(controller: Controller, options: ServerOptio
 }
 
 function createRoutes(controller: Controller): readonly Route[] {
-  const { gateway } = controller
-  const { session } = gateway
+  const { bridge } = controller
+  const { session } = bridge
   return [
     { method: 'GET', path: '/_sim/', handle: handleHelp },
     {
       method: 'GET',
       path: '/_sim/state',
-      handle: () => jsonResponse(buildStateResponse(session.run, gateway)),
+      handle: () => jsonResponse(buildStateResponse(session.run, bridge)),
     },
     {
       method: 'GET',

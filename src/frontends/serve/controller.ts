@@ -11,7 +11,7 @@ import { type AdvanceRequest, advanceInSlices, advanceTargetTime } from './contr
 import type { Session } from './session.ts'
 import { type Speed, toSpeed } from './speed.ts'
 
-/** The operations of a gateway that a controller uses. */
+/** The operations of a bridge that a controller uses. */
 export interface ControlTarget {
   readonly session: Session
   speed: Speed
@@ -45,7 +45,7 @@ const POLL_INTERVAL_MS = 2
  * aborts all earlier advances and requests.
  */
 export class Controller {
-  readonly gateway: ControlTarget
+  readonly bridge: ControlTarget
   private readonly queue = new SerialQueue()
   private steps: StepRunner
   /** For each fork ID, a copy of `steps` as it was when the fork was made. */
@@ -56,28 +56,28 @@ export class Controller {
   private aborts = 0
   private isClosed = false
 
-  constructor(gateway: ControlTarget) {
-    this.gateway = gateway
+  constructor(bridge: ControlTarget) {
+    this.bridge = bridge
     this.steps = this.createStepRunner()
   }
 
   /** @throws {SimError} CONTROL_TIME_IN_PAST, CONTROL_ABORTED. */
   advance(request: AdvanceRequest, isCancelled: () => boolean): Promise<void> {
-    const { aborts, gateway } = this
+    const { aborts, bridge } = this
     const shouldContinue = (): boolean => aborts === this.aborts && !isCancelled()
     return this.enqueue(async () => {
-      const { run } = gateway.session
+      const { run } = bridge.session
       const isReached =
         shouldContinue() &&
         (await advanceInSlices(run.now, advanceTargetTime(request, run), {
-          advanceTo: (to) => gateway.advance(to),
+          advanceTo: (to) => bridge.advance(to),
           shouldContinue,
         }))
       if (!isReached) throwAborted()
     })
   }
 
-  /** Aborts the pending advances, and makes all later commands fail with GATEWAY_CLOSED. */
+  /** Aborts the pending advances, and makes all later commands fail with SERVE_CLOSED. */
   close(): void {
     this.aborts += 1
     this.isClosed = true
@@ -95,7 +95,7 @@ export class Controller {
     // Wrap the promise in an object, so that the command queue does not wait for the request's
     // result.
     const { result } = await this.enqueue(() => {
-      const steps = parse(this.gateway.session.run.stepScope)
+      const steps = parse(this.bridge.session.run.stepScope)
       const names = steps.flatMap(({ actions }) => actions.flatMap(namesDefinedBy))
       for (const name of names) validateRequestName(name)
       return { result: this.steps.apply(steps, error) }
@@ -108,7 +108,7 @@ export class Controller {
    * @throws {Error} With the failed expectations, and the failed steps that `apply` has not reported.
    */
   async requireSuccess(): Promise<void> {
-    const steps = await runToEnd(this.gateway.session.run.fork(), this.steps)
+    const steps = await runToEnd(this.bridge.session.run.fork(), this.steps)
     steps.requireSuccess()
   }
 
@@ -122,17 +122,17 @@ export class Controller {
           hint: 'Reuse an existing fork: POST /_sim/reset with {"to": 1} can be repeated any number of times.',
         })
       }
-      const forkId = this.gateway.session.fork()
+      const forkId = this.bridge.session.fork()
       this.forks.set(forkId, this.createStepRunner(this.steps))
       return forkId
     })
   }
 
-  /** @throws {SimError} GATEWAY_BAD_OPTION. */
+  /** @throws {SimError} SERVE_BAD_OPTION. */
   async setSpeed(value: unknown): Promise<void> {
     const speed = toSpeed(value)
     await this.enqueue(() => {
-      this.gateway.speed = speed
+      this.bridge.speed = speed
     })
   }
 
@@ -146,32 +146,32 @@ export class Controller {
     if (seed !== undefined) validateSeed(seed, forkId)
     this.aborts += 1
     await this.enqueue(async () => {
-      if (seed !== undefined) this.gateway.session.reseed(String(seed))
-      if (!(await this.gateway.reset(forkId))) this.throwUnknownFork(to)
+      if (seed !== undefined) this.bridge.session.reseed(String(seed))
+      if (!(await this.bridge.reset(forkId))) this.throwUnknownFork(to)
       this.steps = this.createStepRunner(forkId === undefined ? undefined : this.forks.get(forkId))
     })
   }
 
   private createStepRunner(from?: StepRunner): StepRunner {
-    const { run } = this.gateway.session
+    const { run } = this.bridge.session
     const clock = createClock(run, (by, isDone) => this.runUntil(run, by, isDone))
     return new StepRunner(clock, from)
   }
 
   /** Waits until a time or a condition, and until the real ports reflect the simulation. */
   private async runUntil(run: Simulation, by: SimTime, isDone?: () => boolean): Promise<void> {
-    const { gateway, waits } = this
-    const isManual = (): boolean => gateway.speed.kind === 'manual'
+    const { bridge, waits } = this
+    const isManual = (): boolean => bridge.speed.kind === 'manual'
     const isOver = (): boolean => run.now >= by || isDone?.() === true
     waits.set(isOver, by)
     try {
       while (!isOver()) {
         await (isManual() ? nextTurn() : sleep(POLL_INTERVAL_MS))
-        if (this.isClosed || gateway.session.run !== run) throwAborted()
+        if (this.isClosed || bridge.session.run !== run) throwAborted()
         if (isManual()) this.runToFirstResult()
-        else await gateway.settle()
+        else await bridge.settle()
       }
-      await gateway.settle()
+      await bridge.settle()
     } finally {
       waits.delete(isOver)
     }
@@ -183,7 +183,7 @@ export class Controller {
    * sees the caller's next step.
    */
   private runToFirstResult(): void {
-    const { session } = this.gateway
+    const { session } = this.bridge
     const conditions = [...this.waits.keys()]
     const isAnyOver = (): boolean => conditions.some((isOver) => isOver())
     if (!this.queue.isIdle || isAnyOver()) return
@@ -195,7 +195,7 @@ export class Controller {
     if (!this.isClosed) return this.queue.enqueue(command)
     const issue: Issue = {
       severity: 'error',
-      code: 'GATEWAY_CLOSED',
+      code: 'SERVE_CLOSED',
       message: 'The cluster has been closed.',
       hint: 'Call `serve` for a new one, or use `reset` instead of `close` between tests.',
     }

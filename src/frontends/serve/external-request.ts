@@ -16,7 +16,7 @@ export interface ExternalRequest {
   readonly isWatch: boolean
 }
 
-/** The gateway's hooks for the lifecycle of external requests. */
+/** The bridge's hooks for the lifecycle of external requests. */
 export interface BridgeContext {
   readonly session: Session
   /** Called with each new request, before it is submitted. */

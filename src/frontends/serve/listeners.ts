@@ -159,7 +159,7 @@ function createListener(isReserved: boolean): Listener {
 /**
  * Starts a server listening.
  * @returns The port, which the operating system chooses if it is given as 0.
- * @throws {SimError} GATEWAY_ADDRESS_IN_USE, GATEWAY_ADDRESS_NOT_AVAILABLE, GATEWAY_CANNOT_LISTEN.
+ * @throws {SimError} SERVE_ADDRESS_IN_USE, SERVE_ADDRESS_NOT_AVAILABLE, SERVE_CANNOT_LISTEN.
  */
 export function listen(server: Server, real: RealPort): Promise<number> {
   return new Promise((resolve, reject) => {
@@ -181,19 +181,19 @@ function describeListenError(
   switch (error.code) {
     case 'EADDRINUSE':
       return {
-        code: 'GATEWAY_ADDRESS_IN_USE',
+        code: 'SERVE_ADDRESS_IN_USE',
         message: `Address ${keyOf(real)} is already in use.`,
         hint: 'Stop the program that listens on it, or choose other ports. `--port 0` selects free ones.',
       }
     case 'EADDRNOTAVAIL':
       return {
-        code: 'GATEWAY_ADDRESS_NOT_AVAILABLE',
+        code: 'SERVE_ADDRESS_NOT_AVAILABLE',
         message: `Address ${real.address} does not belong to this computer.`,
         hint: 'Omit `--ip-prefix` and `--listen-host` to listen on 127.0.0.1, which macOS has as its only loopback address.',
       }
     default:
       return {
-        code: 'GATEWAY_CANNOT_LISTEN',
+        code: 'SERVE_CANNOT_LISTEN',
         message: `Cannot listen on ${keyOf(real)}: ${error.message}.`,
         hint: 'Choose another address or port. `--port 0` selects free ports.',
       }

@@ -23,7 +23,7 @@ const DEFAULT_IP_PREFIX = '127.0.0'
  * left unchanged.
  *
  * @param ipPrefix The first three octets of a loopback address.
- * @throws {SimError} GATEWAY_BAD_IP_PREFIX, GATEWAY_TOO_MANY_MACHINES.
+ * @throws {SimError} SERVE_BAD_IP_PREFIX, SERVE_TOO_MANY_MACHINES.
  */
 export function relocateToLoopback(
   scenario: Scenario,
@@ -86,7 +86,7 @@ function nextPrefix(ipPrefix: string): string {
     return `127.${second}.${Number(third) + 1}`
   }
   return throwIssue({
-    code: 'GATEWAY_BAD_IP_PREFIX',
+    code: 'SERVE_BAD_IP_PREFIX',
     message: `Invalid IP prefix "${ipPrefix}": expected three octets that start with 127, the last at most 254.`,
     hint: `Use a prefix such as ${DEFAULT_IP_PREFIX} or 127.0.4.`,
   })
@@ -94,7 +94,7 @@ function nextPrefix(ipPrefix: string): string {
 
 function throwTooManyMachines(count: number): never {
   throwIssue({
-    code: 'GATEWAY_TOO_MANY_MACHINES',
+    code: 'SERVE_TOO_MANY_MACHINES',
     message: `The scenario has ${count} machines, but one IP prefix has room for only ${MAX_MACHINES}.`,
     hint: `Use at most ${MAX_MACHINES} machines.`,
   })

@@ -11,8 +11,8 @@ import type { ServedCluster, ServeOptions } from './served-cluster.ts'
  *
  * @param cluster A scenario, or a number N for `{ cluster: N }`, as for `simulate`. `close` checks
  *   its steps and expectations. Default: 3.
- * @throws {SimError} A `SCENARIO_*` code, GATEWAY_ADDRESS_IN_USE, GATEWAY_BAD_TLS or another
- *   `GATEWAY_*` code. No port is left open after an error.
+ * @throws {SimError} A `SCENARIO_*` code, SERVE_ADDRESS_IN_USE, SERVE_BAD_TLS or another
+ *   `SERVE_*` code. No port is left open after an error.
  * @example
  * ```ts
  * import { serve } from 'etcdsim/node'

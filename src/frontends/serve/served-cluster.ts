@@ -137,7 +137,7 @@ export interface ServedCluster extends AsyncDisposable {
   reset(to?: number | { readonly seed: number | string }): Promise<void>
   /**
    * Changes {@link ServeOptions.speed} from now on.
-   * @throws {SimError} GATEWAY_BAD_OPTION.
+   * @throws {SimError} SERVE_BAD_OPTION.
    */
   setSpeed(speed: number | 'manual'): Promise<void>
   /**
@@ -148,7 +148,7 @@ export interface ServedCluster extends AsyncDisposable {
   recording(): SerializedScenario
   /**
    * Closes all ports and connections. Can be called more than once. Afterwards `apply`, `advance`,
-   * `fork` and `reset` reject with GATEWAY_CLOSED.
+   * `fork` and `reset` reject with SERVE_CLOSED.
    *
    * The first call also simulates the rest of the scenario, without clients, and checks it.
    * @throws {Error} If an expectation fails, or if a step fails and `apply` has not already

@@ -20,7 +20,7 @@ import { parseSteps, rejectExtraArguments } from '../../harness/scenario/parse-s
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { latestBootOf } from '../../world/config.ts'
 import { DISCOVERY_HOST } from '../../world/host-roles.ts'
-import { Gateway, type GatewayOptions } from './bridge.ts'
+import { Bridge, type BridgeOptions } from './bridge.ts'
 import { addClientHosts, isClientHost } from './clients.ts'
 import { createControlServer } from './control.ts'
 import { Controller } from './controller.ts'
@@ -83,7 +83,7 @@ export async function startServer(
   const keepFirstError = (error: Error): void => {
     firstError ??= error
   }
-  const gateway = await Gateway.open(scenario, {
+  const bridge = await Bridge.open(scenario, {
     speed: toSpeed(options.speed ?? 1),
     from: options.at === undefined ? defaultReadyTime(scenario) : requireDuration(options.at, 'at'),
     isRecording: options.record ?? false,
@@ -91,12 +91,12 @@ export async function startServer(
     tls: options.tls,
     onError: options.onError ?? keepFirstError,
   })
-  const controller = new Controller(gateway)
+  const controller = new Controller(bridge)
   const remoteNames = [controlHost, advertiseHost ?? LOOPBACK]
   const server = createControlServer(controller, controlHost === LOOPBACK ? {} : { remoteNames })
   const port = await listen(server, { address: controlHost, port: controlPort }).catch(
     async (thrown) => {
-      await gateway.close()
+      await bridge.close()
       throw thrown
     },
   )
@@ -105,7 +105,7 @@ export async function startServer(
     controller.close()
     server.close()
     server.closeAllConnections()
-    await gateway.close()
+    await bridge.close()
     if (firstError !== undefined) throw firstError
     if (!needsCheck) return
     needsCheck = false
@@ -118,10 +118,10 @@ export async function startServer(
   }
   const controlName = isWildcardHost(controlHost) ? (advertiseHost ?? LOOPBACK) : controlHost
   return {
-    ...describeEndpoints(gateway),
+    ...describeEndpoints(bridge),
     control: `http://${joinHostPort(controlName, port)}`,
     get simulation() {
-      return gateway.session.run
+      return bridge.session.run
     },
     apply: apply as ServedCluster['apply'],
     async advance(duration) {
@@ -135,7 +135,7 @@ export async function startServer(
       typeof to === 'object' ? controller.reset(undefined, to?.seed ?? null) : controller.reset(to),
     setSpeed: (speed) => controller.setSpeed(speed),
     recording() {
-      if (options.record === true) return serializeSession(gateway.session)
+      if (options.record === true) return serializeSession(bridge.session)
       return throwIssue({
         code: 'RUN_NOT_SERIALIZABLE',
         message: 'This session is not being recorded.',
@@ -154,7 +154,7 @@ export const bootstrapTimeOf = ({ machines }: Scenario): SimTime =>
 const defaultReadyTime = (scenario: Scenario): SimTime =>
   Math.min(bootstrapTimeOf(scenario), scenario.endsAt)
 
-function toBinding(options: ServeOptions): GatewayOptions['binding'] {
+function toBinding(options: ServeOptions): BridgeOptions['binding'] {
   const { ipPrefix, port, listenHost, advertiseHost } = options
   if (ipPrefix !== undefined) {
     if ((port ?? listenHost ?? advertiseHost) === undefined) return { kind: 'loopback', ipPrefix }
@@ -184,10 +184,10 @@ function validatePort(name: string, port: number): void {
 }
 
 function throwBadOption(message: string, hint: string): never {
-  throwIssue({ code: 'GATEWAY_BAD_OPTION', message, hint })
+  throwIssue({ code: 'SERVE_BAD_OPTION', message, hint })
 }
 
-export function describeEndpoints({ session, router, clientRouters, tls }: Gateway) {
+export function describeEndpoints({ session, router, clientRouters, tls }: Bridge) {
   const { run } = session
   const { discovery, token } = run.scenario
   const machines = run

@@ -12,14 +12,14 @@ export type Speed =
 /** The simulation cannot keep up with higher speeds. */
 export const MAX_SPEED_FACTOR = 10_000
 
-/** @throws {SimError} GATEWAY_BAD_OPTION unless `speed` is "real", "manual" or a factor. */
+/** @throws {SimError} SERVE_BAD_OPTION unless `speed` is "real", "manual" or a factor. */
 export function toSpeed(speed: unknown): Speed {
   if (speed === 'manual') return { kind: 'manual' }
   const factor = speed === 'real' ? 1 : speed
   if (typeof factor === 'number' && factor > 0 && factor <= MAX_SPEED_FACTOR)
     return { kind: 'scaled', factor }
   return throwIssue({
-    code: 'GATEWAY_BAD_OPTION',
+    code: 'SERVE_BAD_OPTION',
     message: `Invalid speed ${String(speed).slice(0, 60)}.`,
     hint: `Use "manual", or a factor up to ${MAX_SPEED_FACTOR}.`,
   })

@@ -20,7 +20,7 @@ export class TlsTerminator {
   /**
    * @param hosts The host names for the self-signed certificate that is used if the options have no
    *   `cert`.
-   * @throws {SimError} GATEWAY_BAD_TLS.
+   * @throws {SimError} SERVE_BAD_TLS.
    */
   constructor({ cert, key, trustedCa }: TlsOptions, hosts: readonly string[]) {
     this.trustedCa = trustedCa
@@ -78,7 +78,7 @@ function validatePem(subject: string, parse: () => unknown): void {
 
 function throwBadTls(message: string): never {
   throwIssue({
-    code: 'GATEWAY_BAD_TLS',
+    code: 'SERVE_BAD_TLS',
     message,
     hint: 'Pass a certificate and its unencrypted key in PEM format, or use `--auto-tls` for a self-signed certificate.',
   })

@@ -15,17 +15,22 @@ import { type Duration, formatDuration, requireDuration } from '../../base/text/
 import { formatCount } from '../../base/text/format-count.ts'
 import { ms } from '../../base/time.ts'
 import {
-  createStepFaults,
+  createPlacedFaults,
   enumerateFaults,
-  type RunStep,
-  STEP_FAULT_KINDS,
+  type InjectionPoint,
+  PLACED_FAULT_KINDS,
   type SubjectResult,
 } from '../../harness/explore/enumerate.ts'
-import { listRunSteps } from '../../harness/explore/enumerate-scenario.ts'
+import { listInjectionPoints } from '../../harness/explore/enumerate-scenario.ts'
 import { SearchTally } from '../../harness/explore/search.ts'
 import type { FaultCounts } from '../../harness/run/evidence/faults.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
+import {
+  collectClientCoverage,
+  formatCoverage,
+  listClientCoveragePoints,
+} from '../faults/coverage.ts'
 import {
   createFaultArbitrary,
   FAULT_OPTIONS,
@@ -35,7 +40,6 @@ import {
 } from '../faults/generate.ts'
 import { outlastingDurationMs } from '../faults/placement.ts'
 import { createProfile, type Profile } from '../faults/profile.ts'
-import { collectSituations, formatSituations, listSituations } from '../faults/situations.ts'
 import { findReplay, identifyTest } from './replay.ts'
 import {
   type Outcome,
@@ -97,10 +101,10 @@ export interface CheckResult {
   /** The generated faults of all runs: how many were injected, and how many touched something. */
   readonly faults: FaultCounts
   /**
-   * The number of runs that reached each situation that matters to the applications, such as
+   * The number of runs that reached each coverage point that matters to the applications, such as
    * `a lease expired`. Empty for a replay.
    */
-  readonly situations: Readonly<Record<string, number>>
+  readonly coverage: Readonly<Record<string, number>>
   /** The evidence of the run without faults, or of the replay. */
   readonly evidence: TestResult['evidence']
 }
@@ -167,7 +171,7 @@ export async function check(
   const replay = findReplay(test)
   if (replay !== undefined) {
     const { evidence } = requirePass(await replayWorld(cluster, shared, body, { test, replay }))
-    return { runs: 1, seed, faults: evidence.faults.generated, situations: {}, evidence }
+    return { runs: 1, seed, faults: evidence.faults.generated, coverage: {}, evidence }
   }
   const idle = new Set(shared.invariants)
   const invariants = [...idle].map((invariant): typeof invariant => ({
@@ -188,11 +192,11 @@ export async function check(
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
   const { timeline, faultsEndAt } = baseline
   const profile = createProfile({ ...baseline, origin: timeline.origin, end: faultsEndAt })
-  const createTally = () => new SearchTally({}, listSituations(profile))
+  const createTally = () => new SearchTally({}, listClientCoveragePoints(profile))
   let tally = createTally()
   const run: Run = async (list, worldSeed) => {
     const outcome = await runOnce(list, worldSeed)
-    const coverage = collectSituations(outcome.simulation, profile)
+    const coverage = collectClientCoverage(outcome.simulation, profile)
     const generatedFaults = outcome.result?.evidence.faults.generated
     tally.add({ totals: null, evidence: null, generatedFaults, coverage })
     return outcome
@@ -207,7 +211,7 @@ export async function check(
     tally = createTally()
     result = await search(MIN_RUNS_WITHOUT_EFFECT)
   }
-  const { faults, situations } = tally
+  const { faults, coverage } = tally
   if (typeof result !== 'number') {
     const note = result.note ?? `Failed in run ${result.runs} of check with seed ${seed}.`
     throw result.outcome.failure?.annotate(note)
@@ -219,9 +223,9 @@ export async function check(
     )
   }
   console.error(
-    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${tally.formatFaults()} (seed ${seed}).\n  Reached: ${formatSituations(tally)}.`,
+    `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${tally.formatFaults()} (seed ${seed}).\n  Reached: ${formatCoverage(tally)}.`,
   )
-  return { runs: result, seed, faults, situations, evidence }
+  return { runs: result, seed, faults, coverage, evidence }
 }
 
 function describeIdleSearch(
@@ -316,7 +320,7 @@ async function tryEveryStep(
   const maxDuration = formatDuration(ms(outlastingDurationMs(profile))) as Duration
   const options = 'generate' in given ? { kinds: [] } : { maxDuration, ...given }
   const listSteps = baseline.calls.length > 0 ? listCallSteps : listClusterSteps
-  const faultsAt = new WeakMap<RunStep, TestStep['faults']>()
+  const faultsAt = new WeakMap<InjectionPoint, TestStep['faults']>()
   const maxFaults = everyStep === 'pairs' ? 2 : 1
   let failed: Omit<Counterexample, 'runs'> | undefined
   const toResult = (outcome: Outcome<unknown>, faultCount: number): SubjectResult => {
@@ -353,7 +357,7 @@ async function tryEveryStep(
  * A point in a test's run at which faults can be injected, with the faults to try there. Each fault
  * is a list of scenario steps.
  */
-interface TestStep extends RunStep {
+interface TestStep extends InjectionPoint {
   readonly faults: readonly (readonly Step[])[]
 }
 
@@ -375,14 +379,14 @@ function listClusterSteps(
   const allowed = selectSpecs(options).map(({ kind }) => kind)
   const faultOptions = {
     scenario: simulation.scenario,
-    kinds: STEP_FAULT_KINDS.filter((kind) => allowed.includes(kind)),
+    kinds: PLACED_FAULT_KINDS.filter((kind) => allowed.includes(kind)),
     durationUs: requireDuration(maxDuration, 'maxDuration'),
     origin,
   }
   const to = within === undefined ? simulation.now : origin + requireDuration(within, 'within')
-  return listRunSteps(simulation, origin, to).map((step) => {
+  return listInjectionPoints(simulation, origin, to).map((step) => {
     const targets = step.targets.filter((name) => machines.includes(name))
-    const faults = createStepFaults({ ...step, targets }, faultOptions).map(({ steps }) => steps)
+    const faults = createPlacedFaults({ ...step, targets }, faultOptions).map(({ steps }) => steps)
     return { ...step, targets, faults }
   })
 }

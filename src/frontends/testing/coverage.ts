@@ -23,7 +23,7 @@ const RATES: Rule = {
 }
 
 /**
- * Creates a counter for checking that a property test reaches the situations it is meant to cover.
+ * Creates a counter for checking that a property test reaches the coverage points it is meant to cover.
  *
  * @example
  * ```ts

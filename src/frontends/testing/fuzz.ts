@@ -56,10 +56,10 @@ export interface FuzzResult {
   /** The faults of all runs: how many were injected, and how many touched something. */
   readonly faults: FaultCounts
   /**
-   * The number of runs that reached each situation, which may be 0. A situation is a kind of event
+   * The number of runs that reached each situation, which may be 0. A coverage point is a kind of event
    * such as `raft.snapshot-sent` or `member.removed`, a fault such as `fault crash`, or a response.
    */
-  readonly situations: Readonly<Record<string, number>>
+  readonly coverage: Readonly<Record<string, number>>
   /** The seeds that hit a known upstream bug, by its name. */
   readonly knownBugs: Readonly<Record<string, readonly number[]>>
 }
@@ -96,8 +96,8 @@ const FUZZ_OPTIONS: OptionRules<FuzzSearchOptions> = {
  * ```ts
  * import { fuzz } from 'etcdsim/testing'
  *
- * const { situations } = await fuzz({ seeds: { from: 1, to: 5 }, kinds: ['bootstrap'] })
- * console.log(`Discovery failed in ${situations['discovery.failed']} runs.`)
+ * const { coverage } = await fuzz({ seeds: { from: 1, to: 5 }, kinds: ['bootstrap'] })
+ * console.log(`Discovery failed in ${coverage['discovery.failed']} runs.`)
  * ```
  */
 export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult> {
@@ -124,7 +124,7 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
     const run = runScenario(loadScenario(scenarioFile), extensions)
     if (run.verdict.kind === 'failed') throw createScenarioError(run, { test, scenarioFile })
     tally.add(run)
-    return { runs: 1, faults: tally.faults, situations: tally.situations, knownBugs }
+    return { runs: 1, faults: tally.faults, coverage: tally.coverage, knownBugs }
   }
   for (let seed = seeds.from; seed <= seeds.to; seed += 1) {
     // A test runner needs the event loop to report progress and to enforce its timeout.
@@ -139,12 +139,12 @@ export async function fuzz(options: FuzzSearchOptions = {}): Promise<FuzzResult>
   }
   const problems = tally.listProblems()
   if (problems.length > 0) throw new Error(problems.join('\n'))
-  const { runs, faults, situations } = tally
+  const { runs, faults, coverage } = tally
   const known = Object.keys(knownBugs).map((name) => ` It hit the known upstream bug ${name}.`)
   console.error(
     `etcdsim: "${test.name}" passed ${formatCount(runs, 'fuzz run')}: ${tally.formatFaults()}.${known.join('')}`,
   )
-  return { runs, faults, situations, knownBugs }
+  return { runs, faults, coverage, knownBugs }
 }
 
 function runSeed(options: FuzzOptions, seed: string, extensions: Extensions): Run {

@@ -16,16 +16,16 @@ import { decideVerdict } from '../run/verdict.ts'
 import { parseSteps } from '../scenario/parse-steps.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import {
-  createStepFaults,
+  createPlacedFaults,
   type EnumerationOptions,
   type EnumerationSubject,
   type FaultRun,
   type InjectedFault,
+  type InjectionPoint,
   listFaults,
-  type RunStep,
+  type PlacedFault,
+  type PlacedFaultKind,
   runWithFaults,
-  type StepFault,
-  type StepFaultKind,
   type SubjectResult,
 } from './enumerate.ts'
 import { type Extensions, extensionsOf, findMainFailure } from './failure.ts'
@@ -36,7 +36,7 @@ export interface ScenarioSearchOptions
     CompileOptions,
     Omit<Extensions, 'bugs'> {
   /** The kinds of fault to inject. Default: all. */
-  readonly kinds?: readonly StepFaultKind[] | undefined
+  readonly kinds?: readonly PlacedFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. Default: 10 s. */
   readonly durationUs?: Micros | undefined
   /**
@@ -225,9 +225,9 @@ class ScenarioSubject implements EnumerationSubject {
     this.start = Simulation.start(this.scenario, startOptions)
   }
 
-  faultsAt(step: RunStep): readonly StepFault[] {
+  faultsAt(step: InjectionPoint): readonly PlacedFault[] {
     const { scenario, durationUs, options } = this
-    return createStepFaults(step, { scenario, kinds: options.kinds, durationUs })
+    return createPlacedFaults(step, { scenario, kinds: options.kinds, durationUs })
   }
 
   run(faults: readonly InjectedFault[]): SubjectResult {
@@ -241,7 +241,7 @@ class ScenarioSubject implements EnumerationSubject {
     return {
       outcome: decideOutcome(run, failures, { clusters, members }),
       counts: evidence.faults.generated,
-      steps: needsSteps ? listRunSteps(run, from, Math.min(to, healedAt)) : [],
+      steps: needsSteps ? listInjectionPoints(run, from, Math.min(to, healedAt)) : [],
     }
   }
 
@@ -283,12 +283,16 @@ class ScenarioSubject implements EnumerationSubject {
 }
 
 /**
- * Returns the `RunStep`s, after which faults can be injected, between the times `from` and `to`.
+ * Returns the `InjectionPoint`s, after which faults can be injected, between the times `from` and `to`.
  */
-export function listRunSteps(run: Simulation, from: SimTime, to: SimTime): readonly RunStep[] {
+export function listInjectionPoints(
+  run: Simulation,
+  from: SimTime,
+  to: SimTime,
+): readonly InjectionPoint[] {
   const { machines } = run.scenario
   const powered = new Set(machines.flatMap(({ name, bare }) => (bare ? name : [])))
-  const steps: RunStep[] = []
+  const steps: InjectionPoint[] = []
   for (const { t: at, machine, event } of run.trace) {
     if (machine === null || !machines.some(({ name }) => name === machine)) continue
     if (event.kind === 'machine.powered-on') powered.add(machine)

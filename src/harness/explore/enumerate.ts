@@ -13,7 +13,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 
 /** A moment of a run after which a fault can be injected. */
-export interface RunStep {
+export interface InjectionPoint {
   /** Virtual time, in microseconds. */
   readonly at: SimTime
   /** The machine that took the step. */
@@ -25,12 +25,12 @@ export interface RunStep {
 }
 
 /** The types of scenario step that can be injected at a step of a run. */
-export const STEP_FAULT_KINDS = ['isolate', 'partition-oneway', 'pause', 'crash'] as const
+export const PLACED_FAULT_KINDS = ['isolate', 'partition-oneway', 'pause', 'crash'] as const
 
-export type StepFaultKind = (typeof STEP_FAULT_KINDS)[number]
+export type PlacedFaultKind = (typeof PLACED_FAULT_KINDS)[number]
 
 /** A temporary fault that starts right after a step. */
-export interface StepFault {
+export interface PlacedFault {
   /** The type of the fault's step and its arguments, such as `crash m1`. */
   readonly label: string
   /** The scenario steps that make up the fault. */
@@ -38,9 +38,9 @@ export interface StepFault {
 }
 
 /** A fault together with the step that it follows. */
-export type InjectedFault<F = StepFault> = F & {
+export type InjectedFault<F = PlacedFault> = F & {
   /** The step after which the fault starts. */
-  readonly step: RunStep
+  readonly step: InjectionPoint
 }
 
 /** Why a run did not pass: it `failed` a check, or it was `stuck` after the faults had ended. */
@@ -60,7 +60,7 @@ export interface SubjectResult {
   /** Whether the run passed, and the problem if it did not. */
   readonly outcome: { readonly kind: 'passed' } | SubjectProblem
   /** The steps of the run, in order. */
-  readonly steps: readonly RunStep[]
+  readonly steps: readonly InjectionPoint[]
   /** The counts of the injected faults, if the subject reports them. */
   readonly counts?: FaultCounts
 }
@@ -69,14 +69,14 @@ export interface SubjectResult {
  * The scenario or test that is enumerated. It must produce the same result whenever it runs with
  * the same faults.
  */
-export interface EnumerationSubject<F = StepFault> {
+export interface EnumerationSubject<F = PlacedFault> {
   /**
    * Runs the subject with the given faults, which are in time order. The first call has no faults.
    * Later calls go through the combinations depth first, in order of time.
    */
   run(faults: readonly InjectedFault<F>[]): SubjectResult | Promise<SubjectResult>
   /** Returns the faults to try at a step. */
-  faultsAt(step: RunStep): readonly F[]
+  faultsAt(step: InjectionPoint): readonly F[]
 }
 
 /** Bounds of an enumeration. */
@@ -91,7 +91,7 @@ export interface EnumerationOptions {
 }
 
 /** The faults of one run and how it ended. */
-export interface FaultRun<F = StepFault> {
+export interface FaultRun<F = PlacedFault> {
   readonly faults: readonly InjectedFault<F>[]
   readonly outcome: SubjectResult['outcome']
   readonly counts?: FaultCounts | undefined
@@ -100,7 +100,7 @@ export interface FaultRun<F = StepFault> {
 /** Returns the faults that can be injected at the steps later than `after`, in order of time. */
 export function listFaults<F>(
   subject: EnumerationSubject<F>,
-  steps: readonly RunStep[],
+  steps: readonly InjectionPoint[],
   after: SimTime = -1,
 ): readonly InjectedFault<F>[] {
   return steps
@@ -131,7 +131,7 @@ export async function* runWithFaults<F>(
  * faults does not pass. Returns the number of runs with faults. Exceptions from the subject are
  * passed on.
  */
-export async function enumerateFaults<F = StepFault>(
+export async function enumerateFaults<F = PlacedFault>(
   subject: EnumerationSubject<F>,
   { maxFaults = 1, shouldStop }: EnumerationOptions = {},
 ): Promise<{ readonly runs: number }> {
@@ -143,11 +143,11 @@ export async function enumerateFaults<F = StepFault>(
   return { runs }
 }
 
-/** Options for `createStepFaults`. */
-export interface StepFaultOptions {
+/** Options for `createPlacedFaults`. */
+export interface PlacedFaultOptions {
   readonly scenario: Pick<Scenario, 'machines' | 'discovery'>
   /** The kinds of fault to create. Default: all kinds. */
-  readonly kinds?: readonly StepFaultKind[] | undefined
+  readonly kinds?: readonly PlacedFaultKind[] | undefined
   /** How long each fault lasts, in microseconds. */
   readonly durationUs: Micros
   /** The time that the `at` of the generated scenario steps is relative to. Default: 0. */
@@ -158,10 +158,13 @@ export interface StepFaultOptions {
  * Returns each kind of fault for each target, starting in the microsecond after a step. A one-way
  * partition is tried in both directions, and a crash with and without the loss of unsynced writes.
  */
-export function createStepFaults(step: RunStep, options: StepFaultOptions): readonly StepFault[] {
-  const { scenario, kinds = STEP_FAULT_KINDS, durationUs, origin = 0 } = options
+export function createPlacedFaults(
+  step: InjectionPoint,
+  options: PlacedFaultOptions,
+): readonly PlacedFault[] {
+  const { scenario, kinds = PLACED_FAULT_KINDS, durationUs, origin = 0 } = options
   const at = step.at + 1 - origin
-  const create = (label: string, fault: Step, after: readonly Step[] = []): StepFault => ({
+  const create = (label: string, fault: Step, after: readonly Step[] = []): PlacedFault => ({
     label,
     steps: [{ at: formatDuration(at), ...fault, duration: formatDuration(durationUs) }, ...after],
   })
@@ -171,7 +174,7 @@ export function createStepFaults(step: RunStep, options: StepFaultOptions): read
     const isBare = scenario.machines.some(({ name, bare }) => name === machine && bare)
     const restartAt = formatDuration(at + durationUs + ms(1))
     const restart = isBare ? [{ at: restartAt, start: machine, 'allow-failure': true }] : []
-    const faults: Readonly<Record<StepFaultKind, readonly StepFault[]>> = {
+    const faults: Readonly<Record<PlacedFaultKind, readonly PlacedFault[]>> = {
       isolate: hasOtherHosts ? [create(`isolate ${machine}`, { isolate: machine })] : [],
       'partition-oneway': [
         create(`partition-oneway from ${machine}`, {

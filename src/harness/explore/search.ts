@@ -103,7 +103,7 @@ export class SearchTally {
   runs = 0
   faults = NO_FAULTS
   /** For each coverage point, the number of runs that reached it. */
-  readonly situations: Record<string, number>
+  readonly coverage: Record<string, number>
   private idleInvariants: readonly string[]
   private idleBugs: readonly string[]
 
@@ -114,7 +114,7 @@ export class SearchTally {
   constructor({ invariants = [], bugs }: Extensions = {}, points = COVERAGE_POINTS) {
     this.idleInvariants = invariants.map(({ name }) => name)
     this.idleBugs = listCustomBugs(bugs)
-    this.situations = Object.fromEntries(points.map((name) => [name, 0]))
+    this.coverage = Object.fromEntries(points.map((name) => [name, 0]))
   }
 
   add(run: SearchedRun): void {
@@ -127,7 +127,7 @@ export class SearchTally {
     this.runs += 1
     this.idleBugs = this.idleBugs.filter((name) => run.idleBugs?.includes(name) ?? true)
     this.faults = addFaultCounts(this.faults, generatedFaults ?? evidence?.faults.generated)
-    for (const name of coverage) this.situations[name] = (this.situations[name] ?? 0) + 1
+    for (const name of coverage) this.coverage[name] = (this.coverage[name] ?? 0) + 1
     this.idleInvariants = this.idleInvariants.filter(
       (name) => idleInvariants?.includes(name) ?? true,
     )
@@ -155,7 +155,7 @@ export class SearchTally {
   listProblems(): readonly string[] {
     const { applied, effective } = this.faults
     // Only generated runs have coverage, and some of them have no fault on purpose.
-    const isGenerated = Object.values(this.situations).some((runs) => runs > 0)
+    const isGenerated = Object.values(this.coverage).some((runs) => runs > 0)
     const isIdle = effective === 0 && (applied > 0 || (this.runs > 1 && !isGenerated))
     const idle = isGenerated ? IDLE_FAULTS : `${IDLE_FAULTS} For longer faults, use --duration.`
     return [...(isIdle ? [idle] : []), ...this.describeIdleExtensions()]
@@ -164,8 +164,8 @@ export class SearchTally {
   /**
    * Returns lines that say how many runs reached each rare coverage point. Empty without fuzz runs.
    */
-  formatSituations(): readonly string[] {
-    const counts = Object.entries(this.situations)
+  formatCoverage(): readonly string[] {
+    const counts = Object.entries(this.coverage)
     const reached = counts.filter(([, runs]) => runs > 0)
     if (reached.length === 0) return []
     const rare = reached.filter(([, runs]) => runs < RARE_SHARE * this.runs)

@@ -2,9 +2,9 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Duration, requireDuration } from '../../../src/base/text/duration.ts'
 import { seconds } from '../../../src/base/time.ts'
+import { collectClientCoverage } from '../../../src/frontends/faults/coverage.ts'
 import { createFaultArbitrary, type FaultOptions } from '../../../src/frontends/faults/generate.ts'
 import { type ClientCall, createProfile } from '../../../src/frontends/faults/profile.ts'
-import { collectSituations } from '../../../src/frontends/faults/situations.ts'
 import { parseSteps } from '../../../src/harness/scenario/parse-steps.ts'
 import { Simulation, type Step, scenario } from '../../../src/index.ts'
 
@@ -154,9 +154,9 @@ test('a watch that resumes behind a compaction counts as that situation', () => 
   ])
 
   simulation.runUntil('10.5s')
-  expect(collectSituations(simulation, profile)).toEqual([])
+  expect(collectClientCoverage(simulation, profile)).toEqual([])
   simulation.runUntil('12s')
-  expect(collectSituations(simulation, profile)).toEqual(['a watch fell behind a compaction'])
+  expect(collectClientCoverage(simulation, profile)).toEqual(['a watch fell behind a compaction'])
 })
 
 test.each([
@@ -186,7 +186,7 @@ test('a serializable read counts as stale only if its member is behind', () => {
   ])
 
   simulation.runUntil('16s')
-  expect(collectSituations(simulation, profile)).not.toContain('a read was stale')
+  expect(collectClientCoverage(simulation, profile)).not.toContain('a read was stale')
   simulation.runUntil('18s')
-  expect(collectSituations(simulation, profile)).toContain('a read was stale')
+  expect(collectClientCoverage(simulation, profile)).toContain('a read was stale')
 })

@@ -142,5 +142,5 @@ test('holds its IP prefix even while all of its hosts are down', async () => {
   for (const { name } of etcd.machines) await etcd.apply({ crash: name })
   await etcd.apply({ discovery: 'refusing', 'allow-failure': true })
 
-  await expect(serve(scenario, { ipPrefix })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
+  await expect(serve(scenario, { ipPrefix })).rejects.toThrow('SERVE_ADDRESS_IN_USE')
 })

@@ -3,7 +3,7 @@ import { type ClientHttp2Session, connect } from 'node:http2'
 import { afterEach, expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { METHODS, type MethodName } from '../../../src/etcd/api/methods.ts'
-import { Gateway } from '../../../src/frontends/serve/bridge.ts'
+import { Bridge } from '../../../src/frontends/serve/bridge.ts'
 import { addClientHosts } from '../../../src/frontends/serve/clients.ts'
 import { describeEndpoints } from '../../../src/frontends/serve/server.ts'
 import { type Simulation, scenario } from '../../../src/index.ts'
@@ -28,7 +28,7 @@ async function serveTwoClients() {
 
 /** Serves two clients on the same ports, as `exec` does, and returns the endpoints. */
 async function serveSharedPorts(): Promise<readonly string[]> {
-  const gateway = await Gateway.open(addClientHosts(scenario({ cluster: 3, duration: '1m' }), 2), {
+  const gateway = await Bridge.open(addClientHosts(scenario({ cluster: 3, duration: '1m' }), 2), {
     speed: { kind: 'manual' },
     from: seconds(15),
     isRecording: false,

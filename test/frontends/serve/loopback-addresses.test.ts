@@ -144,7 +144,7 @@ describe('a relocated scenario', () => {
 test.each(['10.0.0', '127.0', '127.0.0.1', '127.0.255', '127.0.256', '127.00.1', ''])(
   'rejects an invalid loopback prefix: "%s"',
   (ipPrefix) => {
-    expect(() => relocateToLoopback(scenario(baseInput), ipPrefix)).toThrow('GATEWAY_BAD_IP_PREFIX')
+    expect(() => relocateToLoopback(scenario(baseInput), ipPrefix)).toThrow('SERVE_BAD_IP_PREFIX')
   },
 )
 
@@ -161,6 +161,6 @@ test('rejects more machines than fit in one prefix', () => {
   expect(() =>
     relocateToLoopback(scenario({ ...baseInput, machines })),
   ).toThrowErrorMatchingInlineSnapshot(
-    `[SimError: The scenario has 245 machines, but one IP prefix has room for only 244. Use at most 244 machines. [GATEWAY_TOO_MANY_MACHINES]]`,
+    `[SimError: The scenario has 245 machines, but one IP prefix has room for only 244. Use at most 244 machines. [SERVE_TOO_MANY_MACHINES]]`,
   )
 })

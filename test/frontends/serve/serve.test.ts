@@ -127,7 +127,7 @@ describe('ports', () => {
     await expect(get(url)).rejects.toMatchObject({
       code: expect.stringMatching(/ECONNRESET|EPIPE/),
     })
-    await expect(serve(3, { port: portOf(url) })).rejects.toThrow('GATEWAY_ADDRESS_IN_USE')
+    await expect(serve(3, { port: portOf(url) })).rejects.toThrow('SERVE_ADDRESS_IN_USE')
     await etcd.apply({ boot: 'm2' })
     await etcd.advance('30s')
 
@@ -168,13 +168,13 @@ describe('ports', () => {
   )
 
   test.each<[ServeOptions, string]>([
-    [{ port: 70_000 }, 'GATEWAY_BAD_OPTION'],
-    [{ speed: 0 }, 'GATEWAY_BAD_OPTION'],
-    [{ advertiseHost: 'http://etcd' }, 'GATEWAY_BAD_OPTION'],
-    [{ ipPrefix: '127.0.9', port: 2379 }, 'GATEWAY_BAD_OPTION'],
-    [{ tls: { cert: 'x' } }, 'GATEWAY_BAD_TLS'],
-    [{ tls: { cert: 'x', key: 'y' } }, 'GATEWAY_BAD_TLS'],
-    [{ tls: { trustedCa: 'x' } }, 'GATEWAY_BAD_TLS'],
+    [{ port: 70_000 }, 'SERVE_BAD_OPTION'],
+    [{ speed: 0 }, 'SERVE_BAD_OPTION'],
+    [{ advertiseHost: 'http://etcd' }, 'SERVE_BAD_OPTION'],
+    [{ ipPrefix: '127.0.9', port: 2379 }, 'SERVE_BAD_OPTION'],
+    [{ tls: { cert: 'x' } }, 'SERVE_BAD_TLS'],
+    [{ tls: { cert: 'x', key: 'y' } }, 'SERVE_BAD_TLS'],
+    [{ tls: { trustedCa: 'x' } }, 'SERVE_BAD_TLS'],
   ])('rejects %j', async (options, code) => {
     await expect(serve(3, options)).rejects.toThrow(code)
   })
@@ -353,7 +353,7 @@ describe('control', () => {
       etcd.fork,
       etcd.reset,
     ])
-      await expect(command()).rejects.toThrow('GATEWAY_CLOSED')
+      await expect(command()).rejects.toThrow('SERVE_CLOSED')
   })
 
   test('disposal closes every port and keeps the recording', async () => {

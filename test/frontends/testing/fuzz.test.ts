@@ -51,12 +51,12 @@ describe('the tutorial: a removed member is never elected', () => {
     expect(readBlock('removed.ts').trimEnd().split('\n').length).toBeLessThanOrEqual(15)
   })
 
-  test('passes under the fuzzer, which counts the situations that it reached', async () => {
+  test('passes under the fuzzer, which counts the coverage points that it reached', async () => {
     const { invariants } = load()
     const result = await fuzz({ kinds: ['membership'], seeds: { from: 1, to: 5 }, invariants })
 
-    expect(result).toMatchObject({ runs: 5, situations: { 'discovery.failed': 0 } })
-    expect(result.situations['member.removed']).toBeGreaterThan(0)
+    expect(result).toMatchObject({ runs: 5, coverage: { 'discovery.failed': 0 } })
+    expect(result.coverage['member.removed']).toBeGreaterThan(0)
   })
 
   test('fails with an injected bug, and so does the saved scenario', async () => {

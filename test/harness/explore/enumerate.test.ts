@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import {
-  createStepFaults,
+  createPlacedFaults,
   type EnumerationSubject,
   enumerateFaults,
 } from '../../../src/harness/explore/enumerate.ts'
@@ -13,7 +13,7 @@ const STEPS = [10, 20, 30].map((at) => ({ at, machine: 'a', description: 'step',
 function createSubject(tried: string[] = []): EnumerationSubject {
   return {
     faultsAt: (step) =>
-      createStepFaults(step, {
+      createPlacedFaults(step, {
         scenario: { machines: [], discovery: null },
         kinds: ['partition-oneway'],
         durationUs: 1,

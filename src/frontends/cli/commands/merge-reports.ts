@@ -211,5 +211,5 @@ function formatFailures(failed: readonly RunReport[], program: string): readonly
 function formatCoverage(all: readonly RunReport[]): readonly string[] {
   const tally = new SearchTally()
   for (const report of all) if (report.coverage?.length) tally.add(report)
-  return tally.formatSituations()
+  return tally.formatCoverage()
 }

@@ -122,7 +122,7 @@ function readPemFile(path: string): string {
     return readFileSync(path, 'utf8')
   } catch (thrown) {
     return throwIssue({
-      code: 'GATEWAY_BAD_TLS',
+      code: 'SERVE_BAD_TLS',
       file: path,
       message: `The file cannot be read: ${errorMessage(thrown)}.`,
       hint: 'Pass a file in PEM format, or use `--auto-tls` for a self-signed certificate.',

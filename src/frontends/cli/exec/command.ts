@@ -20,9 +20,13 @@ import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { Step } from '../../../harness/scenario/schema.ts'
 import { serializeScenario } from '../../../harness/scenario/serialize/serialize.ts'
+import {
+  collectClientCoverage,
+  formatCoverage,
+  listClientCoveragePoints,
+} from '../../faults/coverage.ts'
 import { createFaultArbitrary } from '../../faults/generate.ts'
 import { createProfile, type Profile } from '../../faults/profile.ts'
-import { collectSituations, formatSituations, listSituations } from '../../faults/situations.ts'
 import { packageVersion } from '../../files/package.ts'
 import { toPortablePath } from '../../files/platform.ts'
 import { addClientHosts } from '../../serve/clients.ts'
@@ -152,7 +156,7 @@ class ExecJob {
       if (limits.hasBailed) abortOthers()
       return execution && { execution, faults }
     })
-    const tally = new SearchTally({}, listSituations(profile))
+    const tally = new SearchTally({}, listClientCoveragePoints(profile))
     const group = {
       name: 'exec',
       file: 'exec',
@@ -173,7 +177,7 @@ class ExecJob {
         repro,
         formatFaults(execution, toScenarioTimes(base, faults.value)),
       )
-      tally.add({ ...report, coverage: collectSituations(execution.simulation, profile) })
+      tally.add({ ...report, coverage: collectClientCoverage(execution.simulation, profile) })
       if (hasFailed(execution)) failure ??= finished
       reporter.add(report, hasNoEffect())
     }
@@ -186,7 +190,7 @@ class ExecJob {
       problems: isIdle ? [idleMessage] : [],
       stoppedEarly: tally.runs < count,
       generatedFaults: tally.faults,
-      situations: tally.runs === 0 ? [] : [`Reached: ${formatSituations(tally)}.`],
+      coverage: tally.runs === 0 ? [] : [`Reached: ${formatCoverage(tally)}.`],
     })
 
     if (pool.signal.aborted) return false

@@ -10,7 +10,7 @@ import { evaluateRun, type Run } from '../../../harness/run/run.ts'
 import type { Simulation } from '../../../harness/run/simulation.ts'
 import type { Scenario } from '../../../harness/scenario/scenario.ts'
 import type { ClientCall } from '../../faults/profile.ts'
-import { Gateway } from '../../serve/bridge.ts'
+import { Bridge } from '../../serve/bridge.ts'
 import { runToEnd } from '../../serve/controller.ts'
 import { bootstrapTimeOf, describeEndpoints } from '../../serve/server.ts'
 import { type ProcessEnd, runProcessTree } from './process-tree.ts'
@@ -42,7 +42,7 @@ export const hasFailed = ({ run }: Execution): boolean => run.verdict.kind === '
  * Runs the command once. Virtual time stands still until its first request, so the time that it
  * takes to start does not shift the faults.
  * @returns Undefined if `signal` has aborted the run.
- * @throws {SimError} EXEC_CANNOT_START, or the codes of `Gateway.open`.
+ * @throws {SimError} EXEC_CANNOT_START, or the codes of `Bridge.open`.
  */
 export async function execute(
   scenario: Scenario,
@@ -51,7 +51,7 @@ export async function execute(
 ): Promise<Execution | undefined> {
   const calls: ClientCall[] = []
   const errors: Error[] = []
-  const gateway: Gateway = await Gateway.open(scenario, {
+  const bridge: Bridge = await Bridge.open(scenario, {
     speed: { kind: 'manual' },
     from: bootstrapTimeOf(scenario),
     isRecording: false,
@@ -60,21 +60,21 @@ export async function execute(
     sharesPorts: true,
     onError: (error) => errors.push(error),
     onCall(caller, { request: { method, path, body }, isWatch }) {
-      if (calls.length === 0) gateway.speed = { kind: 'scaled', factor: 1 }
-      calls.push({ caller, method, path, body, isStream: isWatch, at: gateway.session.run.now })
+      if (calls.length === 0) bridge.speed = { kind: 'scaled', factor: 1 }
+      calls.push({ caller, method, path, body, isStream: isWatch, at: bridge.session.run.now })
     },
   })
-  const endpoints = describeEndpoints(gateway).endpoints.join(',')
+  const endpoints = describeEndpoints(bridge).endpoints.join(',')
   const startedAt = performance.now()
   const end = await runProcessTree(command, {
     env: { ...env, ETCD_ENDPOINTS: endpoints, ETCDCTL_ENDPOINTS: endpoints },
     timeoutMs: timeoutUs / 1000,
     signal,
-  }).finally(() => gateway.close())
+  }).finally(() => bridge.close())
   if (errors.length > 0) throw errors[0]
   if (signal.aborted) return undefined
   const seconds = (performance.now() - startedAt) / 1000
-  const simulation = gateway.session.run
+  const simulation = bridge.session.run
   const endedAt = simulation.now
   const appFailures = describeFailure(end, calls, timeoutUs).map(
     (failure): FailureFacts => ({ ...failure, kind: 'test', at: endedAt, location: null }),

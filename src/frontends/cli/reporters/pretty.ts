@@ -123,7 +123,7 @@ export function prettyReporter(output: ReportOutput, job: JobInfo): Reporter {
       }
       const faults = end.generatedFaults
       if (faults !== undefined && faults.applied > 0) out(`${formatGeneratedFaults(faults)}\n`)
-      for (const line of end.situations ?? []) out(`${line}\n`)
+      for (const line of end.coverage ?? []) out(`${line}\n`)
       printEarlyStop(out, job, end)
     },
   }

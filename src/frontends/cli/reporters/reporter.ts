@@ -52,8 +52,8 @@ export interface JobResult {
    * runs `merge-reports` is missing.
    */
   readonly problems?: readonly string[]
-  /** For `fuzz`, the lines of `SearchTally.formatSituations`. */
-  readonly situations?: readonly string[]
+  /** For `fuzz`, the lines of `SearchTally.formatCoverage`. */
+  readonly coverage?: readonly string[]
   /** The faults that `fuzz` generated in all runs. Absent for other commands. */
   readonly generatedFaults?: FaultCounts | undefined
 }

@@ -1,7 +1,7 @@
 import { throwIssue } from '../../../base/errors.ts'
 import { formatDuration } from '../../../base/text/duration.ts'
 import { DEFAULT_ETCD_VERSION } from '../../../base/version.ts'
-import { STEP_FAULT_KINDS } from '../../../harness/explore/enumerate.ts'
+import { PLACED_FAULT_KINDS } from '../../../harness/explore/enumerate.ts'
 import { formatFuzzName } from '../../../harness/fuzz/names.ts'
 import { FUZZ_KINDS } from '../../../harness/scenario/fuzz-options.ts'
 import type { ExitCode, Terminal } from '../terminal.ts'
@@ -84,7 +84,7 @@ function toFaultSettings(options: FuzzCommandOptions): FaultSettings {
   return {
     search: {
       maxFaults: faults === '2' ? 2 : 1,
-      kinds: kind && parseKinds(kind, STEP_FAULT_KINDS, 'with'),
+      kinds: kind && parseKinds(kind, PLACED_FAULT_KINDS, 'with'),
       durationUs: duration,
       from,
       to,

@@ -57,7 +57,7 @@ export async function reportRuns(
     stoppedEarly: completed < count,
     problems,
     generatedFaults: isSearch ? tally.faults : undefined,
-    situations: isSearch && completed > 1 ? tally.formatSituations() : [],
+    coverage: isSearch && completed > 1 ? tally.formatCoverage() : [],
   })
   if (!succeeded || completed === 0) return succeeded && count === 0
   const warnings = isSearch ? [] : tally.describeIdleExtensions().map((text) => `warning: ${text}`)

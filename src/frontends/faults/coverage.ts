@@ -1,4 +1,4 @@
-// Situations that clients often mishandle, such as an expired lease. `SearchTally` counts the runs
+// The coverage points of clients: states that they often mishandle, such as an expired lease. `SearchTally` counts the runs
 // that reach each one, so that the user can distinguish a property that holds from one that was
 // never tested.
 
@@ -40,7 +40,7 @@ export function collectSituations(simulation: Simulation, profile: Profile): rea
     if (isDiscoveryHost(machine)) continue
     if (event.kind === 'raft.became-leader') elections += 1
     else if (event.kind !== 'client.chunk') reached.add(LEASE_EXPIRED)
-    else for (const situation of classifyChunk(event)) reached.add(situation)
+    else for (const point of classifyChunk(event)) reached.add(point)
   }
   if (elections > 1) reached.add(LEADER_CHANGED)
   if (profile.localReads.length > 0 && hasStaleRead(simulation)) reached.add(STALE_READ)
