@@ -164,13 +164,15 @@ export const INITIAL_CLUSTER_PATTERNS: readonly ErrorPattern[] = [
         return [name, owner === undefined ? url : `http://${owner}:${portOf(url)}`] as const
       })
       const list = pairs.map((pair) => pair.join('=')).join(',')
+      // The list still has a duplicate if a member's machine is unknown.
+      const value = new Set(pairs.map(([, url]) => url)).size === pairs.length ? `=${list}` : ''
       return {
         name: 'duplicate-peer-url',
         causeText:
           '--initial-cluster uses the same peer URL for several members, but each member needs a unique one.',
         fixParams: [list],
         problemKey: 'initial-cluster',
-        fixText: `Use each machine's own address, both in --initial-cluster=${list} and in --initial-advertise-peer-urls.`,
+        fixText: `Use each machine's own address, both in --initial-cluster${value} and in --initial-advertise-peer-urls.`,
       }
     },
   },
