@@ -20,8 +20,8 @@ const TOKEN_REJECTED = 'an auth token was rejected'
 const RESPONSE_LOST = 'a response was lost'
 const LEADER_CHANGED = 'a new leader was elected'
 
-/** Returns the situations that matter to the clients of a profile. */
-export const listSituations = (profile: Profile): readonly string[] => [
+/** Returns the coverage points that matter to the clients of a profile. */
+export const listClientCoveragePoints = (profile: Profile): readonly string[] => [
   ...(profile.leases.length > 0 ? [LEASE_EXPIRED] : []),
   ...(profile.watches.length > 0 ? [WATCH_COMPACTED] : []),
   ...(profile.localReads.length > 0 ? [STALE_READ] : []),
@@ -32,8 +32,8 @@ export const listSituations = (profile: Profile): readonly string[] => [
 
 const KINDS = new Set(['lease.expired', 'store.expired', 'client.chunk', 'raft.became-leader'])
 
-/** Returns those of the situations of a profile that a run has reached. */
-export function collectSituations(simulation: Simulation, profile: Profile): readonly string[] {
+/** Returns those of the coverage points of a profile that a run has reached. */
+export function collectClientCoverage(simulation: Simulation, profile: Profile): readonly string[] {
   const reached = new Set<string>()
   let elections = 0
   for (const { machine, event } of simulation.eventsOfKind(KINDS)) {
@@ -49,13 +49,13 @@ export function collectSituations(simulation: Simulation, profile: Profile): rea
     if (action.kind === 'tamper-response' && action.effect.kind === 'lost' && isEffective(effect))
       reached.add(RESPONSE_LOST)
   }
-  return listSituations(profile).filter((name) => reached.has(name))
+  return listClientCoveragePoints(profile).filter((name) => reached.has(name))
 }
 
 /** Returns a clause such as `a lease expired in 14 of 100 runs, a response was lost in 9`. */
-export function formatSituations({ situations, runs }: SearchTally): string {
+export function formatCoverage({ coverage, runs }: SearchTally): string {
   const total = ` of ${formatCount(runs, 'run')}`
-  return Object.entries(situations)
+  return Object.entries(coverage)
     .map(([name, count], index) => `${name} in ${count}${index === 0 ? total : ''}`)
     .join(', ')
 }
