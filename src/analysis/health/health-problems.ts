@@ -110,7 +110,7 @@ function classifyMember(
  * partition only after an election timeout, but is unable to commit as soon as the partition
  * begins. A firewall rule alone does not count, because it leaves established connections open.
  */
-export function isCutOff(
+function isCutOff(
   { reachability }: Pick<IntendedCluster, 'reachability'>,
   leader: string,
   entry: ListedMember,

@@ -190,29 +190,6 @@ export function hasFailed(outcome: RequestOutcome): boolean {
   return (status !== null && !isSuccessStatus(status)) || isEmptyWatch(outcome)
 }
 
-/** The key or the prefix of a `get` or `watch`. */
-export interface ReadKey {
-  readonly key: string
-  readonly isPrefix: boolean
-  readonly isWatch: boolean
-}
-
-/** Returns what a request reads or watches. Undefined for a range or another request. */
-export function findReadKey(action: RequestAction): ReadKey | undefined {
-  if (isV2KeyRequest(action) && action.method === 'GET') {
-    const key = /\/v2\/keys([^?%]*)(\?|$)/.exec(action.url)?.[1]
-    const isPrefix = action.url.includes('recursive=true')
-    return key === undefined ? undefined : { key, isPrefix, isWatch: isV2Watch(action) }
-  }
-  if (action.kind !== 'etcdctl') return undefined
-  const line = parseEtcdctlArgs(action.args)
-  if ('kind' in line || (line.name !== 'watch' && line.name !== 'get')) return undefined
-  const [key, end] = line.positionals
-  const isPrefix = line.flags.get('prefix') === 'true'
-  const isWatch = line.name === 'watch'
-  return key === undefined || end !== undefined ? undefined : { key, isPrefix, isWatch }
-}
-
 /** Returns true if the request has completed successfully, or is streaming its response. */
 export function hasSucceeded(outcome: RequestOutcome): boolean {
   if (hasFailed(outcome)) return false

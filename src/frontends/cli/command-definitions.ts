@@ -199,6 +199,7 @@ function addJobOptions(command: Command): Command {
     .addOption(bugOption())
     .addOption(moduleOption())
     .option('--fail-on-known-bugs', 'fail a run that hits a known upstream bug')
+    .option('--strict', 'fail a run that has a warning')
 }
 
 function defineNew({ program, terminal, setExitCode }: CommandContext): void {

@@ -5,6 +5,3 @@ import type { Step } from '../../harness/scenario/schema.ts'
  * counterexamples.
  */
 export const violatedInvariants = new WeakMap<readonly Step[], string>()
-
-/** The steps that `faults()` has generated. Any other step counts as written by hand. */
-export const generatedSteps = new WeakSet<Step>()

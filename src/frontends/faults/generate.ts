@@ -41,7 +41,7 @@ import {
   ON_REQUEST,
   ON_STREAM,
 } from './arbitrary.ts'
-import { generatedSteps, violatedInvariants } from './format.ts'
+import { violatedInvariants } from './format.ts'
 import {
   type Choice,
   DEFAULT_FAULT_KINDS,
@@ -204,7 +204,6 @@ export function createFaultArbitrary(
     const list = limitToMinority(allowed, minority, appHosts).flatMap((fault) =>
       decode(keepQuorum ? withoutUnsafeTrigger(fault) : fault, machines, clients),
     )
-    for (const step of list) generatedSteps.add(step)
     return Object.defineProperty(list, fc.toStringMethod, {
       value: () => formatCounterexample(list),
     })

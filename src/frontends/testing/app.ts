@@ -204,21 +204,17 @@ function createAppContext(process: AppProcess): AppContext {
   }
 }
 
-/** @param onRead Called when the test reads the state of the service. */
 export function createService<Exports>(
   apps: Apps,
   app: RunningApp,
-  onRead: () => void,
 ): Service<Exports> {
   return {
     host: app.spec.host,
     output: app.output,
     get isRunning() {
-      onRead()
       return app.process !== undefined
     },
     get exports() {
-      onRead()
       const { process, returned } = app
       return (process && bindExports(process, returned?.exports)) as Exports | undefined
     },

@@ -107,6 +107,8 @@ export interface CheckResult {
   readonly coverage: Readonly<Record<string, number>>
   /** The evidence of the run without faults, or of the replay. */
   readonly evidence: TestResult['evidence']
+  /** The warnings of that run. */
+  readonly warnings: TestResult['warnings']
 }
 
 type Run = (faults: readonly Step[], seed: number) => Promise<Outcome<unknown>>
@@ -170,8 +172,10 @@ export async function check(
   const test = identifyTest(options.name)
   const replay = findReplay(test)
   if (replay !== undefined) {
-    const { evidence } = requirePass(await replayWorld(cluster, shared, body, { test, replay }))
-    return { runs: 1, seed, faults: evidence.faults.generated, coverage: {}, evidence }
+    const { evidence, warnings } = requirePass(
+      await replayWorld(cluster, shared, body, { test, replay }),
+    )
+    return { runs: 1, seed, faults: evidence.faults.generated, coverage: {}, evidence, warnings }
   }
   const idle = new Set(shared.invariants)
   const invariants = [...idle].map((invariant): typeof invariant => ({
@@ -183,12 +187,12 @@ export async function check(
   }))
   const runOnce: Run = (list, worldSeed) => {
     const worldOptions = { echo: false, ...shared, invariants, faults: list, seed: worldSeed }
-    const settings = { test, isSearch: true, hasGeneratedFaults: list.length > 0 }
+    const settings = { test, isSearch: true }
     return runWorld(cluster, worldOptions, body, settings)
   }
   const baseline = await runOnce([], seed)
   const difference = findDifference(baseline, await runOnce([], seed))
-  const { evidence } = requirePass(baseline, difference ?? 'Failed without any fault.')
+  const { evidence, warnings } = requirePass(baseline, difference ?? 'Failed without any fault.')
   if (difference !== undefined) console.error(`etcdsim: "${test.name}": ${difference}`)
   const { timeline, faultsEndAt } = baseline
   const profile = createProfile({ ...baseline, origin: timeline.origin, end: faultsEndAt })
@@ -225,7 +229,7 @@ export async function check(
   console.error(
     `etcdsim: "${test.name}" passed ${formatCount(result, 'run')} with faults: ${tally.formatFaults()} (seed ${seed}).\n  Reached: ${formatCoverage(tally)}.`,
   )
-  return { runs: result, seed, faults, coverage, evidence }
+  return { runs: result, seed, faults, coverage, evidence, warnings }
 }
 
 function describeIdleSearch(

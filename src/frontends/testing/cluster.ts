@@ -3,10 +3,10 @@ import { describeArgument } from '../../base/arguments.ts'
 import { throwIssue } from '../../base/errors.ts'
 import { seconds } from '../../base/time.ts'
 import { capabilitiesOf } from '../../base/version.ts'
+import { isHealthy } from '../../harness/run/assertions/state.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { ScenarioArgument } from '../../harness/scenario/build.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
-import { clusterStatus } from '../../sim/host/cluster-status.ts'
 import { EVENT_MACHINE, EVENT_PEER } from '../../world/actions/triggers.ts'
 import { latestBootOf, type MachineConfig } from '../../world/config.ts'
 import { DISCOVERY_HOST, DISCOVERY_HOSTS } from '../../world/host-roles.ts'
@@ -81,8 +81,7 @@ export function clientUrl({ machines, etcdVersion }: Scenario, name: string): st
 }
 
 /**
- * Returns true if the machines that boot are powered on and form one cluster, whose members all run
- * and follow the same leader.
+ * Returns true if the machines that boot are powered on and form a healthy cluster.
  */
 export function isClusterUp(run: Simulation): boolean {
   const members = run.members()
@@ -90,7 +89,7 @@ export function isClusterUp(run: Simulation): boolean {
     config.bootAt === null ||
     members.some(({ machine }) => machine === config.name) ||
     (run.machine(config.name)?.power === 'on' && run.now >= latestBootOf(config) + START_TIME_US)
-  return run.scenario.machines.every(hasStarted) && clusterStatus(members).hasConverged
+  return run.scenario.machines.every(hasStarted) && isHealthy(run)
 }
 
 /**

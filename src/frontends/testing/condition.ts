@@ -30,8 +30,9 @@ export type Condition = () => NonNullable<unknown> | null | undefined
  * import { passes, simulate } from 'etcdsim/testing'
  *
  * await simulate(3, {}, async (world) => {
- *   await world.apply({ crash: 'leader' })
- *   await world.eventually(passes(() => assert.notEqual(world.leader, null)))
+ *   await world.apply({ etcdctl: 'put a 1' })
+ *   const read = () => world.apply({ get: { key: 'a' } })
+ *   await world.eventually(passes(async () => assert.equal((await read()).value, '1')))
  * })
  * ```
  */

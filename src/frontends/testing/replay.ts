@@ -19,7 +19,6 @@ export interface Replay {
   readonly test: string
   readonly seed: string
   readonly faults: readonly Step[]
-  readonly hasGeneratedFaults: boolean
   /** True for a run of `check`. */
   readonly isSearch: boolean
   /** For `fuzz`, the shrunk scenario, which has its own seed and faults. */

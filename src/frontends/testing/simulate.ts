@@ -24,7 +24,7 @@ import type { Step } from '../../harness/scenario/schema.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { InjectedBug } from '../../world/bug-hooks.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
-import { generatedSteps, violatedInvariants } from '../faults/format.ts'
+import { violatedInvariants } from '../faults/format.ts'
 import { describeThrower, listLoadFailures } from './app-evidence.ts'
 import { loadWithAppHosts } from './cluster.ts'
 import { describeBadResult } from './condition.ts'
@@ -78,8 +78,8 @@ export interface WorldOptions {
   readonly echo?: boolean
   /**
    * Steps whose `at` counts from the start of the test body. A `heal: true` of the test cancels
-   * those that have not started. Each must start and have an effect, unless `faults()` generated
-   * the list. Default: none.
+   * those that have not started. They count as generated: a step may be idle, have no target or
+   * never start. Default: none.
    */
   readonly faults?: readonly Step[]
   /**
@@ -95,6 +95,8 @@ export interface WorldOptions {
   readonly invariants?: readonly Invariant<unknown, TraceRecord<DomainEvent>>[]
   /** If true, a known upstream bug that an invariant exempts fails the test. Default: false. */
   readonly failOnKnownBugs?: boolean
+  /** If true, a warning fails the test. Default: false. */
+  readonly strict?: boolean
   /** Names of invariants whose violation does not fail the test. */
   readonly allowViolations?: readonly string[]
   /**
@@ -121,6 +123,7 @@ export const WORLD_OPTIONS: OptionRules<WorldOptions> = {
   programs: SIMULATION_OPTIONS.programs,
   invariants: SIMULATION_OPTIONS.invariants,
   failOnKnownBugs: BOOLEAN,
+  strict: BOOLEAN,
   allowViolations: listOf(STRING),
   name: STRING,
 }
@@ -134,8 +137,6 @@ export interface RunSettings {
   readonly isReplay?: boolean
   /** True for a run of `check`. */
   readonly isSearch?: boolean
-  /** Default: true if `faults()` generated a step of the `faults` option. */
-  readonly hasGeneratedFaults?: boolean
 }
 
 /** The result of one run, whether or not it passed. */
@@ -207,8 +208,8 @@ export function replayWorld<T>(
   body: (world: World) => T | Promise<T>,
   { test, replay }: { readonly test: TestIdentity; readonly replay: Replay },
 ): Promise<Outcome<T>> {
-  const { seed, faults, hasGeneratedFaults, isSearch } = replay
-  const settings = { test, isReplay: true, hasGeneratedFaults, isSearch }
+  const { seed, faults, isSearch } = replay
+  const settings = { test, isReplay: true, isSearch }
   return runWorld(cluster, { ...options, seed, faults }, body, settings)
 }
 
@@ -233,8 +234,7 @@ export async function runWorld<T>(
 ): Promise<Outcome<T>> {
   const { allowViolations = [], name, faults = [], hosts = [] } = options
   const { test, isReplay = false, isSearch = false } = settings
-  const hasGeneratedFaults =
-    settings.hasGeneratedFaults ?? faults.some((step) => generatedSteps.has(step))
+  const hasGeneratedFaults = faults.length > 0
   validateAllowedViolations(options)
   requireNodeInternals()
   installShims()
@@ -252,7 +252,7 @@ export async function runWorld<T>(
     runtime,
     testProcess,
     apps,
-    faults: new FaultSchedule(scheduler, hasGeneratedFaults),
+    faults: new FaultSchedule(scheduler),
     machines,
     mayHaveFaults:
       options.faults !== undefined || (typeof cluster === 'object' && 'steps' in cluster),
@@ -282,8 +282,8 @@ export async function runWorld<T>(
   ports.closeAll()
   testProcess.end({ kind: 'killed', reason: 'the end of the test' })
   disableAsyncHook()
-  printWarnings(test.name, run)
-  const replay = { test: test.name, seed: run.seed, faults, hasGeneratedFaults, isSearch }
+  printWarnings(test.name, world.result?.warnings.map(({ message }) => message) ?? run.warnings)
+  const replay = { test: test.name, seed: run.seed, faults, isSearch }
   const failed = {
     run,
     name,
@@ -313,7 +313,7 @@ export async function runWorld<T>(
 /** The lines that have been printed, so that a test that runs many worlds warns only once. */
 const printedWarnings = new Set<string>()
 
-function printWarnings(test: string, { warnings }: Simulation): void {
+function printWarnings(test: string, warnings: readonly string[]): void {
   for (const line of warnings.map((warning) => `etcdsim: "${test}": ${warning}`)) {
     if (!printedWarnings.has(line)) console.error(line)
     printedWarnings.add(line)
@@ -354,6 +354,7 @@ function startSimulation(cluster: ScenarioArgument, options: WorldOptions): Simu
     ...(programs === undefined ? {} : { programs }),
     ...(invariants === undefined ? {} : { invariants }),
     failOnKnownBugs,
+    strict: options.strict === true,
   })
 }
 

@@ -3,12 +3,14 @@ import {
   type LinearizabilityResult,
 } from '../../analysis/linearizability/v2-checker.ts'
 import { clientHistory } from '../../analysis/linearizability/v2-history.ts'
-import { hasSucceeded, requestIdOf } from '../../analysis/requests/outcome.ts'
+import { requestIdOf } from '../../analysis/requests/outcome.ts'
 import type { RequestResult } from '../../analysis/requests/result.ts'
 import {
   BOOLEAN,
   CHECKED_LATER,
+  either,
   FUNCTION,
+  OBJECT,
   requireArgument,
   STRING,
   validateOptions,
@@ -20,10 +22,17 @@ import {
   MAX_DURATION_US,
   requireDuration,
 } from '../../base/text/duration.ts'
+import { formatLiteral } from '../../base/text/format-literal.ts'
 import { type Micros, minutes, type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import { formatTimeMs } from '../../harness/run/assertions/actual.ts'
 import { followersOf, leaderOf, membersOf } from '../../harness/run/assertions/state.ts'
+import {
+  type ExpectationResult,
+  evaluateNow,
+  markIfIdle,
+} from '../../harness/run/expectation-monitor.ts'
+import type { RunWarning } from '../../harness/run/failure.ts'
 import { formatFailures } from '../../harness/run/format-failures.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import { type RequestStep, StepRunner } from '../../harness/run/step-runner.ts'
@@ -34,14 +43,13 @@ import {
   type VerdictOptions,
 } from '../../harness/run/verdict.ts'
 import {
+  parseAssertions,
   parseSteps,
   rejectExtraArguments,
-  responseNameOf,
 } from '../../harness/scenario/parse-steps.ts'
-import type { ScenarioStep } from '../../harness/scenario/scenario.ts'
-import type { Step } from '../../harness/scenario/schema.ts'
+import type { Expectation, ScenarioStep } from '../../harness/scenario/scenario.ts'
+import type { Assertions, Step } from '../../harness/scenario/schema.ts'
 import { deadlineOf } from '../../harness/scenario/timing.ts'
-import { isHarmful, isRequestAction } from '../../world/actions/action-properties.ts'
 import { latestBootOf } from '../../world/config.ts'
 import type { EventKind } from '../../world/trace/emitter.ts'
 import {
@@ -97,10 +105,21 @@ const ROLE_CHANGES: readonly EventKind[] = [
   'process.exited',
 ]
 
+/** The other events at which an assertion about state can become false. */
+const STATE_CHANGES: readonly EventKind[] = [
+  'raft.leader-changed',
+  'kv.changed',
+  'store.changed',
+  'store.expired',
+  'lease.expired',
+]
+
 /** The verdict on a test that did not fail, and the counts on which it rests. */
 export interface TestResult {
   /** `passed`, or `expected-failure` as for a scenario. */
   readonly verdict: Verdict
+  /** The suspicions about the test, which fail it under `strict`. */
+  readonly warnings: readonly RunWarning[]
   /** The evidence of a scenario, and one entry for each application on each host. */
   readonly evidence: Evidence & { readonly applications: readonly AppEvidence[] }
 }
@@ -154,13 +173,10 @@ export class World {
   private readonly calls = new PendingCalls()
   /** The steps that `apply` has scheduled, each with an error whose stack shows the call. */
   private readonly applied = new Map<ScenarioStep, Error>()
-  private lastAlways: { readonly at: SimTime; readonly error: Error } | undefined
-  /** When the test last read the state of the cluster or of a service. */
-  private inspectedAt: SimTime = 0
-  /** When the test last called `runApp` or `eventually`, or applied a request. */
-  private attendedAt: SimTime = 0
-  /** When the test last read `leader` or `members`. */
-  private rolesReadAt: SimTime | undefined
+  private lastAlwaysAt: SimTime | undefined
+  /** The latest result of each of the body's assertions that has held. */
+  private readonly asserted = new Map<Expectation, ExpectationResult>()
+  private readonly warnings: RunWarning[] = []
   private decided: TestResult | undefined
 
   /** @internal */
@@ -179,7 +195,6 @@ export class World {
   /** The underlying simulation, for inspecting its state and subscribing to its events. */
   get simulation(): Simulation {
     this.parts.faults.startFirst()
-    this.inspectedAt = this.scheduler.now
     return this.scheduler.simulation
   }
 
@@ -196,7 +211,6 @@ export class World {
 
   /** The machine that is the leader with the highest term, or null if there is none. */
   get leader(): string | null {
-    this.rolesReadAt = this.scheduler.now
     return leaderOf(this.simulation)
   }
 
@@ -205,7 +219,6 @@ export class World {
    * Empty if there is no leader.
    */
   get members(): readonly string[] {
-    this.rolesReadAt = this.scheduler.now
     return membersOf(this.simulation, null)?.toSorted() ?? []
   }
 
@@ -280,8 +293,6 @@ export class World {
       rejectExtraArguments(extra)
       const steps = parseSteps(step, this.scheduler.simulation.stepScope)
       for (const parsed of steps) this.applied.set(parsed, error)
-      if (steps.some(({ actions }) => actions.some(isRequestAction)))
-        this.attendedAt = this.scheduler.now
       const extended = steps.map((parsed) => this.extendHealToGeneratedFaults(parsed))
       this.parts.faults.startFirst()
       return this.steps.apply(extended, error)
@@ -328,7 +339,6 @@ export class World {
   runApp(app: App, options: RunAppOptions = {}): Promise<void> {
     // Create the error now, so that its stack shows the call in the test.
     const error = new Error()
-    this.attendedAt = this.scheduler.now
     return this.calls.track('runApp', () => this.runToCompletion(app, options, error))
   }
 
@@ -381,38 +391,42 @@ export class World {
     const { apps } = this.parts
     const role = { finishes: 'never', origin: new Error() } as const
     const spec = this.createSpec(this.resolveRole(host)[0], app, options, role)
-    return createService(apps, apps.start(spec), () => {
-      this.inspectedAt = this.scheduler.now
-    })
+    return createService(apps, apps.start(spec))
   }
 
   /**
    * Lets virtual time pass until a condition holds. The condition may be asynchronous. It runs as an
    * application on `operator`, so it may use the network and `apply`.
    *
+   * It returns at once if the condition already holds. A leader that has lost its quorum stays leader
+   * for a while, so wait for `{ healthy: true }`, a request or an event, not for `world.leader`.
+   *
    * An attempt starts 250 ms after the previous one has failed, or once that one has taken a tenth
    * of `within`. The slow attempt then keeps running, and still counts if it succeeds.
+   * @param condition A function, or a scenario's assertions. Events count from this call.
    * @param options `within` is the time allowed. Default: 1 minute, plus the length of the longest
    *   of the `faults` up to 2 minutes, for which TCP's backoff can stall a connection.
    * @throws The error of the last attempt, if none has succeeded in time.
    * @example
    * ```ts
-   * await world.eventually(() => world.leader !== null, { within: '10s' })
+   * await world.eventually({ healthy: true }, { within: '10s' })
    * ```
    */
-  eventually(condition: Condition, options: { readonly within?: Duration } = {}): Promise<void> {
+  eventually(
+    condition: Condition | Assertions,
+    options: { readonly within?: Duration } = {},
+  ): Promise<void> {
     const error = new Error()
-    this.attendedAt = this.scheduler.now
     return this.calls.track('eventually', () => this.retry(condition, options, error))
   }
 
   private retry(
-    condition: Condition,
+    given: Condition | Assertions,
     options: { readonly within?: Duration },
     error: Error,
   ): Promise<void> {
     validateOptions('eventually', options, { within: CHECKED_LATER })
-    requireArgument('condition of eventually', condition, FUNCTION)
+    const condition = this.toCondition('eventually', given, error)
     const givenUs = requireDuration(options.within ?? '1m', 'within')
     const withinUs = givenUs + (options.within === undefined ? this.parts.faults.maxStallUs : 0)
     let last: Error | undefined
@@ -436,22 +450,51 @@ export class World {
 
   /**
    * Checks a synchronous condition now, and then after every task of an application, every step and
-   * every change of a member's role. The test fails as soon as the condition does not hold, and
-   * also if no time passes after this call.
+   * every change of a member's role. The test fails as soon as the condition does not hold.
+   * @param condition A function, or a scenario's assertions. Events count from this call.
    * @example
    * ```ts
    * world.always(() => lockHolders.size <= 1)
    * ```
    */
-  always(condition: Condition): void {
-    requireArgument('condition of always', condition, FUNCTION)
+  always(condition: Condition | Assertions): void {
     const { scheduler } = this
     const error = new Error()
-    const observe = (): void => requireHolds('always', condition(), error)
+    const holds = this.toCondition('always', condition, error)
+    const observe = (): void => requireHolds('always', holds(), error)
     this.failOnError(observe)
     scheduler.observers.add(observe)
-    if (this.lastAlways === undefined) wakeOn(scheduler, ROLE_CHANGES)
-    this.lastAlways = { at: scheduler.now, error }
+    if (this.lastAlwaysAt === undefined) wakeOn(scheduler, ROLE_CHANGES)
+    if (typeof condition !== 'function') wakeOn(scheduler, STATE_CHANGES)
+    this.lastAlwaysAt = scheduler.now
+  }
+
+  /** Converts assertions to a condition, which throws `error` with the actual state if one is false. */
+  private toCondition(
+    method: 'eventually' | 'always' | 'assert',
+    given: Condition | Assertions,
+    error: Error,
+  ): Condition {
+    requireArgument(`condition of ${method}`, given, either(FUNCTION, OBJECT))
+    if (typeof given === 'function') return given
+    const expectations = parseAssertions(given, this.simulation.stepScope)
+    const from = method === 'assert' || given.response !== undefined ? 0 : this.scheduler.now
+    const text = formatLiteral(given).slice(1, -1).trim()
+    return () => {
+      const { simulation } = this
+      const timing = { kind: 'at', from, at: simulation.now } as const
+      for (const expectation of expectations) {
+        const result = evaluateNow({ ...expectation, text, timing }, simulation, simulation.aliases)
+        if (!result.holds) throw withMessage(error, [`Expected { ${text} }, but ${result.actual}.`])
+        this.asserted.set(expectation, result)
+      }
+      return true
+    }
+  }
+
+  private warnOfIdleCall(subject: string, reason: string): void {
+    const message = `${subject} had nothing to look at: ${reason}.`
+    this.warnings.push({ kind: 'idle-assertion', subject, message, location: null })
   }
 
   /**
@@ -469,8 +512,8 @@ export class World {
     if (scheduler.failure !== undefined) throw scheduler.failure.value
     if (!hasGeneratedFaults) this.requireNoLateStep()
     await this.steps.runToEnd()
-    parts.faults.requireStarted()
-    const unobserved = hasGeneratedFaults ? undefined : this.findUnobservedFault()
+    if (this.lastAlwaysAt === scheduler.now)
+      this.warnOfIdleCall('world.always()', 'no time passed after the call')
     const apps = examineApps(parts.apps.started, parts.runtime, options)
     if (!hasGeneratedFaults && apps.failures.length === 0)
       parts.runtime.network.calls.requireTriggersFired()
@@ -478,55 +521,14 @@ export class World {
     const decision = decideVerdict(this.simulation, {
       ...options,
       appFailures: apps.failures,
-      hasTestBody: true,
-      unattendedSince: apps.counts.length === 0 ? undefined : this.attendedAt,
-      rolesReadAt: this.rolesReadAt,
+      bodyExpectations: [...this.asserted.values()].map((result) =>
+        markIfIdle(result, this.simulation),
+      ),
+      bodyWarnings: this.warnings,
     })
-    const { verdict, evidence } = decision
+    const { verdict, warnings, evidence } = decision
     if (verdict.kind === 'failed') throw new VerdictError(decision, this.simulation)
-    if (unobserved !== undefined) throw unobserved
-    if (options.isSearch && !hasGeneratedFaults) this.requireSuccessfulRequest()
-    if (this.lastAlways?.at === scheduler.now && !hasGeneratedFaults) {
-      throw withMessage(this.lastAlways.error, [
-        'The test ended before always() could watch anything. Call it before the test lets time pass, or use assert() to check once.',
-      ])
-    }
-    this.decided = { verdict, evidence: { ...evidence, applications: apps.counts } }
-  }
-
-  /** Returns the error for a fault after which no time passed and nothing was inspected. */
-  private findUnobservedFault(): Error | undefined {
-    const { now, lagging } = this.scheduler
-    if (this.inspectedAt === now || lagging.scenario.expect.length > 0) return undefined
-    const [, error] =
-      [...this.applied].find(
-        ([{ at, actions, check }]) =>
-          at >= now - 1 && check !== undefined && actions.some(isHarmful),
-      ) ?? []
-    return (
-      error &&
-      withMessage(error, [
-        'The test ended at the instant of its last fault, so nothing could notice the fault. Let time pass with world.advance(), and check the outcome.',
-      ])
-    )
-  }
-
-  /** Fails if the test sent requests, and all of them failed although there was no fault. */
-  private requireSuccessfulRequest(): void {
-    const { simulation, parts } = this
-    const requests = [...this.applied].flatMap(([step, error]) => {
-      const outcome = simulation.outcomeOf(responseNameOf(step) ?? '')
-      return outcome == null ? [] : { outcome, error }
-    })
-    const hasSuccess =
-      requests.some(({ outcome }) => hasSucceeded(outcome) || outcome.result !== null) ||
-      parts.apps.started.some(({ contacts }) => contacts.answers.has('success'))
-    const [first] = requests
-    if (first === undefined || hasSuccess || parts.runtime.timeline.hasFaults) return
-    const { text, failure } = first.outcome
-    throw withMessage(first.error, [
-      `No request of the test succeeded, so faults have nothing to break. The first one ended with: ${text.trim() || failure}`,
-    ])
+    this.decided = { verdict, warnings, evidence: { ...evidence, applications: apps.counts } }
   }
 
   /** Fails if a step is due when neither the body nor the scenario is left to check its effect. */
@@ -547,16 +549,16 @@ export class World {
   /**
    * Checks a synchronous condition inside application code. If it does not hold, the test fails even
    * if the application catches the error, as retry loops do.
+   * @param condition A function, or a scenario's assertions. Events count from power-on.
    * @example
    * ```ts
    * world.assert(() => ticket > previous)
    * ```
    */
-  assert(condition: Condition): void {
+  assert(condition: Condition | Assertions): void {
     const error = new Error()
     this.failOnError(() => {
-      requireArgument('condition of assert', condition, FUNCTION)
-      requireHolds('assert', condition(), error)
+      requireHolds('assert', this.toCondition('assert', condition, error)(), error)
     })
   }
 
@@ -570,7 +572,7 @@ export class World {
   }
 
   /**
-   * Checks whether the v2 and v3 client histories so far are linearizable.
+   * Checks whether the v2 and v3 client histories so far are linearizable. Warns if they are empty.
    *
    * An `etcdctl` command sent to the member on its own machine is not recorded in the history. Send
    * writes from another host: `{ etcdctl: { run, from: 'operator', to: 'm1' } }`.
@@ -578,7 +580,6 @@ export class World {
    * @param options `staleReads` allows v2 reads without `quorum=true` to return old values, since a
    *   member serves them locally. Default: false. A v3 read may be stale only if it is
    *   serializable.
-   * @throws {Error} If the history is empty, in a run without generated faults.
    * @example
    * ```ts
    * expect(world.linearizability().kind).toBe('linearizable')
@@ -591,10 +592,9 @@ export class World {
     const v2 = this.v2Linearizability(options)
     if (v2.kind !== 'linearizable') return v2
     const operations = v2.operations + v3.operations
-    if (operations > 0 || this.parts.faults.areGenerated) return { ...v2, operations }
-    throw new Error(
-      'The test has no client history to check for linearizability. First apply a workload, or send requests from an application or from operator.',
-    )
+    if (operations === 0)
+      this.warnOfIdleCall('world.linearizability()', 'no client operation had completed')
+    return { ...v2, operations }
   }
 
   private v2Linearizability({ staleReads = false }): LinearizabilityResult {
@@ -653,7 +653,7 @@ export class World {
     return throwIssue({
       code: 'TESTING_NO_SUCH_ROLE',
       message: `No machine is "${name}" at ${formatTimeMs(this.scheduler.now)}.`,
-      hint: 'Name a machine, or first await world.eventually(() => world.leader !== null).',
+      hint: 'Name a machine, or first await world.eventually({ healthy: true }).',
     })
   }
 

@@ -1,12 +1,11 @@
 import type { ViolationData } from '../../analysis/invariants/invariant.ts'
 import type { LinearizabilityResult } from '../../analysis/linearizability/v2-checker.ts'
-import { formatAction } from '../../analysis/render/format-action.ts'
-import { formatDuration } from '../../base/text/duration.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { DomainEvent } from '../../sim/host/event.ts'
 import type { EventBatch } from '../../sim/kernel/sink.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { isDisruptive } from '../../world/actions/action-properties.ts'
+import { isHarmful } from '../../world/actions/action-properties.ts'
+import { EVENT_KINDS } from '../../world/trace/event-schema.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import type { Assertion, Expectation, Timing } from '../scenario/scenario.ts'
 import { formatFields, serializeAssertions } from '../scenario/serialize/assertions.ts'
@@ -25,6 +24,7 @@ import {
 } from './assertions/evaluate.ts'
 import { advanceHistory, canMatchKind, EMPTY_HISTORY, type History } from './assertions/history.ts'
 import { checkRunLinearizability } from './assertions/linearizable.ts'
+import { isStateAssertion } from './assertions/state.ts'
 import { findVacuity } from './assertions/vacuous.ts'
 import type { Aliases, RunView } from './run-view.ts'
 
@@ -51,8 +51,8 @@ export interface ExpectationResult {
    * equal. Empty if the expectation holds.
    */
   readonly observed: Readonly<Record<string, unknown>>
-  /** How to rewrite the expectation, if it failed because it could not check anything. */
-  readonly hint?: string
+  /** A clause that says why an expectation that held had nothing to look at. Otherwise absent. */
+  readonly idleReason?: string
   /** The machines, keys and requests involved in the failure. Absent if the expectation holds. */
   readonly data?: ViolationData
   /** The number of client operations in a history that was found to be linearizable. */
@@ -70,8 +70,12 @@ interface TrackedExpectation {
   isOpen: boolean
   /** True if the members that the assertions inspect have been running during the window. */
   wasObservable: boolean
-  /** The latest disruptive action before the deadline. */
-  lastFault: { readonly at: SimTime; readonly action: Action } | null
+  /** True for a `by` with an assertion about state, which waits for that state to become true. */
+  readonly awaitsChange: boolean
+  /** True if the assertions did not all hold at the previous evaluation. */
+  wasFalse: boolean
+  /** The pass at the first change from false to true. A later fault in the window discards it. */
+  change: ExpectationResult | null
   result: ExpectationResult | null
 }
 
@@ -110,7 +114,10 @@ export class ExpectationMonitor implements WorldSink {
         histories: expectation.assertions.map(() => EMPTY_HISTORY),
         isOpen: expectation.timing.kind === 'at',
         wasObservable: false,
-        lastFault: null,
+        awaitsChange:
+          expectation.timing.kind === 'by' && expectation.assertions.some(isStateAssertion),
+        wasFalse: false,
+        change: null,
         result: null,
       }))
     this.pendingCount = from?.pendingCount ?? expectations.length
@@ -164,9 +171,12 @@ export class ExpectationMonitor implements WorldSink {
    */
   nextCheckAt(now: SimTime): SimTime | undefined {
     let next: SimTime | undefined
-    for (const { expectation, isOpen, result } of this.tracked) {
+    for (const { expectation, isOpen, awaitsChange, result } of this.tracked) {
       if (result !== null) continue
-      const time = isOpen ? deadlineOf(expectation.timing) : (expectation.timing.from ?? 0)
+      const { from = 0 } = expectation.timing
+      // A change in the first microsecond of a window shows only against the state just before it.
+      const start = awaitsChange && now < from - 1 ? from - 1 : from
+      const time = isOpen ? deadlineOf(expectation.timing) : start
       if (next === undefined || time < next) next = Math.max(time, now)
     }
     return next
@@ -192,7 +202,8 @@ export class ExpectationMonitor implements WorldSink {
       const { timing } = tracked.expectation
       tracked.isOpen ||= hasPassed(timing.from ?? 0)
       const isDeadline = hasPassed(deadlineOf(timing))
-      if (!tracked.isOpen || (timing.kind === 'at' && !isDeadline)) continue
+      const isAboutToOpen = tracked.awaitsChange && now === (timing.from ?? 0) - 1
+      if (!(tracked.isOpen || isAboutToOpen) || (timing.kind === 'at' && !isDeadline)) continue
       tracked.result = this.decide(
         tracked,
         createEvaluation(view, timing, this.aliases),
@@ -204,15 +215,11 @@ export class ExpectationMonitor implements WorldSink {
   }
 
   /** Returns the results in file order. Expectations that are still pending count as failed. */
-  results(view: RunView, hasGeneratedFaults: boolean): readonly ExpectationResult[] {
+  results(view: RunView): readonly ExpectationResult[] {
     return this.tracked.map((tracked) => {
-      const { expectation, result } = tracked
-      if (result !== null) {
-        return (
-          failIfPremature(tracked) ??
-          this.failIfVacuous(tracked, this.failIfJournalIsEmpty(result), view, hasGeneratedFaults)
-        )
-      }
+      const { expectation } = tracked
+      const result = tracked.result ?? tracked.change
+      if (result !== null) return markIfIdle(this.explainEmptyJournal(result), view, tracked)
       const failure = describeFailure(
         tracked,
         createEvaluation(view, expectation.timing, this.aliases),
@@ -248,6 +255,13 @@ export class ExpectationMonitor implements WorldSink {
         ? timing.kind === 'always'
         : assertionHolds(assertion, historyAt(tracked, position), evaluation),
     )
+    if (tracked.awaitsChange) {
+      if (tracked.isOpen && tracked.wasFalse && holdsAll)
+        tracked.change ??= createPass(expectation, evaluation, now)
+      tracked.wasFalse = !holdsAll
+      if (!isDeadline) return null
+      if (tracked.change !== null) return tracked.change
+    }
     switch (timing.kind) {
       case 'at':
       case 'by':
@@ -266,71 +280,78 @@ export class ExpectationMonitor implements WorldSink {
 
   private recordAction(action: Action, at: SimTime): void {
     if (action.kind === 'select') this.aliases.set(action.name, action.machines ?? [])
-    if (!isDisruptive(action)) return
+    if (!isHarmful(action)) return
     for (const tracked of this.tracked) {
-      if (at < deadlineOf(tracked.expectation.timing)) tracked.lastFault = { at, action }
+      if (at < deadlineOf(tracked.expectation.timing) && tracked.change?.at !== at)
+        tracked.change = null
     }
   }
 
-  /** Fails an expectation that held only because one of its assertions could not have failed. */
-  private failIfVacuous(
-    tracked: TrackedExpectation,
-    result: ExpectationResult,
-    view: RunView,
-    hasGeneratedFaults: boolean,
-  ): ExpectationResult {
-    const { expectation, holds, at, operations } = result
-    if (!holds) return result
-    const { timing, assertions } = expectation
-    for (const [position, assertion] of assertions.entries()) {
-      const history = historyAt(tracked, position)
-      const subject = {
-        assertion,
-        timing,
-        history,
-        operations,
-        wasObservable: tracked.wasObservable,
-        hasGeneratedFaults,
-      }
-      const vacuity = findVacuity(subject, view, this.aliases)
-      if (vacuity === undefined) continue
-      const actual = `it could not have failed: ${vacuity.reason}`
-      const failure = createFailure(
-        expectation,
-        at,
-        [assertion],
-        [{ actual, received: vacuity.reason }],
-      )
-      return { ...failure, observed: { vacuous: true }, hint: vacuity.hint }
-    }
-    return result
-  }
-
-  /**
-   * Fails an expectation whose journal assertion had no lines to search, and explains why. This
-   * includes a `never` expectation, which would otherwise pass without checking anything.
-   */
-  private failIfJournalIsEmpty(result: ExpectationResult): ExpectationResult {
+  /** Adds to the result of a journal assertion that it had no lines to search, if so. */
+  private explainEmptyJournal(result: ExpectationResult): ExpectationResult {
     const { expectation, holds, at } = result
     if (holds && expectation.timing.kind !== 'never') return result
     for (const assertion of expectation.assertions) {
       if (assertion.kind !== 'journal') continue
       const actual = describeEmptyJournal(assertion, this.sources, this.aliases)
-      if (actual !== undefined) return createFailure(expectation, at, [assertion], [{ actual }])
+      if (actual === undefined) continue
+      return holds
+        ? { ...result, idleReason: actual }
+        : createFailure(expectation, at, [assertion], [{ actual }])
     }
     return result
   }
 }
 
-const historyAt = ({ histories }: TrackedExpectation, position: number): History =>
+/** Evaluates an expectation once, against the current state and the recorded events of its window. */
+export function evaluateNow(
+  expectation: Expectation,
+  view: RunView,
+  aliases: Aliases,
+): ExpectationResult {
+  const { assertions, timing } = expectation
+  const progress = { expectation, histories: assertions.map(() => EMPTY_HISTORY) }
+  const kinds = assertions
+    .filter(isHistoryAssertion)
+    .flatMap((assertion) => EVENT_KINDS.filter((kind) => canMatchKind(assertion, kind)))
+  if (kinds.length > 0)
+    for (const record of view.eventsOfKind(new Set(kinds)))
+      advanceHistories(progress, record, aliases)
+  const evaluation = createEvaluation(view, timing, aliases)
+  return assertions.every((one, position) =>
+    assertionHolds(one, historyAt(progress, position), evaluation),
+  )
+    ? createPass(expectation, evaluation, view.now)
+    : describeFailure(progress, evaluation, view.now)
+}
+
+/** Sets `idleReason` if the expectation held, but one of its assertions had nothing to look at. */
+export function markIfIdle(
+  result: ExpectationResult,
+  view: RunView,
+  tracked?: TrackedExpectation,
+): ExpectationResult {
+  if (!result.holds) return result
+  const { timing, assertions } = result.expectation
+  const { histories = [], wasObservable = true } = tracked ?? {}
+  for (const [position, assertion] of assertions.entries()) {
+    const request = histories[position]?.request ?? null
+    const idleReason = findVacuity(
+      { assertion, timing, request, wasObservable, operations: result.operations },
+      view,
+    )
+    if (idleReason !== undefined) return { ...result, idleReason }
+  }
+  return result
+}
+
+type Progress = Pick<TrackedExpectation, 'expectation' | 'histories'>
+
+const historyAt = ({ histories }: Progress, position: number): History =>
   histories[position] ?? EMPTY_HISTORY
 
 /** Returns true if the event changed the history of any assertion. */
-function advanceHistories(
-  tracked: TrackedExpectation,
-  recorded: TraceRecord,
-  aliases: Aliases,
-): boolean {
+function advanceHistories(tracked: Progress, recorded: TraceRecord, aliases: Aliases): boolean {
   const { assertions, timing } = tracked.expectation
   let hasChanged = false
   for (const [position, assertion] of assertions.entries()) {
@@ -370,38 +391,11 @@ function createPass(
 }
 
 /**
- * Fails a `by` expectation without `since` that already held before a fault in its window. Such an
- * expectation appears to check the recovery, but would pass whatever the fault did.
- */
-function failIfPremature({
-  expectation,
-  result,
-  lastFault,
-}: TrackedExpectation): ExpectationResult | undefined {
-  const { timing, assertions } = expectation
-  if (timing.kind !== 'by' || timing.from !== undefined || lastFault === null) return undefined
-  const heldAt = result?.holds === true ? result.at : null
-  if (heldAt === null || heldAt >= lastFault.at) return undefined
-  // Two kinds of assertion may hold early: one about a request, which is tied to the time of its
-  // step, and `violated`, which stays true once it holds.
-  if (assertions.some((assertion) => 'id' in assertion || assertion.kind === 'violated')) {
-    return undefined
-  }
-  const at = formatDuration(lastFault.at)
-  const actual = `it already held at ${formatTimeMs(heldAt)}, before the fault at ${at} (${formatAction(lastFault.action)})`
-  return {
-    ...createFailure(expectation, lastFault.at, assertions, [{ actual }]),
-    observed: { premature: true },
-    hint: `Add \`since: ${at}\` to check what happens after the fault, or \`since: 0s\` if any time will do.`,
-  }
-}
-
-/**
  * Describes the assertions that make the expectation fail: all of them under `never`, and otherwise
  * those that do not hold.
  */
 function describeFailure(
-  tracked: TrackedExpectation,
+  tracked: Progress,
   evaluation: Evaluation,
   at: SimTime | null,
 ): ExpectationResult {

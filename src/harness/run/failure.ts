@@ -18,12 +18,21 @@ import type { RunView } from './run-view.ts'
 /** One reason why a run failed. Plain JSON data. */
 export interface RunFailure {
   /**
-   * What failed. `system` means that etcd exited, never formed a cluster, or was down at the end.
+   * What failed. `system` means that etcd broke by itself, or that the cluster never came up.
+   * `warning` is a `RunWarning` under `strict`.
    * `limit` means that the run could not be checked to its end, because of `maxEvents`
    * or `retainEvents`. `test` means that an application test threw an error, and occurs only in the
    * traces that `etcdsim/testing` saves.
    */
-  readonly kind: 'expectation' | 'step' | 'system' | 'invariant' | 'narration' | 'limit' | 'test'
+  readonly kind:
+    | 'expectation'
+    | 'step'
+    | 'system'
+    | 'invariant'
+    | 'narration'
+    | 'limit'
+    | 'test'
+    | 'warning'
   /** The text of the expectation, or the name of the step, the invariant or the limit. */
   readonly name: string
   /**
@@ -52,6 +61,18 @@ export interface RunFailure {
    * failures of a run.
    */
   readonly events: readonly TimelineEvent[]
+}
+
+/** A suspicion that a run did not test what it was meant to. It fails the run only under `strict`. */
+export interface RunWarning {
+  /** Which of the four warnings this is. */
+  readonly kind: 'idle-fault' | 'idle-assertion' | 'unhealthy' | 'not-simulated'
+  /** Identifies the step, assertion or state that the warning is about, equally for all seeds. */
+  readonly subject: string
+  /** The warning, as one line. */
+  readonly message: string
+  /** Null if the warning has no line in a scenario file. */
+  readonly location: SourceLocation | null
 }
 
 /** A `RunFailure` before the events that led to it have been selected. */
@@ -109,7 +130,7 @@ export function addLeadingEvents(
  * @param endedAt The end of the run, which is used if the expectation was still pending.
  */
 export function describeExpectationFailure(
-  { expectation, actual, expected, received, observed, hint, at, data }: ExpectationResult,
+  { expectation, actual, expected, received, observed, at, data }: ExpectationResult,
   endedAt: SimTime,
 ): FailureFacts {
   const { text, location, assertions } = expectation
@@ -120,7 +141,6 @@ export function describeExpectationFailure(
     message: endSentence(actual),
     expected,
     received,
-    ...(hint === undefined ? {} : { hint }),
     at: at ?? endedAt,
     location,
     data,
@@ -151,3 +171,12 @@ export const listExpectedViolations = ({ expect }: Scenario): readonly string[] 
 
 /** Adds a full stop, unless the text ends with the punctuation of a quoted message. */
 export const endSentence = (text: string): string => text.replace(/(?<![.?!])$/, '.')
+
+/** Rewrites each `key: value` in the hint of a failure from YAML to TypeScript. */
+export function withTypeScriptHint(failure: FailureFacts): FailureFacts {
+  const hint = failure.hint?.replace(/`([a-z-]+): ([\w-]+)`/g, (_, key: string, value: string) => {
+    const literal = /^(true|false|\d+)$/.test(value) ? value : `'${value}'`
+    return `\`${key.includes('-') ? `'${key}'` : key}: ${literal}\``
+  })
+  return hint === undefined ? failure : { ...failure, hint }
+}

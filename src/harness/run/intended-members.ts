@@ -24,6 +24,10 @@ type Progress =
 /** Matches the `etcd` or `etcd2` section of a cloud-config, or the name of an etcd unit. */
 const ETCD_IN_USER_DATA = /^\s*etcd2?:|name: *["']?etcd[\w-]*\.service/m
 
+/** The kinds of event after which a cluster can have become healthy. */
+const PROGRESS_KIND =
+  /^(raft\.(applied|became-leader|leader-changed|snapshot-restored)|(member|server|standby|proxy|join|fault|action)\.)/
+
 const installsEtcd = ({ etcd, userData }: MachineConfig): boolean =>
   etcd !== undefined || ETCD_IN_USER_DATA.test(userData ?? '')
 
@@ -36,9 +40,14 @@ const installsEtcd = ({ etcd, userData }: MachineConfig): boolean =>
 export class IntendedMembers implements WorldSink {
   private readonly machines: readonly MachineConfig[]
   private readonly progress: Map<string, Progress>
+  /** True if the cluster has been healthy at some time. */
+  wasHealthy: boolean
+  private mayHaveRecovered: boolean
 
   constructor(machines: readonly MachineConfig[], from?: IntendedMembers) {
     this.machines = machines
+    this.wasHealthy = from?.wasHealthy ?? false
+    this.mayHaveRecovered = from?.mayHaveRecovered ?? false
     const scheduled = machines.filter((machine) => machine.bootAt !== null && installsEtcd(machine))
     this.progress = new Map(
       from?.progress ?? scheduled.map(({ name }) => [name, { kind: 'expected' }]),
@@ -49,6 +58,7 @@ export class IntendedMembers implements WorldSink {
     // Sinks are typed with the base event type, but the world only emits TraceEvents.
     const { event, machine } = record as TraceRecord
     const { progress } = this
+    this.mayHaveRecovered ||= PROGRESS_KIND.test(event.kind)
     if (event.kind === 'action.applied') this.recordAction(event.action)
     if (machine === null) return
     switch (event.kind) {
@@ -76,6 +86,13 @@ export class IntendedMembers implements WorldSink {
         break
       default:
     }
+  }
+
+  /** Updates and returns `wasHealthy`. Call it between events, so that it sees a consistent state. */
+  observeHealth(view: RunView): boolean {
+    if (this.mayHaveRecovered) this.wasHealthy ||= this.findProblems(view)?.length === 0
+    this.mayHaveRecovered = false
+    return this.wasHealthy
   }
 
   private recordAction(action: Action): void {

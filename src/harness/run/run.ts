@@ -26,7 +26,12 @@ import type { Trace } from '../../world/trace/trace-store.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { bugNames } from './compile.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { addLeadingEvents, listExpectedViolations, type RunFailure } from './failure.ts'
+import {
+  addLeadingEvents,
+  listExpectedViolations,
+  type RunFailure,
+  type RunWarning,
+} from './failure.ts'
 import { replayRaftMessages } from './replay.ts'
 import { type Diagnoser, type EngineOptions, requireDiagnoser, Simulation } from './simulation.ts'
 import {
@@ -35,7 +40,7 @@ import {
   type SimulationLimits,
   type SimulationOptions,
 } from './simulation-options.ts'
-import { countChecks, listWarnings, type RunTotals } from './totals.ts'
+import { countChecks, type RunTotals } from './totals.ts'
 import {
   decideVerdict,
   type Evidence,
@@ -117,8 +122,8 @@ export interface Run {
   readonly evidence: Evidence | null
   /** The counts that a report prints in its summary. */
   readonly totals: RunTotals
-  /** Full sentences about checks that passed without examining anything. */
-  readonly warnings: readonly string[]
+  /** The suspicions about the run. Under `strict`, they fail a run that has no other failure. */
+  readonly warnings: readonly RunWarning[]
   /**
    * The CLI command that reproduces this run, or a TypeScript call if the CLI cannot express it.
    */
@@ -185,7 +190,10 @@ export function evaluateRun(
     registry: simulation.registry() ?? null,
     reproCommand: formatReproCall(simulation) ?? formatReproCommand(scenario, seed, bugs),
   }
-  const { verdict, failures, evidence } = decideVerdict(simulation, { ...verdictOptions, end })
+  const { verdict, failures, warnings, evidence } = decideVerdict(simulation, {
+    ...verdictOptions,
+    end,
+  })
   return {
     ...parts,
     get diagnoses() {
@@ -205,7 +213,7 @@ export function evaluateRun(
     failures: addLeadingEvents(failures, simulation),
     evidence,
     totals: countChecks(parts),
-    warnings: [...listWarnings(parts), ...simulation.warnings],
+    warnings,
   }
 }
 

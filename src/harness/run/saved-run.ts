@@ -217,7 +217,16 @@ const logRowSchema: z.ZodType<ApplicationLogRow> = z.object({
 })
 
 const failureSchema: z.ZodType<RunFailure> = z.object({
-  kind: z.enum(['expectation', 'step', 'system', 'invariant', 'narration', 'limit', 'test']),
+  kind: z.enum([
+    'expectation',
+    'step',
+    'system',
+    'invariant',
+    'narration',
+    'limit',
+    'test',
+    'warning',
+  ]),
   name: z.string(),
   signature: z.string().default(''),
   message: z.string(),

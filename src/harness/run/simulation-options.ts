@@ -61,6 +61,8 @@ export interface SimulationOptions extends CompileOptions {
    * exempts it, or a fuzz run fails as expected. Default: false.
    */
   readonly failOnKnownBugs?: boolean
+  /** If true, a warning fails the run. Default: false. */
+  readonly strict?: boolean
   /**
    * Accepts invariants whose events the scenario cannot produce. A search sets this, and instead
    * requires each invariant to check something in at least one run.
@@ -106,5 +108,6 @@ export const SIMULATION_OPTIONS: OptionRules<SimulationOptions> = {
   retainEvents: COUNT,
   keepSteps: BOOLEAN,
   failOnKnownBugs: BOOLEAN,
+  strict: BOOLEAN,
   allowIdleInvariants: BOOLEAN,
 }

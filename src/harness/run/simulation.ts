@@ -61,6 +61,7 @@ import { MemberNames, type MemberUrls } from './member-names.ts'
 import { NotSimulatedSettings } from './not-simulated.ts'
 import { Recording } from './recording.ts'
 import { readDiscoveryToken, readV3DiscoveryToken } from './registry-view.ts'
+import type { Aliases } from './run-view.ts'
 import {
   LIMIT_OPTIONS,
   SIMULATION_OPTIONS,
@@ -150,6 +151,7 @@ export class Simulation {
     const isComplete = options.packets === 'all'
     const controlParts = {
       world,
+      intended: parts.intended,
       monitor,
       stepMonitor,
       listeners,
@@ -518,17 +520,26 @@ export class Simulation {
 
   /** Returns the results of the expectations. Those still pending count as failed. */
   expectations(): readonly ExpectationResult[] {
-    return this.parts.monitor.results(this, false)
+    return this.parts.monitor.results(this)
   }
 
   /**
-   * Like `expectations`, except that an expectation does not fail merely because generated faults
-   * left it nothing to check.
+   * True if the cluster has been healthy at some time. Not tracked with `allow-etcd-failure`.
    *
    * @internal
    */
-  expectationsUnderFaults(): readonly ExpectationResult[] {
-    return this.parts.monitor.results(this, true)
+  get wasHealthy(): boolean {
+    return this.parts.intended.wasHealthy
+  }
+
+  /**
+   * The machines that each alias stands for.
+   *
+   * @internal
+   */
+  get aliases(): Aliases {
+    const names = [...this.stepMonitor.index.roles.aliases]
+    return new Map(names.map((name) => [name, this.machinesOf(name) ?? []]))
   }
 
   /**

@@ -5,7 +5,6 @@ import {
   hasFailed,
   hasSucceeded,
   isEmptyWatch,
-  isSuccessStatus,
   type RequestOutcome,
   requestIdOf,
 } from '../../analysis/requests/outcome.ts'
@@ -19,7 +18,7 @@ import { isJoinAction } from '../../world/actions/joins.ts'
 import { withoutTrigger } from '../../world/actions/triggers.ts'
 import type { TraceRecord, WorldSink } from '../../world/trace-record.ts'
 import { responseNameOf, StepIndex } from '../scenario/parse-steps.ts'
-import type { Assertion, Scenario, ScenarioStep } from '../scenario/scenario.ts'
+import type { Scenario, ScenarioStep } from '../scenario/scenario.ts'
 import { describeRequest, formatRequestResult } from './assertions/actual.ts'
 import { hasConnected } from './assertions/vacuous.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
@@ -192,32 +191,15 @@ function isFailedOrStuck(outcome: RequestOutcome, view: RunView): boolean {
   return view.isTraceComplete && !hasConnected(outcome, view.now, view)
 }
 
-/**
- * Returns true if an expectation allows for a request's failure, or has itself failed and so
- * reports it. An expectation that was satisfied before the request failed does not cover the
- * failure.
- */
+/** Returns true if an expectation names a request that failed, or itself reports one that is pending. */
 function coversFailure(
-  { expectation, holds, at }: ExpectationResult,
+  { expectation, holds }: ExpectationResult,
   outcome: RequestOutcome,
 ): boolean {
-  const { action, endedAt } = outcome
-  const assertion = expectation.assertions.find((one) => 'id' in one && one.id === action.id)
-  if (assertion === undefined) return false
-  if (!holds) return true
+  const { action } = outcome
+  if (!expectation.assertions.some((one) => 'id' in one && one.id === action.id)) return false
   // A scenario may intend a `lock`, `elect` or `watch` to be still waiting when the run ends.
-  if (!hasFailed(outcome)) return getLifetime(action) !== 'finite'
-  if (at !== null && endedAt !== null && at < endedAt) return false
-  return expectation.timing.kind !== 'never' || describesSuccess(assertion)
-}
-
-/** Returns true if the assertion expects a successful result and checks nothing else. */
-function describesSuccess(assertion: Assertion): boolean {
-  if ('id' in assertion && assertion.value !== undefined) return false
-  if (assertion.kind === 'command') return (assertion.exit ?? 0) === 0 && assertion.output === null
-  if (assertion.kind !== 'response') return false
-  const { status, body, failure } = assertion
-  return body === null && failure === null && (status === null || isSuccessStatus(status))
+  return !holds || hasFailed(outcome) || getLifetime(action) !== 'finite'
 }
 
 function describeRequestFailure(
@@ -246,7 +228,10 @@ function describeRequestFailure(
           ? 'a change'
           : 'a 2xx status',
     received: formatRequestResult(outcome),
-    hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
+    hint:
+      step.written !== undefined && !isPending
+        ? 'If the request may fail, add `allow-failure: true` to the step, and check `ok` in its result.'
+        : `${remedy}, or add \`allow-failure: true\` to the step.`,
     at: endedAt ?? now,
     location: step.check?.location ?? null,
     data: { requests: [action.id], machines: [action.from] },

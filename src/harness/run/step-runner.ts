@@ -9,7 +9,7 @@ import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { addLeadingEvents, type FailureFacts } from './failure.ts'
+import { addLeadingEvents, type FailureFacts, withTypeScriptHint } from './failure.ts'
 import { formatFailures } from './format-failures.ts'
 import type { Simulation } from './simulation.ts'
 import { decideVerdict } from './verdict.ts'
@@ -174,5 +174,7 @@ const hasResult = (outcome: RequestOutcome | null): boolean =>
 
 function throwIfAny(failures: readonly FailureFacts[], error: Error): void {
   if (failures.length === 0) return
-  throw Object.assign(error, { message: formatFailures(failures).join('\n') })
+  throw Object.assign(error, {
+    message: formatFailures(failures.map(withTypeScriptHint)).join('\n'),
+  })
 }

@@ -7,12 +7,14 @@ import type { RunEvents } from '../../world/trace/emitter.ts'
 import type { World } from '../../world/world.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { ExpectationMonitor } from './expectation-monitor.ts'
+import type { IntendedMembers } from './intended-members.ts'
 import type { Recording } from './recording.ts'
 import type { RunView } from './run-view.ts'
 import type { StepMonitor } from './step-monitor.ts'
 
 export interface TimeControlParts {
   readonly world: World
+  readonly intended: IntendedMembers
   readonly monitor: ExpectationMonitor
   readonly stepMonitor: StepMonitor
   readonly listeners: RunEvents
@@ -175,11 +177,14 @@ export class TimeControl {
    * throws.
    */
   private runSegment(by: SimTime, maxEvents: number, predicate: Predicate | undefined): StopReason {
-    const { world, monitor, listeners, isComplete } = this.parts
-    if (!monitor.needsEveryEvent && predicate === undefined && !listeners.isUsed) {
+    const { world, monitor, listeners, isComplete, intended, view } = this.parts
+    // The verdict needs to know whether the cluster was ever healthy.
+    const awaitsHealth = !view.scenario.allowsEtcdFailure && !intended.observeHealth(view)
+    if (!awaitsHealth && !monitor.needsEveryEvent && predicate === undefined && !listeners.isUsed) {
       return world.runUntil(by, { maxEvents, isComplete })
     }
     const stops = () =>
+      (awaitsHealth && intended.observeHealth(view)) ||
       monitor.isDue ||
       listeners.hasThrown ||
       (predicate !== undefined && (predicate.holds() || predicate.failed))

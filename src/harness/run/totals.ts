@@ -28,10 +28,3 @@ export function countChecks({ expectations, checks }: CheckedRun): RunTotals {
     idleInvariants,
   }
 }
-
-export const NO_ASSERTIONS =
-  'The scenario has no assertions. Add `expect` to say what should happen.'
-
-/** Warns of a scenario that asserts nothing. */
-export const listWarnings = ({ expectations }: CheckedRun): readonly string[] =>
-  expectations.length === 0 ? [NO_ASSERTIONS] : []

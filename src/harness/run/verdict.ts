@@ -1,5 +1,6 @@
 // The one definition of whether a run passed. The CLI, the searches, the shrinker, the test library
-// and the playground all call `decideVerdict`.
+// and the playground all call `decideVerdict`. Facts fail a run, and suspicions only warn: the
+// rules are those of docs/guide/assertions.md, in the same order.
 
 import { describeKnownBug } from '../../analysis/invariants/known-bugs.ts'
 import {
@@ -9,18 +10,23 @@ import {
 } from '../../analysis/render/narration.ts'
 import type { StopReason } from '../../sim/kernel/run-loop.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { type AssertionEvidence, examineAssertions } from './evidence/assertions.ts'
+import {
+  type AssertionEvidence,
+  countAssertions,
+  warnOfIdleAssertions,
+} from './evidence/assertions.ts'
 import { examineFaults, type FaultEvidence } from './evidence/faults.ts'
-import type { EvidenceInput } from './evidence/finding.ts'
 import { examinePending, type PendingEvidence } from './evidence/pending.ts'
 import { examineSystem, type SystemEvidence } from './evidence/system.ts'
-import { findUncheckedFault } from './evidence/unchecked.ts'
+import type { ExpectationResult } from './expectation-monitor.ts'
 import {
   describeExpectationFailure,
   describeViolation,
   type FailureFacts,
   formatCheckName,
   listExpectedViolations,
+  type RunWarning,
+  withTypeScriptHint,
 } from './failure.ts'
 import { formatReason } from './format-failures.ts'
 import { explainFailure } from './known-bugs/explain.ts'
@@ -44,16 +50,19 @@ export type Verdict = (
 export interface Evidence {
   /** The system ran. */
   readonly system: SystemEvidence
-  /** Every fault touched something. */
+  /** The faults, and how many touched something. */
   readonly faults: FaultEvidence
-  /** Every assertion could have failed. */
+  /** The assertions that were decided. */
   readonly assertions: AssertionEvidence
   /** Nothing was pending at the end. */
   readonly pending: PendingEvidence
 }
 
-export interface VerdictOptions
-  extends Pick<EvidenceInput, 'hasTestBody' | 'unattendedSince' | 'rolesReadAt'> {
+export interface VerdictOptions {
+  /** The assertions that have held in a test's body. Default: none. */
+  readonly bodyExpectations?: readonly ExpectationResult[]
+  /** The warnings about a test's body. Default: none. */
+  readonly bodyWarnings?: readonly RunWarning[]
   /** Why the simulation stopped. Default: it reached the time at which it was meant to stop. */
   readonly end?: StopReason
   /** See `EvidenceInput.hasGeneratedFaults`. Default: false. */
@@ -68,6 +77,7 @@ export interface VerdictOptions
 export interface Decision {
   readonly verdict: Verdict
   readonly failures: readonly FailureFacts[]
+  readonly warnings: readonly RunWarning[]
   readonly evidence: Evidence
 }
 
@@ -75,41 +85,63 @@ export interface Decision {
 export function decideVerdict(simulation: Simulation, options: VerdictOptions = {}): Decision {
   const { end, hasGeneratedFaults = false, allowViolations = [] } = options
   const { scenario, now } = simulation
-  const expectations = hasGeneratedFaults
-    ? simulation.expectationsUnderFaults()
-    : simulation.expectations()
-  const input = { ...options, simulation, expectations, hasGeneratedFaults }
+  const expectations = [...simulation.expectations(), ...(options.bodyExpectations ?? [])]
+  const input = { simulation, expectations, hasGeneratedFaults }
   const system = examineSystem(input)
   const faults = examineFaults(input)
-  const assertions = examineAssertions(input)
   const pending = examinePending(input)
-  const eventLimit = `The run reached its limit of ${end?.events} events before the scenario ended.`
-  const found = [
-    ...(end?.kind === 'max-events' ? [describeLimit('maxEvents', eventLimit, simulation)] : []),
-    ...system.failures,
-    ...(options.appFailures ?? []),
-    ...[...faults.failures, ...simulation.stepFailures(expectations)].sort((a, b) => a.at - b.at),
-    ...pending.failures,
+
+  // 1. A claim is false.
+  const claims = [
     ...expectations
       .filter(({ holds }) => !holds)
       .map((result) => describeExpectationFailure(result, now)),
     ...listViolationFailures(simulation, allowViolations),
-    ...assertions.failures,
     ...listNarrationFailures(simulation),
   ]
-  // Scenarios often cause an outage on purpose, so it is reported only if nothing else has failed.
-  const reported = found.length > 0 ? found : system.outage
-  const needsChecks = reported.length === 0 && !hasGeneratedFaults && options.hasTestBody !== true
-  const failures = (needsChecks ? findUncheckedFault(input) : reported).map((failure) =>
-    explainFailure(simulation, withSeedHint(simulation, failure)),
-  )
+  // 2. A step was not carried out.
+  const steps = [
+    ...(options.appFailures ?? []),
+    ...[...faults.failures, ...simulation.stepFailures(expectations)].sort((a, b) => a.at - b.at),
+    ...pending.failures,
+  ]
+  // 3. etcd broke by itself. 4. The cluster never came up.
+  const { exits, neverUp } = system
+
+  const warnings = [
+    ...faults.warnings,
+    // A generated fault may leave an assertion with nothing to look at.
+    ...(hasGeneratedFaults
+      ? []
+      : [...warnOfIdleAssertions(input), ...(options.bodyWarnings ?? [])]),
+    ...system.warnings,
+    ...simulation.warnings.map(
+      (message): RunWarning => ({
+        kind: 'not-simulated',
+        subject: message,
+        message,
+        location: null,
+      }),
+    ),
+  ]
+  const isStrict = simulation.options.strict === true || scenario.isStrict === true
+
+  // Causes come before their effects. Rule 4 and the warnings add nothing to a more specific failure.
+  const found = [...listLimitFailures(end, simulation), ...exits, ...steps, ...claims]
+  if (found.length === 0) found.push(...neverUp)
+  if (found.length === 0 && isStrict)
+    found.push(...warnings.map((one) => describeWarning(one, now)))
+  const failures = found
+    .map((failure) => explainFailure(simulation, withSeedHint(simulation, failure)))
+    .map((failure) => (scenario.file === null ? withTypeScriptHint(failure) : failure))
   return {
     verdict: toVerdict(scenario, failures, simulation),
     failures,
+    warnings,
     evidence: {
       system: system.counts,
       faults: faults.counts,
-      assertions: assertions.counts,
+      assertions: countAssertions(input),
       pending: pending.counts,
     },
   }
@@ -182,6 +214,23 @@ function findMismatch(
   return failures.length === 0
     ? `The scenario passed, but is marked as an expected failure (${names}). Remove the "expected-failure" key.`
     : `The scenario is meant to fail in ${names}, but failed in another way. If that is intended, write \`expected-failure: [${checks.join(', ')}]\`.`
+}
+
+const describeWarning = ({ kind, message, location }: RunWarning, at: number): FailureFacts => ({
+  kind: 'warning',
+  name: kind,
+  message,
+  at,
+  location,
+})
+
+function listLimitFailures(
+  end: StopReason | undefined,
+  simulation: Simulation,
+): readonly FailureFacts[] {
+  if (end?.kind !== 'max-events') return []
+  const message = `The run reached its limit of ${end.events} events before the scenario ended.`
+  return [describeLimit('maxEvents', message, simulation)]
 }
 
 const describeLimit = (name: string, message: string, { now }: Simulation): FailureFacts => ({

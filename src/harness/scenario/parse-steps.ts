@@ -3,7 +3,7 @@
 
 import { type Issue, SimError, throwIssue } from '../../base/errors.ts'
 import { LayeredSet } from '../../base/layered-set.ts'
-import { formatDuration } from '../../base/text/duration.ts'
+import { formatDuration, MAX_DURATION_US } from '../../base/text/duration.ts'
 import { createSourceText } from '../../base/text/source.ts'
 import { parseYaml, toPlainValue } from '../../base/text/yaml.ts'
 import type { SimTime } from '../../base/time.ts'
@@ -15,6 +15,7 @@ import { toPlainData, toSimError } from './build.ts'
 import { createIssue, type DocumentPath, type ScenarioIssue } from './errors/issues.ts'
 import { convertZodIssues } from './errors/zod-issues.ts'
 import { locateIssues, stripByteOrderMark } from './parse.ts'
+import { findStartablePrograms } from './programs.ts'
 import { getRegistryNames } from './registry-names.ts'
 import {
   createRoleScope,
@@ -22,6 +23,7 @@ import {
   type ResolveContext,
   resolveDuration,
 } from './resolve/context.ts'
+import { resolveExpectations, TIMING_KEYS } from './resolve/expectations.ts'
 import {
   collectFaultNames,
   resolveStepActions,
@@ -29,7 +31,7 @@ import {
   validateIdVariables,
 } from './resolve/steps.ts'
 import { resolveTrigger } from './resolve/triggers.ts'
-import type { Scenario, ScenarioStep } from './scenario.ts'
+import type { Expectation, Scenario, ScenarioStep } from './scenario.ts'
 import { type Step, type StepShape, scenarioSchema } from './schema.ts'
 import { Vocabulary } from './vocabulary.ts'
 
@@ -90,6 +92,49 @@ export function parseSteps(value: unknown, scope: StepScope): readonly ScenarioS
   const { steps, errors } = resolveEntries(toPlainData(value, root), scope)
   if (errors.length === 0) return steps
   throw toSimError(errors.map((issue) => ({ ...issue, path: [root, ...issue.path] })))
+}
+
+const expectSchema = scenarioSchema.pick({ expect: true })
+
+/**
+ * Parses assertions without a time, such as `{ healthy: true }`. Returns one expectation for each
+ * machine in `on`, with a placeholder for its timing.
+ *
+ * @throws {SimError} BAD_ARGUMENT for a time, or `SCENARIO_*` issues.
+ */
+export function parseAssertions(assertions: object, scope: StepScope): readonly Expectation[] {
+  const timeKey = [...TIMING_KEYS, 'since', 'until'].find((key) => key in assertions)
+  if (timeKey !== undefined)
+    throwIssue({
+      code: 'BAD_ARGUMENT',
+      message: `Assertions in a test's body do not take "${timeKey}".`,
+      hint: "The method decides when they must hold: world.eventually({ healthy: true }, { within: '10s' }).",
+    })
+  const { scenario, earlier = new StepIndex(scenario.steps) } = scope
+  const context = createContext(scope, earlier)
+  const value = {
+    expect: [toPlainData({ ...assertions, at: formatDuration(MAX_DURATION_US) }, 'assertions')],
+  }
+  const shape = expectSchema.safeParse(value)
+  if (!shape.success) context.errors.push(...convertZodIssues(value, shape.error.issues))
+  const expectations = resolveExpectations(context, shape.data?.expect ?? [], {
+    endsAt: MAX_DURATION_US,
+    steps: earlier.steps.map((step) => ({
+      step,
+      response: responseNameOf(step) ?? null,
+      name: null,
+      isTriggered: false,
+    })),
+    programs: findStartablePrograms(
+      scenario.machines,
+      earlier.steps.flatMap(({ actions }) => actions),
+    ),
+    vocabulary: new Vocabulary({ ...scenario, steps: earlier.steps }, 'open'),
+  })
+  if (context.errors.length === 0) return expectations
+  throw toSimError(
+    context.errors.map((issue) => ({ ...issue, path: ['assertions', ...issue.path.slice(2)] })),
+  )
 }
 
 /**

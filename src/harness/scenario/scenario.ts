@@ -41,8 +41,10 @@ export interface Scenario {
    * pass.
    */
   readonly expectedFailure: readonly string[] | null
-  /** If true, the run can pass although etcd exits, never forms a cluster, or is down at the end. */
+  /** If true, the run can pass although etcd breaks by itself or the cluster never comes up. */
   readonly allowsEtcdFailure?: boolean
+  /** If true, a warning fails the run. */
+  readonly isStrict?: boolean
   /** Simulated wall-clock time at the start of the run, in microseconds since the Unix epoch. */
   readonly startUs: number
   /** Latencies, timings and initial firewall rules. */
@@ -105,8 +107,8 @@ export interface ScenarioStep {
  */
 export type Timing =
   /**
-   * The assertions must hold at some time up to `until`. Without `from`, the expectation fails if
-   * they already hold before a fault in the window, because it then says nothing about that fault.
+   * The assertions must hold at some time up to `until`. A state must become true after the last
+   * fault in the window, or be true at `until`.
    */
   | { readonly kind: 'by'; readonly from?: SimTime; readonly until: SimTime }
   /** After all events at that time have been processed. */

@@ -475,8 +475,9 @@ export const scenarioSchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'If true, the run can pass although etcd exits with an error, never forms a cluster, or is down at the end. Default: false.',
+      'If true, the run can pass although etcd breaks by itself or the cluster never comes up, and does not warn about health. Default: false.',
     ),
+  strict: z.boolean().optional().describe('If true, a warning fails the run. Default: false.'),
   'expected-failure': z
     .union([stringSchema, z.array(stringSchema).min(1)])
     .optional()
@@ -537,6 +538,8 @@ export type ScenarioShape = z.output<typeof scenarioSchema>
 export type ExpectationShape = z.output<typeof expectation>
 /** The assertions of an expectation. `on` may list several machines. */
 export type WrittenAssertions = z.output<z.ZodObject<typeof assertionFields>>
+/** The assertions of an item of `expect`, without its time: `{ healthy: true }`. All must hold. */
+export type Assertions = z.input<z.ZodObject<typeof assertionFields>>
 /** The assertions of an expectation, for one machine. */
 export type AssertionsShape = Omit<WrittenAssertions, 'on'> & { readonly on?: string | undefined }
 /** An expectation about at most one machine. */

@@ -165,8 +165,7 @@ const RULES: {
   select: (_, { role, machines = [] }) =>
     now(machines.length, `there was no ${role.replace(/s$/, '')}`),
   trigger: always,
-  bug: ({ processes }) =>
-    later('no etcd ran afterwards', [...processes.values()].filter(runsEtcd).length),
+  bug: () => later('no etcd started afterwards, and a running etcd keeps its code'),
 }
 
 /** Returns what an action that is about to be applied touches at once. */

@@ -50,8 +50,8 @@ type FieldTypeOf<V> = [V] extends [string]
                   : 'object'
 
 /**
- * The kinds of string that an event field can hold. `vocabulary.ts` in harness/scenario knows which
- * strings of each format a scenario can produce.
+ * The kinds of string that an event field can hold. Fields of one format name the same things, so a
+ * value that none of them has in a run names nothing in that run.
  */
 export type Format =
   | 'host'
@@ -77,33 +77,8 @@ export type Format =
 /** The strings that a field can hold: those of a format, or the listed ones. */
 export type Domain = Format | readonly string[]
 
-/** A property of a scenario without which some kinds of events cannot occur. */
-export type Feature =
-  /** Any etcd process. */
-  | 'etcd'
-  | 'etcd-0.4'
-  | 'etcd-3'
-  | 'v2-api'
-  | 'discovery'
-  | 'srv'
-  | 'proxy'
-  | 'tls'
-  | 'systemd'
-  | 'user-data'
-  | 'upgrade'
-  | 'fault'
-  | 'crash'
-  | 'pause'
-  | 'wipe'
-  | 'clock-skew'
-  | 'join'
-  | 'workload'
-  | 'etcdctl'
-  | 'snapshot'
-  | 'request'
-  | 'lease'
-  | 'removal'
-  | 'app'
+/** A version or an API without which some kinds of events cannot occur. */
+export type Feature = 'etcd-0.4' | 'etcd-3' | 'v2-api'
 
 type StringsOf<V> = V extends readonly (infer E)[] ? Extract<E, string> : Extract<V, string>
 
@@ -230,28 +205,28 @@ const TABLE: FieldTable = {
   'machine.powered-on': { needs: [], boot: 'number', machineId: SETTING },
   'machine.powered-off': { needs: [] },
   'machine.crashed': {
-    needs: ['crash'],
+    needs: [],
     disk: [
       'text',
       allOf<Values<'machine.crashed', 'disk'>>()('kept', 'unsynced-lost', 'torn', 'wiped'),
     ],
   },
-  'machine.paused': { needs: ['pause'] },
-  'machine.resumed': { needs: ['pause'] },
-  'machine.wiped': { needs: ['wipe'] },
-  'clock.skewed': { needs: ['clock-skew'], byUs: 'number', driftPpm: 'number' },
+  'machine.paused': { needs: [] },
+  'machine.resumed': { needs: [] },
+  'machine.wiped': { needs: [] },
+  'clock.skewed': { needs: [], byUs: 'number', driftPpm: 'number' },
   'config.applied': {
-    needs: ['user-data'],
+    needs: [],
     format: ['text', ['cloud-config', 'ignition', 'script', 'none']],
     units: ['texts', 'unit'],
   },
-  'config.rejected': { needs: ['user-data'], line: 'number', message: 'text' },
-  'config.warning': { needs: ['user-data'], issueCode: 'text', line: 'number', data: 'record' },
-  'datasource.awaited': { needs: ['user-data'], unit: UNIT, sources: 'texts' },
-  'datasource.failed': { needs: ['user-data'], unit: UNIT, reason: 'text' },
-  'unit.started': { needs: ['systemd'], unit: UNIT, process: 'number' },
+  'config.rejected': { needs: [], line: 'number', message: 'text' },
+  'config.warning': { needs: [], issueCode: 'text', line: 'number', data: 'record' },
+  'datasource.awaited': { needs: [], unit: UNIT, sources: 'texts' },
+  'datasource.failed': { needs: [], unit: UNIT, reason: 'text' },
+  'unit.started': { needs: [], unit: UNIT, process: 'number' },
   'unit.exited': {
-    needs: ['systemd'],
+    needs: [],
     unit: UNIT,
     code: 'number?',
     signal: SIGNAL,
@@ -316,7 +291,7 @@ const TABLE: FieldTable = {
     reason: ['text', allOf<Values<'dial.blocked', 'reason'>>()('no-route', 'firewall')],
   },
   'dial.tls-failed': {
-    needs: ['tls'],
+    needs: [],
     to: HOST,
     address: ADDRESS,
     scheme: ['text', allOf<Values<'dial.tls-failed', 'scheme'>>()('http', 'https')],
@@ -325,23 +300,23 @@ const TABLE: FieldTable = {
       allOf<Values<'dial.tls-failed', 'failure'>>()('scheme-mismatch', 'certificate-required'),
     ],
   },
-  'discovery.registered': { needs: ['etcd', 'discovery'], ...MEMBER, token: SETTING, peerUrl: URL },
-  'discovery.state-created': { needs: ['etcd-0.4', 'discovery'], ...MEMBER, token: SETTING },
-  'discovery.state-found': { needs: ['etcd-0.4', 'discovery'], ...MEMBER, token: SETTING },
+  'discovery.registered': { needs: [], ...MEMBER, token: SETTING, peerUrl: URL },
+  'discovery.state-created': { needs: ['etcd-0.4'], ...MEMBER, token: SETTING },
+  'discovery.state-found': { needs: ['etcd-0.4'], ...MEMBER, token: SETTING },
   'discovery.peers-listed': {
-    needs: ['etcd', 'discovery'],
+    needs: [],
     ...MEMBER,
     token: SETTING,
     peers: URLS,
   },
   'discovery.waiting': {
-    needs: ['etcd-3', 'discovery'],
+    needs: ['etcd-3'],
     ...MEMBER,
     token: SETTING,
     missing: 'number',
   },
   'discovery.failed': {
-    needs: ['etcd', 'discovery'],
+    needs: [],
     ...MEMBER,
     token: SETTING,
     reason: [
@@ -363,15 +338,15 @@ const TABLE: FieldTable = {
     ],
   },
   'discovery.srv-resolved': {
-    needs: ['etcd-3', 'srv'],
+    needs: ['etcd-3'],
     ...MEMBER,
     domain: SETTING,
     peers: URLS,
     own: ['text?', 'url'],
   },
-  'discovery.heartbeat-sent': { needs: ['etcd-0.4', 'discovery'], ...MEMBER, token: SETTING },
+  'discovery.heartbeat-sent': { needs: ['etcd-0.4'], ...MEMBER, token: SETTING },
   'etcd.configured': {
-    needs: ['etcd'],
+    needs: [],
     name: NAME,
     dataDir: SETTING,
     storedMemberId: ID,
@@ -398,11 +373,11 @@ const TABLE: FieldTable = {
       ),
     ],
   },
-  'server.listening': { needs: ['etcd'], ...MEMBER, clientUrl: URL, peerUrl: URL },
-  'etcd.failed': { needs: ['etcd'], error: 'text' },
+  'server.listening': { needs: [], ...MEMBER, clientUrl: URL, peerUrl: URL },
+  'etcd.failed': { needs: [], error: 'text' },
   'etcd.setting-ignored': { needs: ['etcd-3'], flag: SETTING, etcdVersion: MINOR_VERSION },
   'etcd.version-refused': {
-    needs: ['etcd-3', 'upgrade'],
+    needs: ['etcd-3'],
     reason: [
       'text',
       allOf<Values<'etcd.version-refused', 'reason'>>()(
@@ -417,7 +392,7 @@ const TABLE: FieldTable = {
     clusterVersion: MINOR_VERSION,
   },
   'cluster.version-changed': {
-    needs: ['etcd-3', 'upgrade'],
+    needs: ['etcd-3'],
     ...MEMBER,
     previousVersion: CLUSTER_VERSION,
     clusterVersion: CLUSTER_VERSION,
@@ -439,29 +414,29 @@ const TABLE: FieldTable = {
   },
   'cluster.join-accepted': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, token: TOKEN },
   'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, reason: 'text' },
-  'cluster.id-learned': { needs: ['etcd'], ...MEMBER, clusterId: ID, token: TOKEN },
-  'member.added': { needs: ['etcd'], ...MEMBER, ...PEER, peerUrl: URL },
+  'cluster.id-learned': { needs: [], ...MEMBER, clusterId: ID, token: TOKEN },
+  'member.added': { needs: [], ...MEMBER, ...PEER, peerUrl: URL },
   'member.updated': { needs: ['etcd-3'], ...MEMBER, ...PEER, peerUrl: URL },
-  'member.removed': { needs: ['etcd', 'removal'], ...MEMBER, ...PEER },
+  'member.removed': { needs: [], ...MEMBER, ...PEER },
   'standby.started': { needs: ['etcd-0.4'], ...MEMBER, leaderUrl: URL },
   'standby.promoted': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS },
-  'proxy.started': { needs: ['etcd-3', 'proxy'], name: NAME },
+  'proxy.started': { needs: ['etcd-3'], name: NAME },
   'raft.became-follower': {
-    needs: ['etcd'],
+    needs: [],
     ...MEMBER,
     clusterId: ID,
     term: 'number',
     previousRole: ['text', 'role'],
   },
-  'raft.became-candidate': { needs: ['etcd'], ...MEMBER, clusterId: ID, term: 'number' },
-  'raft.became-leader': { needs: ['etcd'], ...MEMBER, clusterId: ID, term: 'number' },
-  'raft.leader-changed': { needs: ['etcd'], ...MEMBER, ...PEER, previousLeaderId: ID },
+  'raft.became-candidate': { needs: [], ...MEMBER, clusterId: ID, term: 'number' },
+  'raft.became-leader': { needs: [], ...MEMBER, clusterId: ID, term: 'number' },
+  'raft.leader-changed': { needs: [], ...MEMBER, ...PEER, previousLeaderId: ID },
   'raft.term-started': { needs: ['etcd-0.4'], ...MEMBER, term: 'number' },
-  'raft.voted': { needs: ['etcd'], ...MEMBER, ...PEER, clusterId: ID, term: 'number' },
+  'raft.voted': { needs: [], ...MEMBER, ...PEER, clusterId: ID, term: 'number' },
   'raft.heartbeat-late': { needs: ['etcd-3'], ...MEMBER, ...PEER },
   'raft.peer-unreachable': { needs: ['etcd-0.4'], ...MEMBER, ...PEER, missed: 'number' },
   'raft.appended': {
-    needs: ['etcd'],
+    needs: [],
     ...MEMBER,
     clusterId: ID,
     index: 'number',
@@ -469,9 +444,9 @@ const TABLE: FieldTable = {
     command: COMMAND,
     digest: 'number',
   },
-  'raft.truncated': { needs: ['etcd'], ...MEMBER, clusterId: ID, index: 'number' },
+  'raft.truncated': { needs: [], ...MEMBER, clusterId: ID, index: 'number' },
   'raft.applied': {
-    needs: ['etcd'],
+    needs: [],
     ...MEMBER,
     clusterId: ID,
     index: 'number',
@@ -479,9 +454,9 @@ const TABLE: FieldTable = {
     digest: 'number',
     store: 'number',
   },
-  'raft.snapshot-taken': { needs: ['etcd'], ...MEMBER, index: 'number' },
+  'raft.snapshot-taken': { needs: [], ...MEMBER, index: 'number' },
   'raft.snapshot-awaited': { needs: ['etcd-0.4'], ...MEMBER },
-  'raft.snapshot-sent': { needs: ['etcd'], ...MEMBER, ...PEER, index: 'number' },
+  'raft.snapshot-sent': { needs: [], ...MEMBER, ...PEER, index: 'number' },
   'raft.snapshot-restored': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
   'store.expired': { needs: ['v2-api'], ...MEMBER, key: KEY, storeIndex: 'number' },
   'store.changed': {
@@ -495,69 +470,69 @@ const TABLE: FieldTable = {
     storeIndex: 'number',
   },
   'kv.changed': {
-    needs: ['etcd-3', 'request'],
+    needs: ['etcd-3'],
     ...MEMBER,
     operation: ['text', allOf<Values<'kv.changed', 'operation'>>()('put', 'delete')],
     key: KEY,
     revision: 'number',
   },
-  'kv.reads-skipped': { needs: ['etcd-3', 'request'], ...MEMBER, index: 'number' },
-  'lease.expired': { needs: ['etcd-3', 'lease'], ...MEMBER, lease: ID, keys: ['texts', 'key'] },
+  'kv.reads-skipped': { needs: ['etcd-3'], ...MEMBER, index: 'number' },
+  'lease.expired': { needs: ['etcd-3'], ...MEMBER, lease: ID, keys: ['texts', 'key'] },
   'client.requested': {
-    needs: ['request'],
+    needs: [],
     id: STEP,
     method: METHOD,
     url: URL,
     body: 'text',
     grpcPreview: 'optional object',
   },
-  'client.head': { needs: ['request'], id: STEP, status: 'number', headers: 'headers' },
-  'client.chunk': { needs: ['request'], id: STEP, body: 'text', grpc: 'optional object' },
+  'client.head': { needs: [], id: STEP, status: 'number', headers: 'headers' },
+  'client.chunk': { needs: [], id: STEP, body: 'text', grpc: 'optional object' },
   'client.responded': {
-    needs: ['request'],
+    needs: [],
     id: STEP,
     status: 'number',
     headers: 'headers',
     body: 'text',
     grpcPreview: 'optional object',
   },
-  'client.failed': { needs: ['request'], id: STEP, failure: ['text', CONNECTION_FAILURES] },
-  'etcdctl.started': { needs: ['etcdctl'], id: STEP, args: 'texts', input: 'text' },
-  'etcdctl.output': { needs: ['etcdctl'], id: STEP, text: 'text' },
+  'client.failed': { needs: [], id: STEP, failure: ['text', CONNECTION_FAILURES] },
+  'etcdctl.started': { needs: [], id: STEP, args: 'texts', input: 'text' },
+  'etcdctl.output': { needs: [], id: STEP, text: 'text' },
   'etcdctl.exited': {
-    needs: ['etcdctl'],
+    needs: [],
     id: STEP,
     code: 'number',
     output: 'text',
     result: 'optional object',
   },
-  'snapshot.saved': { needs: ['snapshot'], file: SETTING, revision: 'number' },
+  'snapshot.saved': { needs: [], file: SETTING, revision: 'number' },
   'snapshot.restored': {
-    needs: ['snapshot'],
+    needs: [],
     file: SETTING,
     dataDir: SETTING,
     clusterId: ID,
     revision: 'number',
   },
   'app.requested': {
-    needs: ['app'],
+    needs: [],
     to: HOST,
     method: 'text',
     path: 'text',
     type: ['text', allOf<Values<'app.requested', 'type'>>()('unary', 'stream')],
   },
   'app.responded': {
-    needs: ['app'],
+    needs: [],
     to: HOST,
     method: 'text',
     path: 'text',
     type: ['text', allOf<Values<'app.responded', 'type'>>()('unary', 'stream')],
   },
-  'join.finished': { needs: ['join'] },
-  'join.failed': { needs: ['join'], reason: 'text' },
-  'workload.finished': { needs: ['workload'], id: STEP, requests: 'number' },
+  'join.finished': { needs: [] },
+  'join.failed': { needs: [], reason: 'text' },
+  'workload.finished': { needs: [], id: STEP, requests: 'number' },
   'action.applied': { needs: [], action: 'object' },
-  'fault.healed': { needs: ['fault'], action: 'object' },
+  'fault.healed': { needs: [], action: 'object' },
 }
 
 type Spec = FieldType | readonly [FieldType, Domain]

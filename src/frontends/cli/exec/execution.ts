@@ -82,7 +82,7 @@ export async function execute(
   await runToEnd(simulation)
   simulation.decideExpectations()
   const stop = { kind: 'time-reached', at: simulation.now, events: simulation.eventCount } as const
-  const run = evaluateRun(simulation, stop, { appFailures, hasGeneratedFaults, hasTestBody: true })
+  const run = evaluateRun(simulation, stop, { appFailures, hasGeneratedFaults })
   return { ...end, run, simulation, calls, endedAt, seconds }
 }
 

@@ -13,7 +13,7 @@ import {
   type Reporter,
   type ReportOutput,
 } from './reporter.ts'
-import { hasExpectedOutcome, type RunReport } from './run-report.ts'
+import { CheckTally, hasExpectedOutcome, type RunReport } from './run-report.ts'
 
 /**
  * The maximum number of failed runs to list for one scenario. Additional failures are only counted.
@@ -108,13 +108,18 @@ function readSource(file: string): Source | null {
 /** @throws {SimError} CLI_PLAYGROUND_NOT_BUILT. */
 export function htmlReporter({ outRaw }: ReportOutput, job: JobInfo): Reporter {
   const html = new HtmlReport()
+  const checks = new CheckTally()
   return {
-    add: (report) => html.add(report),
+    add(report) {
+      html.add(report)
+      checks.add(report)
+    },
     end(result) {
       const stop = formatEarlyStop(job, result)
       const problems = [
         ...job.invalidFiles.flatMap(({ issues }) => issues.map(formatIssue)),
         ...(result.problems ?? []),
+        ...checks.warnings.map((warning) => `Warning: ${warning}`),
         ...(stop === '' ? [] : [`The job ${stop}.`]),
       ]
       outRaw(html.render(formatVersions(job), problems))

@@ -108,7 +108,7 @@ function caseLines(report: RunReport, outcome: readonly string[]): readonly stri
           ['assertions', `${totals.assertions}`],
           ['operations', `${totals.operations}`],
           ['idle-invariants', totals.idleInvariants.join(' ')],
-          ...warnings.map((warning) => ['warning', warning] as const),
+          ...warnings.map(({ message }) => ['warning', message] as const),
         ])
   return [
     `${head} file=${quoteAttribute(file)}${time}>`,

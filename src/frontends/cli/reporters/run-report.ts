@@ -5,12 +5,11 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
 import type { DeterminismResult } from '../../../harness/run/determinism-check.ts'
-import { type FaultCounts, isIdleFault } from '../../../harness/run/evidence/faults.ts'
-import type { RunFailure } from '../../../harness/run/failure.ts'
+import type { FaultCounts } from '../../../harness/run/evidence/faults.ts'
+import type { RunFailure, RunWarning } from '../../../harness/run/failure.ts'
 import { formatFailures } from '../../../harness/run/format-failures.ts'
 import type { Run, RunCheck } from '../../../harness/run/run.ts'
 import type { RunTotals } from '../../../harness/run/totals.ts'
-import { NO_ASSERTIONS } from '../../../harness/run/totals.ts'
 import { hashEvents } from '../../../world/trace/ndjson.ts'
 import { loadDiagnoser } from '../load-diagnosis.ts'
 import { withProgramName } from '../program-name.ts'
@@ -64,7 +63,7 @@ export interface RunReport {
   /** See `Run.evidence`. Null whenever `stats` is null. */
   readonly evidence: Run['evidence'] | null
   /** See `Run.warnings`. */
-  readonly warnings: readonly string[]
+  readonly warnings: readonly RunWarning[]
   /** Additional lines about a failure: diverging events, or the steps of an added fault. */
   readonly details: readonly string[]
   /** Empty if the run had the expected outcome. */
@@ -128,8 +127,10 @@ export async function createRunReport(
   const { knownBugs } = verdict
   const reasons = details.length === 0 ? runReasons : [...runReasons, NONDETERMINISM_MESSAGE]
   const isExpected = verdict.kind === 'expected-failure'
-  // If the run failed only because a fault touched nothing, a diagnosis would wrongly blame that fault.
-  const isOnlyIdle = run.failures.length > 0 && run.failures.every(isIdleFault)
+  // If a run failed only because something was idle, a diagnosis would wrongly blame a fault.
+  const isOnlyIdle =
+    run.failures.length > 0 &&
+    run.failures.every(({ kind, name }) => kind === 'warning' && name !== 'unhealthy')
   const diagnoses = reasons.length === 0 || isExpected || isOnlyIdle ? [] : await diagnose(run)
   const customChecks = run.checks.filter(({ name }) => !INVARIANT_NAMES.includes(name))
   return {
@@ -148,7 +149,7 @@ export async function createRunReport(
     failures: run.failures,
     totals: run.totals,
     evidence: run.evidence,
-    warnings: run.warnings.filter((text) => reasons.length === 0 || text !== NO_ASSERTIONS),
+    warnings: run.warnings,
     details,
     diagnoses,
     comparison,
@@ -204,18 +205,42 @@ export class CheckTally {
   /** The invariants that had nothing to check in any run. Null before the first run. */
   private idle: readonly string[] | null = null
   private invariantCount = 0
-  /** The distinct warnings, each prefixed with its scenario. */
-  readonly warnings = new Set<string>()
+  /** The number of runs of each scenario file. */
+  private readonly runs = new Map<string, number>()
+  /** The first occurrence of each warning, and the number of runs that had it. */
+  private readonly warned = new Map<
+    string,
+    { name: string; file: string; warning: RunWarning; count: number }
+  >()
   /** The invariants of `--module` by name, with their results over all runs. */
   private readonly custom = new Map<string, RunCheck>()
 
-  add({ name, totals, evidence, warnings, customChecks = [] }: RunReport): void {
+  add({
+    name,
+    file,
+    verdict,
+    failures,
+    totals,
+    evidence,
+    warnings,
+    customChecks = [],
+  }: RunReport): void {
     for (const check of customChecks) {
       const { checked = 0, holds = true } = this.custom.get(check.name) ?? {}
       const sum = { checked: checked + check.checked, holds: holds && check.holds }
       this.custom.set(check.name, { ...check, ...sum })
     }
-    for (const warning of warnings) this.warnings.add(`${name}: ${warning}`)
+    this.runs.set(file, (this.runs.get(file) ?? 0) + 1)
+    // The report of a failure already describes the cluster, and under `strict` every warning.
+    const unreported = warnings.filter(
+      ({ kind, message }) =>
+        (verdict === 'passed' || kind !== 'unhealthy') &&
+        failures.every((one) => one.message !== message),
+    )
+    for (const [subject, warning] of new Map(unreported.map((one) => [one.subject, one]))) {
+      const entry = this.warned.get(`${file} ${subject}`) ?? { name, file, warning, count: 0 }
+      this.warned.set(`${file} ${subject}`, { ...entry, count: entry.count + 1 })
+    }
     if (totals === null) return
     const { assertions, operations, invariants, idleInvariants } = totals
     this.assertions += assertions
@@ -223,6 +248,15 @@ export class CheckTally {
     this.faults += evidence?.faults.effective ?? 0
     this.invariantCount = invariants + idleInvariants.length
     this.idle = idleInvariants.filter((idle) => this.idle?.includes(idle) ?? true)
+  }
+
+  /** One line for each distinct warning. An idle fault counts only if it was idle in every run. */
+  get warnings(): readonly string[] {
+    return [...this.warned.values()].flatMap(({ name, file, warning, count }) => {
+      const runs = this.runs.get(file) ?? count
+      if (warning.kind === 'idle-fault' && count < runs) return []
+      return `${name}: ${warning.message}${runs === 1 ? '' : ` (${count} of ${runs} seeds)`}`
+    })
   }
 
   /** Returns a line for each invariant of `--module` that checked something and always held. */

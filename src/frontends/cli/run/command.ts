@@ -191,9 +191,9 @@ async function loadInputs(args: readonly string[], options: RunCommandOptions): 
     const seeds = seedsByFile.get(scenario.file ?? '')
     return seeds === undefined ? [{ scenario }] : seeds.map((seed) => ({ scenario, seed }))
   })
-  const { module, failOnKnownBugs } = { ...previous.extensions, ...options }
+  const { module, failOnKnownBugs, strict } = { ...previous.extensions, ...options }
   const bugs = [...new Set([...requestedBugs, ...previous.bugs])]
-  return { requests, loaded, bugs, etcdVersion, extensions: { module, failOnKnownBugs } }
+  return { requests, loaded, bugs, etcdVersion, extensions: { module, failOnKnownBugs, strict } }
 }
 
 function rejectReportsOverInputs(

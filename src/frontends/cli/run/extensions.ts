@@ -18,13 +18,19 @@ import { type InjectedBug, injectBugs, wrapHooks } from '../../../world/bug-hook
 export interface ExtensionOptions {
   /** The path of a module that exports `invariants`, `bugs` or both. */
   readonly module?: string | undefined
+  readonly strict?: boolean | undefined
   readonly failOnKnownBugs?: boolean | undefined
 }
 
 /** Returns the arguments with which a command repeats the options. */
-export const formatExtensionArgs = ({ module, failOnKnownBugs }: ExtensionOptions): string[] => [
+export const formatExtensionArgs = ({
+  module,
+  failOnKnownBugs,
+  strict,
+}: ExtensionOptions): string[] => [
   ...(module === undefined ? [] : ['--module', shellQuote(module)]),
   ...(failOnKnownBugs === true ? ['--fail-on-known-bugs'] : []),
+  ...(strict === true ? ['--strict'] : []),
 ]
 
 /**
@@ -33,7 +39,7 @@ export const formatExtensionArgs = ({ module, failOnKnownBugs }: ExtensionOption
  * @throws {SimError} CLI_BAD_MODULE, and the codes of `Simulation.start` for invariants and bugs.
  */
 export function loadExtensions(
-  { module, failOnKnownBugs = false }: ExtensionOptions,
+  { module, failOnKnownBugs = false, strict = false }: ExtensionOptions,
   bugs: readonly string[] = [],
 ): Required<Omit<Extensions, 'diagnoser'>> {
   const { invariants = [], bugs: ownBugs = [] } = module === undefined ? {} : readExports(module)
@@ -41,7 +47,7 @@ export function loadExtensions(
   // Report a misspelt name or kind of event once, before the first run.
   startChecks(invariants)
   createWorldExtensions({ bugs: all })
-  return { invariants, bugs: all, failOnKnownBugs, allowIdleInvariants: true }
+  return { invariants, bugs: all, failOnKnownBugs, strict, allowIdleInvariants: true }
 }
 
 function readExports(path: string): Extensions {

@@ -34,7 +34,7 @@ export async function reportRuns(
   let current: RunGroup | undefined
   let succeeded = true
   let problems: readonly string[] = []
-  for await (const { run, report } of finished) {
+  for await (const { run, report } of excuseIdleFaults(finished)) {
     const group = groups[run.group]
     if (group !== undefined && group !== current) {
       if (current !== undefined) reporter.close?.(current)
@@ -63,4 +63,36 @@ export async function reportRuns(
   const warnings = isSearch ? [] : tally.describeIdleExtensions().map((text) => `warning: ${text}`)
   for (const line of [...problems, ...warnings]) err(`${line}\n`)
   return problems.length === 0
+}
+
+/**
+ * Passes the runs that `strict` failed only for idle faults, if each of those faults had an effect
+ * with another seed. Such runs are held back until that is known.
+ */
+async function* excuseIdleFaults(finished: AsyncIterable<FinishedRun>): AsyncIterable<FinishedRun> {
+  const held: FinishedRun[] = []
+  /** For each group, the faults that have been idle in all of its runs so far. */
+  const alwaysIdle = new Map<number, readonly string[]>()
+  const listIdle = ({ warnings }: RunReport) =>
+    warnings.flatMap(({ kind, subject }) => (kind === 'idle-fault' ? subject : []))
+  const isOnlyIdle = ({ verdict, failures, reasons }: RunReport): boolean =>
+    verdict === 'failed' &&
+    failures.length === reasons.length &&
+    failures.every(({ signature }) => signature === 'warning idle-fault')
+  for await (const next of finished) {
+    const { group } = next.run
+    if (held[0]?.run.group !== group) yield* held.splice(0)
+    const idle = listIdle(next.report).filter((one) => alwaysIdle.get(group)?.includes(one) ?? true)
+    alwaysIdle.set(group, idle)
+    held.push(next)
+    if (idle.length > 0 && isOnlyIdle((held[0] ?? next).report)) continue
+    for (const { run, report } of held.splice(0))
+      yield {
+        run,
+        report: isOnlyIdle(report)
+          ? { ...report, verdict: 'passed', failures: [], reasons: [] }
+          : report,
+      }
+  }
+  yield* held
 }

@@ -121,7 +121,7 @@ export class ResumeFile {
    */
   private inputOf(scenario: Scenario): string {
     const { bugs, checkDeterminism, faults, extensions = {} } = this.options
-    const { module, failOnKnownBugs } = extensions
+    const { module, failOnKnownBugs, strict } = extensions
     const input =
       this.inputs.get(scenario) ??
       hash([
@@ -131,6 +131,7 @@ export class ResumeFile {
         checkDeterminism,
         faults,
         failOnKnownBugs,
+        strict,
         module && readFileSync(module, 'utf8'),
       ])
     this.inputs.set(scenario, input)

@@ -40,7 +40,7 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
     remarks: [
       ...remarks,
       ...(decided.length === 0 || execution.simulation === null
-        ? run.warnings
+        ? run.warnings.map(({ message }) => message)
         : execution.simulation.warnings),
     ],
     failures,

@@ -1,5 +1,4 @@
 import { formatDuration } from '../../../base/text/duration.ts'
-import { formatLiteral } from '../../../base/text/format-literal.ts'
 import type { Micros, SimTime } from '../../../base/time.ts'
 import { markGenerated } from '../../../harness/run/evidence/faults.ts'
 import { parseSteps } from '../../../harness/scenario/parse-steps.ts'
@@ -23,8 +22,6 @@ export class FaultSchedule {
   private readonly scheduler: Scheduler
   /** The time from which the test has cancelled the steps. */
   cancelledAt: SimTime | undefined
-  readonly areGenerated: boolean
-  private readonly waiting = new Set<Step>()
   /**
    * The callbacks that start the generated steps that are due at once. They are deferred so that a
    * body that begins with `heal: true` can cancel them.
@@ -33,10 +30,8 @@ export class FaultSchedule {
   private extraUs = 0
   private longestUs = 0
 
-  /** @param areGenerated If true, a step may have no effect, or never start. */
-  constructor(scheduler: Scheduler, areGenerated: boolean) {
+  constructor(scheduler: Scheduler) {
     this.scheduler = scheduler
-    this.areGenerated = areGenerated
   }
 
   /**
@@ -58,10 +53,8 @@ export class FaultSchedule {
       const at = scheduler.now + Math.max(1, parsed[index]?.at ?? 0)
       const isCancelled = () => at >= (this.cancelledAt ?? Number.POSITIVE_INFINITY)
       const run = () => isCancelled() || this.apply(step, at)
-      this.waiting.add(step)
       if (at > scheduler.now + 1) scheduler.schedule({ at: at - 1, run, isCancelled })
-      else if (this.areGenerated) this.first.push(run)
-      else run()
+      else this.first.push(run)
     }
     if (this.first.length > 0) scheduler.after(0, () => this.startFirst())
   }
@@ -92,25 +85,14 @@ export class FaultSchedule {
     this.cancelledAt = Math.min(from, this.cancelledAt ?? from)
   }
 
-  /** @throws {Error} If a step that was written by hand has not started. */
-  requireStarted(): void {
-    const step = [...this.waiting].find((one) => one['allow-failure'] !== true)
-    if (step === undefined || this.areGenerated) return
-    const reason = this.cancelledAt === undefined ? 'ended' : 'applied heal: true'
-    throw new Error(
-      `The fault ${formatLiteral(step)} never started, because the test ${reason} first. Let more time pass, or add 'allow-failure': true to the step.`,
-    )
-  }
-
   private apply(written: Step, at: SimTime): void {
-    this.waiting.delete(written)
     const { at: _, ...untimed } = written
     const { simulation } = this.scheduler
     const step = { at: formatDuration(at), ...untimed }
     this.started.push(step)
     // A generated fault may have no effect, for example on a machine that another one has crashed.
     const parsed = parseSteps(step, simulation.stepScope)
-    simulation.scheduleSteps(this.areGenerated ? markGenerated(parsed) : parsed)
+    simulation.scheduleSteps(markGenerated(parsed))
   }
 }
 

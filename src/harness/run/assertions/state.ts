@@ -16,21 +16,22 @@ import type { RunView } from '../run-view.ts'
 import type { Observation } from './actual.ts'
 import { matchesText } from './text.ts'
 
+const STATE_KINDS = [
+  'healthy',
+  'leader',
+  'leaders',
+  'followers',
+  'members',
+  'registry',
+  'state',
+  'store',
+] as const
+
 /** An assertion about the current state of the world. */
-export type StateAssertion = Extract<
-  Assertion,
-  {
-    kind:
-      | 'healthy'
-      | 'leader'
-      | 'leaders'
-      | 'followers'
-      | 'members'
-      | 'registry'
-      | 'state'
-      | 'store'
-  }
->
+export type StateAssertion = Extract<Assertion, { kind: (typeof STATE_KINDS)[number] }>
+
+export const isStateAssertion = ({ kind }: Assertion): boolean =>
+  STATE_KINDS.some((one) => one === kind)
 
 export function evaluateStateAssertion(assertion: StateAssertion, view: RunView): boolean {
   switch (assertion.kind) {
@@ -169,9 +170,9 @@ function describeState(
   }
 }
 
-const isHealthy = (view: RunView): boolean => view.healthProblems()?.length === 0
+export const isHealthy = (view: RunView): boolean => view.healthProblems()?.length === 0
 
-function describeHealth(view: RunView): string {
+export function describeHealth(view: RunView): string {
   const problems = view.healthProblems()
   if (problems === null) return 'no etcd has been started'
   return problems.length === 0 ? 'the cluster is healthy' : formatProblems(problems)
@@ -180,7 +181,7 @@ function describeHealth(view: RunView): string {
 const isPaused = (view: RunView, machine: string): boolean => view.machine(machine)?.paused === true
 
 /** Returns the members that are not paused. The state of a paused member may be out of date. */
-export const activeMembers = (view: RunView): readonly RunningMember[] =>
+const activeMembers = (view: RunView): readonly RunningMember[] =>
   view.members().filter(({ machine }) => !isPaused(view, machine))
 
 /** Returns the leader's machine, or null if there is no leader or it is paused. */

@@ -8,7 +8,7 @@ import { isHarmful } from '../../../world/actions/action-properties.ts'
 import { type Effect, isEffective } from '../../../world/actions/effects.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
-import type { FailureFacts } from '../failure.ts'
+import type { FailureFacts, RunWarning } from '../failure.ts'
 
 /** A number of faults. A step counts once for each machine, or once if it is a network fault. */
 export interface FaultCounts {
@@ -45,14 +45,19 @@ export const markGenerated = (steps: readonly ScenarioStep[]): readonly Scenario
   steps.map(({ check: _, ...step }) => ({ ...step, isGenerated: true }))
 
 /**
- * Counts the faults, and reports the steps without `allow-failure` that had no effect. A generated
+ * Counts the faults, and reports the steps without `allow-failure` that had no effect: a failure if
+ * the step had no target, and a warning if it was active but touched nothing. A generated
  * fault can remove the target of a step, so a step is not reported if it could still have acted
  * after the first generated fault.
  */
 export function examineFaults(input: {
   readonly simulation: RunWithEffects
   readonly hasGeneratedFaults: boolean
-}): { readonly counts: FaultEvidence; readonly failures: readonly FailureFacts[] } {
+}): {
+  readonly counts: FaultEvidence
+  readonly failures: readonly FailureFacts[]
+  readonly warnings: readonly RunWarning[]
+} {
   const { effects, steps, reportedSteps } = input.simulation
   const groups = groupEffects(effects.all, steps)
   const faults = groups.filter(({ effects: [{ action }] }) => isHarmful(action))
@@ -61,12 +66,24 @@ export function examineFaults(input: {
   const excusedFrom = generatedTimes.length === 0 ? 0 : Math.min(...generatedTimes)
   const isExcused = ({ isFinal, at }: Effect): boolean =>
     input.hasGeneratedFaults && (!isFinal || at >= excusedFrom)
-  const failures = groups
-    .filter(({ effects }) => !effects.some(isExcused))
-    .flatMap(describeNoEffect)
+  const own = groups.filter(({ effects }) => !effects.some(isExcused))
+  const failures = own.filter(isFinalGroup).flatMap(describeNoEffect)
+  const warnings = own
+    .filter((group) => !isFinalGroup(group))
+    .flatMap((group) =>
+      describeNoEffect(group).map(({ message, location }): RunWarning => {
+        const {
+          step,
+          effects: [{ origin }],
+        } = group
+        const subject = `step ${step && steps.indexOf(step) + 1}, action ${step?.actions.indexOf(origin)}`
+        return { kind: 'idle-fault', subject, message, location }
+      }),
+    )
   return {
     counts: { ...countFaults(faults), generated },
     failures: failures.filter(({ message }) => !reportedSteps.has(message)),
+    warnings,
   }
 }
 
@@ -77,16 +94,10 @@ export function examineFaults(input: {
 export function findFinalFailures(run: RunWithEffects, from: number): readonly FailureFacts[] {
   const effects = run.effects.all.slice(from)
   if (effects.every(isEffective)) return []
-  return groupEffects(effects, run.steps)
-    .filter((group) => group.effects.every(({ isFinal }) => isFinal))
-    .flatMap(describeNoEffect)
+  return groupEffects(effects, run.steps).filter(isFinalGroup).flatMap(describeNoEffect)
 }
 
-const TOUCHED_NOTHING = 'touched nothing'
-
-/** Returns true for the failure of a fault that was active, but touched nothing. */
-export const isIdleFault = ({ signature }: { readonly signature: string }): boolean =>
-  signature.endsWith(TOUCHED_NOTHING)
+const isFinalGroup = ({ effects }: EffectGroup): boolean => effects.every(({ isFinal }) => isFinal)
 
 /** Returns the sum of two counts. */
 export const addFaultCounts = (a: FaultCounts, b: FaultCounts = NO_FAULTS): FaultCounts => ({
@@ -125,7 +136,7 @@ function groupEffects(
 
 function describeNoEffect({ step, effects }: EffectGroup): readonly FailureFacts[] {
   if (step?.check === undefined || effects.some(isEffective)) return []
-  const [{ action, at, touched, isFinal, reason: none }] = effects
+  const [{ action, at, touched, reason: none }] = effects
   const noun = action.kind === 'drop-message' ? 'messages' : 'requests'
   const reason =
     'nth' in action && touched > 0 ? `only ${touched} of ${action.nth} ${noun} matched` : none
@@ -140,13 +151,11 @@ function describeNoEffect({ step, effects }: EffectGroup): readonly FailureFacts
     {
       kind: 'step',
       name: action.kind,
-      signature: `step ${action.kind} ${isFinal ? 'had no target' : TOUCHED_NOTHING}`,
+      signature: `step ${action.kind} had no target`,
       message,
       expected: 'the step to take effect',
       received: reason,
-      hint: isFinal
-        ? 'Change the step, or add `allow-failure: true` to it.'
-        : 'To test that nothing depends on what the step breaks, add `allow-failure: true` to it. Otherwise change the step.',
+      hint: 'Change the step, or add `allow-failure: true` to it.',
       at,
       location: step.check.location,
     },

@@ -2,9 +2,11 @@
 // started but not ended.
 
 import { formatDuration } from '../../../base/text/duration.ts'
+import { withoutTrigger } from '../../../world/actions/triggers.ts'
 import { formatPattern } from '../../../world/pattern.ts'
 import type { ScenarioStep } from '../../scenario/scenario.ts'
 import { type FailureFacts, failureNameOf } from '../failure.ts'
+import { isRecoveryAssertion } from '../known-bugs/explain.ts'
 import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput, Finding } from './finding.ts'
 
@@ -34,7 +36,8 @@ export function examinePending(input: EvidenceInput): Finding<PendingEvidence> {
       },
     ]
   })
-  return { counts: { steps: pending.length }, failures }
+  const workloads = hasGeneratedFaults ? [] : checkWorkloads(input)
+  return { counts: { steps: pending.length }, failures: [...workloads, ...failures] }
 }
 
 /** Returns why a step has not run, or undefined if it has. */
@@ -52,4 +55,37 @@ function explainPending(step: ScenarioStep, simulation: Simulation): string | un
   return trigger.withinUs === undefined || step.at + trigger.withinUs > now
     ? `it is still waiting for ${events}`
     : `it waited ${formatDuration(trigger.withinUs)} for ${events}`
+}
+
+/** Reports each workload that must succeed, and is unfinished or completed no request. */
+function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly FailureFacts[] {
+  const isEndAsserted = expectations.some(({ expectation }) =>
+    expectation.assertions.some(isRecoveryAssertion),
+  )
+  return simulation.workloads.flatMap(({ config, endsAt, completed, isFinished }) => {
+    const step = simulation.steps.find(({ actions }) =>
+      actions.map(withoutTrigger).some((one) => one.kind === 'workload' && one.id === config.id),
+    )
+    const isIdle = completed === 0 && config.clients > 0
+    if (step?.check === undefined || (isFinished ? !isIdle : isEndAsserted)) return []
+    const unfinished =
+      simulation.now <= endsAt
+        ? 'its clients were still running'
+        : 'its audit had not yet written and read through every member'
+    const received = isFinished ? 'none of its requests succeeded' : unfinished
+    const remedy = isFinished
+      ? 'Run it while the cluster is available'
+      : 'Heal the faults and leave a few seconds after it'
+    return {
+      kind: 'step',
+      name: 'workload',
+      signature: `step workload ${isFinished ? 'idle' : 'unfinished'}`,
+      message: `The workload at ${formatDuration(endsAt - config.lengthUs)} ${isFinished ? 'tested nothing' : 'had not finished when the run ended'}: ${received}.`,
+      expected: 'the workload to complete requests and finish',
+      received,
+      hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
+      at: simulation.now,
+      location: step.check.location,
+    }
+  })
 }

@@ -1,28 +1,23 @@
-// Evidence that the system ran: no etcd exited with an error, the cluster formed and was still
-// running at the end, and every workload finished. A scenario may also expect an exit or an outage;
-// asserted-failures.ts decides whether it does.
+// The rules of the verdict about etcd itself: it must not break without a fault, and the cluster
+// must come up. `findHealthProblems` is the only definition of a working cluster.
 
-import { formatDuration } from '../../../base/text/duration.ts'
-import { formatNameList } from '../../../base/text/name-list.ts'
-import { hasProperty, isDisruptive } from '../../../world/actions/action-properties.ts'
-import { withoutTrigger } from '../../../world/actions/triggers.ts'
+import type { SimTime } from '../../../base/time.ts'
+import { isHarmful } from '../../../world/actions/action-properties.ts'
+import { isEffective } from '../../../world/actions/effects.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
 import type { MachineView } from '../../../world/view.ts'
+import type { Assertion } from '../../scenario/scenario.ts'
+import { deadlineOf, isNegative } from '../../scenario/timing.ts'
 import { formatTimeMs } from '../assertions/actual.ts'
+import { bindAlias } from '../assertions/bind-machines.ts'
+import { matchesEvent } from '../assertions/history.ts'
+import { describeHealth, isHealthy } from '../assertions/state.ts'
 import { findEtcdError, formatEtcdErrors } from '../etcd-errors.ts'
-import { endSentence, type FailureFacts } from '../failure.ts'
-import { isRecoveryAssertion } from '../known-bugs/explain.ts'
+import { endSentence, type FailureFacts, type RunWarning } from '../failure.ts'
 import type { Simulation } from '../simulation.ts'
-import {
-  assertsExit,
-  assertsOutage,
-  assertsProgress,
-  assertsRecovery,
-  type EtcdExit,
-} from './asserted-failures.ts'
-import type { EvidenceInput, Finding } from './finding.ts'
+import type { EvidenceInput } from './finding.ts'
 
 /** Evidence that the system ran. The discovery service's own etcd does not count. */
 export interface SystemEvidence {
@@ -40,16 +35,34 @@ export interface SystemEvidence {
 
 /** Go exits with this code after a panic or an unknown flag. */
 const PANIC_CODE = 2
+/** The errors of Go's flag package. */
+const FLAG_ERROR = /^(flag (provided|needs)|bad flag syntax|invalid (boolean )?value)/
 
 const ALLOW = 'or add `allow-etcd-failure: true` to the scenario.'
 
-interface SystemFinding extends Finding<SystemEvidence> {
-  /** The failure of a cluster that never formed or was down at the end. */
-  readonly outage: readonly FailureFacts[]
+/** An exit of etcd with an error. */
+interface EtcdExit {
+  readonly machine: string
+  readonly at: SimTime
+  /** The sequence number of the `process.exited` event. */
+  readonly seq: number
+  readonly code: number
+  /** Returns the machine's events in the microsecond of the exit. They include etcd's last lines. */
+  readonly listRecords: () => readonly TraceRecord[]
+}
+
+interface SystemFinding {
+  readonly counts: SystemEvidence
+  /** The panics, and the error exits before the first fault, that no expectation matches. */
+  readonly exits: readonly FailureFacts[]
+  /** The failure of a cluster that was never healthy in a run without faults. */
+  readonly neverUp: readonly FailureFacts[]
+  /** The warning about a cluster that ends unhealthy. */
+  readonly warnings: readonly RunWarning[]
 }
 
 export function examineSystem(input: EvidenceInput): SystemFinding {
-  const { simulation, hasGeneratedFaults } = input
+  const { simulation } = input
   const { workloads, scenario } = simulation
   const records = [...simulation.eventsOfKind(new Set(['raft.became-leader', 'process.exited']))]
   const ofCluster = records.filter(({ machine }) => !isDiscoveryHost(machine))
@@ -64,21 +77,26 @@ export function examineSystem(input: EvidenceInput): SystemFinding {
     workloads: workloads.filter(({ isFinished }) => isFinished).length,
     operations: workloads.reduce((sum, { completed }) => sum + completed, 0),
   }
-  // A generated fault, such as a full disk, can stop a correct etcd, but must not make it panic.
-  const suspects = exits.filter(({ code }) => !hasGeneratedFaults || code === PANIC_CODE)
-  const unexpected = scenario.allowsEtcdFailure ? [] : listUnexpectedExits(input, suspects)
-  const electedAt = elections.at(-1)?.t
-  // An exit since the last election explains the outage, and is itself either reported or allowed.
-  const isExplained = scenario.allowsEtcdFailure || exits.some(({ at }) => at >= (electedAt ?? 0))
+  if (scenario.allowsEtcdFailure) return { counts, exits: [], neverUp: [], warnings: [] }
+  const firstFault = simulation.effects.all.find(
+    (effect) => isHarmful(effect.action) && (!effect.isFinal || isEffective(effect)),
+  )
+  const unintended = listUnintendedExits(input, exits)
+  const broken = unintended.filter(
+    (exit) => firstFault === undefined || exit.at < firstFault.at || isPanic(exit),
+  )
   return {
     counts,
-    failures: [
-      ...describeExits(unexpected, simulation),
-      ...(hasGeneratedFaults ? [] : checkWorkloads(input)),
-    ],
-    outage: hasGeneratedFaults || isExplained ? [] : checkCluster(input, counts, electedAt),
+    exits: describeExits(broken, simulation),
+    ...examineHealth(input, {
+      hasFault: firstFault !== undefined,
+      hasIntendedExit: unintended.length < exits.length,
+    }),
   }
 }
+
+const isPanic = (exit: EtcdExit): boolean =>
+  exit.code === PANIC_CODE && !FLAG_ERROR.test(findReason(exit))
 
 const listMachines = (simulation: Simulation): readonly MachineView[] =>
   simulation.machines().filter(({ name }) => !isDiscoveryHost(name))
@@ -107,27 +125,55 @@ function toExit({ trace }: Simulation, record: TraceRecord): readonly EtcdExit[]
 }
 
 /**
- * Returns the exits that the scenario neither asserts nor allows. An asserted exit also covers the
+ * Returns the exits that no expectation matches. An asserted exit also covers the
  * machine's other exits with the same code, as in a restart loop.
  */
-function listUnexpectedExits(input: EvidenceInput, exits: readonly EtcdExit[]) {
-  const allowedToFail = input.simulation.steps
-    .filter(({ check, isGenerated }) => check === undefined && isGenerated !== true)
-    .flatMap(({ actions }) => actions.map(withoutTrigger))
-    .flatMap((action) =>
-      action.kind === 'start' || action.kind === 'respawn' || action.kind === 'join'
-        ? action.machine
-        : [],
-    )
+function listUnintendedExits(input: EvidenceInput, exits: readonly EtcdExit[]) {
   const keyOf = ({ machine, code }: EtcdExit): string => `${machine} ${code}`
   const asserted = new Set<string>()
   for (const exit of exits) {
     if (!asserted.has(keyOf(exit)) && assertsExit(input, exit)) asserted.add(keyOf(exit))
   }
-  return exits
-    .filter((exit) => !asserted.has(keyOf(exit)) && !allowedToFail.includes(exit.machine))
-    .filter((exit) => exit.code === PANIC_CODE || !assertsRecovery(input, exit))
+  return exits.filter((exit) => !asserted.has(keyOf(exit)))
 }
+
+/** Returns true if an expectation matches an exit, the error that etcd reported with it, or its machine's diagnosis. */
+function assertsExit({ simulation, expectations }: EvidenceInput, exit: EtcdExit): boolean {
+  const { aliases } = simulation
+  const matches = (assertion: Assertion): boolean => {
+    switch (assertion.kind) {
+      case 'exit':
+      case 'journal':
+      case 'event':
+        return exit
+          .listRecords()
+          .filter(reportsError)
+          .some((record) => {
+            const bound = bindAlias(assertion, aliases, record)
+            return !('id' in bound) && matchesEvent(bound, record)
+          })
+      case 'diagnosed':
+        return (
+          assertion.on === null ||
+          (aliases.get(assertion.on) ?? [assertion.on]).includes(exit.machine)
+        )
+      default:
+        return false
+    }
+  }
+  return expectations.some(
+    ({ expectation: { timing, assertions } }) =>
+      deadlineOf(timing) >= exit.at &&
+      assertions.some((one) => !isNegative(one, timing) && matches(one)),
+  )
+}
+
+/** The level of a routine line in the log of etcd 3.5 and later, 3.4 and 0.4. */
+const INFO_LEVEL = /^\{"level":"info"|^[\d :.-]+ I \| |^\[etcd\][^|]+ INFO +\| /
+const FAILURE_KIND = /(exited|failed|refused|rejected)$/
+
+const reportsError = ({ event }: TraceRecord): boolean =>
+  event.kind === 'journal.line' ? !INFO_LEVEL.test(event.text) : FAILURE_KIND.test(event.kind)
 
 /** Returns one failure for each exit code. */
 function describeExits(
@@ -165,125 +211,52 @@ function findReason({ listRecords, seq, code }: EtcdExit): string {
   return findEtcdError(events, code)
 }
 
-/** @param electedAt The time of the last election, if there was one. */
-function checkCluster(
+function examineHealth(
   input: EvidenceInput,
-  { running }: SystemEvidence,
-  electedAt: number | undefined,
-): readonly FailureFacts[] {
-  const { simulation } = input
-  const machines = listMachines(simulation)
-  const hasCustomPrograms = (simulation.options.programs ?? []).length > 0
-  if (machines.length === 0 || hasCustomPrograms || assertsOutage(input, electedAt ?? 0)) return []
-  const hasFormed = electedAt !== undefined || !simulation.isTraceComplete
-  const isStopped = machines.some(
-    ({ power, paused, boot }) => paused || (power === 'off' && boot > 0),
-  )
-  const isDown = running === 0 && (hasFormed || isStopped || machines.some(hasRunEtcd))
-  // A scenario about provisioning or discovery may end before the first election.
-  if (isDown ? isTestingOutage(input) : assertsProgress(input)) return []
-  if (!isDown && hasFormed) return checkSeparateClusters(input)
-  const remedy = input.hasTestBody
-    ? "check `world.leader` or send a request after the fault, or add `'allow-etcd-failure': true` to the scenario."
-    : `assert \`healthy: false\` at the end, ${ALLOW}`
-  return [
-    {
-      kind: 'system',
-      name: isDown ? 'down' : 'no-cluster',
-      message: isDown
-        ? 'No etcd was running when the run ended.'
-        : 'The cluster never formed: no member was elected leader.',
-      expected: isDown ? 'a running member' : 'a leader',
-      received: describeMachines(machines),
-      hint: `If that is intended, ${remedy}`,
-      at: simulation.now,
-      location: null,
-    },
-  ]
-}
-
-/**
- * Reports members that formed separate clusters by mistake. Expectations such as `never` would pass
- * without noticing that.
- */
-function checkSeparateClusters(input: EvidenceInput): readonly FailureFacts[] {
-  const { simulation, expectations, hasTestBody } = input
-  const leaders = simulation.members().filter(({ view }) => view.role === 'leader')
-  const alone = leaders.filter(({ view }) => view.members.length === 1)
-  if (hasTestBody || expectations.length === 0 || leaders.length < 2 || alone.length === 0)
-    return []
-  return [
-    {
-      kind: 'system',
-      name: 'separate-clusters',
-      message: 'The members formed separate clusters, and no expectation says so.',
-      expected: 'one cluster',
-      received: `${formatNameList(leaders.map(({ machine }) => machine))} each lead a cluster`,
-      hint: `If that is intended, assert \`leaders\` or \`healthy: false\` at the end, ${ALLOW}`,
-      at: simulation.now,
-      location: null,
-    },
-  ]
-}
-
-const hasRunEtcd = ({ programs, exits }: MachineView): boolean =>
-  programs.some(isEtcd) || exits.some(({ program }) => isEtcd(program))
-
-/**
- * Returns true if a test applied a fault, and called the cluster or read its roles afterwards. The
- * test then asserts the outcome in its own code.
- */
-function isTestingOutage({ simulation, unattendedSince, rolesReadAt }: EvidenceInput): boolean {
-  const { actions } = simulation
-  const faultAt = actions.findLast(({ action }) => isDisruptive(action))?.at
-  if (faultAt === undefined) return false
-  if (rolesReadAt !== undefined && rolesReadAt >= faultAt) return true
-  if (unattendedSince !== undefined && faultAt > unattendedSince) return false
-  return actions.some(({ at, action }) => at >= faultAt && hasProperty(action, 'traffic'))
-}
-
-function describeMachines(machines: readonly MachineView[]): string {
-  const stateOf = (machine: MachineView): string => {
-    if (machine.power !== 'on') return machine.power === 'off' ? 'powered off' : 'booting'
-    if (machine.paused) return 'paused'
-    if (isRunning(machine)) return 'etcd is running'
-    return hasRunEtcd(machine) ? 'etcd has stopped' : 'nothing started etcd'
+  { hasFault, hasIntendedExit }: { readonly hasFault: boolean; readonly hasIntendedExit: boolean },
+): Pick<SystemFinding, 'neverUp' | 'warnings'> {
+  const { simulation, hasGeneratedFaults } = input
+  const none = { neverUp: [], warnings: [] }
+  const mayLackEtcd =
+    listMachines(simulation).length === 0 || (simulation.options.programs ?? []).length > 0
+  if (isHealthy(simulation) || (mayLackEtcd && simulation.healthProblems() === null)) return none
+  const asserted = listAssertedOutages(input)
+  // A generated fault may still be active at the end.
+  if (asserted.includes('diagnosis') || (hasGeneratedFaults && hasFault)) return none
+  const reason = describeHealth(simulation)
+  const warn = (subject: string) => {
+    const message = `The cluster ${subject}: ${reason}.`
+    return { ...none, warnings: [{ kind: 'unhealthy', subject, message, location: null } as const] }
   }
-  const namesIn = (state: string) =>
-    machines.flatMap((machine) => (stateOf(machine) === state ? machine.name : []))
-  const states = [...new Set(machines.map(stateOf))]
-  return states.map((state) => `${formatNameList(namesIn(state))}: ${state}`).join('; ')
+  if (!simulation.wasHealthy && !hasIntendedExit) {
+    if (hasFault) return warn('was never healthy')
+    if (asserted.length === 0)
+      return { ...none, neverUp: [describeNeverUp(reason, simulation.now)] }
+  }
+  return asserted.includes('unhealthy') ? none : warn('ends unhealthy')
 }
 
-/** Reports each workload that must succeed, and is unfinished or completed no request. */
-function checkWorkloads({ simulation, expectations }: EvidenceInput): readonly FailureFacts[] {
-  const isEndAsserted = expectations.some(({ expectation }) =>
-    expectation.assertions.some(isRecoveryAssertion),
-  )
-  return simulation.workloads.flatMap(({ config, endsAt, completed, isFinished }) => {
-    const step = simulation.steps.find(({ actions }) =>
-      actions.map(withoutTrigger).some((one) => one.kind === 'workload' && one.id === config.id),
-    )
-    const isIdle = completed === 0 && config.clients > 0
-    if (step?.check === undefined || (isFinished ? !isIdle : isEndAsserted)) return []
-    const unfinished =
-      simulation.now <= endsAt
-        ? 'its clients were still running'
-        : 'its audit had not yet written and read through every member'
-    const received = isFinished ? 'none of its requests succeeded' : unfinished
-    const remedy = isFinished
-      ? 'Run it while the cluster is available'
-      : 'Heal the faults and leave a few seconds after it'
-    return {
-      kind: 'step',
-      name: 'workload',
-      signature: `step workload ${isFinished ? 'idle' : 'unfinished'}`,
-      message: `The workload at ${formatDuration(endsAt - config.lengthUs)} ${isFinished ? 'tested nothing' : 'had not finished when the run ended'}: ${received}.`,
-      expected: 'the workload to complete requests and finish',
-      received,
-      hint: `${remedy}, or add \`allow-failure: true\` to the step.`,
-      at: simulation.now,
-      location: step.check.location,
-    }
+/** Lists the ways in which the expectations say that the cluster does not work. */
+function listAssertedOutages({
+  expectations,
+}: EvidenceInput): readonly ('unhealthy' | 'no-leader' | 'diagnosis')[] {
+  return expectations.flatMap(({ expectation: { timing, assertions } }) => {
+    const isNever = timing.kind === 'never'
+    return assertions.flatMap((one) => {
+      if (one.kind === 'healthy' && one.expected === isNever) return 'unhealthy'
+      if (one.kind === 'leader' && one.machine === (isNever ? 'any' : null)) return 'no-leader'
+      return one.kind === 'diagnosed' && !isNever ? 'diagnosis' : []
+    })
   })
 }
+
+const describeNeverUp = (reason: string, at: SimTime): FailureFacts => ({
+  kind: 'system',
+  name: 'no-cluster',
+  message: 'The cluster never came up, although the run had no fault.',
+  expected: 'a healthy cluster',
+  received: reason,
+  hint: `If that is intended, assert \`healthy: false\` at the end, ${ALLOW}`,
+  at,
+  location: null,
+})

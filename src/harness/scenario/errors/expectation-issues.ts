@@ -45,10 +45,6 @@ export const EXPECTATION_ISSUES = {
       '"since" has no effect here: "diagnosis" and "linearizable" cover the whole run, and "at" examines the state at one time.',
     hint: () => 'Remove "since". To check the state throughout a window, use "always".',
   }),
-  SCENARIO_HOLDS_INITIALLY: defineIssue<{ at: string }>({
-    message: () => 'This expectation cannot fail, because it already holds when the run starts.',
-    hint: (d) => `Write \`at: ${d.at}\`, or add "since" with a time or the name of a step.`,
-  }),
   SCENARIO_STEP_AFTER_WINDOW: defineIssue<{ name: string; at: string; end: string }>({
     message: (d) => `"${d.name}" is sent at ${d.at}, so it cannot have a response by ${d.end}.`,
     hint: (d) => `Check it at a time after ${d.at}.`,
@@ -64,8 +60,9 @@ export const EXPECTATION_ISSUES = {
     hint: (d) => `Write \`${d.instead}\`.`,
   }),
   SCENARIO_NEVER_SEVERAL: defineIssue<Record<string, never>>({
-    message: () => 'This "never" would fail only if all of its events happened.',
-    hint: () => 'Write one expectation for each event.',
+    message: () =>
+      '"never" takes one assertion. With several, it would fail only if all held at once.',
+    hint: () => 'Write one expectation for each assertion.',
   }),
   SCENARIO_EMPTY_ASSERTION: defineIssue<{ key: string; instead: string }>({
     message: (d) => `This "${d.key}" accepts anything, so it cannot fail.`,

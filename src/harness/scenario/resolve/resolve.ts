@@ -127,11 +127,12 @@ export function resolveScenario(
     machines: [...stepContext.machines.values()],
     steps: steps.map(({ step }) => step),
   }
-  const open = new Vocabulary(configuration, 'open')
   // Do not assume that all steps are known if the scenario is built in TypeScript, where a test
   // usually applies more, or if errors have caused steps to be dropped.
-  const vocabulary =
-    options.file === null || errors.length > 0 ? open : new Vocabulary(configuration, 'closed')
+  const vocabulary = new Vocabulary(
+    configuration,
+    options.file === null || errors.length > 0 ? 'open' : 'closed',
+  )
   const triggered = steps.map(({ step }, index) => ({
     ...step,
     actions: resolveTrigger(
@@ -139,8 +140,7 @@ export function resolveScenario(
         context: stepContext,
         path: ['steps', index],
         name: `step-${index + 1}`,
-        // A generated or recorded step may wait for an event whose cause the shrinker has removed.
-        vocabulary: stepShapes[index]?.['allow-failure'] === true ? open : vocabulary,
+        vocabulary,
       },
       stepShapes[index] ?? {},
       step.actions,
@@ -165,6 +165,7 @@ export function resolveScenario(
     expectedFailure:
       shape['expected-failure'] === undefined ? null : [shape['expected-failure']].flat(),
     ...(shape['allow-etcd-failure'] === true ? { allowsEtcdFailure: true } : {}),
+    ...(shape.strict === true ? { isStrict: true } : {}),
     startUs: resolveStartTime(context, shape.start ?? DEFAULT_START),
     network: resolveNetwork(context, shape.network, cluster),
     discovery: service,

@@ -32,32 +32,6 @@ export function validateSoundness(
   if (timing.kind === 'never') validateNever(context, fieldsPath, fields, assertions)
   if (assertions.some((one) => isNegative(one, timing)))
     validateFreeText(context, fieldsPath, fields)
-  const isCheckedAtZero =
-    deadlineOf(timing) === 0 || (timing.kind === 'by' && (timing.from ?? 0) === 0)
-  if (isCheckedAtZero && assertions.every(holdsInitially)) {
-    const data = { at: deadlineOf(timing) === 0 ? 'TIME' : formatDuration(deadlineOf(timing)) }
-    context.errors.push(createIssue('SCENARIO_HOLDS_INITIALLY', path, data))
-  }
-}
-
-/** Returns true if the assertion holds in a world in which nothing has happened yet. */
-export function holdsInitially(assertion: Assertion): boolean {
-  switch (assertion.kind) {
-    case 'healthy':
-      return !assertion.expected
-    case 'leader':
-      return assertion.machine === null
-    case 'leaders':
-    case 'members':
-    case 'registry':
-      return assertion.machines.length === 0
-    case 'state':
-      return !assertion.exists
-    case 'store':
-      return assertion.value === null
-    default:
-      return false
-  }
 }
 
 function validateWindow(
@@ -155,39 +129,17 @@ function validateNever(
     const matcher = fields[key]
     const text = typeof matcher === 'object' ? matcher?.contains : undefined
     if (text === undefined || !REGEXP_SYNTAX.test(text)) continue
-    context.errors.push(createIssue('SCENARIO_PLAIN_PATTERN', [...path, key], { key, text }))
+    context.warnings.push({
+      ...createIssue('SCENARIO_PLAIN_PATTERN', [...path, key], { key, text }),
+      severity: 'warning',
+    })
   }
   for (const assertion of assertions) {
     const instead = suggestInsteadOfNever(assertion)
     if (instead === undefined) continue
     context.errors.push(createIssue('SCENARIO_DOUBLE_NEGATIVE', path, { instead }))
   }
-  if (assertions.some((one) => assertions.some((other) => excludes(one, other)))) {
-    const reason =
-      'these assertions contradict each other, and "never" forbids only that all hold at once'
-    const hint = 'Write one expectation for each.'
-    context.errors.push(createIssue('SCENARIO_IMPOSSIBLE', path, { reason, hint }))
-  }
-  const isOneOff = (assertion: Assertion): boolean =>
-    isHistoryAssertion(assertion) || assertion.kind === 'violated' || assertion.kind === 'diagnosed'
-  if (assertions.filter(isOneOff).length > 1) {
-    context.errors.push(createIssue('SCENARIO_NEVER_SEVERAL', path, {}))
-  }
-}
-
-/** Returns true if `assertion` is about the leaders, and `other` cannot hold at the same time. */
-function excludes(assertion: Assertion, other: Assertion): boolean {
-  const isHealthy = other.kind === 'healthy' && other.expected
-  if (assertion.kind === 'leaders') {
-    const { machines } = assertion
-    if (other.kind === 'followers') return machines.some((name) => other.machines.includes(name))
-    if (other.kind === 'leader') return machines.length === 0 && other.machine !== null
-    return isHealthy && machines.length === 0
-  }
-  if (assertion.kind !== 'leader') return false
-  if (assertion.machine === null)
-    return isHealthy || (other.kind === 'members' && other.on === null)
-  return other.kind === 'followers' && other.machines.includes(assertion.machine)
+  if (assertions.length > 1) context.errors.push(createIssue('SCENARIO_NEVER_SEVERAL', path, {}))
 }
 
 /**
