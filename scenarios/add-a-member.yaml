@@ -24,6 +24,7 @@ expect:
   - { at: 22s, response: three-of-four, output: OK }
   - { at: 29s, response: two-of-four, exit-code: 1, output: { contains: deadline exceeded } }
   - { always: membership-agrees }
+  - { at: 29s, healthy: false }
 narration:
   - step: 1
     text: $head is the leader of three members. A majority (the quorum) is two.

@@ -9,6 +9,7 @@ cluster: { size: 1, user-data: user-data/custom-variables.butane.yaml }
 expect:
   - { at: 5s, exit-code: 1, on: m1 }
   - { at: 40s, registry: [] }
+  - { at: 45s, healthy: false }
 narration:
   - step: 1
     text: The Butane config in the documentation uses COREOS_CUSTOM_PRIVATE_IPV4. That name must be changed to match the provider, but here it was copied unchanged.

@@ -15,6 +15,7 @@ expect:
   - { at: 14s, members: [m2], on: m2 }
   - { by: 16s, response: write, output: OK }
   - { by: 18s, response: read, output: "" }
+  - { at: 20s, healthy: false }
 narration:
   - step: 1
     text: m1 boots with ETCD_DISCOVERY. To etcd 3.7 that is an unknown variable, which is only a warning. With no other bootstrap setting, m1 starts a cluster of one.

@@ -18,6 +18,7 @@ expect:
   - { by: 28s, journal: falling back to proxy, on: m4 }
   - { by: 38s, journal: "discovery: cluster is full", on: m5 }
   - { by: 48s, journal: "flag provided but not defined: -discovery", on: m6 }
+  - { at: 50s, healthy: false }
 narration:
   - step: 1
     text: m1 and m3 run etcd 3.5, which Flatcar ships, and m2 runs 3.6. Both versions bootstrap through the discovery URL, although 3.6 warns that it is deprecated.

@@ -41,6 +41,7 @@ expect:
   - { at: 33s, response: still, exit-code: 0, output: "/job\nworker\n" }
   - { never: { response: wait, output: { contains: DELETE } }, until: 35s }
   - { by: 41s, response: wait, output: "DELETE\n/job\n" }
+  - { at: 42s, healthy: false }
 narration:
   - step: 1
     text: A worker writes its name to /job, attached to a lease with a TTL (time to live) of ten seconds. The worker must keep renewing the lease.

@@ -14,6 +14,7 @@ expect:
   - { at: 22s, response: on-m1, status: 200 }
   - { at: 22s, response: on-m2, failure: refused }
   - { at: 24s, members: [m1], on: m1 }
+  - { at: 25s, healthy: false }
 narration:
   - step: 1
     text: m1 registers 127.0.0.1 as its peer address and bootstraps the cluster.

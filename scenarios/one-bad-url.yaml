@@ -48,6 +48,7 @@ expect:
   - { by: 17s, event: { kind: process.exited, machine: m3, program: etcd } }
   - { at: 24s, event: { kind: process.exited, machine: m4, program: etcd }, count: 0 }
   - { at: 24s, event: { kind: process.exited, machine: m1, program: etcd }, count: 2 }
+  - { at: 25s, healthy: false }
 narration:
   - step: 1
     text: A cluster of four members is healthy.

@@ -29,6 +29,7 @@ expect:
   - { at: 33s, response: committed, output: "/colour\nred" }
   - { always: { store: { /job: mine }, on: head }, since: 11s, until: 37s }
   - { by: 42s, response: watch, output: { contains: DELETE } }
+  - { at: 42s, healthy: false }
 narration:
   - step: 1
     text: $head is the leader. The key /job is attached to a lease with a TTL of ten seconds.

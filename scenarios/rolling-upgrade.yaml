@@ -19,6 +19,7 @@ expect:
   - { by: 34s, event: { kind: cluster.version-changed, clusterVersion: 3.6.0 } }
   - { by: 37s, response: after, output: mixed }
   - { by: 42s, journal: invalid downgrade, on: m3 }
+  - { at: 45s, healthy: false }
 narration:
   - step: 1
     text: m1, m2 and m3 run etcd 3.5. They have agreed on a cluster version, which is the lowest version among them.

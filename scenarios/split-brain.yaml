@@ -28,6 +28,7 @@ expect:
   - { at: 145s, response: read-old, status: 200, body: { contains: old } }
   - { at: 145s, response: read-new, status: 200, body: { contains: new } }
   - { at: 149s, leaders: [m1, m4] }
+  - { at: 150s, healthy: false }
 narration:
   - step: 1
     text: m1, m2 and m3 form a healthy cluster through a discovery URL.

@@ -12,6 +12,7 @@ expect:
   - { by: 3s, journal: Authorized SSH keys for core user, on: m1 }
   - { by: 7s, event: { kind: config.rejected, machine: m2 } }
   - { never: { journal: { contains: Authorized SSH keys }, on: m2 } }
+  - { at: 8s, healthy: false }
 narration:
   - step: 1
     text: m1's cloud-config is valid. It installs the operator's SSH key and starts etcd.

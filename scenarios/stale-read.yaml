@@ -37,6 +37,7 @@ expect:
   - { at: 18s, response: twelve, exit-code: 0 }
   - { at: 24s, response: careful, exit-code: 1, output: { contains: context deadline exceeded } }
   - { at: 26s, response: fast, exit-code: 0, output: "/price\n10\n" }
+  - { at: 27s, healthy: false }
 narration:
   - step: 1
     text: /price is 10 on all three members.

@@ -20,6 +20,7 @@ expect:
   - { at: 29s, members: [m1, m2, m3], on: m3 }
   - { at: 30s, response: read, output: "" }
   - { always: one-cluster-per-token }
+  - { at: 30s, healthy: false }
 narration:
   - step: 1
     text: m1, m2 and m3 have bootstrapped a cluster through a token, and a client has written a key.

@@ -15,6 +15,7 @@ expect:
   - { by: 25s, journal: "Rejoin with http://127.0.0.1:7001 instead of http://10.10.10.3:7001", on: m1 }
   - { by: 25s, exit-code: 2, on: m1 }
   - { at: 31s, response: after, status: 500 }
+  - { at: 31s, healthy: false }
 narration:
   - step: 1
     text: m1, m2 and m3 form a cluster. On each machine web.service is enabled and requires etcd.

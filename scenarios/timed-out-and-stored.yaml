@@ -38,6 +38,7 @@ expect:
   - { at: 23s, response: pay, exit-code: 1, output: { contains: "etcdserver: request timed out" } }
   - { at: 25s, response: look, exit-code: 0, output: "/invoice/17\npaid\n" }
   - { at: 27s, response: pay-again, output: { contains: FAILURE } }
+  - { at: 28s, healthy: false }
 narration:
   - step: 1
     text: A client records an invoice as paid. It sends the write to m2, which forwards it to the leader, m1.

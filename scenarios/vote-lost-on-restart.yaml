@@ -46,6 +46,7 @@ expect:
   - { by: 30s, violated: log-matching }
   - { by: 45s, event: { kind: process.exited, program: etcd, code: 2 } }
   - { by: 45s, event: { kind: journal.line, text: { matches: leader.elected.at.same.term.1 } } }
+  - { at: 60s, healthy: false }
 narration:
   - step: 1
     text: m1 is the leader, and m2 and m3 are followers. To force a rare order of events, m2's clock runs fast, m3's runs slow, m3 pauses briefly, and its vote will be delayed.

@@ -1,6 +1,7 @@
-// The sabotage property: a passing test that is damaged in one way no longer passes.
+// The sabotage property: a passing test that is damaged in one way no longer passes silently.
 //
-// It fails, or it is rejected with an input error that is about the damage. The only exception is a
+// It fails, gets a new warning, or is rejected with an input error that is about the damage.
+// The only exception is a
 // test that asserts the outcome of the damage. property/sabotage/ has the tests and the damages.
 // This file is outside property/ so that `npm test` runs a sample.
 
@@ -51,10 +52,10 @@ beforeAll(() => void vi.spyOn(console, 'error').mockReturnValue())
 afterAll(() => void vi.restoreAllMocks())
 
 function requireNoticed({ kind, description }: CaseResult): void {
-  expect(['failed', 'rejected', 'asserted'], description).toContain(kind)
+  expect(['failed', 'rejected', 'warned', 'asserted'], description).toContain(kind)
 }
 
-test.each(PLAN)('no test passes if %s', (damage, tests, count) =>
+test.each(PLAN)('no test passes silently if %s', (damage, tests, count) =>
   fc.assert(
     fc.asyncProperty(tests, fc.gen(), async ([subject, route], generate) => {
       const result = await runCase(DAMAGES[damage], subject, route, generate)

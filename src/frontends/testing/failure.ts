@@ -73,7 +73,7 @@ export function createFailure(failed: FailedRun, thrown: unknown): Failure {
       ? error.signature
       : origin
   // An invalid argument needs no report, unless generated faults may have led to it.
-  const isPlain = isArgumentError(error) && !failed.replay.faults.length > 0
+  const isPlain = isArgumentError(error) && failed.replay.faults.length === 0
   return { signature, annotate: (note) => (isPlain ? error : annotateFailure(failed, error, note)) }
 }
 

@@ -54,11 +54,10 @@ const savedScenarioSchema = z.object({
   replay: z.object({ yaml: z.string(), files: z.record(z.string(), z.string()) }),
 })
 
-const EDITED_WARNING =
-  'The events do not match the hash in the footer, so the trace has been edited or damaged.'
-
 /** A run that was read from a trace file. */
 export interface SavedRun extends Run {
+/** True if the events do not match the hash in the footer. */
+readonly isEdited: boolean
   /** The scenario with its assertions, seed and injected bugs. */
   readonly replay: SerializedScenario
   readonly applicationLog: readonly ApplicationLogRow[]
@@ -140,7 +139,8 @@ export function parseSavedRun(text: string, file: string, diagnoser?: Diagnoser)
     failures,
     evidence: null,
     totals: countChecks({ expectations: [], checks }),
-    warnings: footer.eventsHash === hashEvents(saved.events) ? [] : [EDITED_WARNING],
+    warnings: [],
+isEdited: footer.eventsHash !== hashEvents(saved.events),
     reproCommand: `${formatReproCommand(scenario, header.seed, builtInBugs)}${needsModule ? ' --module YOUR_MODULE' : ''}`,
     replay: { yaml: replay.yaml, files: new Map(Object.entries(replay.files)) },
     applicationLog: (footer.applicationLog ?? []).flatMap(

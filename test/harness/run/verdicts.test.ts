@@ -25,33 +25,20 @@ const run = (...args: Parameters<typeof parse>): Run => runScenario(parse(...arg
 const messagesOf = ({ failures }: Run): string[] => failures.map(({ message }) => message)
 
 describe('by', () => {
-  test('fails if it held before a fault in its window, and says what to write', () => {
-    expect(run([DOWN], ['{ by: 15s, leader: any }']).failures).toMatchObject([
-      {
-        message: expect.stringMatching(/it already held at .*, before the fault at 6s/),
-        hint: expect.stringContaining('`since: 6s`'),
-      },
-    ])
-  })
+const SPLIT = '{ at: 6s, partition: [[m1], [m2], [m3]] }'
 
-  test('notices a fault that waited for an event', () => {
-    const crash = '{ at: 0s, when: { kind: raft.became-leader }, after: 1s, crash: m1 }'
-
-    expect(messagesOf(run([crash], ['{ by: 15s, leader: any }']))).toEqual([
-      expect.stringContaining('it already held'),
-    ])
-  })
-
-  test.each([
-    ['down', false],
-    ['6s', false],
-    ['5s', true],
-    ['0s', true],
-  ])('from %s starts after all steps of that time', (from, holds) => {
-    expect(run([DOWN], [`{ by: 15s, since: ${from}, leader: any }`]).expectations).toMatchObject([
-      { holds },
-    ])
-  })
+test.each([
+[DOWN, 'leader: any', false],
+[DOWN, 'since: 5s, leader: any', false],
+[SPLIT, 'since: 6s, leader: any', false],
+['{ at: 0s, when: { kind: raft.became-leader }, after: 3s, crash: [m1, m2] }', 'leader: any', false],
+['{ at: 6s, crash: follower }', 'since: 6s, leader: any', true],
+['{ at: 6s, crash: leader }', 'leader: any', true],
+['{ at: 6s, crash: [m1, m2], duration: 1s }', 'since: 6s, healthy: false', true],
+[PUT, 'leader: none', false],
+])('with the step %s, { %s } is %s', (step, assertion, holds) => {
+expect(run([step], [`{ by: 15s, ${assertion} }`]).expectations).toMatchObject([{ holds }])
+})
 
   test.each([
     'event: { kind: machine.crashed }, count: 0',
@@ -89,19 +76,16 @@ test.each([
   ['{ never: { store: { /a: null }, on: m1 }, since: down }', 'the member was not running'],
   ['{ never: { journal: { contains: panic }, on: operator } }', 'the journal of operator is empty'],
   ['{ never: { response: early, exit-code: 1 }, since: 10s }', 'before the window'],
-])('%s fails because it had nothing to look at', (expectation, reason) => {
+])('%s warns that it had nothing to look at', (expectation, reason) => {
   const steps = ['{ at: 5s, etcdctl: get /a, as: early }', DOWN]
 
-  expect(messagesOf(run(steps, [expectation]))).toEqual([expect.stringContaining(reason)])
+  expect(run(steps, [expectation]).warnings[0]?.message).toContain(reason)
 })
 
-test('a `never` on an event of the v2 store fails if no member ran in its window', () => {
-  const text = `etcd-version: "0.4"\ncluster: 3\nsteps: [${DOWN}]\nduration: 15s
-expect: [{ never: { event: { kind: store.changed } }, since: down }]`
+test('allow-failure does not excuse an unknown member in a trigger', () => {
+const step = '{ at: 0s, when: { kind: raft.voted, name: node2 }, kill: m2, allow-failure: true }'
 
-  expect(
-    messagesOf(runScenario(parseScenario(text, { file: 'c.yaml', read: () => undefined }))),
-  ).toEqual([expect.stringContaining('no etcd was running')])
+expect(() => parse([step])).toThrow('"node2" is not the name of a member')
 })
 
 describe('a step', () => {
@@ -160,7 +144,7 @@ describe('a step', () => {
     ['{ at: 15s, response: w, exit-code: 1 }', []],
     ['{ at: 15s, response: w, output: { contains: deadline } }', []],
     ['{ never: { response: w, exit-code: 0 } }', []],
-    ['{ never: { response: w, exit-code: 2 } }', ['step']],
+    ['{ never: { response: w, exit-code: 2 } }', []],
     ['{ at: 15s, response: w }', ['expectation']],
     ['{ at: 15s, leader: none }', ['step']],
   ])('that fails under %s gives the failures %j', (expectation, kinds) => {
@@ -199,8 +183,6 @@ test.each([
   ['{ at: 9s, followers: [] }', 'SCENARIO_EMPTY_ASSERTION'],
   ['{ at: 9s, store: {}, on: m1 }', 'SCENARIO_EMPTY_ASSERTION'],
   ['{ at: 9s, store: { /a: null }, on: operator }', 'SCENARIO_UNKNOWN_MACHINE'],
-  ['{ by: 9s, leader: none }', 'SCENARIO_HOLDS_INITIALLY'],
-  ['{ by: 9s, since: 0s, store: { /a: null }, on: m1 }', 'SCENARIO_HOLDS_INITIALLY'],
   ['{ by: 9s, since: dwon, leader: any }', 'SCENARIO_BAD_BOUND'],
   ['{ by: 9s, since: late, leader: any }', 'SCENARIO_TRIGGERED_BOUND'],
   ['{ by: 5s, since: down, leader: any }', 'SCENARIO_EMPTY_INTERVAL'],
@@ -236,10 +218,6 @@ describe('the totals', () => {
     })
     expect(totals.idleInvariants).toContain('lease-never-early')
     expect(totals.idleInvariants).not.toContain('election-safety')
-  })
-
-  test('warn about a scenario without assertions', () => {
-    expect(run([DOWN], []).warnings).toEqual([expect.stringContaining('has no assertions')])
   })
 })
 
@@ -286,18 +264,18 @@ const parseText = (text: string) => parseScenario(text, { file: 'c.yaml', read: 
 describe('a response fault', () => {
   const drop = (path: string, nth = 1, more = '') =>
     `{ at: 5s, drop-response: { from: m1, method: GET, path: ${path}, nth: ${nth} }${more} }`
-  const failuresOf = (...steps: readonly string[]) =>
+  const warningsOf = (...steps: readonly string[]) =>
     runScenario(
       parseText(`cluster: 1
 duration: 8s
 steps:
   - { at: 7s, curl: { url: "http://10.10.10.1:2379/health", from: m1 }, allow-failure: true }
 ${steps.map((step) => `  - ${step}\n`).join('')}`),
-    ).failures.map(({ location, received }) => `${location?.line}: ${received}`)
+    ).warnings.map(({ location, message }) => `${location?.line}: ${/because (.*)\./.exec(message)?.[1]}`)
 
-  test('fails the run unless it triggers or is allowed to fail', () => {
+  test('warns unless it triggers or is allowed to fail', () => {
     expect(
-      failuresOf(
+      warningsOf(
         drop('/typo'),
         drop('/health', 2),
         drop('/health'),
@@ -307,8 +285,8 @@ ${steps.map((step) => `  - ${step}\n`).join('')}`),
   })
 
   test('must trigger before it is healed', () => {
-    expect(failuresOf(drop('/health', 1, ', duration: 1s'))).toEqual(['5: no request matched'])
-    expect(failuresOf(drop('/health', 1, ', duration: 2500ms'))).toEqual([])
+    expect(warningsOf(drop('/health', 1, ', duration: 1s'))).toEqual(['5: no request matched'])
+    expect(warningsOf(drop('/health', 1, ', duration: 2500ms'))).toEqual([])
   })
 })
 

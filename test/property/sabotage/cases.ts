@@ -1,5 +1,6 @@
 // Generates and runs one case of the sabotage property: a passing test, a route and a damage.
 
+import { type Result } from './subject.ts'
 import fc from 'fast-check'
 import { stringify } from 'yaml'
 import { formatIssue } from '../../../src/base/errors.ts'
@@ -34,16 +35,19 @@ export const ALL_TESTS = weighted(
 
 export interface CaseResult {
   /** `false-pass` and `wrong-error` violate the property. */
-  readonly kind: 'failed' | 'rejected' | 'asserted' | 'false-pass' | 'wrong-error'
+  readonly kind: 'failed' | 'rejected' | 'warned' | 'asserted' | 'false-pass' | 'wrong-error'
   readonly description: string
 }
 
-const knownToPass = new Map<string, boolean>()
+const results = new Map<string, Result>()
 
-async function requirePass(subject: Subject, route: Route): Promise<void> {
-  const key = JSON.stringify([route, subject])
-  if (!knownToPass.has(key)) knownToPass.set(key, (await execute(subject, route)).kind === 'passed')
-  fc.pre(knownToPass.get(key) === true)
+/** Discards the case unless the test passes. Returns its warnings. */
+export async function requirePass(subject: Subject, route: Route): Promise<readonly string[]> {
+const key = JSON.stringify([route, subject])
+const result = results.get(key) ?? (await execute(subject, route))
+results.set(key, result)
+fc.pre(result.kind === 'passed')
+return result.warnings.map(({ message }) => message)
 }
 
 /** Discards the case unless the damage applies to the test, and the test passes without it. */
@@ -62,11 +66,12 @@ export async function runCase(
   const sabotage = damage.apply(subject, pick, route)
   fc.pre(sabotage !== undefined)
   const { damaged, intact = subject, note, isAsserted } = sabotage
-  await requirePass(intact, route)
+const known = await requirePass(intact, route)
   const result = await execute(damaged, route)
   const { name, scenario, applied } = damaged
   const issues = result.kind === 'rejected' ? result.error.issues.map(formatIssue) : undefined
   const description = stringify({ name, route, note, applied, scenario, issues })
+if (result.kind === 'passed' && result.warnings.some(({ message }) => !known.includes(message))) return { kind: 'warned', description }
   if (result.kind === 'passed') return { kind: isAsserted ? 'asserted' : 'false-pass', description }
   if (result.kind !== 'rejected') return { kind: 'failed', description }
   const isAboutDamage = result.error.issues.every(

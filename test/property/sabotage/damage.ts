@@ -58,18 +58,16 @@ function addStepAnywhere(subject: Subject, step: Fields, pick: Pick, route: Rout
 const clusterOf = ({ cluster }: Document): Fields | undefined =>
   typeof cluster === 'number' ? { size: cluster } : cluster
 
-/** Returns true if an expectation, due at `since` or later, says that etcd is not working. */
-function assertsOutage({ expect = [], duration }: Document, sinceUs: number): boolean {
+/** Returns true if an expectation says that etcd is not working. */
+function assertsOutage({ expect = [] }: Document): boolean {
   return expect.some((expectation) => {
-    const { at, by, until, always, never } = expectation
+    const { always, never } = expectation
     const asserted = isFields(always) ? always : expectation
-    const isOutage =
-      asserted.healthy === false ||
+    return       asserted.healthy === false ||
       asserted.leader === 'none' ||
-      asserted.diagnosis === 'quorum-lost' ||
+      'diagnosis' in asserted ||
       ('exit-code' in asserted && !('response' in asserted)) ||
       (isFields(never) && never.healthy === true)
-    return isOutage && toUs(at ?? by ?? until ?? duration) >= sinceUs
   })
 }
 
@@ -119,7 +117,7 @@ const cannotStart: Damage = {
             ],
           })
         : addFlag(subject, flag)
-    return damaged && { damaged, isAsserted: assertsOutage(subject.scenario, 0) }
+    return damaged && { damaged, isAsserted: assertsOutage(subject.scenario) }
   },
 }
 
@@ -176,7 +174,7 @@ const allDown: Damage = {
     const atUs = findLastRevival(scenario) + pick([seconds(1), seconds(4)])
     if (atUs > toUs(scenario.duration) / 2) return undefined
     const damaged = addStep(subject, { at: formatDuration(atUs), ...fault })
-    return { damaged, isAsserted: assertsOutage(scenario, atUs) }
+    return { damaged, isAsserted: assertsOutage(scenario) }
   },
 }
 

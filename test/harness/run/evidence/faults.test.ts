@@ -22,10 +22,10 @@ function decide(steps: readonly Step[], input?: Partial<ScenarioInput>) {
 }
 
 /** Returns the reasons why steps had no effect. */
-const reasonsOf = (steps: readonly Step[], input?: Partial<ScenarioInput>) =>
-  decide(steps, input)
-    .failures.filter(({ expected }) => expected === 'the step to take effect')
-    .map(({ received }) => received)
+function reasonsOf(steps: readonly Step[], input?: Partial<ScenarioInput>) {
+const { failures, warnings } = decide(steps, input)
+return [...failures.filter(({ expected }) => expected === 'the step to take effect'), ...warnings.filter(({ kind }) => kind === 'idle-fault')].map(({ message }) => message.replace(/.*? because /, ''))
+}
 
 const LINK = { from: 'm1', to: 'm2' }
 const REBOOT = { at: '9s', reboot: 'm1' }
@@ -33,7 +33,7 @@ const CRASH = { at: '7s', crash: 'm2' }
 const PUT = { at: '9s', etcdctl: 'put a 1' }
 const MOVE = { machine: 'm1', path: 'm1.etcd', 'new-path': 'old' }
 
-describe('a fault fails the run unless it touches something', () => {
+describe('a fault is reported unless it touches something', () => {
   it.each<[Step, idle: Step[], effective: Step[], reason: string]>([
     [{ isolate: 'm2' }, [CRASH], [], 'no packet crossed it while the fault was active (m2 was'],
     [{ 'partition-oneway': LINK, duration: '2s' }, [{ at: '7s', pause: 'm2' }], [], 'was paused'],
@@ -72,6 +72,7 @@ describe('a fault fails the run unless it touches something', () => {
     ],
     [{ upgrade: { machine: 'm2', to: '3.7' } }, [CRASH], [], 'no etcd ran on m2'],
     [{ 'slow-disk': { machine: 'm1', by: '1ms' } }, [], [PUT], 'm1 wrote nothing'],
+[{ bug: 'read-without-index' }, [], [REBOOT], 'no etcd started afterwards'],
     [{ 'full-disk': 'm1' }, [PUT], [REBOOT], 'while the disk was full'],
     [
       { wipe: 'm1' },

@@ -1,5 +1,7 @@
 // A pass needs evidence that the system ran and that nothing is pending.
 
+import { type Assertions } from '../../../../src/index.ts'
+import { describeEtcdFailures } from '../../../../src/harness/run/etcd-errors.ts'
 import { describe, expect, test } from 'vitest'
 import { simulate } from '../../../../src/frontends/testing/testing.ts'
 import { ScenarioSearch } from '../../../../src/harness/explore/enumerate-scenario.ts'
@@ -36,24 +38,15 @@ const V2_WATCH =
 
 const FAILING: readonly (readonly [name: string, keys: string, signature: string])[] = [
   ['etcd cannot start', BAD_FLAG, 'system exit 2'],
-  ['one member keeps exiting', WIPED, 'system exit 1'],
   [
     'the exit of another machine is asserted',
     `${BAD_FLAG}, expect: [{ by: 5s, on: m1, exit-code: 2 }]`,
     'system exit 2',
   ],
-  ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`, 'system down'],
-  ['all members are shutting down', 'steps: [{ at: 19.999s, stop: [m1, m2, m3] }]', 'system down'],
   [
     'only a routine line of the start is asserted',
     'cluster: { size: 1, flags: ["--listen-client-urls=http://192.0.2.1:2379"] }, expect: [{ at: 20s, journal: Running }]',
     'system exit 1',
-  ],
-  ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]', 'system down'],
-  [
-    'an outage is asserted only before the election',
-    `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`,
-    'system down',
   ],
   ['there is never a quorum', ALONE, 'system no-cluster'],
   [
@@ -79,37 +72,6 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
     'step pending',
   ],
   [
-    'a fault is at the last instant',
-    `steps: [${PUT}, { at: 20s, crash: m1 }], expect: [${STORED}]`,
-    'step crash unchecked',
-  ],
-  [
-    'a fault follows every expectation',
-    'steps: [{ at: 9s, crash: m1 }], expect: [{ at: 8s, healthy: true }]',
-    'step crash unchecked',
-  ],
-  [
-    'only a line from before a fault is asserted',
-    'steps: [{ at: 9s, crash: m1 }], expect: [{ at: 19s, journal: ready to serve, on: m1 }]',
-    'step crash unchecked',
-  ],
-  [
-    'the history ends before a fault',
-    `steps: [${WORKLOAD}, { at: 15s, isolate: m1, duration: 1s }], expect: [{ at: 20s, linearizable: true }]`,
-    'step partition unchecked',
-  ],
-  [
-    'only the end of a fault is asserted',
-    'steps: [{ at: 9s, isolate: m1, duration: 1s }], expect: [{ at: 20s, event: { kind: fault.healed } }]',
-    'step partition unchecked',
-  ],
-  ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`, 'step crash lost quorum'],
-  [
-    'the members stay separated',
-    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`,
-    'step partition lost quorum',
-  ],
-  [
     'an upgrade changes nothing',
     'steps: [{ at: 8s, upgrade: { machine: m1, to: "3.5" } }]',
     'step upgrade had no target',
@@ -122,7 +84,25 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
     'narration: [{ step: 1, text: A vote., when: { kind: raft.voted, term: 9 } }]',
     'narration step 1',
   ],
+['only ill health is asserted after a bad flag', `${BAD_FLAG}, steps: [${DOWN}], expect: [{ at: 20s, healthy: false }]`, 'system exit 2'],
 ]
+
+test.each([
+  ['one member keeps exiting', WIPED],
+  ['all members crash', `steps: [${DOWN}], expect: [{ at: 7s, leader: any }]`],
+  ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]'],
+  [
+    'an outage is asserted only before the election',
+    `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`],
+  ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`],
+  [
+    'the members stay separated',
+    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`],
+['all packets are lost', 'steps: [{ at: 8s, packet-loss: { from: "*", to: "*", rate: 100% } }]'],
+])('a run warns, and fails under strict, if %s', (_, keys) => {
+expect(runScenario(parse(keys))).toMatchObject({ failures: [], warnings: [{ kind: 'unhealthy', subject: 'ends unhealthy' }] })
+expect(signaturesOf(`${keys}, strict: true`)).toEqual(['warning unhealthy'])
+})
 
 test.each(FAILING)('a run fails if %s', (_, keys, signature) => {
   expect(signaturesOf(keys)).toContain(signature)
@@ -134,7 +114,7 @@ test.each([
   ['an unhealthy cluster', `${WIPED}, expect: [{ at: 20s, healthy: false }]`],
   ['allow-etcd-failure', `${BAD_FLAG}, allow-etcd-failure: true`],
   ['no leader', `steps: [${DOWN}], expect: [{ at: 9s, leader: none }]`],
-  ['a campaign', `${ALONE}, expect: [{ by: 9s, journal: starting a new election }]`],
+['no leader from the start', `${ALONE}, expect: [{ at: 9s, leader: none }]`],
   ['a removal', 'steps: [{ at: 10s, etcdctl: { run: member remove $m3, to: m1 } }]'],
   ['a restart', 'steps: [{ at: 5s, kill: m1 }, { at: 6s, reboot: m2 }]'],
   ['a lost quorum', `${NO_QUORUM}, expect: [${STORED}, { at: 20s, healthy: false }]`],
@@ -157,23 +137,25 @@ test.each([
   expect(signaturesOf(keys)).toEqual([])
 })
 
-test.each([
-  [{ healthy: true }, []],
-  [{ leader: 'any' }, ['system exit 1']],
-])('etcd may exit during a fault only if its recovery is asserted: %j', (assertion, signatures) => {
+test('etcd may exit after a fault', () => {
   const outage = scenario({
     'etcd-version': '0.4',
     cluster: { size: 3, bootstrap: 'discovery' },
     steps: [{ at: '0s', discovery: 'refusing', duration: '10s' }],
-    expect: [{ at: '30s', ...assertion }],
+    expect: [{ at: '30s', leader: 'any' }],
     duration: '30s',
   })
 
-  expect(runScenario(outage).failures.map(({ signature }) => signature)).toEqual(signatures)
+  const { failures, evidence } = runScenario(outage)
+expect(failures).toEqual([])
+expect(evidence?.system.exits).toBeGreaterThan(0)
 })
 
 test('an error of a static bootstrap is not reported as one of discovery', () => {
-  expect(runScenario(parse(WIPED)).failures[0]?.message).toMatch(/on m2: member \w+ has already/)
+  const run = Simulation.start(parse(WIPED))
+run.runToEnd()
+
+expect(describeEtcdFailures(run)).toMatch(/on m2: member \w+ has already/)
 })
 
 test('a missing version of an upgrade gets a version as its example', () => {
@@ -221,11 +203,16 @@ test.each([
 describe('simulate', () => {
   const crash = { crash: ['m1', 'm2', 'm3'] }
 
-  test('fails a test that leaves the cluster down without calling it', async () => {
-    await expect(simulate(3, { seed: 1 }, (world) => world.apply(crash))).rejects.toThrow(
-      'No etcd was running',
-    )
-  })
+test('fails a strict test that leaves the cluster down, unless it asserts that', async () => {
+const run = (isAsserted: boolean) => simulate(3, { strict: true }, async (world) => {
+await world.apply(crash)
+expect(world.leader).toBeNull()
+if (isAsserted) world.assert({ healthy: false })
+})
+
+await run(true)
+await expect(run(false)).rejects.toThrow('The cluster ends unhealthy')
+})
 
   test('passes a test that calls the cluster during its own outage', async () => {
     await simulate(3, { seed: 1 }, async (world) => {
@@ -234,20 +221,63 @@ describe('simulate', () => {
     })
   })
 
-  test('passes a test that reads the leader after its own outage, but not before', async () => {
-    const run = (isAfter: boolean) =>
-      simulate(3, { seed: 1 }, async (world) => {
-        expect(world.leader).not.toBeNull()
-        await world.apply(crash)
-        await world.advance('1s')
-        if (isAfter) expect(world.leader).toBeNull()
-      })
+test('takes the assertions of a scenario', async () => {
+await simulate(3, { strict: true }, async (world) => {
+await world.apply({ put: { key: '/a', value: '1' }, as: 'write' })
+await world.apply({ crash: 'leader', as: 'old', duration: '10s' })
+await world.eventually({ event: { kind: 'raft.became-leader' } })
+expect(world.leader).not.toBeNull()
+await world.eventually({ healthy: true, store: { '/a': '1' }, on: 'old' })
+world.assert({ response: 'write', linearizable: true })
+})
+})
 
-    await run(true)
-    await expect(run(false)).rejects.toThrow('check `world.leader`')
-  })
+test.each(['eventually', 'always', 'assert'] as const)('%s notices a false or invalid assertion', async (method) => {
+const run = (assertions: Assertions) => simulate(3, {}, async (world) => {
+await world.apply({ crash: 'followers' })
+await world[method](assertions)
+})
+
+await expect(run({ healthy: true })).rejects.toThrow('Expected { healthy: true }, but')
+await expect(run({ leader: 'm9' })).rejects.toThrow('Unknown machine "m9"')
+})
+
+test('always keeps watching its assertions', async () => {
+const run = simulate(3, {}, async (world) => {
+world.always({ healthy: true })
+await world.apply({ at: '20s', isolate: 'm1', duration: '10ms' })
+await world.advance('30s')
+})
+
+await expect(run).rejects.toThrow('Expected { healthy: true }, but')
+})
+
+test('writes its hints in TypeScript', async () => {
+await expect(simulate(1, {}, (world) => world.apply({ etcdctl: 'put a 1 --lease=1' }))).rejects.toThrow("add `'allow-failure': true` to the step, and check `ok`")
+})
 
   test('waits for a workload to finish', async () => {
     await simulate(3, { seed: 1 }, (world) => world.apply({ workload: { for: '2s' } }))
   })
+})
+
+describe('a sweep', () => {
+const sweep = (at: string, ...args: string[]) => {
+const yaml = `cluster: { size: 1, bootstrap: discovery, boot-at: 0s..10s }
+steps: [{ at: ${at}, discovery: refusing, duration: 5s }]
+duration: 40s`
+return runCli(['run', writeTempFile('sweep.yaml', yaml), '--seeds', '1..7', ...args])
+}
+
+test('warns once of a fault that is idle in every seed', async () => {
+const { code, out } = await sweep('30s')
+
+expect([code, out.match(/warning: .*/g)]).toEqual([0, [expect.stringMatching(/no effect.*7 of 7 seeds/)]])
+expect((await sweep('30s', '--strict')).code).toBe(1)
+})
+
+test('accepts a fault that is idle in only some seeds, even with --strict', async () => {
+expect((await sweep('5s', '--reporter', 'json')).out).toContain('idle-fault')
+expect(await sweep('5s', '--strict')).toMatchObject({ code: 0, out: expect.not.stringContaining('warning') })
+})
 })
