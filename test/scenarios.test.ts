@@ -57,6 +57,7 @@ describe.each(SCENARIOS)('%s', (name) => {
       const next = suggestNextCommands(run, 'etcdsim')
       const lines = renderWalkthrough(run, { width: 80, next })
 
+      expect(run.warnings).toEqual([])
       expect(lines.length).toBeLessThanOrEqual(MAX_LESSON_LINES)
       expect(lines.filter((line) => /^ (cause|effect|fix) /.test(line))).toEqual([])
       expect(lines.filter((line) => /\(\d+( lines:)?$/.test(line))).toEqual([])

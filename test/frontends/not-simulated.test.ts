@@ -71,6 +71,6 @@ test('a member that advertises only a Unix socket is healthy, with a warning', (
     scenario({ 'etcd-version': '3.7', cluster: { size: 1, flags: urls }, duration: '5s' }),
   )
 
-  expect(run.warnings.join()).toContain('the Unix socket in --listen-client-urls')
+  expect(run.warnings.at(-1)?.message).toContain('the Unix socket in --listen-client-urls')
   expect(run.health()).toMatchObject({ isHealthy: true })
 })

@@ -116,7 +116,7 @@ describe('run', () => {
     expect(await etcdsim('run', path, path)).toEqual({
       code: 0,
       out: expect.stringMatching(
-        /^(ok {6}good .* seed 1 {2}5s .*\n){2}warning: good: The scenario has no assertions.*\n2 passed, 0 failed \(etcdsim .*\)\n$/,
+        /^(ok {6}good .* seed 1 {2}5s .*\n){2}2 passed, 0 failed \(etcdsim .*\)\n$/,
       ),
       err: '',
     })

@@ -29,7 +29,6 @@ describe('reporters', () => {
         fingerprint: "HASH"
         reproduce: "etcdsim run bad.yaml --seed 1"
         ...
-      # warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
       # 1 assertion, 0 invariants
       "
     `)
@@ -54,7 +53,6 @@ describe('reporters', () => {
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
               <property name="idle-invariants" value="INVARIANTS"/>
-              <property name="warning" value="The scenario has no assertions. Add \`expect\` to say what should happen."/>
             </properties>
           </testcase>
         </testsuite>
@@ -149,8 +147,6 @@ describe('reports', () => {
       "ok      good                   seed 1  5s  HASH  0 assertions, 0 invariants
       ::error file=invalid.yaml,line=5,col=11,title=invalid.yaml::Invalid duration "soon". Use a number and a unit (us, ms, s, m, h, d), such as 50ms, 1.5s or 7d. [SCENARIO_BAD_DURATION]
       ::error file=invalid.yaml,line=6,col=8,title=invalid.yaml::Expected a list, but found the number 3. Write \`steps: [{ at: 30s, stop: m1 }]\`. [SCENARIO_WRONG_TYPE]
-      ::warning::good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
       1 passed, 0 failed, 1 invalid file (etcdsim X, Node Y)
       "
     `)
@@ -175,7 +171,6 @@ describe('reports', () => {
               <property name="assertions" value="0"/>
               <property name="operations" value="0"/>
               <property name="idle-invariants" value="INVARIANTS"/>
-              <property name="warning" value="The scenario has no assertions. Add \`expect\` to say what should happen."/>
             </properties>
           </testcase>
         </testsuite>
@@ -355,8 +350,6 @@ describe('traces', () => {
                |          ^
         Reproduce: etcdsim run bad.yaml --seed 1
       changed  bad  seed 1   at 0s: m1 machine.powered-on with boot 1, but X had 2
-      warning: good: The scenario has no assertions. Add \`expect\` to say what should happen.
-      warning: odd: The scenario has no assertions. Add \`expect\` to say what should happen.
       2 runs compared with etcdsim X: 1 unchanged, 1 changed. 2 passed, 1 failed (etcdsim X, Node Y)
       "
     `)

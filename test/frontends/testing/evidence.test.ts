@@ -114,13 +114,11 @@ describe('a condition', () => {
       (world) => world.always(() => new Etcd3().get('a')),
       /synchronous|outside an app/,
     ],
-    ['always at the end', (world) => world.always(() => true), /^The test ended before always/],
     [
       'an application that returns false',
       (world) => world.runApp(async () => false),
       /^The application on m1 returned false/,
     ],
-    ['an empty history', (world) => world.linearizability(), /^The test has no client history/],
     ['a body that returns false', async () => false, /^The body of the test returned false/],
     [
       'an attempt that times out',
@@ -264,6 +262,15 @@ test.each([
   expect(await run(() => undefined, { invariants: [invariant] })).toMatch(message)
 })
 
+test.each<readonly [string, Body]>([
+['always at the end', (world) => world.always(() => true)],
+['an empty history', (world) => world.linearizability()],
+['an unwritten key', (world) => world.assert({ store: { a: null }, on: 'm1' })],
+])('%s fails only a strict test', async (_, body) => {
+expect(await run(body)).toMatch(PASSED)
+expect(await run(body, { strict: true })).toContain('had nothing to look at')
+})
+
 test('a report names a failed expectation, shows a step as written and omits the bootstrap', async () => {
   const scenario = { cluster: 1, expect: [{ at: '10s', leader: 'none' }] }
   const isolate: Body = async (world) => {
@@ -272,7 +279,7 @@ test('a report names a failed expectation, shows a step as written and omits the
   }
 
   expect(await run(() => undefined, {}, scenario)).toMatch(/^The scenario's expectation .* failed/)
-  expect(await run(isolate)).toMatch(
+  expect(await run(isolate, { strict: true })).toMatch(
     /^The step at \d+(\.\d{1,3})?m?s \{ isolate: 'b' \} had no effect/,
   )
   expect(await run(() => false, {}, 3)).not.toMatch(/LEADER\s/)
@@ -368,25 +375,16 @@ describe('a fault that never happened fails the test', () => {
   const when = { kind: 'app.requested' } as const
 
   test.each<readonly [WorldOptions['faults'] & {}, Body, RegExp]>([
-    [[{ at: '5m', crash: 'm1' }], write, /^The fault .* never started, because the test ended/],
-    [[{ at: '5m', crash: 'm1' }], writeAndHeal, /never started, because the test applied heal/],
+[[{ at: '5m', crash: 'm1' }], write, /never ran, because the test ended/],
     [[{ when: { ...when, path: { contains: 'Putt' } }, kill: 'm1' }], write, /no call matched/],
     [[{ when, nth: 2, kill: 'm1' }], writeAndHeal, /only 1 of 2 calls matched/],
     [[{ 'drop-response': { from: 'b' } }], write, /had no effect/],
-  ])('%j', async (list, body, message) =>
-    expect(await run(body, { faults: list })).toMatch(message),
-  )
+])('%j, unless it is one of the `faults`', async (list, body, message) => {
+const applying: Body = (world) => world.apply(list).then(() => body(world))
 
-  test('as does one that ends the test, unless the test then looks at its effect', async () => {
-    const crash: Body = (world) => world.apply({ crash: 'follower' })
-    const crashAndLook: Body = async (world) => {
-      await crash(world)
-      expect(world.leader).not.toBeNull()
-    }
-
-    expect(await run(crash, {}, 3)).toMatch(/^The test ended at the instant of its last fault/)
-    expect(await run(crashAndLook, {}, 3)).toBe('passed')
-  })
+expect(await run(applying, { strict: true, faults: [] })).toMatch(message)
+expect(await run(body, { strict: true, faults: list })).toMatch(PASSED)
+})
 
   test('in a scenario without a duration', async () => {
     const scenario = { cluster: 1, steps: [{ at: '5m', kill: 'm1' }] }
@@ -481,9 +479,9 @@ test('the calls of a service do not excuse a cluster that is down at the end', a
   }
   const assertOutage = async (world: World) => {
     await pauseUnderService(world)
-    assert(!(await world.apply({ get: { key: 'a' }, 'allow-failure': true })).ok)
-  }
+world.assert({ healthy: false })
+}
 
-  expect(await run(pauseUnderService)).toContain('No etcd was running')
-  expect(await run(assertOutage)).toMatch(PASSED)
+expect(await run(pauseUnderService, { strict: true })).toContain('ends unhealthy')
+  expect(await run(assertOutage, { strict: true })).toMatch(PASSED)
 })

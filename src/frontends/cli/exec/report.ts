@@ -53,7 +53,7 @@ export function createReport(
     // The exit status of the command is an assertion too.
     totals: { ...totals, assertions: totals.assertions + 1 },
     evidence,
-    warnings: [],
+    warnings: execution.run.warnings,
     details: hasFailed(execution) ? [...details, ...formatOutput(execution)] : [],
     diagnoses: [],
     comparison: null,

@@ -276,6 +276,10 @@ expect([code, out.match(/warning: .*/g)]).toEqual([0, [expect.stringMatching(/no
 expect((await sweep('30s', '--strict')).code).toBe(1)
 })
 
+test.each(['tap', 'junit', 'github', 'ndjson'])('has its warnings in the %s report', async (name) => {
+expect((await sweep('30s', '--reporter', name)).out).toMatch(/warning.*had no effect/)
+})
+
 test('accepts a fault that is idle in only some seeds, even with --strict', async () => {
 expect((await sweep('5s', '--reporter', 'json')).out).toContain('idle-fault')
 expect(await sweep('5s', '--strict')).toMatchObject({ code: 0, out: expect.not.stringContaining('warning') })
