@@ -11,7 +11,7 @@ const all = readdirSync(GUIDE).sort().map(readGuidePage).join('\n')
 const snippets = [...all.matchAll(/^```ts\n([\s\S]*?)^```$/gm)].map((match) => match[1] ?? '')
 
 /** The `@example` blocks in the docstrings of the public API. */
-const examples = ['index.ts', 'load-scenario.ts', 'frontends/testing/testing.ts']
+const examples = ['index.ts', 'frontends/files/load-scenario.ts', 'frontends/testing/testing.ts']
   .flatMap((list) => [
     list,
     ...[...readSource(list).matchAll(/^export [^']* from '.\/(.*)'$/gm)].map((m) =>

@@ -99,7 +99,7 @@ interface Parts {
 
 /**
  * A running scenario: a simulated world with its trace, invariant checks and expectations. The
- * library exports it with diagnosis included (fixes/library.ts).
+ * library exports it with diagnosis included (explain/library.ts).
  */
 export class Simulation {
   /** The scenario that is being simulated. */
@@ -851,7 +851,7 @@ const toTime = (time: Duration | SimTime, name: string): SimTime =>
  * them advances the simulation.
  *
  * Diagnosis is large and most runs do not need it, so the engine does not import it. A front end
- * passes `diagnoser` (fixes/diagnoser.ts) in the options if the scenario has a `diagnosis` assertion,
+ * passes `diagnoser` (explain/diagnoser.ts) in the options if the scenario has a `diagnosis` assertion,
  * or if it will ask for the run's diagnoses or health.
  */
 export interface Diagnoser {

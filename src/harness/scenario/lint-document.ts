@@ -29,8 +29,9 @@ export const isUserData = (raw: string): boolean => raw.startsWith('#cloud-confi
 export function detectDocumentKind(raw: string): DocumentKind {
   if (raw.startsWith('#cloud-config')) return 'user-data'
   if (isButane(raw)) return 'butane'
-  const isJsonScenario = raw.startsWith('{') && /"(cluster|machines)"\s*:/.test(raw)
-  return isJsonScenario || SCENARIO_KEYS.test(raw) ? 'scenario' : 'user-data'
+  const isFlowScenario =
+    /^(\s*#.*\n)*\s*\{/.test(raw) && /[{,]\s*["']?(cluster|machines)["']?\s*:/.test(raw)
+  return isFlowScenario || SCENARIO_KEYS.test(raw) ? 'scenario' : 'user-data'
 }
 
 /**

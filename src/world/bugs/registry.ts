@@ -1,5 +1,5 @@
 // The catalogue of injected bugs. Each entry of `BUGS` replaces a hook of the correct
-// implementation (see `runtime/bug-hooks.ts`) with a faulty one. Most are modelled on a real issue,
+// implementation (see `world/bug-hooks.ts`) with a faulty one. Most are modelled on a real issue,
 // which their `Source:` line cites.
 //
 // Injected bugs test the invariants and the fuzzer, and let scenarios show why a rule of Raft or

@@ -138,7 +138,7 @@ describe('run', () => {
       expect.stringMatching(/^ +5 \| /),
       '       6 | expect: [{ by: 3s, leader: m1 }]',
       '         |          ^',
-      `  Reproduce: etcdsim run ${path} --seed 7`,
+      `  Reproduce: etcdsim run '${path}' --seed 7`,
       '',
     ])
   })

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path/posix'
 import { expect, test } from 'vitest'
 import { longTest } from '../../support/long-suite.ts'
@@ -7,7 +8,14 @@ import { etcdsim, writeTempFile } from './run-cli.ts'
 const folder = dirname(writeTempFile('fuzz-file', ''))
 
 /** Runs a command line in which no argument has a space. */
-const run = (line: string) => etcdsim(...line.split(' '))
+/** Splits a command line at its spaces, except those in the path of the temporary directory. */
+const run = (line: string) =>
+  etcdsim(
+    ...line
+      .replaceAll(tmpdir(), '$TMPDIR')
+      .split(' ')
+      .map((word) => word.replace('$TMPDIR', tmpdir)),
+  )
 const everyStep = (options: string) => run(`fuzz new-cluster --every-step ${options}`)
 const CRASHES = '--kind crash --to 1200ms'
 

@@ -76,7 +76,7 @@ duration: 10s
     const file = writeTempFile('update.yaml', yaml)
     const { code, err } = await etcdsim('run', file, '--update')
 
-    expect({ code, err: err.replace(/^\S*\//gm, '') }).toEqual({
+    expect({ code, err: err.replace(/^.*\/(?=update\.yaml)/gm, '') }).toEqual({
       code: 0,
       err: `update.yaml:14: status: 200 -> 201
 update.yaml:15: store /a: old -> new

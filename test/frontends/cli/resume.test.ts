@@ -107,7 +107,7 @@ describe('merge-reports', () => {
   test('fails when a shard was cut short', async () => {
     const { parts } = await runShards('1/2', '2/2')
     const [first = ''] = parts
-    writeFileSync(first, readFileSync(first, 'utf8').slice(0, -20))
+    writeFileSync(first, readFileSync(first, 'utf8').replace(/.*\n$/, ''))
 
     expect(await etcdsim('merge-reports', ...parts)).toMatchObject({
       code: 1,

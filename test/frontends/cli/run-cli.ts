@@ -55,6 +55,7 @@ export const normalizeOutput = (text: string): string =>
   text
     .replace(/(Nothing to check for |"idle-invariants" value=")[a-z0-9, -]+/g, '$1INVARIANTS')
     .replace(/\b(?!\d{16})[0-9a-f]{16}\b/g, 'HASH')
+    .replace(/'([^'\n]*\.yaml)'/g, (quoted, path) => (path.startsWith(folder) ? path : quoted))
     .replaceAll(`${folder}/`, '')
     .replace(/etcdsim [\d.]+, Node [\d.]+/g, 'etcdsim X, Node Y')
     .replace(/(<property name="(?:etcdsim|node)" value=")[\d.]+/g, '$1X')

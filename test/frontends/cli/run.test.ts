@@ -450,7 +450,7 @@ duration: 4s
   const other = await etcdsim('run', file, '--etcd-version', '3.6', '--reporter', `json=${json}`)
 
   expect(await etcdsim('run', file)).toMatchObject({ code: 0 })
-  expect(other.out).toContain(`Reproduce: etcdsim run ${file} --seed 1 --etcd-version 3.6\n`)
+  expect(other.out).toContain(`Reproduce: etcdsim run '${file}' --seed 1 --etcd-version 3.6\n`)
   expect(await etcdsim('run', '--failed', json)).toMatchObject({ code: 1, out: other.out })
 })
 

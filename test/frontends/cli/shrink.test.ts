@@ -16,7 +16,7 @@ test('shrinks one of many equal failures, to a scenario that still fails', async
   expect([code, out]).toEqual([1, (await etcdsim(...args)).out])
   expect(readdirSync(output)).toEqual(['shrink-bad-1'])
   expect(err).toMatch(/shrunk\.yaml: 0 of 0 steps; minimal /)
-  const [, path = ''] = /Reproduce: etcdsim run (.*)/.exec(err) ?? []
+  const [, path = ''] = /Reproduce: etcdsim run '(.*)'/.exec(err) ?? []
   expect(await etcdsim('run', path)).toMatchObject({ code: 1 })
 })
 
@@ -43,8 +43,9 @@ test('does nothing if no run fails, or without time', async () => {
 
 test('a directory that cannot be written does not hide the failure', async () => {
   expect(await etcdsim('run', bad, '--output', bad)).toMatchObject({
-    code: 1,
-    err: expect.stringMatching(/seed 1 was not shrunk: .*Cannot write/),
+    code: 2,
+    out: expect.stringContaining('FAILED'),
+    err: expect.stringContaining('[CLI_CANNOT_WRITE]'),
   })
 })
 
@@ -63,7 +64,7 @@ longTest('fuzz shrinks by itself, shows progress and stops at the time limit', a
 async function shrinkFile(name: string, text: string, ...args: string[]): Promise<string> {
   const file = writeTempFile(`${name}.yaml`, text)
   const { err } = await etcdsim('run', file, '--output', outputFolder(name), ...args)
-  const [, path = ''] = /Reproduce: etcdsim run (.*)/.exec(err) ?? []
+  const [, path = ''] = /Reproduce: etcdsim run '(.*)'/.exec(err) ?? []
   expect(await etcdsim('run', path)).toMatchObject({ code: 1 })
   return readFileSync(path, 'utf8')
 }

@@ -23,9 +23,8 @@ test('a timer gets its arguments, also when refreshed, and a cleared one does no
   expect(callback.mock.calls).toEqual([['argument'], ['argument']])
 })
 
-test.runIf('randomUUIDv7' in crypto)(
-  'a version 7 UUID is seeded and has virtual time',
-  async () => {
+if ('randomUUIDv7' in crypto)
+  test('a version 7 UUID is seeded and has virtual time', async () => {
     const uuids: string[] = []
     const app = () => {
       const uuid: string = Reflect.get(crypto, 'randomUUIDv7')()
@@ -36,8 +35,7 @@ test.runIf('randomUUIDv7' in crypto)(
     await runApp(app)
 
     expect(uuids).toEqual([expect.stringMatching(/^\w{8}-\w{4}-7\w{3}-\w{4}-\w{12}$/), uuids[0]])
-  },
-)
+  })
 
 describe('a test fails before its body runs, and names Node, if', () => {
   async function expectUnsupported(name: string): Promise<void> {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { renderDivergence } from '../../../src/analysis/render/divergence.ts'
 import { checkDeterminism } from '../../../src/harness/run/determinism-check.ts'
-import { evaluateRun, runScenario } from '../../../src/harness/run/run.ts'
-import { Simulation } from '../../../src/harness/run/simulation.ts'
+import { evaluateRun } from '../../../src/harness/run/run.ts'
+import { runScenario, Simulation } from '../../../src/index.ts'
 import { loadScenario } from '../../../src/node.ts'
 
 const newCluster = loadScenario('scenarios/new-cluster.yaml')

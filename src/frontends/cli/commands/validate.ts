@@ -118,8 +118,10 @@ const USER_DATA_SIGNATURE =
 function checkFormat(file: string, raw: string): Issue | undefined {
   if (detectDocumentKind(raw) !== 'user-data') return undefined
   if (looksLikeIgnition(raw) || USER_DATA_SIGNATURE.test(raw)) return undefined
-  const [format] = OTHER_FORMATS.find(([, signature]) => signature.test(raw)) ?? []
-  if (format === undefined) return undefined
+  // The linter has its own messages for empty and compressed user-data.
+  if (raw.trim() === '' || raw.startsWith('\x1f\x8b')) return undefined
+  const [format = 'another kind of file'] =
+    OTHER_FORMATS.find(([, signature]) => signature.test(raw)) ?? []
   return {
     severity: 'error',
     code: 'FILE_UNSUPPORTED_FORMAT',

@@ -82,7 +82,10 @@ export class FailureShrinker {
     await this.pool?.close()
   }
 
-  /** Shrinks the failures. A failure that cannot be shrunk is mentioned, and is not an error. */
+  /**
+   * Shrinks the failures. A failure that cannot be shrunk is mentioned, and is not an error.
+   * @throws {SimError} CLI_CANNOT_WRITE.
+   */
   async run(): Promise<void> {
     const { terminal, failures } = this
     const { shrinkTime = DEFAULT_SHRINK_TIME_US, jobs = terminal.cores ?? 1 } = this.options
@@ -125,6 +128,11 @@ export class FailureShrinker {
       err(`${task.path}: ${result}.\n  Reproduce: ${name} run ${args.join(' ')}\n`)
     } catch (thrown) {
       if (!(thrown instanceof SimError || thrown instanceof TaskLostError)) throw thrown
+      if (
+        thrown instanceof SimError &&
+        thrown.issues.some(({ code }) => code === 'CLI_CANNOT_WRITE')
+      )
+        throw thrown
       if (!this.isStopped) err(`${task.label} was not shrunk: ${thrown.message}\n`)
     }
   }

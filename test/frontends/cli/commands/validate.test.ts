@@ -135,3 +135,11 @@ test('reports the missing header of a cloud-config that embeds a unit', async ()
 
   expect((await etcdsim('validate', writeTempFile('input', text))).out).toContain('#cloud-config')
 })
+
+test('accepts a scenario in flow style, and rejects a file of no known format', async () => {
+  const flow = writeTempFile('flow.yaml', '{ cluster: 3, duration: 10s }')
+  const { code, out, err } = await etcdsim('validate', writeTempFile('other.json', '{"name":"a"}'))
+
+  expect(await etcdsim('validate', flow)).toMatchObject({ code: 0 })
+  expect([code, out + err]).toEqual([2, expect.stringContaining('FILE_UNSUPPORTED_FORMAT')])
+})

@@ -6,7 +6,7 @@ import { connect as dial } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import type { MethodName } from '../../../../src/etcd/api/methods.ts'
 import { runScenario } from '../../../../src/index.ts'
 import {
@@ -18,7 +18,7 @@ import {
 } from '../../../../src/node.ts'
 import { isFlowControl } from '../../../../src/sim/network/http.ts'
 import { GrpcCall } from '../../../support/grpc-client.ts'
-import { longTest } from '../../../support/long-suite.ts'
+import { describeLong, longTest } from '../../../support/long-suite.ts'
 
 let serving: ServedCluster | undefined
 let session: ClientHttp2Session | undefined
@@ -229,7 +229,7 @@ function expectReplay(): void {
   )
 }
 
-describe('a watcher that stops reading', () => {
+describeLong('a watcher that stops reading', () => {
   const isPaused = () =>
     serving?.simulation.actions.some(
       ({ action }) => action.kind === 'send' && isFlowControl(action.body ?? ''),

@@ -1,10 +1,9 @@
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { detectBug } from '../../scripts/bench/bug-detection.ts'
 import type { InjectedBug } from '../../src/index.ts'
 import { findBugs } from '../../src/world/bugs/registry.ts'
-import { longTest } from '../support/long-suite.ts'
 
-longTest('a seed that also fails without the bug is not a find', () => {
+test('a seed that also fails without the bug is not a find', () => {
   const harmless: InjectedBug = {
     name: 'harmless',
     replaces: 'nothing',
@@ -19,7 +18,7 @@ longTest('a seed that also fails without the bug is not a find', () => {
   })
 })
 
-longTest('finds a bug that changes behaviour', () => {
+test('finds a bug that changes behaviour', () => {
   const [result] = findBugs(['half-is-a-majority']).map((bug) => detectBug(bug, { maxRuns: 20 }))
   expect(result?.found).toMatchObject({ target: 'fuzz:3.4' })
 })

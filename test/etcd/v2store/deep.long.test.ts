@@ -1,14 +1,13 @@
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { getKey } from '../../../src/etcd/v2store/read.ts'
 import { removeKey } from '../../../src/etcd/v2store/remove.ts'
 import { renderStoreEvent } from '../../../src/etcd/v2store/render.ts'
 import { createStore } from '../../../src/etcd/v2store/store.ts'
 import { setKey } from '../../../src/etcd/v2store/write.ts'
-import { longTest } from '../../support/long-suite.ts'
 
 const LEVELS = 3000
 
-longTest('lists and deletes a tree 3000 levels deep without overflowing the stack', () => {
+test('lists and deletes a tree 3000 levels deep without overflowing the stack', () => {
   const store = createStore('0.4')
   const options = { expirationUs: null, nowUs: 0 }
   setKey(store, `${'/a'.repeat(LEVELS)}/b`, { ...options, value: '1', isDirectory: false })

@@ -1,8 +1,7 @@
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import { Replay } from '../../../src/harness/run/replay.ts'
 import { scenario } from '../../../src/harness/scenario/build.ts'
-import { longTest } from '../../support/long-suite.ts'
 
 /** A write every second prevents fast-forwarding, so that the run spans several checkpoints. */
 const busy = scenario({
@@ -20,7 +19,7 @@ const stateOf = (replay: Replay) => ({
   members: replay.members().map(({ view }) => [view.role, view.term, view.commitIndex]),
 })
 
-longTest('seeking in any order gives the same state as only seeking forwards', () => {
+test('seeking in any order gives the same state as only seeking forwards', () => {
   const times = [50, 35, 45, 0, 15, 55, 48].map(seconds)
   const visit = (order: readonly number[]) => {
     const replay = new Replay(busy)

@@ -1,6 +1,5 @@
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../src/base/time.ts'
-import { longTest } from '../../support/long-suite.ts'
 import { Lab } from './lab.ts'
 
 // Snapshots, log compaction and snapshot transfer.
@@ -24,23 +23,20 @@ function compactedClusterWithDeadMember(): Lab {
   return compactedCluster((lab) => lab.kill(3))
 }
 
-longTest(
-  'a member that fell behind the compacted log receives a snapshot and the later entries',
-  () => {
-    const lab = compactedClusterWithDeadMember()
+test('a member that fell behind the compacted log receives a snapshot and the later entries', () => {
+  const lab = compactedClusterWithDeadMember()
 
-    lab.start(3, FREQUENT_SNAPSHOTS)
-    lab.wait(seconds(3))
+  lab.start(3, FREQUENT_SNAPSHOTS)
+  lab.wait(seconds(3))
 
-    const lines = lab.recorder.journal('m3')
-    expect(lines).toContain("INFO      | <m3>: state changed from 'follower' to 'snapshotting'.")
-    expect(lab.member(3).getV2('/early')).toBe('kept')
-    expect(lab.member(1).commitIndex - lab.member(3).commitIndex).toBeLessThanOrEqual(1)
-    expect(lab.member(3).clusterId).toBe(lab.member(1).clusterId)
-  },
-)
+  const lines = lab.recorder.journal('m3')
+  expect(lines).toContain("INFO      | <m3>: state changed from 'follower' to 'snapshotting'.")
+  expect(lab.member(3).getV2('/early')).toBe('kept')
+  expect(lab.member(1).commitIndex - lab.member(3).commitIndex).toBeLessThanOrEqual(1)
+  expect(lab.member(3).clusterId).toBe(lab.member(1).clusterId)
+})
 
-longTest('a new member receives a snapshot with the member list and can restart from it', () => {
+test('a new member receives a snapshot with the member list and can restart from it', () => {
   const lab = compactedClusterWithDeadMember()
 
   lab.start(4, FREQUENT_SNAPSHOTS)
@@ -55,7 +51,7 @@ longTest('a new member receives a snapshot with the member list and can restart 
   expect(lab.member(1).commitIndex - lab.member(4).commitIndex).toBeLessThanOrEqual(1)
 })
 
-longTest("installing a snapshot ends the member's watches", () => {
+test("installing a snapshot ends the member's watches", () => {
   const lab = compactedCluster((world) => {
     world.action({ kind: 'partition', groups: [['m1', 'm2'], ['m3']] })
   })

@@ -1,7 +1,6 @@
 import fc from 'fast-check'
-import { expect } from 'vitest'
+import { expect, test } from 'vitest'
 import { ms, seconds } from '../../../../src/base/time.ts'
-import { longTest } from '../../../support/long-suite.ts'
 import { gatewayRequestArbitrary } from './v3-messages.ts'
 import { startMembers } from './v3-world.ts'
 
@@ -11,7 +10,7 @@ const isHarmless = (path: string): boolean =>
 
 const request = gatewayRequestArbitrary(isHarmless, { allowInvalid: true })
 
-longTest('survives arbitrary v3 requests without unexpected panics or invariant violations', () => {
+test('survives arbitrary v3 requests without unexpected panics or invariant violations', () => {
   fc.assert(
     fc.property(fc.array(request, { minLength: 100, maxLength: 200 }), (requests) => {
       const run = startMembers(1)
