@@ -3,7 +3,6 @@ source: injected bug assume-dead-means-new, minimized with etcdsim run --shrink
 etcd-version: "0.4"
 seed: "1"
 expected-failure: [one-bootstrap-per-token, one-cluster-per-token]
-allow-etcd-failure: true
 start: 2014-08-10T00:00:00Z
 discovery: { url: http://10.10.10.200/506f6c1bc729377252232a0121247119, names: [ discovery.etcd.io ], ip: 10.10.10.200 }
 machines:

@@ -1,7 +1,6 @@
 title: A candidate asks a member that has not received the log yet
 etcd-version: "0.4"
 expected-failure: told-it-was-removed
-allow-etcd-failure: true
 cluster: { size: 3, boot-at: [0s, 3s, 8s], bootstrap: discovery }
 steps:
   - { at: 0s, when: { kind: member.added, machine: m1, peerMachine: m3 }, after: 2ms, partition-oneway: { from: m1, to: m3 }, duration: 10s }

@@ -421,12 +421,6 @@ describe('check', () => {
       /Received: 0 faults injected.*Faults need time/s,
     ],
     [
-      'no request succeeds',
-      (world) => world.apply({ etcdctl: 'put k v --lease=1234', 'allow-failure': true }),
-      {},
-      /^No request of the test succeeded.*lease not found/,
-    ],
-    [
       'no fault touches anything',
       (world) => world.advance('1s'),
       { faults: { kinds: ['drop-response'] } },

@@ -16,7 +16,7 @@ function poll(url: string): void {
 }
 
 const run = (fault: Step, host: string) =>
-  simulate(1, { seed: 1, hosts: ['a', 'b'], echo: false }, async (world: World) => {
+  simulate(1, { seed: 1, hosts: ['a', 'b'], echo: false, strict: true }, async (world: World) => {
     world.start(host, () => poll(`${world.url('m1')}/health`))
     await world.advance('2s')
     await world.apply(fault)
