@@ -204,10 +204,7 @@ function createAppContext(process: AppProcess): AppContext {
   }
 }
 
-export function createService<Exports>(
-  apps: Apps,
-  app: RunningApp,
-): Service<Exports> {
+export function createService<Exports>(apps: Apps, app: RunningApp): Service<Exports> {
   return {
     host: app.spec.host,
     output: app.output,

@@ -214,7 +214,10 @@ class ScenarioSubject implements EnumerationSubject {
     this.durationUs = options.durationUs ?? DEFAULT_FAULT_DURATION_US
     const { seed = scenario.seed, bugs = [], programs = [] } = options
     const startOptions = { ...extensionsOf(options), seed, bugs, programs }
-    const original = Simulation.start(scenario, startOptions)
+    const original = Simulation.start(scenario, {
+      ...startOptions,
+      strict: options.strict === true,
+    })
     const { verdict, failures, evidence } = decideVerdict(original, { end: original.runToEnd() })
     this.ownFailure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
     this.scenario = {

@@ -56,8 +56,8 @@ const savedScenarioSchema = z.object({
 
 /** A run that was read from a trace file. */
 export interface SavedRun extends Run {
-/** True if the events do not match the hash in the footer. */
-readonly isEdited: boolean
+  /** True if the events do not match the hash in the footer. */
+  readonly isEdited: boolean
   /** The scenario with its assertions, seed and injected bugs. */
   readonly replay: SerializedScenario
   readonly applicationLog: readonly ApplicationLogRow[]
@@ -140,7 +140,7 @@ export function parseSavedRun(text: string, file: string, diagnoser?: Diagnoser)
     evidence: null,
     totals: countChecks({ expectations: [], checks }),
     warnings: [],
-isEdited: footer.eventsHash !== hashEvents(saved.events),
+    isEdited: footer.eventsHash !== hashEvents(saved.events),
     reproCommand: `${formatReproCommand(scenario, header.seed, builtInBugs)}${needsModule ? ' --module YOUR_MODULE' : ''}`,
     replay: { yaml: replay.yaml, files: new Map(Object.entries(replay.files)) },
     applicationLog: (footer.applicationLog ?? []).flatMap(

@@ -363,7 +363,11 @@ const assertionFields = {
 }
 
 const expectation = z.strictObject({
-  by: durationSchema.optional().describe('The assertions must hold at some time up to this one.'),
+  by: durationSchema
+    .optional()
+    .describe(
+      'The assertions must hold at some time up to this one. A state must become true after the last fault in the window, or be true at this time.',
+    ),
   at: durationSchema.optional().describe('The assertions must hold at exactly this time.'),
   always: z
     .union([enumHintSchema(invariants), z.strictObject(assertionFields)])
@@ -374,7 +378,7 @@ const expectation = z.strictObject({
   never: z
     .union([enumHintSchema(invariants), z.strictObject(assertionFields)])
     .optional()
-    .describe('The assertions must hold at no time in the window.'),
+    .describe('One assertion, which must hold at no time in the window.'),
   since: stringSchema
     .optional()
     .describe(

@@ -45,8 +45,6 @@ export interface ClusterStatus<M extends Member> {
   readonly starting: readonly M[]
   /** The entries of the leader's member list that are not in `following`. */
   readonly missing: readonly ListedMember[]
-  /** True if there is a leader, and `notFollowing`, `starting` and `missing` are empty. */
-  readonly hasConverged: boolean
 }
 
 const PHASES: Readonly<Record<MemberRole, 'starting' | 'raft' | 'outside'>> = {
@@ -80,9 +78,7 @@ export function clusterStatus<M extends Member>(members: readonly M[]): ClusterS
   const notFollowing = inRaft.filter((member) => !following.includes(member))
   const names = new Set(following.map(({ view }) => view.name))
   const missing = leader?.view.members.filter(({ name }) => !names.has(name)) ?? []
-  const hasConverged =
-    leader !== undefined && [notFollowing, starting, missing].every(({ length }) => length === 0)
-  return { leader, following, notFollowing, starting, missing, hasConverged }
+  return { leader, following, notFollowing, starting, missing }
 }
 
 /**

@@ -154,7 +154,7 @@ describe('run', () => {
     expect({ code, out }).toEqual({
       code: 0,
       out: expect.stringMatching(
-        /^ok {6}good {19}seeds 1\.\.20 {2}20 of 20 as expected {2}0 assertions, .*\nwarning: .*\n$/,
+        /^ok {6}good {19}seeds 1\.\.20 {2}20 of 20 as expected {2}0 assertions, .*\n$/,
       ),
     })
   })

@@ -263,12 +263,12 @@ test.each([
 })
 
 test.each<readonly [string, Body]>([
-['always at the end', (world) => world.always(() => true)],
-['an empty history', (world) => world.linearizability()],
-['an unwritten key', (world) => world.assert({ store: { a: null }, on: 'm1' })],
+  ['always at the end', (world) => world.always(() => true)],
+  ['an empty history', (world) => world.linearizability()],
+  ['an unwritten key', (world) => world.assert({ store: { a: null }, on: 'm1' })],
 ])('%s fails only a strict test', async (_, body) => {
-expect(await run(body)).toMatch(PASSED)
-expect(await run(body, { strict: true })).toContain('had nothing to look at')
+  expect(await run(body)).toMatch(PASSED)
+  expect(await run(body, { strict: true })).toContain('had nothing to look at')
 })
 
 test('a report names a failed expectation, shows a step as written and omits the bootstrap', async () => {
@@ -375,16 +375,16 @@ describe('a fault that never happened fails the test', () => {
   const when = { kind: 'app.requested' } as const
 
   test.each<readonly [WorldOptions['faults'] & {}, Body, RegExp]>([
-[[{ at: '5m', crash: 'm1' }], write, /never ran, because the test ended/],
+    [[{ at: '5m', crash: 'm1' }], write, /never ran, because the test ended/],
     [[{ when: { ...when, path: { contains: 'Putt' } }, kill: 'm1' }], write, /no call matched/],
     [[{ when, nth: 2, kill: 'm1' }], writeAndHeal, /only 1 of 2 calls matched/],
     [[{ 'drop-response': { from: 'b' } }], write, /had no effect/],
-])('%j, unless it is one of the `faults`', async (list, body, message) => {
-const applying: Body = (world) => world.apply(list).then(() => body(world))
+  ])('%j, unless it is one of the `faults`', async (list, body, message) => {
+    const applying: Body = (world) => world.apply(list).then(() => body(world))
 
-expect(await run(applying, { strict: true, faults: [] })).toMatch(message)
-expect(await run(body, { strict: true, faults: list })).toMatch(PASSED)
-})
+    expect(await run(applying, { strict: true, faults: [] })).toMatch(message)
+    expect(await run(body, { strict: true, faults: list })).toMatch(PASSED)
+  })
 
   test('in a scenario without a duration', async () => {
     const scenario = { cluster: 1, steps: [{ at: '5m', kill: 'm1' }] }
@@ -473,9 +473,9 @@ test('the calls of a service do not excuse a cluster that is down at the end', a
   }
   const assertOutage = async (world: World) => {
     await pauseUnderService(world)
-world.assert({ healthy: false })
-}
+    world.assert({ healthy: false })
+  }
 
-expect(await run(pauseUnderService, { strict: true })).toContain('ends unhealthy')
+  expect(await run(pauseUnderService, { strict: true })).toContain('ends unhealthy')
   expect(await run(assertOutage, { strict: true })).toMatch(PASSED)
 })

@@ -16,8 +16,8 @@ function outcomeOf(text: string): string {
     const { verdict, warnings } = runScenario(
       parseScenario(`${text}\nduration: 25s`, { file: 'a.yaml', read: () => undefined }),
     )
-const idle = warnings.find(({ kind }) => kind === 'idle-assertion')
-if (verdict.kind === 'passed' && idle !== undefined) return `warned: ${idle.message}`
+    const idle = warnings.find(({ kind }) => kind === 'idle-assertion')
+    if (verdict.kind === 'passed' && idle !== undefined) return `warned: ${idle.message}`
     return verdict.kind === 'passed' ? 'passed' : `failed: ${verdict.reasons.join(' ')}`
   } catch (thrown) {
     if (thrown instanceof SimError) return `rejected: ${thrown.message}`
@@ -90,25 +90,16 @@ steps:
     [never('action.applied, action.disc: torn'), PASSED],
     [never('kv.changed, key: /colur'), /^warned.*nothing wrote/],
     [never('kv.changed, key: /colour', ', since: 13s'), PASSED],
-    [
-      never('raft.became-leader, machine: m3', ', since: 15s'),
-      PASSED,
-    ],
+    [never('raft.became-leader, machine: m3', ', since: 15s'), PASSED],
     [never('raft.became-leader', ', since: 25s'), /^rejected.*is empty/],
-    [
-      'at: 20s, since: 16s, event: { kind: raft.voted, machine: m3 }, count: 0',
-      PASSED,
-    ],
+    ['at: 20s, since: 16s, event: { kind: raft.voted, machine: m3 }, count: 0', PASSED],
     ['never: { exit-code: 137 }', /^rejected.*signal/],
     ['never: { exit-code: 3 }', /^rejected.*never exits with code 3/],
     ['never: { exit-code: 1, on: m3 }, since: 16s', PASSED],
     ['never: { exit-code: 1, on: m3 }', PASSED],
     ['never: { journal: "panic|fatal" }', /^rejected.*regular expression.*\{ matches: /],
     ['never: { journal: { contains: "panic|fatal" } }', PASSED],
-    [
-      'never: { journal: { contains: panic }, on: m3 }, since: 16s',
-      PASSED,
-    ],
+    ['never: { journal: { contains: panic }, on: m3 }, since: 16s', PASSED],
     ['never: { journal: { matches: "panic|fatal" } }', PASSED],
     ['never: { leader: m3 }, since: 16s', /^warned.*not running/],
     ['at: 20s, store: { /colur: null }, on: m1', /^warned.*nothing wrote/],

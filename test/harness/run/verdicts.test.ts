@@ -25,20 +25,24 @@ const run = (...args: Parameters<typeof parse>): Run => runScenario(parse(...arg
 const messagesOf = ({ failures }: Run): string[] => failures.map(({ message }) => message)
 
 describe('by', () => {
-const SPLIT = '{ at: 6s, partition: [[m1], [m2], [m3]] }'
+  const SPLIT = '{ at: 6s, partition: [[m1], [m2], [m3]] }'
 
-test.each([
-[DOWN, 'leader: any', false],
-[DOWN, 'since: 5s, leader: any', false],
-[SPLIT, 'since: 6s, leader: any', false],
-['{ at: 0s, when: { kind: raft.became-leader }, after: 3s, crash: [m1, m2] }', 'leader: any', false],
-['{ at: 6s, crash: follower }', 'since: 6s, leader: any', true],
-['{ at: 6s, crash: leader }', 'leader: any', true],
-['{ at: 6s, crash: [m1, m2], duration: 1s }', 'since: 6s, healthy: false', true],
-[PUT, 'leader: none', false],
-])('with the step %s, { %s } is %s', (step, assertion, holds) => {
-expect(run([step], [`{ by: 15s, ${assertion} }`]).expectations).toMatchObject([{ holds }])
-})
+  test.each([
+    [DOWN, 'leader: any', false],
+    [DOWN, 'since: 5s, leader: any', false],
+    [SPLIT, 'since: 6s, leader: any', false],
+    [
+      '{ at: 0s, when: { kind: raft.became-leader }, after: 3s, crash: [m1, m2] }',
+      'leader: any',
+      false,
+    ],
+    ['{ at: 6s, crash: follower }', 'since: 6s, leader: any', true],
+    ['{ at: 6s, crash: leader }', 'leader: any', true],
+    ['{ at: 6s, crash: [m1, m2], duration: 1s }', 'since: 6s, healthy: false', true],
+    [PUT, 'leader: none', false],
+  ])('with the step %s, { %s } is %s', (step, assertion, holds) => {
+    expect(run([step], [`{ by: 15s, ${assertion} }`]).expectations).toMatchObject([{ holds }])
+  })
 
   test.each([
     'event: { kind: machine.crashed }, count: 0',
@@ -83,9 +87,9 @@ test.each([
 })
 
 test('allow-failure does not excuse an unknown member in a trigger', () => {
-const step = '{ at: 0s, when: { kind: raft.voted, name: node2 }, kill: m2, allow-failure: true }'
+  const step = '{ at: 0s, when: { kind: raft.voted, name: node2 }, kill: m2, allow-failure: true }'
 
-expect(() => parse([step])).toThrow('"node2" is not the name of a member')
+  expect(() => parse([step])).toThrow('"node2" is not the name of a member')
 })
 
 describe('a step', () => {
@@ -271,7 +275,9 @@ duration: 8s
 steps:
   - { at: 7s, curl: { url: "http://10.10.10.1:2379/health", from: m1 }, allow-failure: true }
 ${steps.map((step) => `  - ${step}\n`).join('')}`),
-    ).warnings.map(({ location, message }) => `${location?.line}: ${/because (.*)\./.exec(message)?.[1]}`)
+    ).warnings.map(
+      ({ location, message }) => `${location?.line}: ${/because (.*)\./.exec(message)?.[1]}`,
+    )
 
   test('warns unless it triggers or is allowed to fail', () => {
     expect(

@@ -1,13 +1,12 @@
 // Generates and runs one case of the sabotage property: a passing test, a route and a damage.
 
-import { type Result } from './subject.ts'
 import fc from 'fast-check'
 import { stringify } from 'yaml'
 import { formatIssue } from '../../../src/base/errors.ts'
 import { DOCUMENTED_APPLICATIONS, SMALL_APPLICATIONS } from './applications.ts'
 import type { Damage, Pick } from './damage.ts'
 import { BUILT_IN, DOCUMENTED, GENERATED } from './scenarios.ts'
-import { execute, type Route, type Subject } from './subject.ts'
+import { execute, type Result, type Route, type Subject } from './subject.ts'
 
 const weighted = <T>(...choices: readonly (readonly [number, fc.Arbitrary<T>])[]) =>
   fc.oneof(...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })))
@@ -43,11 +42,11 @@ const results = new Map<string, Result>()
 
 /** Discards the case unless the test passes. Returns its warnings. */
 export async function requirePass(subject: Subject, route: Route): Promise<readonly string[]> {
-const key = JSON.stringify([route, subject])
-const result = results.get(key) ?? (await execute(subject, route))
-results.set(key, result)
-fc.pre(result.kind === 'passed')
-return result.warnings.map(({ message }) => message)
+  const key = JSON.stringify([route, subject])
+  const result = results.get(key) ?? (await execute(subject, route))
+  results.set(key, result)
+  fc.pre(result.kind === 'passed')
+  return result.warnings.map(({ message }) => message)
 }
 
 /** Discards the case unless the damage applies to the test, and the test passes without it. */
@@ -66,12 +65,13 @@ export async function runCase(
   const sabotage = damage.apply(subject, pick, route)
   fc.pre(sabotage !== undefined)
   const { damaged, intact = subject, note, isAsserted } = sabotage
-const known = await requirePass(intact, route)
+  const known = await requirePass(intact, route)
   const result = await execute(damaged, route)
   const { name, scenario, applied } = damaged
   const issues = result.kind === 'rejected' ? result.error.issues.map(formatIssue) : undefined
   const description = stringify({ name, route, note, applied, scenario, issues })
-if (result.kind === 'passed' && result.warnings.some(({ message }) => !known.includes(message))) return { kind: 'warned', description }
+  if (result.kind === 'passed' && result.warnings.some(({ message }) => !known.includes(message)))
+    return { kind: 'warned', description }
   if (result.kind === 'passed') return { kind: isAsserted ? 'asserted' : 'false-pass', description }
   if (result.kind !== 'rejected') return { kind: 'failed', description }
   const isAboutDamage = result.error.issues.every(

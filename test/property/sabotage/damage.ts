@@ -63,11 +63,13 @@ function assertsOutage({ expect = [] }: Document): boolean {
   return expect.some((expectation) => {
     const { always, never } = expectation
     const asserted = isFields(always) ? always : expectation
-    return       asserted.healthy === false ||
+    return (
+      asserted.healthy === false ||
       asserted.leader === 'none' ||
       'diagnosis' in asserted ||
       ('exit-code' in asserted && !('response' in asserted)) ||
       (isFields(never) && never.healthy === true)
+    )
   })
 }
 

@@ -1,13 +1,12 @@
 // A test as the sabotage property sees it, and the entry points through which it can be run.
 
-import { type RunWarning } from '../../../src/index.ts'
 import fc from 'fast-check'
 import { AssertionError } from '../../../src/base/assert.ts'
 import { parseDuration } from '../../../src/base/text/duration.ts'
 import { loadScenarioArgument } from '../../../src/frontends/files/load-scenario.ts'
 import { check, simulate, type World } from '../../../src/frontends/testing/testing.ts'
 import type { ScenarioArgument } from '../../../src/harness/scenario/build.ts'
-import { type Run, runScenario, SimError } from '../../../src/index.ts'
+import { type Run, type RunWarning, runScenario, SimError } from '../../../src/index.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 
@@ -38,8 +37,8 @@ export interface Subject {
 export type Route = 'run' | 'simulate' | 'check'
 
 export type Result =
-| { readonly kind: 'passed'; readonly warnings: readonly RunWarning[] }
-| { readonly kind: 'failed' }
+  | { readonly kind: 'passed'; readonly warnings: readonly RunWarning[] }
+  | { readonly kind: 'failed' }
   | { readonly kind: 'rejected'; readonly error: SimError }
 
 export const toUs = (duration: unknown): number => parseDuration(String(duration)) ?? 0
@@ -58,9 +57,9 @@ const DEFECTS = [TypeError, ReferenceError, RangeError, AssertionError]
 /** @throws An error that is neither a failure of the test nor a `SimError`. */
 export async function execute(subject: Subject, route: Route): Promise<Result> {
   try {
-if (route !== 'run') return { kind: 'passed', warnings: await executeInLibrary(subject, route) }
-const { verdict, warnings } = runDocument(subject.scenario)
-return verdict.kind === 'passed' ? { kind: 'passed', warnings } : { kind: 'failed' }
+    if (route !== 'run') return { kind: 'passed', warnings: await executeInLibrary(subject, route) }
+    const { verdict, warnings } = runDocument(subject.scenario)
+    return verdict.kind === 'passed' ? { kind: 'passed', warnings } : { kind: 'failed' }
   } catch (error) {
     if (error instanceof SimError) return { kind: 'rejected', error }
     if (route === 'run' || DEFECTS.some((type) => error instanceof type)) throw error
@@ -70,15 +69,15 @@ return verdict.kind === 'passed' ? { kind: 'passed', warnings } : { kind: 'faile
 
 async function executeInLibrary(subject: Subject, route: Route): Promise<readonly RunWarning[]> {
   const { scenario, options = { from: 'power-on' }, body, applied = [] } = subject
-let first: World | undefined
+  let first: World | undefined
   const test = async (world: World): Promise<unknown> => {
-first ??= world
+    first ??= world
     for (const step of applied) await world.apply(step)
     return body?.(world)
   }
   const argument = scenario as ScenarioArgument
-const seed = Number(scenario.seed ?? 1)
-if (route === 'simulate') await simulate(argument, { ...options, faults: [], echo: false }, test)
-else await check(argument, { ...options, seed, runs: 1, faults: MILD_FAULTS }, test)
-return first?.result?.warnings ?? []
+  const seed = Number(scenario.seed ?? 1)
+  if (route === 'simulate') await simulate(argument, { ...options, faults: [], echo: false }, test)
+  else await check(argument, { ...options, seed, runs: 1, faults: MILD_FAULTS }, test)
+  return first?.result?.warnings ?? []
 }

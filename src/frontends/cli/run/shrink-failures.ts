@@ -73,6 +73,8 @@ export class FailureShrinker {
     // run: the user then evidently wants it shrunk.
     const isChosen = this.plan.count === 1 && failures.length > 0
     if (verdict !== 'failed' && !isChosen) return
+    // A warning is about what a run lacks, so removing more of the run explains nothing.
+    if (failures[0]?.kind === 'warning') return
     const key = failureKey(finished.report)
     if (!this.failures.has(key)) this.failures.set(key, finished)
   }

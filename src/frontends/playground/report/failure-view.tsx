@@ -27,8 +27,8 @@ export function formatFailureTitle({ kind, name, location }: RunFailure): string
       return `Narration ${name} never happens`
     case 'system':
       return name === 'exit' ? 'etcd exits' : 'The cluster does not run'
-case 'warning':
-return 'A warning fails the strict run'
+    case 'warning':
+      return 'A warning fails the strict run'
     case 'limit':
       return 'The run reaches a limit'
   }

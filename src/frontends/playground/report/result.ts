@@ -39,7 +39,7 @@ export function createRunResult(execution: Execution, spec: RunSpec): RunResult 
     outcome,
     remarks: [
       ...remarks,
-...(execution.simulation === null && execution.saved?.isEdited ? [EDITED] : []),
+      ...(execution.simulation === null && execution.saved?.isEdited ? [EDITED] : []),
       ...((decided.length === 0 && !isTruncated) || execution.simulation === null
         ? run.warnings.map(({ message }) => message)
         : execution.simulation.warnings),
@@ -55,7 +55,8 @@ const summarizeVerdict = ({ verdict, failures }: Run) => ({
   remarks: verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length),
 })
 
-const EDITED = 'The events do not match the hash in the footer, so the trace has been edited or damaged.'
+const EDITED =
+  'The events do not match the hash in the footer, so the trace has been edited or damaged.'
 
 const INCOMPLETE = {
   outcome: 'incomplete',

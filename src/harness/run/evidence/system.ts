@@ -229,7 +229,7 @@ function examineHealth(
     return { ...none, warnings: [{ kind: 'unhealthy', subject, message, location: null } as const] }
   }
   if (!simulation.wasHealthy && !hasIntendedExit) {
-    if (hasFault) return warn('was never healthy')
+    if (hasFault) return warn('was never healthy, and ends unhealthy')
     if (asserted.length === 0)
       return { ...none, neverUp: [describeNeverUp(reason, simulation.now)] }
   }

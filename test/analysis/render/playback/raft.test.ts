@@ -106,14 +106,14 @@ duration: 11s`)
   expect(stored?.t).toBeGreaterThan(arrivesAt)
 })
 
-test('fails a drop-message step that no message matches', () => {
+test('warns of a drop-message step that no message matches', () => {
   const run = runScenario(
     parse(`cluster: 3
 steps: [{ at: 9s, crash: m1 }, { at: 10s, drop-message: { from: m1, to: m2 } }]
 duration: 11s`),
   )
 
-  expect(run.failures).toMatchObject([{ kind: 'step', received: 'no message matched' }])
+  expect(run.warnings[0]?.message).toContain('no message matched')
 })
 
 longTest('follows a learner from its addition to its promotion', () => {

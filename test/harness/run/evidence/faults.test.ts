@@ -23,8 +23,11 @@ function decide(steps: readonly Step[], input?: Partial<ScenarioInput>) {
 
 /** Returns the reasons why steps had no effect. */
 function reasonsOf(steps: readonly Step[], input?: Partial<ScenarioInput>) {
-const { failures, warnings } = decide(steps, input)
-return [...failures.filter(({ expected }) => expected === 'the step to take effect'), ...warnings.filter(({ kind }) => kind === 'idle-fault')].map(({ message }) => message.replace(/.*? because /, ''))
+  const { failures, warnings } = decide(steps, input)
+  return [
+    ...failures.filter(({ expected }) => expected === 'the step to take effect'),
+    ...warnings.filter(({ kind }) => kind === 'idle-fault'),
+  ].map(({ message }) => message.replace(/.*? because /, ''))
 }
 
 const LINK = { from: 'm1', to: 'm2' }
@@ -72,7 +75,7 @@ describe('a fault is reported unless it touches something', () => {
     ],
     [{ upgrade: { machine: 'm2', to: '3.7' } }, [CRASH], [], 'no etcd ran on m2'],
     [{ 'slow-disk': { machine: 'm1', by: '1ms' } }, [], [PUT], 'm1 wrote nothing'],
-[{ bug: 'read-without-index' }, [], [REBOOT], 'no etcd started afterwards'],
+    [{ bug: 'read-without-index' }, [], [REBOOT], 'no etcd started afterwards'],
     [{ 'full-disk': 'm1' }, [PUT], [REBOOT], 'while the disk was full'],
     [
       { wipe: 'm1' },

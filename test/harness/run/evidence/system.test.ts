@@ -1,14 +1,13 @@
 // A pass needs evidence that the system ran and that nothing is pending.
 
-import { type Assertions } from '../../../../src/index.ts'
-import { describeEtcdFailures } from '../../../../src/harness/run/etcd-errors.ts'
 import { describe, expect, test } from 'vitest'
 import { simulate } from '../../../../src/frontends/testing/testing.ts'
 import { ScenarioSearch } from '../../../../src/harness/explore/enumerate-scenario.ts'
+import { describeEtcdFailures } from '../../../../src/harness/run/etcd-errors.ts'
 import { signatureOf } from '../../../../src/harness/run/failure.ts'
 import { decideVerdict } from '../../../../src/harness/run/verdict.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
-import { runScenario, Simulation, scenario } from '../../../../src/index.ts'
+import { type Assertions, runScenario, Simulation, scenario } from '../../../../src/index.ts'
 import { runCli, writeTempFile } from '../../../frontends/cli/run-cli.ts'
 import { sampleCases } from '../../../support/long-suite.ts'
 
@@ -84,7 +83,11 @@ const FAILING: readonly (readonly [name: string, keys: string, signature: string
     'narration: [{ step: 1, text: A vote., when: { kind: raft.voted, term: 9 } }]',
     'narration step 1',
   ],
-['only ill health is asserted after a bad flag', `${BAD_FLAG}, steps: [${DOWN}], expect: [{ at: 20s, healthy: false }]`, 'system exit 2'],
+  [
+    'only ill health is asserted after a bad flag',
+    `${BAD_FLAG}, steps: [${DOWN}], expect: [{ at: 20s, healthy: false }]`,
+    'system exit 2',
+  ],
 ]
 
 test.each([
@@ -93,15 +96,20 @@ test.each([
   ['all members pause', 'steps: [{ at: 8s, pause: [m1, m2, m3] }]'],
   [
     'an outage is asserted only before the election',
-    `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`],
+    `steps: [${DOWN}], expect: [{ at: 100ms, leader: none }]`,
+  ],
   ['a majority stays down', `${NO_QUORUM}, expect: [${STORED}]`],
   [
     'the members stay separated',
-    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`],
-['all packets are lost', 'steps: [{ at: 8s, packet-loss: { from: "*", to: "*", rate: 100% } }]'],
+    `steps: [${PUT}, { at: 8s, partition: [[m1], [m2], [m3]] }], expect: [${STORED}]`,
+  ],
+  ['all packets are lost', 'steps: [{ at: 8s, packet-loss: { from: "*", to: "*", rate: 100% } }]'],
 ])('a run warns, and fails under strict, if %s', (_, keys) => {
-expect(runScenario(parse(keys))).toMatchObject({ failures: [], warnings: [{ kind: 'unhealthy', subject: 'ends unhealthy' }] })
-expect(signaturesOf(`${keys}, strict: true`)).toEqual(['warning unhealthy'])
+  expect(runScenario(parse(keys))).toMatchObject({
+    failures: [],
+    warnings: [{ kind: 'unhealthy', subject: 'ends unhealthy' }],
+  })
+  expect(signaturesOf(`${keys}, strict: true`)).toEqual(['warning unhealthy'])
 })
 
 test.each(FAILING)('a run fails if %s', (_, keys, signature) => {
@@ -114,7 +122,7 @@ test.each([
   ['an unhealthy cluster', `${WIPED}, expect: [{ at: 20s, healthy: false }]`],
   ['allow-etcd-failure', `${BAD_FLAG}, allow-etcd-failure: true`],
   ['no leader', `steps: [${DOWN}], expect: [{ at: 9s, leader: none }]`],
-['no leader from the start', `${ALONE}, expect: [{ at: 9s, leader: none }]`],
+  ['no leader from the start', `${ALONE}, expect: [{ at: 9s, leader: none }]`],
   ['a removal', 'steps: [{ at: 10s, etcdctl: { run: member remove $m3, to: m1 } }]'],
   ['a restart', 'steps: [{ at: 5s, kill: m1 }, { at: 6s, reboot: m2 }]'],
   ['a lost quorum', `${NO_QUORUM}, expect: [${STORED}, { at: 20s, healthy: false }]`],
@@ -147,15 +155,15 @@ test('etcd may exit after a fault', () => {
   })
 
   const { failures, evidence } = runScenario(outage)
-expect(failures).toEqual([])
-expect(evidence?.system.exits).toBeGreaterThan(0)
+  expect(failures).toEqual([])
+  expect(evidence?.system.exits).toBeGreaterThan(0)
 })
 
 test('an error of a static bootstrap is not reported as one of discovery', () => {
   const run = Simulation.start(parse(WIPED))
-run.runToEnd()
+  run.runToEnd()
 
-expect(describeEtcdFailures(run)).toMatch(/on m2: member \w+ has already/)
+  expect(describeEtcdFailures(run)).toMatch(/on m2: member \w+ has already/)
 })
 
 test('a missing version of an upgrade gets a version as its example', () => {
@@ -203,16 +211,17 @@ test.each([
 describe('simulate', () => {
   const crash = { crash: ['m1', 'm2', 'm3'] }
 
-test('fails a strict test that leaves the cluster down, unless it asserts that', async () => {
-const run = (isAsserted: boolean) => simulate(3, { strict: true }, async (world) => {
-await world.apply(crash)
-expect(world.leader).toBeNull()
-if (isAsserted) world.assert({ healthy: false })
-})
+  test('fails a strict test that leaves the cluster down, unless it asserts that', async () => {
+    const run = (isAsserted: boolean) =>
+      simulate(3, { strict: true }, async (world) => {
+        await world.apply(crash)
+        expect(world.leader).toBeNull()
+        if (isAsserted) world.assert({ healthy: false })
+      })
 
-await run(true)
-await expect(run(false)).rejects.toThrow('The cluster ends unhealthy')
-})
+    await run(true)
+    await expect(run(false)).rejects.toThrow('The cluster ends unhealthy')
+  })
 
   test('passes a test that calls the cluster during its own outage', async () => {
     await simulate(3, { seed: 1 }, async (world) => {
@@ -221,40 +230,46 @@ await expect(run(false)).rejects.toThrow('The cluster ends unhealthy')
     })
   })
 
-test('takes the assertions of a scenario', async () => {
-await simulate(3, { strict: true }, async (world) => {
-await world.apply({ put: { key: '/a', value: '1' }, as: 'write' })
-await world.apply({ crash: 'leader', as: 'old', duration: '10s' })
-await world.eventually({ event: { kind: 'raft.became-leader' } })
-expect(world.leader).not.toBeNull()
-await world.eventually({ healthy: true, store: { '/a': '1' }, on: 'old' })
-world.assert({ response: 'write', linearizable: true })
-})
-})
+  test('takes the assertions of a scenario', async () => {
+    await simulate(3, { strict: true }, async (world) => {
+      await world.apply({ put: { key: '/a', value: '1' }, as: 'write' })
+      await world.apply({ crash: 'leader', as: 'old', duration: '10s' })
+      await world.eventually({ event: { kind: 'raft.became-leader' } })
+      expect(world.leader).not.toBeNull()
+      await world.eventually({ healthy: true, store: { '/a': '1' }, on: 'old' })
+      world.assert({ response: 'write', linearizable: true })
+    })
+  })
 
-test.each(['eventually', 'always', 'assert'] as const)('%s notices a false or invalid assertion', async (method) => {
-const run = (assertions: Assertions) => simulate(3, {}, async (world) => {
-await world.apply({ crash: 'followers' })
-await world[method](assertions)
-})
+  test.each(['eventually', 'always', 'assert'] as const)(
+    '%s notices a false or invalid assertion',
+    async (method) => {
+      const run = (assertions: Assertions) =>
+        simulate(3, {}, async (world) => {
+          await world.apply({ crash: 'followers' })
+          await world[method](assertions)
+        })
 
-await expect(run({ healthy: true })).rejects.toThrow('Expected { healthy: true }, but')
-await expect(run({ leader: 'm9' })).rejects.toThrow('Unknown machine "m9"')
-})
+      await expect(run({ healthy: true })).rejects.toThrow('Expected { healthy: true }, but')
+      await expect(run({ leader: 'm9' })).rejects.toThrow('Unknown machine "m9"')
+    },
+  )
 
-test('always keeps watching its assertions', async () => {
-const run = simulate(3, {}, async (world) => {
-world.always({ healthy: true })
-await world.apply({ at: '20s', isolate: 'm1', duration: '10ms' })
-await world.advance('30s')
-})
+  test('always keeps watching its assertions', async () => {
+    const run = simulate(3, {}, async (world) => {
+      world.always({ healthy: true })
+      await world.apply({ at: '20s', isolate: 'm1', duration: '10ms' })
+      await world.advance('30s')
+    })
 
-await expect(run).rejects.toThrow('Expected { healthy: true }, but')
-})
+    await expect(run).rejects.toThrow('Expected { healthy: true }, but')
+  })
 
-test('writes its hints in TypeScript', async () => {
-await expect(simulate(1, {}, (world) => world.apply({ etcdctl: 'put a 1 --lease=1' }))).rejects.toThrow("add `'allow-failure': true` to the step, and check `ok`")
-})
+  test('writes its hints in TypeScript', async () => {
+    await expect(
+      simulate(1, {}, (world) => world.apply({ etcdctl: 'put a 1 --lease=1' })),
+    ).rejects.toThrow("add `'allow-failure': true` to the step, and check `ok`")
+  })
 
   test('waits for a workload to finish', async () => {
     await simulate(3, { seed: 1 }, (world) => world.apply({ workload: { for: '2s' } }))
@@ -262,26 +277,35 @@ await expect(simulate(1, {}, (world) => world.apply({ etcdctl: 'put a 1 --lease=
 })
 
 describe('a sweep', () => {
-const sweep = (at: string, ...args: string[]) => {
-const yaml = `cluster: { size: 1, bootstrap: discovery, boot-at: 0s..10s }
+  const sweep = (at: string, ...args: string[]) => {
+    const yaml = `cluster: { size: 1, bootstrap: discovery, boot-at: 0s..10s }
 steps: [{ at: ${at}, discovery: refusing, duration: 5s }]
 duration: 40s`
-return runCli(['run', writeTempFile('sweep.yaml', yaml), '--seeds', '1..7', ...args])
-}
+    return runCli(['run', writeTempFile('sweep.yaml', yaml), '--seeds', '1..7', ...args])
+  }
 
-test('warns once of a fault that is idle in every seed', async () => {
-const { code, out } = await sweep('30s')
+  test('warns once of a fault that is idle in every seed', async () => {
+    const { code, out } = await sweep('30s')
 
-expect([code, out.match(/warning: .*/g)]).toEqual([0, [expect.stringMatching(/no effect.*7 of 7 seeds/)]])
-expect((await sweep('30s', '--strict')).code).toBe(1)
-})
+    expect([code, out.match(/warning: .*/g)]).toEqual([
+      0,
+      [expect.stringMatching(/no effect.*7 of 7 seeds/)],
+    ])
+    expect((await sweep('30s', '--strict')).code).toBe(1)
+  })
 
-test.each(['tap', 'junit', 'github', 'ndjson'])('has its warnings in the %s report', async (name) => {
-expect((await sweep('30s', '--reporter', name)).out).toMatch(/warning.*had no effect/)
-})
+  test.each(['tap', 'junit', 'github', 'ndjson'])(
+    'has its warnings in the %s report',
+    async (name) => {
+      expect((await sweep('30s', '--reporter', name)).out).toMatch(/warning.*had no effect/)
+    },
+  )
 
-test('accepts a fault that is idle in only some seeds, even with --strict', async () => {
-expect((await sweep('5s', '--reporter', 'json')).out).toContain('idle-fault')
-expect(await sweep('5s', '--strict')).toMatchObject({ code: 0, out: expect.not.stringContaining('warning') })
-})
+  test('accepts a fault that is idle in only some seeds, even with --strict', async () => {
+    expect((await sweep('5s', '--reporter', 'json')).out).toContain('idle-fault')
+    expect(await sweep('5s', '--strict')).toMatchObject({
+      code: 0,
+      out: expect.not.stringContaining('warning'),
+    })
+  })
 })
