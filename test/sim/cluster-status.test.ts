@@ -35,13 +35,13 @@ describe('findLeader', () => {
 })
 
 describe('clusterStatus', () => {
-  test('has converged when every listed member follows the leader, whatever a proxy does', () => {
+  test('lists the members that follow the leader, whatever a proxy does', () => {
     const status = clusterStatus([m1, m2, m3, member('m4', { role: 'proxy', leader: '' })])
 
     expect(status).toMatchObject({ leader: m1, following: [m1, m2, m3] })
   })
 
-  test('has not converged without members', () => {
+  test('has no leader without members', () => {
     expect(clusterStatus([]).leader).toBeUndefined()
   })
 

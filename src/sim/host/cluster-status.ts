@@ -1,4 +1,4 @@
-// Finds the leader of a cluster, and decides whether its members have converged.
+// Finds the leader of a cluster, and the members that follow it.
 //
 // Both are pure functions of the members' own views. Steps, assertions, workloads, diagnosis,
 // renderers and the test library all use them, so that "the leader" means the same everywhere.
