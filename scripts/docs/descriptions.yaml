@@ -47,6 +47,8 @@ events:
   cluster.join-failed: A request to join through the peer `via` failed.
   cluster.id-learned: A member learned its cluster ID from the Raft log.
   member.added: A member applied the addition of the peer.
+  member.learner-added: Follows `member.added` if the peer was added as a learner.
+  member.promoted: A member applied the promotion of the peer from learner to voter.
   member.updated: A member applied a new URL of the peer.
   member.removed: A member applied the removal of the peer.
   standby.started: etcd 0.4 entered standby mode.

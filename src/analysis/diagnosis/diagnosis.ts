@@ -120,11 +120,11 @@ function formatEffects(effects: readonly Symptom[], since: SimTime): readonly st
  */
 function dateFromCause(symptom: Symptom, since: SimTime): Symptom {
   if (symptom.kind !== 'exited' || symptom.at >= since) return symptom
-  const { exitTimes, running } = symptom
-  const exitAt = exitTimes.find((at) => at >= since)
-  if (exitAt === undefined && running !== undefined && running.at >= since)
+  const { exited, running } = symptom
+  const start = exited.find(({ exit }) => exit !== null && exit.at >= since)
+  if (start === undefined && running !== undefined && running.at >= since)
     return { ...running, kind: 'waiting', start: running }
-  return { ...symptom, at: exitAt ?? symptom.at }
+  return start?.exit == null ? symptom : { ...symptom, start, at: start.exit.at }
 }
 
 /**

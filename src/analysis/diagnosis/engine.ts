@@ -5,6 +5,7 @@ import { createFactsBuilder, type FactsBuilder } from './facts/builder.ts'
 import { isClientTraffic, observeRecord, toRunFacts } from './facts/collect.ts'
 import type { DiagnosisContext, EtcdStart, RunFacts } from './facts/facts.ts'
 import { computeQuorum } from './facts/quorum.ts'
+import { withQuorumPrecondition } from './fixes/runbooks.ts'
 import { isOneOf } from './one-of.ts'
 import {
   type Cause,
@@ -46,7 +47,10 @@ export function explainSymptoms(facts: RunFacts): readonly Explanation[] {
       ? withQuorumEffects(facts, symptoms, cause)
       : { ...cause, explains: cause.explains.filter((symptom) => !rejected.includes(symptom)) },
   )
-  const chosen = chooseCauses(causes, symptoms)
+  const chosen = chooseCauses(causes, symptoms).map(({ cause, effects }) => ({
+    cause: { ...cause, fix: withQuorumPrecondition(facts, cause.fix) },
+    effects,
+  }))
   const reported = new Set(chosen.flatMap(({ effects }) => effects))
   // An invariant violation that no cause explains is reported only if some cause is reported too. A
   // reader could otherwise mistake that cause for the violation's explanation.
@@ -138,7 +142,7 @@ export function findIncidents(
       (event.kind === 'action.applied' && mayFix(event.action, builder))
     if (isFixing && now > last) {
       last = now
-      const facts = toRunFacts(builder, { ...context, now, violated: [] }, events)
+      const facts = toRunFacts(builder, { ...context, now, violated: [], members: null }, events)
       const symptoms = detectSymptoms(facts)
       // Copy the trace prefix only if there is a symptom to explain.
       const past =

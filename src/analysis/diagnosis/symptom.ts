@@ -1,4 +1,4 @@
-import { type Micros, type SimTime, seconds } from '../../base/time.ts'
+import { type Micros, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
 import type { HealthProblem } from '../health/health-problems.ts'
 import type {
@@ -47,8 +47,8 @@ export type Symptom = Fact & { readonly machine: string } & (
     | {
         readonly kind: 'exited'
         readonly start: EtcdStart
-        /** The time of each exit. There are several if etcd was restarted. */
-        readonly exitTimes: readonly SimTime[]
+        /** The processes that have exited. There are several if etcd was restarted. */
+        readonly exited: readonly EtcdStart[]
         /**
          * The etcd that was started after the last exit, if it is running but does not serve yet.
          */
@@ -199,10 +199,10 @@ function detectExit(facts: RunFacts, machine: string): readonly SymptomOf<'exite
   if (hasFailedSince(facts, machine)) return []
   // No symptom if the most recent etcd was stopped deliberately.
   if (start?.exit == null || own.at(-1)?.exit?.isExpected === true) return []
-  const exitTimes = own.slice(served + 1).flatMap(({ exit }) => (exit === null ? [] : [exit.at]))
+  const exited = own.slice(served + 1).filter(({ exit }) => exit !== null)
   const { at, seq } = start.exit
   const running = runningEtcdOn(facts, machine)
-  return [{ kind: 'exited', machine, start, exitTimes, running, at, seq }]
+  return [{ kind: 'exited', machine, start, exited, running, at, seq }]
 }
 
 /** Whether etcd has rejected its flags since it last ran on a machine. */
@@ -535,3 +535,30 @@ export const bootSymptoms = (
         'slow',
       ),
   )
+
+/** Returns the symptoms of members that were started but get no response from their peers. */
+export const stalledSymptoms = (
+  facts: RunFacts,
+  symptoms: readonly Symptom[],
+): readonly Symptom[] =>
+  symptoms.filter((symptom) => {
+    switch (symptom.kind) {
+      case 'unhealthy':
+        return isOneOf(symptom.problem.kind, 'no-leader', 'lagging')
+      case 'waiting':
+        return symptom.start.clusterId !== ''
+      case 'exited':
+        return facts.events.some(
+          ({ machine, event }) =>
+            machine === symptom.machine && event.kind === 'cluster.join-failed',
+        )
+      case 'no-quorum':
+        return computeQuorum(facts, symptom.clusterId).missing.every(
+          ({ machine = '', reason }) =>
+            isOneOf(reason, 'never-started', 'never-bootstrapped') &&
+            lastEtcdOn(facts, machine) !== undefined,
+        )
+      default:
+        return false
+    }
+  })

@@ -275,6 +275,10 @@ function formatClusterEvent(event: ClusterEvent): string {
       return `learns cluster ID ${event.clusterId}`
     case 'member.added':
       return `adds member ${event.peerId} at ${event.peerUrl}`
+    case 'member.learner-added':
+      return `lists member ${event.peerId} as a learner`
+    case 'member.promoted':
+      return `promotes learner ${event.peerId} to a voter`
     case 'member.updated':
       return `updates the peer address of ${event.peerId} to ${event.peerUrl}`
     case 'member.removed':

@@ -1,7 +1,12 @@
 import type { MemberView } from '../../sim/host/member-view.ts'
 
 /** Completes "m1 is ...": `candidate in term 4`, or `a proxy` or `joining`, which have no term. */
-export function formatRole({ role, term }: Pick<MemberView, 'role' | 'term'>): string {
+export function formatRole({
+  role,
+  term,
+  isLearner,
+}: Pick<MemberView, 'role' | 'term' | 'isLearner'>): string {
+  if (role === 'follower' && isLearner) return `learner in term ${term}`
   if (role === 'proxy' || role === 'standby') return `a ${role}`
   return role === 'discovering' || role === 'joining' ? role : `${role} in term ${term}`
 }

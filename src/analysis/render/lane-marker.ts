@@ -2,6 +2,7 @@ import { formatElapsed } from '../../base/text/format-time.ts'
 import { summarizeJsonLogLine } from '../../base/text/log-line.ts'
 import { isEtcd } from '../../world/processes/is-etcd.ts'
 import type { TraceEvent } from '../../world/trace-record.ts'
+import type { Learners } from '../health/learners.ts'
 import type { Style } from './ansi.ts'
 import { formatDiscoveryFailure, formatExitStatus } from './format-event.ts'
 import type { Label } from './label.ts'
@@ -24,7 +25,7 @@ export interface LaneMarker {
 }
 
 /** Returns the lane marker for an event, or undefined if the event is not shown. */
-export function toLaneMarker(event: TraceEvent): LaneMarker | undefined {
+export function toLaneMarker(event: TraceEvent, learners: Learners): LaneMarker | undefined {
   switch (event.kind) {
     case 'config.rejected':
       return fault(event.line === 0 ? 'config rejected' : `config error, line ${event.line}`)
@@ -66,7 +67,15 @@ export function toLaneMarker(event: TraceEvent): LaneMarker | undefined {
       return { sign: '◆', label: roleLabel('LEADER', event.term), style: 'leader', role: 'leader' }
     case 'raft.became-follower':
     case 'raft.term-started':
-      return { ...plain('○', ...roleLabel('FOLLOWER', event.term)), role: 'follower' }
+      return {
+        ...plain(
+          '○',
+          ...roleLabel(learners.has(event.memberId) ? 'LEARNER' : 'FOLLOWER', event.term),
+        ),
+        role: 'follower',
+      }
+    case 'member.promoted':
+      return plain('○', 'promoted to FOLLOWER')
     case 'raft.became-candidate':
       return { ...plain('◇', ...roleLabel('CANDIDATE', event.term)), repeats: 'candidate' }
     case 'store.expired':

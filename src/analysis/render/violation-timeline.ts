@@ -1,8 +1,9 @@
 import { formatTime } from '../../base/text/format-time.ts'
 import { formatLeaseId } from '../../base/text/hex-id.ts'
+import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { hasProperty } from '../../world/actions/action-properties.ts'
+import { hasProperty, isDisruptive } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -28,8 +29,10 @@ export interface TimelineEvent {
 }
 
 const MAX_SENTENCE_LENGTH = 120
-/** Maximum number of events listed before the violation. */
-export const MAX_TIMELINE_EVENTS = 8
+/** The length of a timeline, unless it has more faults and causes than that. */
+const TIMELINE_LENGTH = 8
+/** The number of other events for which a timeline always has room. */
+const MIN_OTHER_EVENTS = 4
 
 /** The event kinds that may appear in a timeline, with their base relevance. */
 const WEIGHTS: Readonly<Partial<Record<TraceRecord['event']['kind'], number>>> = {
@@ -70,30 +73,75 @@ export function buildTimeline(
   for (const recorded of events) {
     if (recorded.t > at) break
     // Skip the discovery service, which is a separate cluster.
-    if (isDiscoveryHost(recorded.machine)) continue
+    if (isDiscoveryHost(recorded.machine) && recorded.event.kind !== 'action.applied') continue
     if (shown.has(recorded.seq) || TIMELINE_KINDS.has(recorded.event.kind))
       candidates.push(recorded)
   }
   const machines = candidates.flatMap(({ seq, machine }) => (shown.has(seq) && machine) || [])
   const subject = Object.keys(data).length === 0 ? { machines } : data
-  const weighed: { readonly recorded: TraceRecord; readonly weight: number }[] = []
   const revealing = candidates.findLast(({ seq, t }) => shown.has(seq) && t === at)
   const kinds = new Set<string>()
-  for (const recorded of candidates) {
-    // If a machine retries, give only the first event of each kind top priority, and the event
-    // that revealed the failure.
+  const evidence = candidates.filter((recorded) => {
+    // If a machine retries, keep only the first event of each kind, and the one that revealed the
+    // failure.
     const kind = `${recorded.event.kind} ${recorded.machine}`
-    const isShown = shown.has(recorded.seq) && (!kinds.has(kind) || recorded === revealing)
-    if (isShown) kinds.add(kind)
-    const weight = isShown ? 1000 : scoreRelevance(recorded, subject)
-    if (weight > 0) weighed.push({ recorded, weight })
-  }
+    if (!shown.has(recorded.seq) || (kinds.has(kind) && recorded !== revealing)) return false
+    kinds.add(kind)
+    return true
+  })
   // Break ties in favour of later events.
-  return weighed
+  const ranked = candidates
+    .map((recorded) => ({ recorded, weight: scoreRelevance(recorded, subject) }))
+    .filter(({ weight }) => weight > 0)
     .sort((a, b) => b.weight - a.weight || b.recorded.seq - a.recorded.seq)
-    .slice(0, MAX_TIMELINE_EVENTS)
-    .sort((a, b) => a.recorded.seq - b.recorded.seq)
-    .map(({ recorded }) => toTimelineEvent(recorded))
+  return selectEvents(
+    evidence,
+    ranked.map(({ recorded }) => recorded),
+  )
+}
+
+/**
+ * Selects the events of a failure's report, in trace order. The causes and the faults are never cut.
+ * @param others The other events that may be listed, with the most relevant first.
+ */
+export function selectEvents(
+  causes: readonly TraceRecord[],
+  others: readonly TraceRecord[],
+): readonly TimelineEvent[] {
+  const required = new Set([
+    ...causes,
+    ...others.filter(({ event }) => event.kind === 'action.applied' && isDisruptive(event.action)),
+  ])
+  const rows = toRows([...required])
+  const optional = others.filter((record) => !required.has(record))
+  const room = Math.max(MIN_OTHER_EVENTS, TIMELINE_LENGTH - rows.length)
+  const chosen: TraceRecord[] = []
+  for (const record of optional) {
+    if (toRows([...chosen, record]).length > room) break
+    chosen.push(record)
+  }
+  return [...rows, ...toRows(chosen)].sort((a, b) => a.seq - b.seq)
+}
+
+/** Returns a row for each event. The actions of a step for several machines share a row. */
+function toRows(records: readonly TraceRecord[]): readonly TimelineEvent[] {
+  const rows = new Map<string, TimelineEvent & { readonly machines: readonly string[] }>()
+  for (const record of records.toSorted((a, b) => a.seq - b.seq)) {
+    const { event } = record
+    const row = toTimelineEvent(record)
+    const machine =
+      (event.kind === 'action.applied' || event.kind === 'fault.healed') &&
+      'machine' in event.action
+        ? event.action.machine
+        : undefined
+    const words = row.text.split(/([\s,:]+)/)
+    const fill = (name: string) => words.map((word) => (word === machine ? name : word)).join('')
+    const key = `${row.t} ${fill('')}`
+    const first = rows.get(key) ?? { ...row, machines: [] }
+    const machines = [...new Set([...first.machines, machine ?? ''])]
+    rows.set(key, { ...first, machines, text: fill(formatNameList(machines)) })
+  }
+  return [...rows.values()].map(({ machines: _, ...row }) => row)
 }
 
 export const toTimelineEvent = (recorded: TraceRecord): TimelineEvent => ({
@@ -131,7 +179,7 @@ function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): n
     const { kind } = event.action
     if (kind === 'etcdctl' && requests.includes(event.action.id)) return 900
     if (lease !== undefined && findGrantedLease(event.action) === lease) return 900
-    if (isIgnored(event.action)) return 0
+    if (isIgnored(event.action) && !isDisruptive(event.action)) return 0
     const action = JSON.stringify(event.action)
     const isAbout = machines.some((name) => action.includes(JSON.stringify(name)))
     return base + (isAbout ? 15 : 0)

@@ -149,6 +149,10 @@ type PeerEventDetails =
   /** etcd 3.x: the peer's URLs were updated. */
   | { readonly kind: 'member.updated'; readonly peerUrl: string }
   | { readonly kind: 'member.removed' }
+  /** etcd 3.x: follows `member.added` if the peer was added as a learner. */
+  | { readonly kind: 'member.learner-added' }
+  /** etcd 3.x: the peer was a learner, and is now a voter. */
+  | { readonly kind: 'member.promoted' }
   /**
    * The leader changed, and the peer is the new leader. The peer fields are empty if this member
    * now has no leader.

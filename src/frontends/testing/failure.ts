@@ -7,12 +7,17 @@ import type { Violation } from '../../analysis/invariants/invariant.ts'
 import { errorMessage, SimError } from '../../base/errors.ts'
 import { formatLiteral } from '../../base/text/format-literal.ts'
 import { createSourceText, formatCodeFrame, lineCount } from '../../base/text/source.ts'
-import { addLeadingEvents, type RunFailure, signatureOf } from '../../harness/run/failure.ts'
+import {
+  addLeadingEvents,
+  describeViolation,
+  type FailureFacts,
+  type RunFailure,
+  signatureOf,
+} from '../../harness/run/failure.ts'
 import { formatCause, formatFailure, formatFailures } from '../../harness/run/format-failures.ts'
 import { evaluateRun, type Run } from '../../harness/run/run.ts'
 import type { Simulation } from '../../harness/run/simulation.ts'
 import type { Decision } from '../../harness/run/verdict.ts'
-import { renderLastRows } from '../../harness/run/view/last-rows.ts'
 import { serializeTrace } from '../../harness/run/view/trace.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import type { Step } from '../../harness/scenario/schema.ts'
@@ -24,8 +29,6 @@ import type { Timeline } from './timeline.ts'
 
 /** Directory for the scenario files of failed tests, relative to the working directory. */
 const OUTPUT_DIR = '.etcdsim'
-const MAX_ROWS = 12
-const WIDTH = 100
 const MAX_TITLE_LENGTH = 200
 const MAX_NAME_LENGTH = 40
 
@@ -99,14 +102,12 @@ export class VerdictError extends Error {
 
   constructor({ verdict, failures }: Decision, simulation: Simulation) {
     const remarks = verdict.kind === 'passed' ? [] : verdict.reasons.slice(failures.length)
-    // Omit the events of each failure, because the test's report already has a timeline.
     const described = addLeadingEvents(failures, simulation).map((one) => ({
       ...one,
       message:
         one.kind === 'expectation'
           ? `The scenario's expectation { ${one.name} } failed. ${formatCause(one)}`
           : one.message,
-      events: [],
     }))
     super([...formatFailures(described), ...remarks].join('\n'))
     this.#signature = failures[0] === undefined ? 'verdict' : signatureOf(failures[0])
@@ -122,15 +123,31 @@ const formatSource = (location: RunFailure['location']): readonly string[] =>
 
 /** Thrown for an invariant violation. The simulation may have run past it by then. */
 export class InvariantViolationError extends Error {
-  /** Sequence number of the event at which the violation was detected. */
-  readonly seq: number
-  readonly signature: string
+  readonly #violation: Violation
 
-  constructor({ invariant, message, seq }: Violation) {
-    super(`${invariant}: ${message}`)
-    this.seq = seq
-    this.signature = invariant
+  constructor(violation: Violation) {
+    super(`${violation.invariant}: ${violation.message}`)
+    this.#violation = violation
   }
+
+  get signature(): string {
+    return this.#violation.invariant
+  }
+
+  get failure(): FailureFacts {
+    return describeViolation(this.#violation)
+  }
+}
+
+/** Formats the events that led to an error, as the report of a scenario does. */
+function formatEvents(run: Simulation, error: Error): readonly string[] {
+  // The message of a failed verdict already has the events of each failure.
+  if (error instanceof VerdictError) return []
+  const blank = { kind: 'test', name: '', message: '', at: run.now, location: null } as const
+  const failure = error instanceof InvariantViolationError ? error.failure : blank
+  return addLeadingEvents([failure], run).flatMap(({ events, at }) =>
+    formatFailure({ ...blank, events, at }).slice(1),
+  )
 }
 
 const annotated = new WeakSet<Error>()
@@ -149,7 +166,6 @@ function annotateFailure(failed: FailedRun, error: Error, note: string | undefin
   const values = readComparedValues(error)
   let fullMessage: string | undefined
   const read = (): string => {
-    const upTo = error instanceof InvariantViolationError ? { upTo: error.seq } : {}
     if (fullMessage !== undefined) return fullMessage
     const location = findSourceLocation({ stack })
     const testError = { message: stripVTControlCharacters(message).trim(), ...values, location }
@@ -157,7 +173,7 @@ function annotateFailure(failed: FailedRun, error: Error, note: string | undefin
       ...(error instanceof VerdictError ? [] : failed.loadFailures),
       message,
       ...(failed.thrower === undefined ? [] : [failed.thrower]),
-      ...formatFailureReport(failed, testError, { note, ...upTo }),
+      ...formatFailureReport(failed, testError, { note, thrown: error }),
     ].join('\n')
     return fullMessage
   }
@@ -175,16 +191,17 @@ function annotateFailure(failed: FailedRun, error: Error, note: string | undefin
 function formatFailureReport(
   failed: FailedRun,
   error: TestError,
-  { note, ...upTo }: { readonly note: string | undefined; readonly upTo?: number },
+  { note, thrown }: { readonly note: string | undefined; readonly thrown: Error },
 ): readonly string[] {
   const { message, expected, received, location } = error
   const { run, timeline, replay, steps, isReplay, test } = failed
-  const isTestAssertion = upTo.upTo === undefined
+  const isTestAssertion = !(thrown instanceof InvariantViolationError)
   const hasApps = timeline.rows.some(({ kind }) => kind === 'process')
+  const hasCalls = timeline.rows.some(({ kind }) => kind === 'call' || kind === 'failed')
   const rows =
-    isTestAssertion && hasApps
+    isTestAssertion && (hasApps || hasCalls)
       ? timeline.format(isReplay, run.trace)
-      : renderLastRows(run, { count: MAX_ROWS, width: WIDTH, since: timeline.origin, ...upTo })
+      : formatEvents(run, thrown)
   const hasValues =
     expected !== undefined && received !== undefined && !/^\s*Received/m.test(message)
   const ownSteps = run.scenario.steps.length > 0 ? ", with the scenario's own steps" : ''
@@ -219,8 +236,8 @@ function formatFailureReport(
       if (file !== trace) lines.push(`${label}: npx etcdsim run ${file}`)
     } else lines.push(`${label}: npx etcdsim walk ${file}`)
     lines.push(`Rerun the test in this world: ${rerun}`)
-  } catch (thrown) {
-    lines.push(`Could not save the run: ${errorMessage(thrown)}`)
+  } catch (writeError) {
+    lines.push(`Could not save the run: ${errorMessage(writeError)}`)
   }
   return lines
 }

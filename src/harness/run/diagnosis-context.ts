@@ -9,7 +9,11 @@ import type { RunView } from './run-view.ts'
 
 /** Collects the configuration that diagnosis rules need and that the trace does not contain. */
 export function createDiagnosisContext(
-  run: Pick<RunView, 'violations'> & { readonly scenario: Scenario; readonly now: number },
+  run: Pick<RunView, 'violations'> &
+    Partial<Pick<RunView, 'members'>> & {
+      readonly scenario: Scenario
+      readonly now: number
+    },
 ): DiagnosisContext {
   const { scenario, now } = run
   const { etcdVersion, machines, discovery, network, expect } = scenario
@@ -34,6 +38,7 @@ export function createDiagnosisContext(
     services: new Map(
       machines.flatMap(({ name, etcd }) => (etcd === undefined ? [] : [[name, etcd]])),
     ),
+    members: run.members?.() ?? null,
     problems: [],
     assertedRequests: new Set(
       expect.flatMap(({ assertions }) =>

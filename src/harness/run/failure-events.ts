@@ -1,13 +1,8 @@
 // Selects the events that explain a failed expectation or step: those that changed the asserted
 // value, and the nearest miss of an event or journal line that never occurred.
 
-import {
-  MAX_TIMELINE_EVENTS,
-  type TimelineEvent,
-  toTimelineEvent,
-} from '../../analysis/render/violation-timeline.ts'
+import { selectEvents, type TimelineEvent } from '../../analysis/render/violation-timeline.ts'
 import { summarizeLogLine } from '../../base/text/log-line.ts'
-import { formatNameList } from '../../base/text/name-list.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
@@ -27,6 +22,8 @@ type EventKind = TraceRecord['event']['kind']
 type Events = Pick<RunView, 'eventsOfKind'>
 
 const MAX_LINE_LENGTH = 160
+/** Only the latest changes of an asserted value are listed. */
+const MAX_CHANGES = 4
 
 const KEY_KINDS: readonly EventKind[] = [
   'store.changed',
@@ -37,7 +34,7 @@ const KEY_KINDS: readonly EventKind[] = [
 
 /** The kinds of event that change what each kind of assertion reads, apart from elections. */
 const CHANGED_BY: { readonly [K in Assertion['kind']]?: readonly EventKind[] } = {
-  members: ['member.added', 'member.removed'],
+  members: ['member.added', 'member.promoted', 'member.removed'],
   registry: ['discovery.registered'],
   state: ['discovery.state-created'],
   store: KEY_KINDS,
@@ -47,7 +44,7 @@ const CHANGED_BY: { readonly [K in Assertion['kind']]?: readonly EventKind[] } =
 
 /**
  * Returns the latest events up to `at` that changed the asserted values, with the faults, other
- * steps and elections that changed the cluster. The changes have priority if there are too many events.
+ * steps and elections that changed the cluster.
  */
 export function listChanges(
   assertions: readonly Assertion[],
@@ -55,10 +52,34 @@ export function listChanges(
   view: Events,
 ): readonly TimelineEvent[] {
   const { changes, steps } = collectChanges(assertions, at, view)
-  const latest = changes.slice(-MAX_TIMELINE_EVENTS / 2).map(toTimelineEvent)
-  return [...toRows(steps).slice(latest.length - MAX_TIMELINE_EVENTS), ...latest].sort(
-    (a, b) => a.seq - b.seq,
-  )
+  return selectEvents(changes.slice(-MAX_CHANGES), steps.toReversed())
+}
+
+const RESULT_KINDS = new Set<EventKind>(['client.responded', 'client.failed', 'etcdctl.exited'])
+
+/** Like `listChanges`, for an error of a test's own code. The latest results of requests are listed. */
+export function listTestEvents(at: SimTime, view: Events): readonly TimelineEvent[] {
+  const results = [...view.eventsOfKind(RESULT_KINDS)].filter(({ t }) => t <= at)
+  return selectEvents(results.slice(-MAX_CHANGES), collectChanges([], at, view).steps.toReversed())
+}
+
+const ROLE_KINDS = new Set<EventKind>([
+  'raft.became-leader',
+  'raft.became-follower',
+  'etcd.configured',
+])
+
+/** Returns the events in which a member became the leader, or stepped down. */
+export function listLeaderChanges(records: Iterable<TraceRecord>): readonly TraceRecord[] {
+  const leaders = new Set<string | null>()
+  return [...records].filter(({ machine, event }) => {
+    if (!ROLE_KINDS.has(event.kind) || isDiscoveryHost(machine)) return false
+    if (event.kind === 'raft.became-leader') {
+      leaders.add(machine)
+      return true
+    }
+    return leaders.delete(machine) && event.kind === 'raft.became-follower'
+  })
 }
 
 /** Names the kind of the last change of the asserted values up to `at`. Empty if there was none. */
@@ -80,26 +101,30 @@ function collectChanges(
   const keys = listKeys(assertions, view)
   const changes = new Map<string, TraceRecord>()
   const steps: TraceRecord[] = []
-  const all = new Set([...kinds, 'raft.became-leader', 'action.applied', 'fault.healed'])
+  const all = new Set([...kinds, 'action.applied', 'fault.healed'])
   for (const record of view.eventsOfKind(all)) {
     const { event, machine, t } = record
     if (t > at) break
-    if (isDiscoveryHost(machine)) continue
     if (event.kind === 'action.applied') {
       const isWrite =
         !isRead(event.action) && listWords(event.action).some((word) => keys.has(word))
       if (isWrite) changes.set(`${record.seq}`, record)
       else if (changesCluster(event.action, t)) steps.push(record)
-    } else if (!kinds.has(event.kind)) {
-      // The election at bootstrap explains nothing, unlike one that follows a step.
-      if (steps.length > 0) steps.push(record)
-    } else if (concernsKeys(record, keys)) {
+    } else if (event.kind === 'fault.healed') steps.push(record)
+    else if (!isDiscoveryHost(machine) && concernsKeys(record, keys)) {
       // Every member reports a change of replicated state. Keep the first report.
       const id = JSON.stringify({ ...event, name: undefined, memberId: undefined })
       if (!changes.has(id)) changes.set(id, record)
     }
   }
-  return { changes: [...changes.values()], steps }
+  // The election at bootstrap explains nothing, unlike one that follows a step.
+  const elections = listLeaderChanges(view.eventsOfKind(ROLE_KINDS)).filter(
+    ({ seq, t }) => seq > (steps[0]?.seq ?? Infinity) && t <= at,
+  )
+  return {
+    changes: [...changes.values()],
+    steps: [...steps, ...elections].sort((a, b) => a.seq - b.seq),
+  }
 }
 
 /** Returns false for an event that is about other keys. */
@@ -114,27 +139,6 @@ function changesCluster(action: Action, at: SimTime): boolean {
     return action.args.includes('member') && !action.args.includes('list')
   if (hasProperty(action, 'traffic') || hasProperty(action, 'reactive')) return false
   return action.kind !== 'heal' && !(at === 0 && hasProperty(action, 'recovery'))
-}
-
-/** Returns a row for each event. The actions of a step for several machines share a row. */
-function toRows(records: readonly TraceRecord[]): readonly TimelineEvent[] {
-  const rows = new Map<string, TimelineEvent & { readonly machines: readonly string[] }>()
-  for (const record of records) {
-    const { event } = record
-    const row = toTimelineEvent(record)
-    const machine =
-      (event.kind === 'action.applied' || event.kind === 'fault.healed') &&
-      'machine' in event.action
-        ? event.action.machine
-        : undefined
-    const words = row.text.split(/([\s,:]+)/)
-    const fill = (name: string) => words.map((word) => (word === machine ? name : word)).join('')
-    const key = `${row.t} ${fill('')}`
-    const first = rows.get(key) ?? { ...row, machines: [] }
-    const machines = [...new Set([...first.machines, machine ?? ''])]
-    rows.set(key, { ...first, machines, text: fill(formatNameList(machines)) })
-  }
-  return [...rows.values()].map(({ machines: _, ...row }) => row)
 }
 
 /** Returns the keys that the assertions or their requests name. */

@@ -12,7 +12,7 @@ import type { Trace } from '../../world/trace/trace-store.ts'
 import type { SourceLocation } from '../scenario/errors/issues.ts'
 import type { Expectation, Scenario } from '../scenario/scenario.ts'
 import type { ExpectationResult } from './expectation-monitor.ts'
-import { describeNearest, listChanges } from './failure-events.ts'
+import { describeNearest, listChanges, listTestEvents } from './failure-events.ts'
 import type { RunView } from './run-view.ts'
 
 /** One reason why a run failed. Plain JSON data. */
@@ -48,8 +48,8 @@ export interface RunFailure {
   /** Null if the failure has no line in a scenario file. */
   readonly location: SourceLocation | null
   /**
-   * Up to eight events that led to the failure, oldest first. Empty for all but the earliest 20
-   * failures of a run.
+   * The events that led to the failure, oldest first: its causes, all earlier faults and a few
+   * others. Empty for all but the earliest 20 failures of a run.
    */
   readonly events: readonly TimelineEvent[]
 }
@@ -99,7 +99,8 @@ export function addLeadingEvents(
       return { ...failure, events: buildTimeline(events, { data, causes, at }) }
     }
     const nearest = expectation && describeNearest(expectation, view)
-    const events = listChanges(assertions, at, view)
+    const events =
+      failure.kind === 'test' ? listTestEvents(at, view) : listChanges(assertions, at, view)
     return { ...failure, ...(nearest === undefined ? {} : { nearest }), events }
   })
 }

@@ -494,7 +494,13 @@ export const scenarioSchema = z.strictObject({
       'Customizes the discovery service of `cluster`, or adds one for `machines`. Something must use it.',
     ),
   cluster: cluster.optional(),
-  machines: z.array(machine).min(1).optional().describe('Machines other than those of `cluster`.'),
+  machines: z
+    .array(machine)
+    .min(1)
+    .optional()
+    .describe(
+      'Further machines. An entry with the name of a member or spare of `cluster` refines that machine: its `etcd.flags` are appended, and its other keys replace the defaults.',
+    ),
   steps: z.array(stepSchema).optional().describe('The faults, requests and other actions.'),
   'steps-file': stringSchema
     .optional()

@@ -441,6 +441,8 @@ const TABLE: FieldTable = {
   'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, reason: 'text' },
   'cluster.id-learned': { needs: ['etcd'], ...MEMBER, clusterId: ID, token: TOKEN },
   'member.added': { needs: ['etcd'], ...MEMBER, ...PEER, peerUrl: URL },
+  'member.learner-added': { needs: ['etcd-3'], ...MEMBER, ...PEER },
+  'member.promoted': { needs: ['etcd-3'], ...MEMBER, ...PEER },
   'member.updated': { needs: ['etcd-3'], ...MEMBER, ...PEER, peerUrl: URL },
   'member.removed': { needs: ['etcd', 'removal'], ...MEMBER, ...PEER },
   'standby.started': { needs: ['etcd-0.4'], ...MEMBER, leaderUrl: URL },

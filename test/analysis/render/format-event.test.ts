@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { Learners } from '../../../src/analysis/health/learners.ts'
 import { formatAction, formatHealedFault } from '../../../src/analysis/render/format-action.ts'
 import { formatRecord } from '../../../src/analysis/render/format-event.ts'
 import { formatRole } from '../../../src/analysis/render/format-role.ts'
@@ -53,7 +54,7 @@ test.each([
     expect(formatAction({ ...event, kind: 'clock-skew', machine: 'm1' })).toBe(
       `clock of m1 ${text.slice('clock '.length)}`,
     )
-    expect(toLaneMarker(event)?.label[0]).toBe(label)
+    expect(toLaneMarker(event, new Learners())?.label[0]).toBe(label)
   },
 )
 
@@ -87,9 +88,9 @@ test.each([
 })
 
 test('gives no term outside Raft', () => {
-  expect(formatRole({ role: 'joining', term: 0 })).toBe('joining')
-  expect(formatRole({ role: 'proxy', term: 0 })).toBe('a proxy')
-  expect(formatRole({ role: 'candidate', term: 4 })).toBe('candidate in term 4')
+  expect(formatRole({ isLearner: false, role: 'joining', term: 0 })).toBe('joining')
+  expect(formatRole({ isLearner: false, role: 'proxy', term: 0 })).toBe('a proxy')
+  expect(formatRole({ isLearner: false, role: 'candidate', term: 4 })).toBe('candidate in term 4')
 })
 
 test('applies the duration and the end of a crash to the power, not to the disk', () => {

@@ -3,6 +3,7 @@ import { type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { TraceEvent } from '../../../world/trace-record.ts'
+import { Learners } from '../../health/learners.ts'
 import type { RequestOutcome } from '../../requests/outcome.ts'
 import type {
   AlteredDisk,
@@ -72,7 +73,7 @@ export interface FactsBuilder {
   failedCommands: readonly EtcdctlCommand[]
   readonly succeededCommands: EtcdctlCommand[]
   readonly outcomes: Map<string, RequestOutcome>
-  readonly learners: Set<string>
+  readonly learners: Learners
   /** Values that clients have written, keyed by API version and key: `v2 /a`. */
   readonly writtenKeys: Map<string, string>
   readonly v2WriteTimes: Map<string, SimTime>
@@ -140,7 +141,7 @@ export function createFactsBuilder({
     failedCommands: [],
     succeededCommands: [],
     outcomes: new Map(),
-    learners: new Set(),
+    learners: new Learners(),
     writtenKeys: new Map(),
     v2WriteTimes: new Map(),
     alteredDisks: new Map(),

@@ -451,6 +451,8 @@ const HANDLERS: { readonly [K in TraceEvent['kind']]?: Handler<K> } = {
     if (own.config.bootstrapMode === 'existing' && own.config.peerUrls.includes(peerUrl))
       own.id = peerId
   },
+  'member.learner-added': (builder, event) => void builder.learners.observe(event),
+  'member.promoted': (builder, event) => void builder.learners.observe(event),
   'member.updated': (builder, { name, peerId, peerUrl }, { machine }) => {
     const listed = builder.memberLists
       .get(findRunningMember(builder, machine, name)?.clusterId ?? '')

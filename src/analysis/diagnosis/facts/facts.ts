@@ -15,7 +15,9 @@ import type { EtcdService } from '../../../machine/init/etcd-service.ts'
 import type { BlockReason } from '../../../sim/network/event.ts'
 import type { Action, Fault } from '../../../world/actions/action.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import type { RunningMember } from '../../../world/view.ts'
 import type { HealthProblem } from '../../health/health-problems.ts'
+import type { Learners } from '../../health/learners.ts'
 import type { RequestOutcome } from '../../requests/outcome.ts'
 import type { ParsedCommand } from './parse-request.ts'
 
@@ -37,6 +39,8 @@ export interface DiagnosisContext {
    * latest configuration instead of the initial one.
    */
   readonly services: ReadonlyMap<string, EtcdService>
+  /** The state of the running members. Null for a saved trace, and for a past time of a run. */
+  readonly members: readonly RunningMember[] | null
   /** The problems that the health check found. Empty if no health check was run. */
   readonly problems: readonly HealthProblem[]
   /** The IDs of the requests that have a `response` assertion. */
@@ -203,8 +207,7 @@ export interface RunFacts extends DiagnosisContext {
   readonly succeededCommands: readonly EtcdctlCommand[]
   /** The outcome of each request and etcdctl command, by request ID. */
   readonly outcomes: ReadonlyMap<string, RequestOutcome>
-  /** The peer URLs of the learners. */
-  readonly learners: ReadonlySet<string>
+  readonly learners: Pick<Learners, 'has'>
   /** Values that clients have written, keyed by API version and key: `v2 /a`. */
   readonly writtenKeys: ReadonlyMap<string, string>
   /** When each v2 key was last written. */

@@ -24,7 +24,7 @@ export function observeCommand(
 }
 
 function recordSuccess(builder: FactsBuilder, command: EtcdctlCommand): void {
-  const { at, id, name, positionals, flags, output } = command
+  const { at, id, name, positionals, output } = command
   const [key = '', value = ''] = positionals
   const isHealthCheck = id.startsWith('health:')
   builder.succeededCommands.push(command)
@@ -36,13 +36,8 @@ function recordSuccess(builder: FactsBuilder, command: EtcdctlCommand): void {
   if (name === 'get' && output === '' && builder.writtenKeys.has(`v2 /${key.replace(/^\//, '')}`)) {
     builder.failedCommands = [...builder.failedCommands, command]
   }
-  // etcd 3.4 allows at most one learner.
-  if (name === 'member promote') builder.learners.clear()
   if (name === 'member remove') clearFailedRequests(builder, toMemberRemove(command))
-  if (name === 'member add') {
-    clearFailedRequests(builder, toMemberAdd(command))
-    if (flags.get('learner') === 'true') builder.learners.add(flags.get('peer-urls') ?? '')
-  }
+  if (name === 'member add') clearFailedRequests(builder, toMemberAdd(command))
 }
 
 function recordFailure(builder: FactsBuilder, command: EtcdctlCommand): void {

@@ -1,5 +1,6 @@
 import { seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
+import { findNewestMember } from '../../../sim/host/cluster-status.ts'
 import type { EtcdStart, Fact, MemberEntry, RunFacts } from './facts.ts'
 import { findMachineByUrl, lastEtcdOn, membersOf } from './members.ts'
 import { isPeerReachable } from './reachability.ts'
@@ -44,12 +45,15 @@ export interface Quorum {
  */
 export function computeQuorum(facts: RunFacts, clusterId: string): Quorum {
   const { starts, down, partitionedLinks, learners, etcdVersion } = facts
-  const members = membersOf(facts, clusterId).filter(({ url }) => !learners.has(url))
+  const members = [
+    ...membersOf(facts, clusterId),
+    ...findUnappliedRemovals(facts, clusterId),
+  ].filter(({ id }) => !learners.has(id))
   const alive = starts.filter(
     (start) =>
       start.exit === null &&
       start.clusterId === clusterId &&
-      members.some(({ id }) => id === start.id) &&
+      members.some(({ id, removed }) => id === start.id && removed === null) &&
       !down.has(start.machine),
   )
   // Peer streams carry traffic both ways, so two members communicate if either can dial the other.
@@ -73,6 +77,25 @@ export function computeQuorum(facts: RunFacts, clusterId: string): Quorum {
     .map((listed) => toMissingMember(facts, clusterId, listed))
     .sort((a, b) => a.at - b.at || ((a.machine ?? '') < (b.machine ?? '') ? -1 : 1))
   return { needed: Math.floor(members.length / 2) + 1, members, present, missing }
+}
+
+/**
+ * Returns the removed members that the remaining ones still count. A member that restarts before it
+ * has stored the commit index of a removal needs the vote of the removed member.
+ */
+function findUnappliedRemovals(facts: RunFacts, clusterId: string): readonly MemberEntry[] {
+  const removed = [...(facts.memberLists.get(clusterId)?.values() ?? [])].filter(
+    (listed) => listed.removed !== null,
+  )
+  const remaining = (facts.members ?? []).filter(
+    ({ machine, view }) =>
+      view.clusterId === clusterId &&
+      !removed.some(({ id }) => id === lastEtcdOn(facts, machine)?.id),
+  )
+  const view = findNewestMember(remaining)?.view
+  return removed.filter(({ id }) =>
+    view?.members.some((entry) => view.detailsOf?.(entry)?.id === id),
+  )
 }
 
 /**
@@ -115,6 +138,7 @@ function toMissingMember(facts: RunFacts, clusterId: string, listed: MemberEntry
   const because = (reason: MissingMember['reason'], { at, seq }: Fact): MissingMember => {
     return { listed, machine, at, seq, reason }
   }
+  if (listed.removed !== null) return because('removed', listed.removed)
   if (was === undefined) {
     const bootstrapper = starts.find((start) => start.clusterId === clusterId && start.bootstrapped)
     const isFirst = bootstrapper !== undefined && listed.at - bootstrapper.at < seconds(1)

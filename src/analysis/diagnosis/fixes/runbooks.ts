@@ -1,8 +1,9 @@
-import type { SimTime } from '../../../base/time.ts'
+import { formatNameList } from '../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import type { EtcdStart, RunFacts } from '../facts/facts.ts'
-import { mainClusterId } from '../facts/members.ts'
-import { computeQuorum, type Quorum } from '../facts/quorum.ts'
+import { findNewestLog } from '../facts/logs.ts'
+import { mainClusterId, membersOf } from '../facts/members.ts'
+import { computeQuorum } from '../facts/quorum.ts'
 import { isOneOf } from '../one-of.ts'
 import { advice, type Fix, type RunbookFix } from './fix.ts'
 
@@ -43,20 +44,22 @@ export function chooseRunbook(facts: RunFacts, machine: string): Fix {
   const quorum = computeQuorum(facts, clusterId)
   const holders = facts.starts
     .filter((start) => start.clusterId === clusterId && hasIntactData(facts, start))
-    .filter(({ id }) => quorum.members.some((member) => member.id === id))
-    .toSorted((a, b) => servedUntil(facts, quorum, b) - servedUntil(facts, quorum, a))
+    .filter(({ id }) => membersOf(facts, clusterId).some((member) => member.id === id))
   // A member whose address has changed still has its data, but does not count towards a quorum,
   // because the other members cannot dial it.
   const isMoved = (own: string) =>
     quorum.missing.some((member) => member.machine === own && member.reason === 'moved')
   const others = new Set(
-    holders.map((start) => start.machine).filter((own) => own !== machine && !isMoved(own)),
+    holders
+      .filter(({ id }) => !facts.learners.has(id))
+      .map((start) => start.machine)
+      .filter((own) => own !== machine && !isMoved(own)),
   )
   if (others.size >= quorum.needed) return runbook('replace-member', machine)
-  const [newest] = holders
+  const newest = findNewestLog(facts, [...new Set(holders.map((start) => start.machine))])
   return newest === undefined
     ? runbook('restore-snapshot', machine)
-    : runbook('recover-from-quorum-loss', newest.machine)
+    : runbook('recover-from-quorum-loss', newest)
 }
 
 /** Whether a process served clients from a disk that has been neither lost nor altered. */
@@ -72,14 +75,29 @@ const hasIntactData = ({ lostDisks, alteredDisks, starts }: RunFacts, start: Etc
       ),
   )
 
-/** Returns the time until which a process could receive the cluster's writes. */
-function servedUntil(
-  { now }: RunFacts,
-  { missing }: Quorum,
-  { machine, exit }: EtcdStart,
-): SimTime {
-  const cutOff = missing.find(
-    (member) => member.machine === machine && isOneOf(member.reason, 'partitioned', 'paused'),
+/**
+ * Replaces a runbook that changes the member list by advice to restore the quorum, if the cluster
+ * could not commit that change.
+ */
+export function withQuorumPrecondition(facts: RunFacts, fix: Fix): Fix {
+  if (fix.kind !== 'runbook' || facts.members === null || !hasV3Api(facts.etcdVersion)) return fix
+  if (!isOneOf(fix.runbook, 'replace-member', 'rejoin-after-split-brain')) return fix
+  const hasLeader = facts.members.some(
+    ({ machine, view }) =>
+      machine !== fix.machine && view.leader !== '' && !facts.down.has(machine),
   )
-  return Math.min(exit?.at ?? now, cutOff?.at ?? now)
+  if (hasLeader) return fix
+  const absent = computeQuorum(facts, mainClusterId(facts)).missing.flatMap(
+    ({ machine = fix.machine, reason }) =>
+      machine !== fix.machine && isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned')
+        ? machine
+        : [],
+  )
+  const first =
+    absent.length === 0
+      ? 'Let the other members elect a leader'
+      : `Bring ${formatNameList(absent)} back`
+  return advice(
+    `${first} first, and keep every data directory: ${fix.machine} cannot be removed or added again without a quorum.`,
+  )
 }

@@ -28,7 +28,7 @@ function describeSymptom(facts: RunFacts, symptom: Symptom): readonly Finding[] 
       {
         ...common,
         fixParams: ['waiting'],
-        causeText: `etcd on ${machine} is running but has not joined a cluster yet.`,
+        causeText: `etcd on ${machine} is running but ${symptom.start.clusterId === '' ? 'has not joined a cluster' : 'does not serve clients'} yet.`,
       },
     ]
   if (symptom.kind === 'violated') {
@@ -69,8 +69,11 @@ export const unexplained: DiagnosisRule = {
       if (symptom.kind !== 'exited' && symptom.kind !== 'not-started')
         return describeSymptom(facts, symptom)
       const { starts, startupFailures } = facts
+      const last = starts.findLast(
+        (start) => start.machine === machine && start.exit?.isExpected === false,
+      )
       const errorMessage = elide(
-        symptom.kind === 'exited' ? symptom.start.errorMessage : symptom.errorMessage,
+        (symptom.kind === 'exited' ? (last ?? symptom.start) : symptom).errorMessage,
       )
       const exitTimes = [
         ...starts.filter(({ exit }) => exit !== null && !exit.isExpected),

@@ -5,6 +5,7 @@ import type { Fault } from '../../../world/actions/action.ts'
 import { isFault } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { Learners } from '../../health/learners.ts'
 import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault } from '../format-action.ts'
 import {
@@ -29,6 +30,7 @@ export interface KeyEvent {
 }
 
 interface ScanState {
+  readonly learners: Learners
   /** For each current candidate, the event at which it started campaigning. */
   readonly campaigns: Map<string, TraceRecord>
   /** Sentences already emitted since the last action. */
@@ -48,6 +50,7 @@ export function findKeyEvents(
 ): readonly KeyEvent[] {
   const keyEvents: KeyEvent[] = []
   const state: ScanState = {
+    learners: new Learners(),
     campaigns: new Map(),
     emitted: new Set(),
     outcomes: collectOutcomes(events),
@@ -65,7 +68,7 @@ export function findKeyEvents(
     state.emitted.add(text)
     const begin = event.kind === 'raft.became-leader' ? (since ?? recorded) : recorded
     const shownAs = isStepOnly(event) ? 'step' : 'both'
-    keyEvents.push({ seq: begin.seq, t: begin.t, machine, text, shownAs, ...roleIn(event) })
+    keyEvents.push({ seq: begin.seq, t: begin.t, machine, text, shownAs, ...roleIn(event, state) })
   }
   for (const [machine, { seq, t }] of state.campaigns) {
     const text = `${machine} receives no heartbeat. It requests votes, but does not reach a quorum.`
@@ -74,9 +77,11 @@ export function findKeyEvents(
   return keyEvents.sort((a, b) => a.seq - b.seq)
 }
 
-function roleIn({ kind }: TraceRecord['event']): Pick<KeyEvent, 'role'> {
-  if (kind === 'raft.became-leader') return { role: 'leader' }
-  return kind === 'raft.became-follower' ? { role: 'follower' } : {}
+function roleIn(event: TraceRecord['event'], { learners }: ScanState): Pick<KeyEvent, 'role'> {
+  if (event.kind === 'raft.became-leader') return { role: 'leader' }
+  return event.kind === 'raft.became-follower' && !learners.has(event.memberId)
+    ? { role: 'follower' }
+    : {}
 }
 
 /**
@@ -112,7 +117,12 @@ function describeKeyEvent(state: ScanState, recorded: TraceRecord): string | und
         : `${machine} receives no heartbeat. It requests votes, wins a quorum and becomes leader.`
     case 'raft.became-follower':
       state.campaigns.delete(machine)
-      return `${machine} becomes a follower.`
+      return `${machine} becomes a ${state.learners.has(event.memberId) ? 'learner, which does not vote' : 'follower'}.`
+    case 'member.learner-added':
+    case 'member.promoted':
+      return state.learners.observe(event)
+        ? `${event.peerMachine || event.peerId} is promoted from learner to voter.`
+        : undefined
     case 'machine.crashed':
     case 'machine.powered-off':
     case 'machine.paused':

@@ -3,6 +3,7 @@ import type { EtcdctlEvent } from '../../../etcd/etcdctl/event.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
 import { isEtcd } from '../../../world/processes/is-etcd.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { Learners } from '../../health/learners.ts'
 import { formatDiscoveryFailure } from '../format-event.ts'
 import { MessageTracker, type PlaybackMachine, type PlaybackMessage } from './messages.ts'
 import { type ActivePartition, updatePartitions } from './partitions.ts'
@@ -41,6 +42,7 @@ export interface Scene {
 
 /** The status of a machine that runs only clients. */
 const CLIENT = 'client'
+const LEARNER = 'learner'
 const OFF: Participant = { state: 'off', status: 'off', term: null }
 /** A message is hidden once the scene changes more than this long after it. */
 const STALE_US = 100_000
@@ -49,6 +51,7 @@ const STALE_US = 100_000
 export class SceneBuilder {
   private readonly messages: MessageTracker
   private readonly registryTracker = new RegistryTracker()
+  private readonly learners = new Learners()
   /** The state of each paused machine before the pause. */
   private readonly paused = new Map<string, Participant>()
   /** The statuses to show before and after a lock or election is won, by etcdctl command ID. */
@@ -66,7 +69,11 @@ export class SceneBuilder {
 
   /** Returns the scene after an event, or the same object if nothing visible changed. */
   next(before: Scene, recorded: TraceRecord): Scene {
-    const { t, machine } = recorded
+    const { t, event } = recorded
+    const isPromotion = this.learners.observe(event)
+    if (event.kind === 'member.promoted' && !isPromotion) return before
+    // A promotion changes the learner, whichever member reports it.
+    const machine = event.kind === 'member.promoted' ? event.peerMachine : recorded.machine
     const actor = machine === null ? undefined : before.actors[machine]
     const message = this.messages.next(recorded, actor?.state === 'follower')
     const updated =
@@ -95,6 +102,10 @@ export class SceneBuilder {
         return reuseIfEqual(current, { state: 'off', status: 'paused', term: null })
       case 'machine.resumed':
         return this.paused.get(machine) ?? current
+      case 'raft.became-follower': {
+        const status = this.learners.has(event.memberId) ? LEARNER : 'follower'
+        return reuseIfEqual(current, { state: 'follower', status, term: event.term })
+      }
       case 'etcdctl.started':
       case 'etcdctl.output':
       case 'etcdctl.exited':
@@ -161,8 +172,8 @@ function applyEvent(current: Participant, event: TraceRecord['event']): Particip
       return runs('proxy')
     case 'standby.started':
       return runs('standby')
-    case 'raft.became-follower':
-      return { state: 'follower', status: 'follower', term: event.term }
+    case 'member.promoted':
+      return current.status === LEARNER ? { ...current, status: 'follower' } : current
     case 'raft.became-candidate':
       return { state: 'candidate', status: 'candidate', term: event.term }
     case 'raft.became-leader':

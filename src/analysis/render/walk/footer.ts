@@ -7,7 +7,7 @@ import { renderDiagnosis } from '../format-diagnosis.ts'
 import { abbreviateHost } from '../format-http.ts'
 import { type LineLayout, packItems, wrapText } from '../line.ts'
 import type { NarrationStep } from '../narration.ts'
-import type { WalkRegistry, WalkSummary } from './options.ts'
+import type { Observation, WalkRegistry, WalkSummary } from './options.ts'
 
 const INDENT = 14
 const DIAGNOSIS_INDENT = 10
@@ -27,6 +27,7 @@ export function renderFooter(
     ...(summary.registry === null ? [] : renderRegistry(layout, summary.registry)),
     ...renderTimeline(layout, summary, INDENT),
     ...summary.diagnoses.flatMap((diagnosis) => renderDiagnosis(layout, diagnosis, INDENT)),
+    ...renderObservations(layout, summary, INDENT),
     ...wrapText(layout, {
       first: ' fingerprint',
       indent: INDENT,
@@ -44,6 +45,7 @@ export function renderDiagnosisFooter(layout: LineLayout, summary: WalkSummary):
       '',
       ...renderDiagnosis(layout, diagnosis, DIAGNOSIS_INDENT),
     ]),
+    ...renderObservations(layout, summary, DIAGNOSIS_INDENT),
     '',
     ...renderNextCommands(layout, summary),
   ]
@@ -61,25 +63,32 @@ export const renderNoDiagnosisFooter = (
   ...wrapText(layout, {
     first: summary.failures.length === 0 ? ' result' : ' cause',
     indent: INDENT,
-    text: `${summary.failures.length === 0 ? '' : 'Unknown. '}${summary.health ?? 'Health was not checked.'} Omit --explain to see the full diagram.`,
+    text: `${summary.failures.length === 0 ? '' : 'No diagnosis rule applies. '}${summary.health ?? 'Health was not checked.'} Omit --explain to see the full diagram.`,
   }),
   ...renderFooter(layout, summary, []),
 ]
 
-/** Renders the events leading up to a violation, one per line. */
-const renderTimeline = (
+const renderList = (
   layout: LineLayout,
-  { timeline }: WalkSummary,
+  { label, lines }: Observation,
   indent: number,
 ): readonly string[] =>
-  timeline.flatMap((text, position) =>
-    wrapText(layout, { first: position === 0 ? ' timeline' : '', indent, text }),
+  lines.flatMap((text, position) =>
+    wrapText(layout, { first: position === 0 ? ` ${label}` : '', indent, text }),
   )
 
-const renderNextCommands = (layout: LineLayout, { next }: WalkSummary): readonly string[] =>
-  next.flatMap((command, position) =>
-    wrapText(layout, { first: position === 0 ? ' try next' : '', indent: INDENT, text: command }),
-  )
+/** Renders the events leading up to a violation, one per line. */
+const renderTimeline = (layout: LineLayout, { timeline }: WalkSummary, indent: number) =>
+  renderList(layout, { label: 'timeline', lines: timeline }, indent)
+
+const renderObservations = (
+  layout: LineLayout,
+  { observations = [] }: WalkSummary,
+  indent: number,
+) => observations.flatMap((observation) => renderList(layout, observation, indent))
+
+const renderNextCommands = (layout: LineLayout, { next }: WalkSummary) =>
+  renderList(layout, { label: 'try next', lines: next }, INDENT)
 
 function renderUnboundStep(
   layout: LineLayout,

@@ -58,10 +58,18 @@ export interface WalkSummary {
   readonly failures: readonly string[]
   /** In chronological order. */
   readonly diagnoses: readonly DiagnosisText[]
+  /** The facts that `--explain` lists beside the diagnoses, or in place of one. Default: none. */
+  readonly observations?: readonly Observation[]
   /** The result of the health check, in sentences. Null if no health check was made. */
   readonly health: string | null
   /** Suggested commands, one per line. */
   readonly next: readonly string[]
+}
+
+/** A labelled list in the footer. An empty list is not shown. */
+export interface Observation {
+  readonly label: string
+  readonly lines: readonly string[]
 }
 
 export interface WalkCheck {

@@ -35,7 +35,7 @@ export class ReplicationRows {
    * not list the members in a snapshot.
    */
   private readonly restored = new Set<string>()
-  /** The trace does not say which members vote, so the quorum is omitted if there are learners. */
+  /** `memberLists` does not say which members vote, so the quorum is omitted if there are learners. */
   private hasLearners = false
 
   constructor(events: readonly TraceRecord[]) {
@@ -44,7 +44,7 @@ export class ReplicationRows {
       if (event.kind === 'etcd.configured' && machine !== null) {
         for (const url of event.peerUrls) this.machines.set(url, machine)
       }
-      if (event.kind === 'etcdctl.started' && event.args.includes('--learner')) {
+      if (event.kind === 'member.learner-added') {
         this.hasLearners = true
       }
       if (isMembershipChange(event)) this.lastChanges.set(rangeKey('change', recorded), recorded)

@@ -5,6 +5,7 @@ import type { ConnectionFailure } from '../../../sim/network/http.ts'
 import { DISCOVERY_HOST, isDiscoveryHost } from '../../../world/host-roles.ts'
 import type { ObservedMessage } from '../../../world/raft-history.ts'
 import type { TraceRecord } from '../../../world/trace-record.ts'
+import { Learners } from '../../health/learners.ts'
 import type { Violation } from '../../invariants/invariant.ts'
 import { collectOutcomes, type RequestOutcome } from '../../requests/outcome.ts'
 import { formatAction, formatHealedFault, isShownAsNote } from '../format-action.ts'
@@ -64,6 +65,7 @@ interface RowState {
    * no row.
    */
   readonly hasNarration: boolean
+  readonly learners: Learners
   readonly v3Discovery: V3DiscoveryMessages
   /** The last marker on each lane, used to suppress repeats. */
   readonly lastMarkers: Map<string, string>
@@ -110,6 +112,7 @@ export function buildWalkRows(
       ({ machine }) => isDiscoveryHost(machine) && machine !== DISCOVERY_HOST,
     ),
     hasNarration: steps.length > 0,
+    learners: new Learners(),
     v3Discovery: new V3DiscoveryMessages(),
     lastMarkers: new Map(),
     shownTerms: findFollowedTerms(events),
@@ -232,6 +235,11 @@ function toRow(state: RowState, recorded: TraceRecord): WalkRow | undefined {
       return undefined
     case 'raft.term-started':
       return state.shownTerms.has(recorded.seq) ? toMarkerRow(state, recorded) : undefined
+    case 'member.learner-added':
+    case 'member.promoted':
+      return state.learners.observe(event)
+        ? toMarkerRow(state, { ...recorded, machine: event.peerMachine || machine })
+        : undefined
     case 'member.removed':
       return removalRow(state, recorded, event.peerId)
     case 'client.requested': {
@@ -457,7 +465,7 @@ function narratedRow({ t, machine, event }: TraceRecord): MarkerRow | undefined 
 
 function toMarkerRow(state: RowState, recorded: TraceRecord): MarkerRow | undefined {
   const { t, machine, event } = recorded
-  const marker = toLaneMarker(event)
+  const marker = toLaneMarker(event, state.learners)
   if (marker === undefined || machine === null) return undefined
   // Hide the internals of a single-member discovery service, except for TTL expiry.
   const isHidden = machine === DISCOVERY_HOST && !state.isServiceShown

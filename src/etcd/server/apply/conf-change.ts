@@ -137,6 +137,14 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
         ...describeMember(member, system),
         peerUrl: peerUrls[0] ?? '',
       })
+      if (member.isLearner) {
+        emitEvent(system, {
+          kind: 'member.learner-added',
+          name,
+          memberId: replica.id,
+          ...describeMember(member, system),
+        })
+      }
       if (id !== replica.id) addPeer(replica.transport, peer, system)
       return
     case 'promote': {
@@ -147,6 +155,12 @@ function updateMembership(replica: Replica, { kind, member }: MemberChange, syst
         msg: 'promote member',
         fields: { ...ids, 'promoted-member-id': id },
         capnslog: [['N', PACKAGE, `promote member ${id} in cluster ${membership.clusterId}`]],
+      })
+      emitEvent(system, {
+        kind: 'member.promoted',
+        name,
+        memberId: replica.id,
+        ...describeMember(existing, system),
       })
       return
     }

@@ -2,7 +2,7 @@ import { buildTimeline, formatTimeline } from '../../../analysis/render/violatio
 import type { Run } from '../run.ts'
 
 /**
- * Explains a run's first invariant violation, even an expected one, in up to nine timestamped
+ * Explains a run's first invariant violation, even an expected one, in timestamped
  * lines. Without a violation, explains the earliest failure instead. Returns an empty array if the
  * run has neither, or if no recorded event led to it.
  */

@@ -4,7 +4,9 @@
 // the simulation to probe connectivity.
 
 import type { Diagnosis } from '../../../analysis/diagnosis/diagnosis.ts'
+import { describeKnownBug } from '../../../analysis/invariants/known-bugs.ts'
 import type {
+  Observation,
   WalkMachine,
   WalkOptions,
   WalkRegistry,
@@ -17,6 +19,7 @@ import {
 import { addressOf } from '../../../world/config.ts'
 import { DISCOVERY_HOSTS } from '../../../world/host-roles.ts'
 import { formatHealth } from '../explain/health.ts'
+import { listObservations } from '../explain/observations.ts'
 import { listExpectedViolations } from '../failure.ts'
 import type { Run } from '../run.ts'
 import type { SavedRun } from '../saved-run.ts'
@@ -71,10 +74,29 @@ function resolveOptions(run: Run | SavedRun, options: WalkthroughOptions): WalkO
       fingerprint: run.fingerprint,
       failures: run.verdict.kind === 'passed' ? [] : run.verdict.reasons,
       diagnoses: isLesson ? diagnoses.map(withoutStaleAdvice) : diagnoses,
+      observations: isExplained ? selectObservations(run, diagnoses, isLesson) : [],
       health: health === null ? null : formatHealth(health),
       next: options.next ?? [run.reproCommand],
     },
   }
+}
+
+/** Known upstream bugs are always listed, and the other facts if no rule or narration explains the run. */
+function selectObservations(
+  run: Run,
+  diagnoses: readonly Diagnosis[],
+  isLesson: boolean,
+): readonly Observation[] {
+  const bugs = new Set([
+    ...(run.verdict.knownBugs ?? []),
+    ...run.failures.flatMap(({ knownBug }) => knownBug ?? []),
+  ])
+  const isUnexplained =
+    diagnoses.length === 0 || diagnoses.some(({ name }) => name === 'unexplained')
+  return [
+    { label: 'upstream', lines: [...bugs].map((name) => describeKnownBug(name, 'The run hit')) },
+    ...(isUnexplained && !isLesson ? listObservations(run) : []),
+  ]
 }
 
 /** Advice on a problem that the lesson has already resolved would contradict its ending. */

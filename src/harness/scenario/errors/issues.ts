@@ -41,9 +41,16 @@ const ISSUES = {
     message: (d) => `Unknown key "${d.name}".`,
     hint: (d) => withSuggestion(d, `Use one of ${formatList(d.known)}.`),
   }),
-  SCENARIO_MISSING_KEY: defineIssue<{ key: string; example: string }>({
+  SCENARIO_MISSING_KEY: defineIssue<{
+    key: string
+    example: string | undefined
+    reference?: string
+  }>({
     message: (d) => `Missing key "${d.key}".`,
-    hint: (d) => `Add it, for example \`${d.key}: ${d.example}\`.`,
+    hint: (d) =>
+      d.example === undefined
+        ? `Add it as ${d.reference} describes.`
+        : `Add it, for example \`${d.key}: ${d.example}\`.`,
   }),
   SCENARIO_WRONG_TYPE: defineIssue<{ found: string; expected: string; example: string }>({
     message: (d) => `Expected ${d.expected}, but found ${d.found}.`,
@@ -293,6 +300,10 @@ const ISSUES = {
   SCENARIO_FLAGS_WITH_USER_DATA: defineIssue<Record<string, never>>({
     message: () => '"flags" cannot be combined with "user-data", which configures etcd itself.',
     hint: () => 'Move the flags into the user-data, or remove "user-data".',
+  }),
+  SCENARIO_NO_REGIONS: defineIssue<Record<string, never>>({
+    message: () => '"inter-region-latency" has no effect, because all machines are in one region.',
+    hint: () => 'Move a machine, as in `machines: [{ name: m3, region: us }]`, or use "latency".',
   }),
   SCENARIO_BOOT_TIME_COUNT: defineIssue<{ count: number; size: number }>({
     message: (d) =>

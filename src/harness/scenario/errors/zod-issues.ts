@@ -147,16 +147,24 @@ function describeRightValue(path: DocumentPath): string | undefined {
   const keyPath = path.slice(0, path.findLastIndex((key) => typeof key === 'string') + 1)
   const example = findExample(keyPath)
   if (example !== undefined) return `\`${keyPath.at(-1) ?? 'title'}: ${example}\``
+  const reference = findStepReference(path)
+  return reference && `it as in the example at ${reference}`
+}
+
+/** Returns the section of the reference for the step that a path leads into, if it does. */
+function findStepReference(path: DocumentPath): string | undefined {
   const type = DOCUMENTED_STEP_TYPES.find((candidate) => candidate === path[2])
-  if (type === undefined || !isStepPath(path.slice(0, 2))) return undefined
-  return `it as in the example at docs/reference/steps.md#${type}`
+  return type !== undefined && isStepPath(path.slice(0, 2))
+    ? `docs/reference/steps.md#${type}`
+    : undefined
 }
 
 function missingKeyIssue(path: DocumentPath): ScenarioIssue {
   const key = String(path.at(-1) ?? 'title')
   return createIssue('SCENARIO_MISSING_KEY', path.slice(0, -1), {
     key,
-    example: findExample(path) ?? '...',
+    example: findExample(path),
+    reference: findStepReference(path) ?? 'docs/reference/scenario.md',
   })
 }
 
@@ -217,6 +225,9 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['method', 'PUT'],
   ['path', '"*/_state"'],
   ['duration', '70s'],
+  ['for', '10s'],
+  ['size', '3'],
+  ['value', 'hello'],
 ])
 
 /** Describes the type of a value, followed by the value itself if it is a scalar. */

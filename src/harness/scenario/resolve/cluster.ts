@@ -1,6 +1,7 @@
 // Expands `cluster` into the machines and the SRV records that it stands for. The discovery service
 // of a cluster is resolved in `discovery.ts`, and `../serialize/hosts.ts` has the inverse of both.
 
+import { assertDefined } from '../../../base/assert.ts'
 import { capabilitiesOf, type EtcdVersion, hasV3Api } from '../../../base/version.ts'
 import { staticMemberFlags } from '../../../etcd/shared/member-flags.ts'
 import type { DiscoveryAddress } from '../discovery-address.ts'
@@ -25,7 +26,7 @@ export const toClusterOptions = (shape: ClusterShape): ClusterOptions =>
 
 /**
  * Adds a spare machine for each name that continues the cluster's numbering (such as m4 after m3)
- * and that occurs only in a `join` step.
+ * and occurs in a `join` step, unless `machines` declares it with an address of its own.
  */
 export function withSparesForJoins(
   cluster: ClusterOptions,
@@ -35,7 +36,10 @@ export function withSparesForJoins(
   const joiners = new Set(
     steps.flatMap(({ join }) => (join === undefined ? [] : listJoiners(join))),
   )
-  for (const { name } of declared) joiners.delete(name)
+  for (const machine of declared) {
+    if ((machine['private-ipv4'] ?? machine['public-ipv4']) !== undefined)
+      joiners.delete(machine.name)
+  }
   let { spares = 0 } = cluster
   while (joiners.has(`m${cluster.size + spares + 1}`)) spares += 1
   return spares === 0 ? cluster : { ...cluster, spares }
@@ -87,27 +91,54 @@ export function validateCluster(
 /**
  * Returns the members of a cluster, followed by its spares.
  * @param discovery - Where the members register, if the cluster bootstraps through discovery.
+ * @param declared - The entries of `machines`. One with the name of a member refines that member.
  */
 export function expandCluster(
   cluster: ClusterOptions,
   version: EtcdVersion,
   discovery?: DiscoveryAddress,
+  declared: readonly MachineShape[] = [],
 ): readonly MachineShape[] {
   const { size, spares = 0, flags = [], 'user-data': userData } = cluster
-  const hosts = listHosts(size + spares)
-  return hosts.map(({ name, ip }, index) => ({
-    name,
-    'private-ipv4': ip,
-    ...(cluster.bootstrap === 'dns' ? { names: [`${name}.${DOMAIN}`] } : {}),
-    'boot-at': index < size ? bootTimeOf(cluster, index, version) : 'never',
-    ...(userData === undefined
-      ? {
-          etcd: {
-            flags: [...listFlags(cluster, { name, ip }, index, version, discovery), ...flags],
-          },
-        }
-      : { 'user-data': userData }),
+  const entries = listNames(size + spares).map(
+    (name): MachineShape => declared.find((entry) => entry.name === name) ?? { name },
+  )
+  // A private address is reachable only within its region. User-data chooses its own addresses.
+  const spansRegions = new Set(entries.map(({ region }) => region)).size > 1
+  const machines = entries.map(
+    ({ name, ...entry }, index): MachineShape => ({
+      name,
+      ...(spansRegions && userData === undefined
+        ? {}
+        : { 'private-ipv4': `10.10.10.${index + 1}` }),
+      ...(spansRegions ? { 'public-ipv4': `203.0.113.${index + 1}` } : {}),
+      ...entry,
+    }),
+  )
+  const hosts = machines.map((machine) => ({
+    name: machine.name,
+    ip: machine[spansRegions ? 'public-ipv4' : 'private-ipv4'] ?? '',
   }))
+  return machines.map((machine, index) => {
+    const { name, names = [], etcd } = machine
+    const named = {
+      ...machine,
+      ...(cluster.bootstrap === 'dns' ? { names: [`${name}.${DOMAIN}`, ...names] } : {}),
+    }
+    if (machine.bare === true) return named
+    const booting = {
+      ...named,
+      'boot-at':
+        machine['boot-at'] ?? (index < size ? bootTimeOf(cluster, index, version) : 'never'),
+    }
+    if (machine['user-data'] !== undefined) return booting
+    if (userData !== undefined) return { ...booting, 'user-data': userData }
+    const generated = listFlags(cluster, hosts, index, version, discovery)
+    return {
+      ...booting,
+      etcd: { ...etcd, flags: [...generated, ...flags, ...(etcd?.flags ?? [])] },
+    }
+  })
 }
 
 /** Returns the SRV records of the members, in the format of `network.srv`. Spares have none. */
@@ -118,7 +149,7 @@ export function listSrvRecords(
   if (cluster.bootstrap !== 'dns') return {}
   const { peerPort } = capabilitiesOf(version)
   const service = needsPeerTls(cluster, version) ? '_etcd-server-ssl' : '_etcd-server'
-  const targets = listHosts(cluster.size).map(({ name }) => `${name}.${DOMAIN}:${peerPort}`)
+  const targets = listNames(cluster.size).map((name) => `${name}.${DOMAIN}:${peerPort}`)
   return { [`${service}._tcp.${DOMAIN}`]: targets }
 }
 
@@ -127,11 +158,8 @@ interface Host {
   readonly ip: string
 }
 
-const listHosts = (count: number): readonly Host[] =>
-  Array.from({ length: count }, (_, index) => ({
-    name: `m${index + 1}`,
-    ip: `10.10.10.${index + 1}`,
-  }))
+const listNames = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, index) => `m${index + 1}`)
 
 /** etcd 3.4 finds only https peers in DNS. */
 const needsPeerTls = ({ bootstrap }: ClusterOptions, version: EtcdVersion): boolean =>
@@ -147,16 +175,17 @@ function bootTimeOf(cluster: ClusterOptions, index: number, version: EtcdVersion
 
 function listFlags(
   cluster: ClusterOptions,
-  host: Host,
+  hosts: readonly Host[],
   index: number,
   version: EtcdVersion,
   discovery: DiscoveryAddress | undefined,
 ): readonly string[] {
   const { clientPort, peerPort } = capabilitiesOf(version)
+  const host = assertDefined(hosts[index], 'the index is that of a host')
   const address = usesDiscovery(cluster) ? discovery : undefined
   if (!hasV3Api(version)) {
     // Without discovery, the first member starts a cluster and the others join the earlier ones.
-    const peers = listHosts(Math.min(index, cluster.size)).map(({ ip }) => `${ip}:${peerPort}`)
+    const peers = hosts.slice(0, Math.min(index, cluster.size)).map(({ ip }) => `${ip}:${peerPort}`)
     const peersFlags = peers.length === 0 ? [] : [`-peers=${peers.join()}`]
     return [
       `-name=${host.name}`,
@@ -179,7 +208,7 @@ function listFlags(
     return [...staticMemberFlags(member), `--discovery-srv=${DOMAIN}`, ...tlsFlags]
   }
   // A spare has the flags that `etcdctl member add` prints if the spares are added in order.
-  const initialCluster = listHosts(Math.max(cluster.size, index + 1)).map(withUrls)
+  const initialCluster = hosts.slice(0, Math.max(cluster.size, index + 1)).map(withUrls)
   const stateFlags = index < cluster.size ? [] : ['--initial-cluster-state=existing']
   return [...staticMemberFlags(member, initialCluster), ...stateFlags]
 }

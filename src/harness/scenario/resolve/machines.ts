@@ -25,8 +25,8 @@ export function findMachinePath({ machines = [] }: ScenarioShape, name: string):
 }
 
 /**
- * Returns the machines by name: first those that `cluster` expands to, then those under `machines`
- * in file order. If a name is duplicated, the first machine is kept.
+ * Returns the machines by name: first those that `cluster` expands to, then the others under
+ * `machines` in file order. If a name is duplicated, the first machine is kept.
  */
 export function resolveMachines(
   context: ResolveContext,
@@ -34,7 +34,9 @@ export function resolveMachines(
   members: readonly MachineShape[],
 ): ReadonlyMap<string, MachineConfig> {
   const service = context.discovery
-  const shapes = [...members, ...(scenario.machines ?? [])]
+  const { machines: declared = [] } = scenario
+  const refinements = members.map(({ name }) => declared.find((entry) => entry.name === name))
+  const shapes = [...members, ...declared.filter((entry) => !refinements.includes(entry))]
   if (shapes.length === 0) context.errors.push(createIssue('SCENARIO_NO_MACHINES', [], {}))
   const machines = new Map<string, MachineConfig>()
   const owners: AddressOwners = {
@@ -44,7 +46,9 @@ export function resolveMachines(
   const natAddresses = findNatAddresses(shapes)
   for (const [index, shape] of shapes.entries()) {
     const path: DocumentPath =
-      index < members.length ? ['cluster'] : ['machines', index - members.length]
+      index < members.length
+        ? findMachinePath(scenario, shape.name)
+        : ['machines', declared.indexOf(shape)]
     validateName(context, path, shape.name, machines)
     const isBehindNat = natAddresses.has(shape['private-ipv4'])
     registerAddresses(
@@ -56,8 +60,10 @@ export function resolveMachines(
     validateBareMachine(context, path, shape)
     validateServiceMachine(context, path, shape)
     if (machines.has(shape.name)) continue
-    const isListed = index < members.length && hasBootTimeList(scenario)
-    const bootPath = [...path, 'boot-at', ...(isListed ? [index] : [])]
+    const isInherited = index < members.length && refinements[index]?.['boot-at'] === undefined
+    const bootPath = isInherited
+      ? ['cluster', 'boot-at', ...(hasBootTimeList(scenario) ? [index] : [])]
+      : [...path, 'boot-at']
     const machine = resolveMachine(context, path, shape, bootPath)
     machines.set(shape.name, isBehindNat ? { ...machine, isBehindNat } : machine)
   }

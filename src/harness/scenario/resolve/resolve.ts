@@ -110,7 +110,8 @@ export function resolveScenario(
       ? undefined
       : withSparesForJoins(toClusterOptions(shape.cluster), shape.machines ?? [], stepShapes)
   if (cluster !== undefined) validateCluster(initialContext, cluster)
-  const members = cluster === undefined ? [] : expandCluster(cluster, etcdVersion, address)
+  const members =
+    cluster === undefined ? [] : expandCluster(cluster, etcdVersion, address, shape.machines)
   const machines = resolveMachines({ ...initialContext, discovery: service }, shape, members)
   const context: ResolveContext = { ...initialContext, machines, discovery: service }
   validateVersionAndSeed(context, shape)
@@ -267,6 +268,11 @@ function resolveNetwork(
   const base = DEFAULT_NETWORK
   const srv = { ...(cluster && listSrvRecords(cluster, context.etcdVersion)), ...shape.srv }
   const path: DocumentPath = ['network']
+  const regions = new Set([...context.machines.values()].map(({ region }) => region))
+  if (shape['inter-region-latency'] !== undefined && regions.size === 1)
+    context.errors.push(
+      createIssue('SCENARIO_NO_REGIONS', [...path, 'inter-region-latency'], {}, 'key'),
+    )
   const links = (shape.links ?? []).map((link, index) => {
     const at = [...path, 'links', index]
     validateHostName(context, [...at, 'from'], link.from)

@@ -17,6 +17,7 @@ export function factsOf(events: readonly TraceRecord[]): RunFacts {
       userData: new Map(),
       services: new Map(),
       problems: [],
+      members: null,
       assertedRequests: new Set(),
       findUserDataError: () => undefined,
       tokens: [],

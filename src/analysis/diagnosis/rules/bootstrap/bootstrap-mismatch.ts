@@ -1,9 +1,8 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { seconds } from '../../../../base/time.ts'
 import type { EtcdStart, MemberEntry, RunFacts } from '../../facts/facts.ts'
-import { flagValue } from '../../facts/flags.ts'
-import { intendedWith, launchOf } from '../../facts/intended.ts'
-import { hasServed, isListed, parseInitialClusterUrls, reachesDialer } from '../../facts/members.ts'
+import { intendedWith } from '../../facts/intended.ts'
+import { hasServed, isListed, reachesDialer } from '../../facts/members.ts'
 import { advice, type Fix } from '../../fixes/fix.ts'
 import { runbook } from '../../fixes/runbooks.ts'
 import { isOneOf } from '../../one-of.ts'
@@ -37,7 +36,7 @@ export const bootstrapMismatch: DiagnosisRule = {
           ),
         )
       // If every member lists only itself, the members may be meant as separate clusters.
-      const isAlone = ({ config }: EtcdStart) => parseInitialClusterUrls(config.cluster).length < 2
+      const isAlone = ({ clusterId }: EtcdStart) => listInitialUrls(facts, clusterId).length < 2
       if (all.some(isJoiner) || all.every(isAlone)) return []
       const clusterIds = [...new Set(all.map(({ clusterId }) => clusterId))]
       const groups = clusterIds
@@ -55,6 +54,20 @@ export const bootstrapMismatch: DiagnosisRule = {
 const wasAdded = (list: ReadonlyMap<string, MemberEntry>, { at }: MemberEntry): boolean =>
   [...list.values()].some((other) => at - other.at >= seconds(1))
 
+/** Returns the peer URLs with which a cluster was bootstrapped, wherever they came from. */
+function listInitialUrls({ memberLists }: RunFacts, clusterId: string): readonly string[] {
+  const list = memberLists.get(clusterId) ?? new Map<string, MemberEntry>()
+  return [...list.values()]
+    .filter((entry) => !wasAdded(list, entry))
+    .map(({ url }) => url)
+    .sort()
+}
+
+const usesSrv = ({ events }: RunFacts, { machine }: EtcdStart): boolean =>
+  events.some(
+    (record) => record.machine === machine && record.event.kind === 'discovery.srv-resolved',
+  )
+
 interface InitialMembers {
   readonly all: readonly EtcdStart[]
   /**
@@ -70,7 +83,6 @@ function describeMismatch(
   initialMembers: InitialMembers,
 ): Finding {
   const { all, majority, minority } = initialMembers
-  const names = formatNameList(all.map(({ machine }) => machine))
   const clusterIds = new Set(all.map(({ clusterId }) => clusterId))
   return {
     name: 'bootstrap-mismatch',
@@ -78,13 +90,8 @@ function describeMismatch(
     otherMachines: [majority, ...all].map(({ machine }) => machine),
     at: minority.at,
     seq: minority.seq,
-    causeText: all.every(({ machine }) => !hasInitialCluster(facts, machine))
-      ? `${names} were started without --initial-cluster, so each bootstrapped a cluster of its own.`
-      : majority.config.cluster === minority.config.cluster
-        ? `${names} were started with the same --initial-cluster but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
-        : `${names} were started with different values of --initial-cluster, so they bootstrapped ${clusterIds.size} clusters instead of one. The value ${formatDifference(initialMembers)}.`,
+    causeText: formatCause(facts, initialMembers),
     fix: chooseFix(facts, initialMembers),
-    ...(majority.config.cluster === minority.config.cluster ? {} : { flag: 'initial-cluster' }),
     fixParams: all.map(({ clusterId }) => clusterId),
     explains: symptoms.filter(
       (symptom) =>
@@ -97,9 +104,19 @@ function describeMismatch(
   }
 }
 
-function hasInitialCluster(facts: RunFacts, machine: string): boolean {
-  const launch = launchOf(facts, machine)
-  return launch !== undefined && flagValue(launch, 'initial-cluster') !== undefined
+function formatCause(facts: RunFacts, initialMembers: InitialMembers): string {
+  const { all, majority, minority } = initialMembers
+  const names = formatNameList(all.map(({ machine }) => machine))
+  const count = new Set(all.map(({ clusterId }) => clusterId)).size
+  const [here, there] = [majority, minority].map(({ clusterId }) =>
+    listInitialUrls(facts, clusterId).join(', '),
+  )
+  const hasSrv = all.some((start) => usesSrv(facts, start))
+  if (hasSrv ? here === there : majority.config.cluster === minority.config.cluster)
+    return `${names} were started with the same ${hasSrv ? 'SRV records' : '--initial-cluster'} but different values of --initial-cluster-token. Their cluster IDs differ, so they drop each other's messages.`
+  return hasSrv
+    ? `${names} did not get the same members from SRV records, so they bootstrapped ${count} clusters instead of one. ${majority.machine} has ${here}, but ${minority.machine} has ${there}.`
+    : `${names} were started with different values of --initial-cluster, so they bootstrapped ${count} clusters instead of one. The value ${formatDifference(initialMembers)}.`
 }
 
 /**
@@ -118,7 +135,8 @@ function chooseFix(facts: RunFacts, { all, majority }: InitialMembers): Fix {
   const stranger = others.find((start) => !isListed(facts, majority.clusterId, start))
   if (stranger !== undefined && hasServed(facts, majority.machine))
     return runbook('rejoin-after-split-brain', stranger.machine)
-  return advice('Give all initial members the same --initial-cluster and --initial-cluster-token.')
+  const source = all.some((start) => usesSrv(facts, start)) ? 'SRV records' : '--initial-cluster'
+  return advice(`Give all initial members the same ${source} and --initial-cluster-token.`)
 }
 
 /**

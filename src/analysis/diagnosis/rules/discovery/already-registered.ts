@@ -4,6 +4,7 @@ import {
   isStaleV2Token,
 } from '../../facts/discovery-v2.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import { findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
 import { newTokenAdvice } from '../../fixes/fix.ts'
 import { chooseRunbook } from '../../fixes/runbooks.ts'
 import { type DiagnosisRule, type Finding, fromEvidence, oncePerMachine } from '../../rule.ts'
@@ -16,11 +17,19 @@ import { bootSymptoms, type Symptom } from '../../symptom.ts'
 export const alreadyRegistered: DiagnosisRule = {
   names: ['already-registered'],
   detect: (facts, symptoms) =>
-    // A machine that was first rejected for another reason gets the diagnosis for that one.
-    oncePerMachine(findFailedV2Discoveries(facts.events))
+    // A machine that the registry first rejected for another reason gets the diagnosis for that one.
+    oncePerMachine(
+      findFailedV2Discoveries(facts.events).filter(({ reason }) => REJECTIONS.includes(reason)),
+    )
       .filter(isAlreadyRegistered)
       .map((attempt) => diagnose(facts, symptoms, attempt)),
 }
+
+const REJECTIONS: readonly FailedV2Discovery['reason'][] = [
+  'previously-registered',
+  'cluster-full',
+  'duplicate-name',
+]
 
 const isAlreadyRegistered = (failure: FailedV2Discovery): boolean =>
   failure.reason === 'previously-registered' && !isStaleV2Token(failure)
@@ -30,7 +39,12 @@ function diagnose(
   symptoms: readonly Symptom[],
   { machine, initialMembers, evidence }: FailedV2Discovery,
 ): Finding {
-  const isMember = initialMembers.includes(machine)
+  // The others may have bootstrapped with this machine's registration, although it never started.
+  const isMember =
+    initialMembers.includes(machine) ||
+    membersOf(facts, mainClusterId(facts)).some(
+      ({ url }) => findMachineByUrl(facts, url) === machine,
+    )
   return {
     name: 'already-registered',
     machine,

@@ -13,7 +13,7 @@ export const learnerNotReady: DiagnosisRule = {
       const { command } = symptom
       if (!/learner member which is in sync/.test(command.output)) return []
       const clusterId = mainClusterId(facts)
-      const listed = membersOf(facts, clusterId).find(({ url }) => facts.learners.has(url))
+      const listed = membersOf(facts, clusterId).find(({ id }) => facts.learners.has(id))
       const machine = findMachineByUrl(facts, listed?.url ?? '')
       const survivor = runningEtcdOn(facts, symptom.machine)
       if (listed === undefined || machine === undefined || survivor === undefined) return []

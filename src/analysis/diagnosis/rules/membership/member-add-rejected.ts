@@ -1,5 +1,5 @@
+import { hostOf } from '../../../../base/address.ts'
 import { formatNameList } from '../../../../base/text/name-list.ts'
-import { seconds } from '../../../../base/time.ts'
 import { capabilitiesOf } from '../../../../base/version.ts'
 import type { ClientRequest, RunFacts } from '../../facts/facts.ts'
 import { findMachineByUrl, mainClusterId, membersOf } from '../../facts/members.ts'
@@ -7,7 +7,6 @@ import { computeQuorum, type MissingMember } from '../../facts/quorum.ts'
 import { parseAddedPeerUrl } from '../../facts/rejected-requests.ts'
 import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
-import { symptomsOn } from '../../symptom.ts'
 import { formatTime } from '../../text.ts'
 
 /**
@@ -23,9 +22,9 @@ export const memberAddRejected: DiagnosisRule = {
     if (present.length < needed) return []
     return facts.failedRequests.flatMap((request): readonly Finding[] => {
       const url = parseAddedPeerUrl(request)
-      const machine = url === undefined ? undefined : findMachineByUrl(facts, url)
       const isIn = membersOf(facts, clusterId).some((listed) => listed.url === url)
-      if (url === undefined || machine === undefined || isIn) return []
+      if (url === undefined || isIn) return []
+      const machine = findMachineByUrl(facts, url) ?? hostOf(url)
       const joiner: JoiningMember = { request, machine, clusterId }
       const dead = missing.find(
         (member) => member.machine !== undefined && member.reason !== 'never-started',
@@ -35,7 +34,11 @@ export const memberAddRejected: DiagnosisRule = {
           ? oneAtATime(facts, joiner, missing[0])
           : removeFirst(facts, joiner, dead, missing)
       const { at, seq } = request
-      const explains = symptomsOn(symptoms, machine)
+      const explains = symptoms.filter(
+        (symptom) =>
+          symptom.machine === machine ||
+          (symptom.kind === 'request-failed' && symptom.request === request),
+      )
       return [
         {
           ...described,
@@ -84,9 +87,6 @@ function removeFirst(
   }
 }
 
-/** A member that was added longer ago than this, and is running, has finished joining. */
-const MAX_JOIN_US = seconds(15)
-
 /**
  * Describes adding several members at once. The leader accepts the next one only after the previous
  * one has been connected for 5 s.
@@ -100,7 +100,12 @@ function oneAtATime(
   const late = membersOf(facts, clusterId).findLast(({ at }) => at <= request.at)
   const before =
     absent?.machine ?? findMachineByUrl(facts, late?.url ?? '') ?? 'the previous member'
-  const isJoining = absent !== undefined || request.at - (late?.at ?? 0) < MAX_JOIN_US
+  const isJoining =
+    absent !== undefined ||
+    !facts.starts.some(
+      ({ id, servingSince }) =>
+        id === late?.id && servingSince !== null && servingSince <= request.at,
+    )
   const reason = isJoining
     ? `${before} had been added before it and had not finished joining`
     : 'the member that got the request had not been connected to all others for 5 s'
@@ -111,7 +116,7 @@ function oneAtATime(
     fix: advice(
       isJoining
         ? 'Add one member at a time, and start it before adding the next.'
-        : 'Add the member once all members are connected.',
+        : 'Add the member once all members have been connected for 5 s.',
     ),
   }
 }

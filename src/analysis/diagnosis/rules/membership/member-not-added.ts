@@ -1,5 +1,12 @@
 import { hasV3Api } from '../../../../base/version.ts'
-import { findMachineByUrl, isListed, mainClusterId, membersOf } from '../../facts/members.ts'
+import type { RunFacts } from '../../facts/facts.ts'
+import {
+  findMachineByUrl,
+  isListed,
+  mainClusterId,
+  membersOf,
+  runningEtcdOn,
+} from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
 import { exitSymptoms, symptomsOn } from '../../symptom.ts'
@@ -14,14 +21,15 @@ export const memberNotAdded: DiagnosisRule = {
         start.config.bootstrapMode === 'existing' && !isListed(facts, clusterId, start),
     )
     if (!hasV3Api(facts.etcdVersion)) return []
-    // The member may have been added with the wrong address.
-    const stray = membersOf(facts, clusterId).find(
-      ({ url, id }) =>
-        findMachineByUrl(facts, url) === undefined &&
-        !facts.starts.some((other) => other.id === id),
+    const unstarted = membersOf(facts, clusterId).filter(
+      ({ id }) => !facts.starts.some((other) => other.id === id),
     )
-    return joiners.map(
-      ({ machine, start: { config, at, seq } }): Finding => ({
+    return joiners.map(({ machine, start: { config, at, seq } }): Finding => {
+      // The member may have been added with the wrong port, scheme or address.
+      const stray =
+        unstarted.find(({ url }) => findMachineByUrl(facts, url) === machine) ??
+        unstarted.find(({ url }) => !isAwaited(facts, url))
+      return {
         name: 'member-not-added',
         machine,
         at,
@@ -29,12 +37,18 @@ export const memberNotAdded: DiagnosisRule = {
         causeText:
           stray === undefined
             ? `${machine} tried to join the cluster without being added to the member list first.`
-            : `${machine} advertises ${config.peerUrls.join(', ')}, but the new member was added with ${stray.url}, an address that no machine has.`,
+            : `${machine} advertises ${config.peerUrls.join(', ')}, but the new member was added with ${stray.url}${findMachineByUrl(facts, stray.url) === undefined ? ', an address that no machine has' : ''}.`,
         fix: advice(
           'A member must be added with "member add" and its own peer URL before it starts.',
         ),
         explains: symptomsOn(symptoms, machine),
-      }),
-    )
+      }
+    })
   },
+}
+
+/** Returns true if a peer URL belongs to a machine on which a new member could still start. */
+function isAwaited(facts: RunFacts, url: string): boolean {
+  const machine = findMachineByUrl(facts, url)
+  return machine !== undefined && runningEtcdOn(facts, machine) === undefined
 }

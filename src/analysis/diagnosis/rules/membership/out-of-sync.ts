@@ -1,7 +1,7 @@
 import { hostOf, portOf, schemeOf } from '../../../../base/address.ts'
 import type { HealthProblem } from '../../../health/health-problems.ts'
 import type { EtcdStart, Fact, RunFacts } from '../../facts/facts.ts'
-import { findMachineByUrl, lastEtcdOn } from '../../facts/members.ts'
+import { findMachineByUrl, lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
 import { isOneOf } from '../../one-of.ts'
 import type { DiagnosisRule, Finding } from '../../rule.ts'
@@ -44,7 +44,10 @@ export const outOfSync: DiagnosisRule = {
  * @param machine The member's machine or, if it has no machine, the host in its peer URL.
  */
 const isLearner = (facts: RunFacts, machine: string): boolean =>
-  [...facts.learners].some((url) => (findMachineByUrl(facts, url) ?? hostOf(url)) === machine)
+  membersOf(facts, mainClusterId(facts)).some(
+    ({ id, url }) =>
+      facts.learners.has(id) && (findMachineByUrl(facts, url) ?? hostOf(url)) === machine,
+  )
 
 type Description = Pick<Finding, 'name' | 'causeText' | 'fix' | 'isInjectedFault'> & Partial<Fact>
 

@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import { runningEtcdOn } from '../../facts/members.ts'
 import { computeQuorum, type Quorum } from '../../facts/quorum.ts'
 import { isPeerReachable } from '../../facts/reachability.ts'
 import { advice, type Fix } from '../../fixes/fix.ts'
@@ -71,9 +72,16 @@ function chooseFix(facts: RunFacts, { present, missing, needed }: Quorum, machin
       own !== undefined && isOneOf(reason, 'never-started', 'never-bootstrapped'),
   )
   if (unstarted.length > 0 && present.length + unstarted.length >= needed) {
-    const members = unstarted.map(({ machine: own, listed }) => `${own} at ${listed.url}`)
+    const absent = unstarted.filter(
+      ({ machine: own = '', listed }) =>
+        !runningEtcdOn(facts, own)?.config.peerUrls.includes(listed.url),
+    )
+    const format = (members: Quorum['missing']) =>
+      formatNameList(members.map(({ machine: own, listed }) => `${own} at ${listed.url}`))
     return advice(
-      `Start etcd with the peer URL that the member list has: ${formatNameList(members)}.`,
+      absent.length > 0
+        ? `Start etcd with the peer URL that the member list has: ${format(absent)}.`
+        : `Check the journal of, and the network path to, ${format(unstarted)}: etcd runs there, but has not joined.`,
     )
   }
   return chooseRunbook(facts, missing[0]?.machine ?? machine)

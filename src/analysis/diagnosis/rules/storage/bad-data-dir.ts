@@ -1,6 +1,7 @@
 import { formatNameList } from '../../../../base/text/name-list.ts'
 import { hasV3Api } from '../../../../base/version.ts'
 import type { RunFacts } from '../../facts/facts.ts'
+import { findNewestLog } from '../../facts/logs.ts'
 import { lastEtcdOn, mainClusterId, membersOf } from '../../facts/members.ts'
 import { advice } from '../../fixes/fix.ts'
 import { chooseRunbook, runbook } from '../../fixes/runbooks.ts'
@@ -36,7 +37,10 @@ function detectStaleMajority(facts: RunFacts, symptoms: readonly Symptom[]): Fin
   const isMost = old.length * 2 > membersOf(facts, clusterId).length
   if (first === undefined || !hasV3Api(facts.etcdVersion) || !isMost) return undefined
   const [machine, { at, seq }] = first
-  const survivor = running.find((start) => !machines.includes(start.machine))
+  const survivor = findNewestLog(
+    facts,
+    running.map((start) => start.machine).filter((own) => !machines.includes(own)),
+  )
   const common = {
     name: 'stale-data-dir',
     machine,
@@ -57,7 +61,7 @@ function detectStaleMajority(facts: RunFacts, symptoms: readonly Symptom[]): Fin
           'Write the missing keys again, and in future take backups with "etcdctl snapshot save".',
         ),
       }
-    : { ...common, fix: runbook('recover-from-quorum-loss', survivor.machine) }
+    : { ...common, fix: runbook('recover-from-quorum-loss', survivor) }
 }
 
 const detectPerMachine: DiagnosisRule['detect'] = (facts, symptoms) =>

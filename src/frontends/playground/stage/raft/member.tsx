@@ -1,5 +1,4 @@
 import { quorumOf } from '../../../../analysis/render/playback/raft-state.ts'
-import type { Participant } from '../../../../analysis/render/playback/scene.ts'
 import type { ObservedMember } from '../../../../world/raft-history.ts'
 import { currentFrame } from '../../state.ts'
 import { formatMachineNote, MachineButton, participantWithPreview } from '../stage-parts.tsx'
@@ -18,14 +17,13 @@ export function Member({ layout, name, ip }: MemberProps) {
   if (actor === undefined) return null
   const { box, nodeX, statusX, logX, isPhone, isCompact, cell, width, margin } = layout
   const member = actor.term === null ? undefined : members.value.get(name)
-  const shown = refineRole(name, actor, member)
   const note = formatMachineNote(name, ip, actor)
   const x = statusX - nodeX
   const room = isPhone ? width - margin - statusX : logX - statusX - 6
   const term = actor.term === null ? '' : `term ${actor.term}`
   const y = isPhone ? -cell.height / 2 - (isCompact ? 5 : 8) : member === undefined ? -3 : -12
   return (
-    <MachineButton name={name} actor={shown} note={note} centre={{ x: nodeX, y: 0 }}>
+    <MachineButton name={name} actor={actor} note={note} centre={{ x: nodeX, y: 0 }}>
       <rect x="-24" y="-24" width="48" height="48" fill="transparent" />
       {member?.timer && <ElectionTimer box={box} timer={member.timer} />}
       <rect
@@ -44,7 +42,7 @@ export function Member({ layout, name, ip }: MemberProps) {
         x={x}
         y={isPhone && member === undefined && !members.value.has(name) ? 4 : y}
       >
-        <tspan class="role">{truncate(shown.status, room, 7.4)}</tspan>
+        <tspan class="role">{truncate(actor.status, room, 7.4)}</tspan>
         {isPhone && member !== undefined && (
           <tspan class="quiet" dx="6">
             {[term, formatVotes(name, member)].filter(Boolean).join(' · ')}
@@ -62,15 +60,6 @@ export function Member({ layout, name, ip }: MemberProps) {
       )}
     </MachineButton>
   )
-}
-
-/**
- * Shows a follower as a learner if its member list says so. The trace alone does not distinguish
- * the two.
- */
-function refineRole(name: string, actor: Participant, member?: ObservedMember): Participant {
-  if (actor.state !== 'follower') return actor
-  return member?.learners.includes(name) ? { ...actor, status: 'learner' } : actor
 }
 
 function describeElection(name: string, term: string, member: ObservedMember): readonly string[] {

@@ -213,11 +213,16 @@ const PATTERNS: readonly ErrorPattern[] = [
             .map((start) => start.machine),
         }
       }
+      const hasRunningPeer = configuredValue(failure, 'peers')
+        .split(',')
+        .some((peer) => peers.includes(peer))
       return {
         name: 'peers-unreachable',
         isProven: false,
         causeText: `${failure.machine} could not join the cluster through any of its configured peers (${configuredValue(failure, 'peers')}).`,
-        fixText: `Use the peer address of a running member${peers.length === 0 ? '' : `: -peers=${peers.join(',')}`}.`,
+        fixText: hasRunningPeer
+          ? `Check that ${machine} can reach its peers, and that their cluster has a quorum.`
+          : `Use the peer address of a running member${peers.length === 0 ? '' : `: -peers=${peers.join(',')}`}.`,
       }
     },
   },

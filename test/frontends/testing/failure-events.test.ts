@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest'
+import { simulate } from '../../../src/frontends/testing/testing.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
+
+test('a failed test lists the events that its scenario lists: the fault and both bootstraps', async () => {
+  const input = {
+    'etcd-version': '0.4',
+    cluster: { size: 3, bootstrap: 'discovery' },
+    bugs: ['assume-dead-means-new'],
+    seed: '822814513',
+    steps: [{ at: '1s', kill: 'm1' }],
+    duration: '30s',
+  } as const
+  const { failures } = runScenario(scenario(input))
+  const events = failures.find(({ name }) => name === 'one-bootstrap-per-token')?.events ?? []
+  const error = await simulate(input, { from: 'power-on' }, (world) => world.advance('30s')).catch(
+    (thrown) => thrown,
+  )
+
+  expect(events.map(({ text }) => text).join('\n')).toMatch(/m1 bootstraps.*KILL.*m2 bootstraps/is)
+  for (const { text } of events) expect(error.message).toContain(text)
+})
+
+test('no fault is cut from a report', async () => {
+  const steps = Array.from(
+    { length: 12 },
+    (_, index) => ({ at: `${10 + index}s`, pause: 'm1', duration: '200ms' }) as const,
+  )
+  const input = { cluster: 3, steps, duration: '30s' } as const
+  const [failure] = runScenario(
+    scenario({ ...input, expect: [{ at: '30s', leader: 'none' }] }),
+  ).failures
+  const error = await simulate(input, {}, async (world) => {
+    await world.advance('25s')
+    throw new Error('Failed.')
+  }).catch((thrown) => thrown)
+
+  expect(failure?.events.filter(({ text }) => text.includes('for 200ms'))).toHaveLength(12)
+  expect(error.message.match(/for 200ms/g)).toHaveLength(12)
+})
