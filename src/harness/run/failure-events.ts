@@ -1,6 +1,7 @@
 // Selects the events that explain a failed expectation or step: those that changed the asserted
 // value, and the nearest miss of an event or journal line that never occurred.
 
+import { formatAction } from '../../analysis/render/format-action.ts'
 import { selectEvents, type TimelineEvent } from '../../analysis/render/violation-timeline.ts'
 import { summarizeLogLine } from '../../base/text/log-line.ts'
 import { truncate } from '../../base/text/truncate.ts'
@@ -59,8 +60,18 @@ const RESULT_KINDS = new Set<EventKind>(['client.responded', 'client.failed', 'e
 
 /** Like `listChanges`, for an error of a test's own code. The latest results of requests are listed. */
 export function listTestEvents(at: SimTime, view: Events): readonly TimelineEvent[] {
-  const results = [...view.eventsOfKind(RESULT_KINDS)].filter(({ t }) => t <= at)
-  return selectEvents(results.slice(-MAX_CHANGES), collectChanges([], at, view).steps.toReversed())
+  const results = [...view.eventsOfKind(RESULT_KINDS)]
+    .filter(({ t }) => t <= at)
+    .slice(-MAX_CHANGES)
+  const requests = listActions(view).filter(isRequestAction)
+  // A test's requests have generated IDs, so each result names its request instead.
+  return selectEvents(results, collectChanges([], at, view).steps.toReversed()).map((row) => {
+    const result = results.find(({ seq }) => seq === row.seq)
+    const request = result && requests.find(({ id }) => id === fieldOf(result, 'id'))
+    return request === undefined
+      ? row
+      : { ...row, text: row.text.replace(request.id, () => formatAction(request)) }
+  })
 }
 
 const ROLE_KINDS = new Set<EventKind>([

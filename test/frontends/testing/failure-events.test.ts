@@ -1,24 +1,24 @@
 import { expect, test } from 'vitest'
 import { simulate } from '../../../src/frontends/testing/testing.ts'
-import { runScenario, scenario } from '../../../src/index.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../src/index.ts'
 
 test('a failed test lists the events that its scenario lists: the fault and both bootstraps', async () => {
-  const input = {
+  const input: ScenarioInput = {
     'etcd-version': '0.4',
     cluster: { size: 3, bootstrap: 'discovery' },
     bugs: ['assume-dead-means-new'],
     seed: '822814513',
     steps: [{ at: '1s', kill: 'm1' }],
     duration: '30s',
-  } as const
+  }
   const { failures } = runScenario(scenario(input))
   const events = failures.find(({ name }) => name === 'one-bootstrap-per-token')?.events ?? []
   const error = await simulate(input, { from: 'power-on' }, (world) => world.advance('30s')).catch(
-    (thrown) => thrown,
+    String,
   )
 
   expect(events.map(({ text }) => text).join('\n')).toMatch(/m1 bootstraps.*KILL.*m2 bootstraps/is)
-  for (const { text } of events) expect(error.message).toContain(text)
+  for (const { text } of events) expect(error).toContain(text)
 })
 
 test('no fault is cut from a report', async () => {
@@ -33,8 +33,8 @@ test('no fault is cut from a report', async () => {
   const error = await simulate(input, {}, async (world) => {
     await world.advance('25s')
     throw new Error('Failed.')
-  }).catch((thrown) => thrown)
+  }).catch(String)
 
   expect(failure?.events.filter(({ text }) => text.includes('for 200ms'))).toHaveLength(12)
-  expect(error.message.match(/for 200ms/g)).toHaveLength(12)
+  expect(String(error).match(/for 200ms/g)).toHaveLength(12)
 })

@@ -126,7 +126,7 @@ duration: 10s`)
     ['title: a', '1 SCENARIO_NO_MACHINES'],
     ['etcd-version: "9"\ncluster: 3', '1 SCENARIO_BAD_ETCD_VERSION'],
     [
-      'cluster: 1\nmachines: [{ name: m1, private-ipv4: 10.0.0.1 }]',
+      'cluster: 1\nmachines: [{ name: m1 }, { name: m1, private-ipv4: 10.0.0.1 }]',
       '2 SCENARIO_DUPLICATE_MACHINE',
     ],
     [

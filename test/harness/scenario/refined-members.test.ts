@@ -3,7 +3,7 @@ import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { serializeScenario } from '../../../src/harness/scenario/serialize/serialize.ts'
 import { runScenario } from '../../../src/index.ts'
 
-const parse = (text: string) => parseScenario(text, { file: 'a.yaml' })
+const parse = (text: string) => parseScenario(text, { file: 'a.yaml', read: () => undefined })
 const HEALTHY = 'expect: [{ at: 40s, healthy: true }]\nduration: 40s'
 
 test.each(['static', 'discovery', 'dns'])(

@@ -51,7 +51,7 @@ test('--explain does not report a healthy run when an expectation fails without 
   const text = renderWalkthrough(runScenario(world), { explain: true }).join('\n')
 
   expect(text).toMatch(/ failed {7}Expected \{ at: 5s, leader: none \}, but m1 is leader/)
-  expect(text).toMatch(/ cause {8}Unknown\./)
+  expect(text).toMatch(/ cause {8}No diagnosis rule applies\./)
   expect(text).not.toMatch(/No problems found/)
 })
 

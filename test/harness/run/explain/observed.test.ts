@@ -5,7 +5,8 @@ import { renderWalkthrough } from '../../../../src/harness/run/view/walk.ts'
 import { parseScenario } from '../../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../../src/index.ts'
 
-const run = (text: string) => runScenario(parseScenario(text, { file: 'a.yaml' }))
+const run = (text: string) =>
+  runScenario(parseScenario(text, { file: 'a.yaml', read: () => undefined }))
 const explain = (text: string) =>
   renderWalkthrough(run(text), { explain: true }).join(' ').replace(/\s+/g, ' ')
 
@@ -53,7 +54,7 @@ steps:
 duration: 10s
 `)
 
-    expect(text).toMatch(/faults 8.000s m2 to m3/)
+    expect(text).toMatch(/faults 8.000s packets from m2 to m3/)
     expect(text).not.toContain('m1 to m2')
   })
 })
@@ -167,7 +168,7 @@ steps:
 duration: 60s
 `).explain(),
   ).toMatchObject([
-    { name: 'already-registered', effects: [expect.stringContaining('duplicate id')] },
+    { name: 'already-registered', effects: [expect.stringContaining('previously registered')] },
   ])
 })
 
