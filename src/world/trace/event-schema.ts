@@ -416,6 +416,8 @@ const TABLE: FieldTable = {
   'cluster.join-failed': { needs: ['etcd-0.4'], ...MEMBER, via: ADDRESS, reason: 'text' },
   'cluster.id-learned': { needs: [], ...MEMBER, clusterId: ID, token: TOKEN },
   'member.added': { needs: [], ...MEMBER, ...PEER, peerUrl: URL },
+  'member.learner-added': { needs: ['etcd-3'], ...MEMBER, ...PEER },
+  'member.promoted': { needs: ['etcd-3'], ...MEMBER, ...PEER },
   'member.updated': { needs: ['etcd-3'], ...MEMBER, ...PEER, peerUrl: URL },
   'member.removed': { needs: [], ...MEMBER, ...PEER },
   'standby.started': { needs: ['etcd-0.4'], ...MEMBER, leaderUrl: URL },
