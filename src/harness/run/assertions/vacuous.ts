@@ -72,9 +72,9 @@ const explainKey = (key: string, view: RunView): string | undefined =>
 function explainPattern(pattern: EventPattern, view: RunView): string | undefined {
   const reasons = [...eventDomainsOf(pattern.kind)].map(([field, format]) => {
     const value = pattern[field]
-    // Hosts and enumerations are checked before the run.
-    if (!value || Array.isArray(value) || typeof format !== 'string' || format === 'host')
-      return undefined
+    // Enumerations and the names of hosts, unlike their addresses, are checked before the run.
+    if (!value || Array.isArray(value) || typeof format !== 'string') return undefined
+    if (format === 'host' && !JSON.stringify(value).includes('.')) return undefined
     if (format === 'key' && typeof value === 'string') return explainKey(value, view)
     const isKnown = listValues(format, view).some((one) => matchesValue(value, one))
     return isKnown ? undefined : `no event of the run has the ${field} ${JSON.stringify(value)}`
