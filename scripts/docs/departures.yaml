@@ -59,13 +59,6 @@ Membership and bootstrap:
     etcd: Raft may drop it, and the call hangs until its deadline
     simulator: Accepts it, as 3.6 does
     evidence: source
-  version-check-at-join:
-    when: A member joins while another is unreachable or frozen
-    etcd: >-
-      Asks every member for its version first. Each unreachable member delays the start by another dial timeout (2 s by
-      default), and on 3.4 and 3.5 a frozen one blocks it
-    simulator: Takes the cluster version from the member that sent the member list
-    evidence: source
   ipv6-peer-url-spelling:
     releases: ["3.5", "3.6", "3.7"]
     when: The flags or the member list spell one IPv6 peer URL in two ways
@@ -278,7 +271,7 @@ Maintenance and HTTP endpoints:
     simulator: A subset of those of 3.4
     evidence: source
   debug-endpoints:
-    when: "`/debug`, and `/downgrade/enabled` on the peer port"
+    when: "`/debug`"
     etcd: Answers
     simulator: "404"
     evidence: source

@@ -111,11 +111,11 @@ interface VersionRules {
   readonly canDowngrade: boolean
   /** Whether etcd exits at start-up if a downgrade is enabled and its version is not the target. */
   readonly runsOnlyDowngradeTarget: boolean
-  /** Whether a member can join during a downgrade only if it is one version below the cluster. */
+  /** Whether the peer port serves `/downgrade/enabled`, and a joining member requests it. */
   readonly checksDowngradeOnJoin: boolean
   /** How a binary that is older than the cluster version exits. */
   readonly downgradeCrash: 'fatal' | 'panic'
-  /** Whether the leader's `/version` requests fail after the request timeout. */
+  /** Whether requests for a peer's version or downgrade status fail after the request timeout. */
   readonly limitsVersionRequests: boolean
   /**
    * The v2 requests in the log that the release can apply; it panics on any other. `cluster` stands

@@ -19,6 +19,7 @@ import { V2_DISCOVERY_TIMERS } from '../discovery/v2/client.ts'
 import { V3_DISCOVERY_TIMERS } from '../discovery/v3/client.ts'
 import { cancelV2Watches } from '../shared/v2-watch.ts'
 import { MERGE_LOG_TIMER, onMergeLogTimer } from './api/merge-logger.ts'
+import { DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer } from './api/peer.ts'
 import { handlePromotionRelayInput, isPromotionRelayInput } from './api/promotion.ts'
 import { respondToCompleted, routeRequest } from './api/router.ts'
 import { COMPACTOR_TIMER, onCompactorTimer } from './api/v3/compactor.ts'
@@ -71,14 +72,11 @@ import {
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
 import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
-import {
-  handleVersionMonitorInput,
-  isVersionMonitorInput,
-  onVersionTimer,
-} from './raft/version-monitor.ts'
+import { handleVersionMonitorInput, onVersionTimer } from './raft/version-monitor.ts'
 import { cloneEtcdServer } from './server.ts'
 import { ACTIVE_PEERS_TIMER, onActivePeersTimer, startMember } from './start-member.ts'
 import type { EtcdServer, Server } from './state.ts'
+import { isMemberQueryInput } from './transport/member-query.ts'
 import { readStreamChunk } from './transport/stream-reader.ts'
 import { handleTransportInput, isTransportInput, TRANSPORT_TIMERS } from './transport/transport.ts'
 
@@ -108,6 +106,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [WATCH_PROGRESS_TIMER, (server, system, key) => onWatchProgressTimer(server, key, system)],
   [CALL_DEADLINE_TIMER, onCallDeadline],
   [CORRUPTION_TIMER, onCorruptionTimer],
+  [DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer],
 ])
 
 type V3TimerHandler = (server: Server, system: System, key: number) => void
@@ -239,7 +238,8 @@ function fastForwardLimits(
 
 function handleResponse(server: Server, input: ProgramInput, system: System): void {
   if (isTransportInput(server.transport, input)) dispatchToTransport(server, input, system)
-  else if (isVersionMonitorInput(server, input)) handleVersionMonitorInput(server, input, system)
+  else if (isMemberQueryInput(server.monitor.inFlight, input))
+    handleVersionMonitorInput(server, input, system)
   else if (isPromotionRelayInput(server.serving, input))
     handlePromotionRelayInput(server, input, system)
   else if (isForwardedInput(server, input)) handleForwardedInput(server, input, system)

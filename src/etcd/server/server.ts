@@ -143,6 +143,7 @@ function cloneBootStep(step: BootStep): BootStep {
       return { ...step, client: cloneV2Discovery(step.client) }
     case 'discovering-v3':
       return { ...step, client: cloneV3Discovery(step.client) }
+    case 'checking-versions':
     case 'locked-out':
     case 'starting':
       return step

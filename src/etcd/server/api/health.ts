@@ -73,7 +73,8 @@ function respond(exchange: ExchangeId, response: ApiResponse, system: System): v
   sendResponse(system, { exchange, port: 'client', isHead: false }, response)
 }
 
-function readError(outcome: RequestOutcome): string | undefined {
+/** Returns the error of a failed quorum read, or undefined if it succeeded. */
+export function readError(outcome: RequestOutcome): string | undefined {
   if (outcome.kind === 'leader-changed') return 'etcdserver: leader changed'
   return outcome.kind === 'timed-out' ? outcome.cause : undefined
 }

@@ -1,9 +1,11 @@
-import { V3_VERSIONS } from '../../../base/version.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { type ExchangeId, getHeader, type HttpRequest } from '../../../sim/network/http.ts'
-import { isOlder } from '../apply/cluster-version.ts'
-import { CLUSTER_VERSION_HEADER, DOWNGRADE_TARGET_HEADER } from '../transport/members-fetch.ts'
+import { profileOf } from '../profile.ts'
+import { awaitLinearizableRead, requestTimeoutUs } from '../raft/propose.ts'
+import { cancelClientReads } from '../raft/read-index.ts'
+import { DOWNGRADE_ENABLED_PATH } from '../transport/member-query.ts'
 import { clusterIdHeader, renderPeerMembersJson, versionResponse } from './cluster.ts'
+import { readError } from './health.ts'
 import { handlePromotion, PROMOTION_PREFIX } from './promotion.ts'
 import { parseRequestTarget } from './request-target.ts'
 import {
@@ -15,9 +17,10 @@ import {
   redirectResponse,
   sendBadRequest,
   sendResponse,
+  textError,
   withHeaders,
 } from './responses.ts'
-import type { ApiMember } from './state.ts'
+import type { ApiMember, CompletionHandlers } from './state.ts'
 import { HASH_KV_PATH, handleHashKvRequest } from './v3/corruption.ts'
 import { handlePeerLeaseRequest, LEASE_RENEW_PATH, LEASE_TTL_PATH } from './v3/forward-to-leader.ts'
 
@@ -46,6 +49,8 @@ export function handlePeerRequest(
         handlePeerLeaseRequest(server, exchange, request, system)
       } else if (target.path === HASH_KV_PATH)
         handleHashKvRequest(server, recipient, request, system)
+      else if (target.path === DOWNGRADE_ENABLED_PATH && profileOf(system).checksDowngradeOnJoin)
+        handleDowngradeStatus(server, recipient, method, system)
       else if (target.path.startsWith(PROMOTION_PREFIX)) {
         const token = getHeader(request.headers, 'Authorization') ?? ''
         handlePromotion(server, { recipient, method, path: target.path, token }, system)
@@ -57,12 +62,48 @@ function localResponse(server: ApiMember, method: string, path: string): ApiResp
   if (path === '/version') return versionResponse(server, method)
   if (path !== '/members') return NOT_FOUND
   if (method !== 'GET') return methodNotAllowed('GET')
-  const { version, downgradeTarget } = server.membership
-  const excludesOldest = version !== null && isOlder(V3_VERSIONS[0] ?? '', version)
-  const headers = [
-    clusterIdHeader(server),
-    ...(excludesOldest ? [[CLUSTER_VERSION_HEADER, version] as const] : []),
-    ...(downgradeTarget === null ? [] : [[DOWNGRADE_TARGET_HEADER, downgradeTarget] as const]),
-  ]
-  return withHeaders(jsonResponse(`${renderPeerMembersJson(server)}\n`), headers)
+  return withHeaders(jsonResponse(`${renderPeerMembersJson(server)}\n`), [clusterIdHeader(server)])
+}
+
+/** Timer for the deadline of a request to `/downgrade/enabled`, keyed by its exchange. */
+export const DOWNGRADE_STATUS_TIMER = 'downgrade-status'
+
+/**
+ * Handles `/downgrade/enabled`, which is a linearizable read.
+ * Source: etcd v3.5.30, etcdserver/server.go, downgradeEnabledHandler.
+ */
+function handleDowngradeStatus(
+  server: ApiMember,
+  recipient: ResponseRecipient,
+  method: string,
+  system: System,
+): void {
+  if (method !== 'GET') {
+    sendResponse(system, recipient, methodNotAllowed('GET'))
+    return
+  }
+  const { exchange } = recipient
+  const context = { kind: 'downgrade-status' } as const
+  system.setTimer(DOWNGRADE_STATUS_TIMER, exchange, requestTimeoutUs(server))
+  awaitLinearizableRead(server, { exchange, context, startedUs: system.monotonic() }, system)
+}
+
+export function onDowngradeStatusTimer(server: ApiMember, _: System, exchange: ExchangeId): void {
+  const outcome = { kind: 'timed-out', cause: 'context deadline exceeded' } as const
+  for (const waiting of cancelClientReads(server, exchange))
+    server.requests.completed.push({ waiting, outcome })
+}
+
+export const PEER_COMPLETIONS: CompletionHandlers<'downgrade-status'> = {
+  'downgrade-status': (server, { exchange }, outcome, system) => {
+    system.clearTimer(DOWNGRADE_STATUS_TIMER, exchange)
+    const error = readError(outcome)
+    const body = String(server.membership.downgradeTarget !== null)
+    const response: ApiResponse =
+      error === undefined
+        ? { status: 200, headers: [['Content-Type', 'text/plain']], body }
+        : textError(500, `failed linearized read: ${error}`)
+    const recipient = { exchange, port: 'peer', isHead: false } as const
+    sendResponse(system, recipient, withHeaders(response, [clusterIdHeader(server)]))
+  },
 }

@@ -30,7 +30,7 @@ import { handleTransportReports } from '../raft/raft-node.ts'
 import { serveRaftRequest } from '../transport/handlers.ts'
 import { handleClientRequest, handleMetricsRequest } from './client.ts'
 import { HEALTH_COMPLETIONS } from './health.ts'
-import { handlePeerRequest } from './peer.ts'
+import { handlePeerRequest, PEER_COMPLETIONS } from './peer.ts'
 import { PROMOTION_COMPLETIONS } from './promotion.ts'
 import type { ApiMember, CompletionHandlers, IncomingRequest } from './state.ts'
 import { readAuthFlag, V2_AUTH_COMPLETIONS } from './v2-auth.ts'
@@ -78,6 +78,7 @@ const COMPLETION_HANDLERS: CompletionHandlers<RequestContextKind> = {
   ...MEMBERS_COMPLETIONS,
   ...PROMOTION_COMPLETIONS,
   ...HEALTH_COMPLETIONS,
+  ...PEER_COMPLETIONS,
   v3: (server, { context }, outcome, system) =>
     runContinuation(server, context.task, outcome, system),
   publish: (server, _, outcome, system) => {

@@ -4,8 +4,9 @@
 // `startEtcd` runs the synchronous part: it binds the listeners (`listeners.ts`), opens the data
 // directory (`data-dir.ts`) and decides whether to bootstrap, join, restart or proxy
 // (`bootstrap-mode.ts`). Each wait after that is a `BootStep` (`state.ts`) that `handleBootInput`
-// advances: the database lock, discovery, a peer's member list, or the fsyncs that create the
-// WAL (`create-wal.ts`). The result is a `RaftPlan` for `../start-member.ts`.
+// advances: the database lock, discovery, a peer's member list, the peers' versions
+// (`version-check.ts`), or the fsyncs that create the WAL (`create-wal.ts`). The result
+// is a `RaftPlan` for `../start-member.ts`.
 //
 // Functions here return undefined after they have made the process exit. `shutdown.ts` handles
 // signals and removal from the cluster.
@@ -76,7 +77,12 @@ import {
 import { exitWithError, failStart, logServerClosed } from './exit.ts'
 import { bindListeners, bindMetrics } from './listeners.ts'
 import type { Boot, BootStep, MemberBootstrapMode, NonMemberPhase, RaftPlan } from './state.ts'
-import { exitIfDataIsUnsupported, validateClusterVersion } from './version-check.ts'
+import {
+  advanceVersionCheck,
+  exitIfDataIsUnsupported,
+  startVersionCheck,
+  type VersionCheck,
+} from './version-check.ts'
 
 /**
  * Timeouts for fetching the member list from peers.
@@ -426,6 +432,8 @@ export function handleBootInput(
       const fetched = advanceMembersFetch(step.fetch, input, system)
       return fetched && handleFetchedCluster(boot, fetched, system)
     }
+    case 'checking-versions':
+      return handleVersionCheck(boot, advanceVersionCheck(boot.config, step, input, system), system)
     case 'discovering': {
       if (!isV2DiscoveryInput(step.client, input)) return undefined
       const outcome = advanceV2Discovery(step.client, input, {
@@ -505,10 +513,20 @@ function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: S
   )
   if (match.kind === 'mismatch') return failStart(config, 'server', match.reason, system)
   const { clusterId, members } = fetched
-  const error =
-    validateClusterVersion(fetched, system) ?? validateLearnerCount(config, countLearners(members))
-  if (error !== undefined) return failStart(config, 'server', error, system)
-  return prepareRaftStart(boot, { kind: 'join', id: match.id, clusterId, members }, system)
+  const check = startVersionCheck(config, { id: match.id, clusterId, members }, system)
+  return handleVersionCheck(boot, check, system)
+}
+
+function handleVersionCheck(boot: Boot, check: VersionCheck, system: System): undefined {
+  if (check.kind === 'checking-versions') {
+    boot.step = check
+    return undefined
+  }
+  const error = check.isCompatible
+    ? validateLearnerCount(boot.config, countLearners(check.plan.members))
+    : 'incompatible with current running cluster'
+  if (error !== undefined) return failStart(boot.config, 'server', error, system)
+  return prepareRaftStart(boot, { kind: 'join', ...check.plan }, system)
 }
 
 function handleDiscoveryOutcome(

@@ -7,6 +7,7 @@ import type { HexId } from '../ids.ts'
 import type { Member } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import type { V2Proxy } from '../proxy/state.ts'
+import type { MemberQuery } from '../transport/member-query.ts'
 import type { MembersFetch } from '../transport/members-fetch.ts'
 import type { OpenDatabaseResult } from './data-dir.ts'
 
@@ -50,7 +51,19 @@ export type BootStep =
       readonly members: readonly Member[]
       readonly fetch: MembersFetch
     }
+  | VersionCheckStep
   | StartingStep
+
+/** A joining member asks the others, one at a time, whether its version may join. */
+export interface VersionCheckStep {
+  readonly kind: 'checking-versions'
+  readonly plan: BootstrapPlan
+  readonly query: MemberQuery
+  /** The queries after the current one. */
+  readonly remaining: readonly Pick<MemberQuery, 'member' | 'path'>[]
+  /** The cluster versions that members have reported. */
+  readonly versions: readonly string[]
+}
 
 /** The last boot step: a sequence of fsyncs, after which Raft starts. */
 export interface StartingStep {

@@ -1,3 +1,4 @@
+import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
 import { validateV2Keys } from '../apply/apply.ts'
 import {
@@ -5,14 +6,21 @@ import {
   isOlder,
   MIN_CLUSTER_VERSION,
   readVersionRecord,
-  toClusterVersion,
 } from '../apply/cluster-version.ts'
 import { logEvent } from '../logger.ts'
+import { sortedMembers } from '../member.ts'
 import type { Config } from '../options/config.ts'
 import { profileOf } from '../profile.ts'
+import { requestTimeoutUs } from '../raft/propose.ts'
 import { readSnapshotState } from '../raft/storage.ts'
-import type { MembersFetchResult } from '../transport/members-fetch.ts'
+import {
+  advanceMemberQuery,
+  DOWNGRADE_ENABLED_PATH,
+  isMemberQueryInput,
+  startMemberQuery,
+} from '../transport/member-query.ts'
 import { failStart } from './exit.ts'
+import type { BootstrapPlan, VersionCheckStep } from './state.ts'
 
 /**
  * Exits and returns true if this etcd version cannot open the data directory. An etcd that has no
@@ -38,23 +46,76 @@ export function exitIfDataIsUnsupported(config: Config, system: System): boolean
   return true
 }
 
+/** The version check of a joining member: either its next wait or its result. */
+export type VersionCheck =
+  | VersionCheckStep
+  | { readonly kind: 'checked'; readonly plan: BootstrapPlan; readonly isCompatible: boolean }
+
 /**
- * Returns an error message if this version may not join a cluster. During a downgrade, the cluster
- * version must be above the member's, so no member can join once the cluster version has been
- * lowered.
+ * Asks every other member for the cluster version. From 3.5 on, then asks them whether a downgrade
+ * is enabled, until one answers. That answer needs a quorum, so if the quorum depends on the joining
+ * member, each running member delays the start by a request timeout.
  *
- * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster and allowedVersionRange.
+ * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithCluster.
  */
-export function validateClusterVersion(
-  { clusterVersion, downgradeTarget }: Extract<MembersFetchResult, { kind: 'found' }>,
+export function startVersionCheck(
+  config: Config,
+  plan: BootstrapPlan,
   system: System,
-): string | undefined {
-  if (clusterVersion === null) return undefined
-  const { release, checksDowngradeOnJoin } = profileOf(system)
-  const isNewer = isOlder(release, clusterVersion)
-  const isDowngrading = downgradeTarget !== null && checksDowngradeOnJoin
-  if (isDowngrading ? isNewer && downgradeTarget === toClusterVersion(release) : !isNewer)
-    return undefined
-  emitVersionRefused(isDowngrading ? 'downgrade-enabled' : 'cluster-newer', clusterVersion, system)
-  return 'incompatible with current running cluster'
+): VersionCheck {
+  const others = sortedMembers(plan.members).filter(({ id }) => id !== plan.id)
+  const paths = profileOf(system).checksDowngradeOnJoin
+    ? (['/version', DOWNGRADE_ENABLED_PATH] as const)
+    : (['/version'] as const)
+  const remaining = paths.flatMap((path) => others.map((member) => ({ member, path })))
+  return queryNextMember(config, { plan, remaining, versions: [] }, system)
+}
+
+export function advanceVersionCheck(
+  config: Config,
+  step: VersionCheckStep,
+  input: ProgramInput,
+  system: System,
+): VersionCheck {
+  if (!isMemberQueryInput(step.query, input)) return step
+  const query = advanceMemberQuery(step.query, input, system)
+  if (query.kind === 'pending') return { ...step, query }
+  if (step.query.path === DOWNGRADE_ENABLED_PATH && query.body !== '')
+    return finishVersionCheck(step, query.body === 'true', system)
+  const version = /"etcdcluster":"([\d.]+)"/.exec(query.body)?.[1]
+  const versions = version === undefined ? step.versions : [...step.versions, version]
+  return queryNextMember(config, { ...step, versions }, system)
+}
+
+type Progress = Pick<VersionCheckStep, 'plan' | 'remaining' | 'versions'>
+
+function queryNextMember(config: Config, progress: Progress, system: System): VersionCheck {
+  const [next, ...remaining] = progress.remaining
+  if (next === undefined) return finishVersionCheck(progress, false, system)
+  const timeoutUs = requestTimeoutUs({ config })
+  const query = startMemberQuery({ ...next, dialer: config.peerDialer, timeoutUs }, system)
+  return { ...progress, kind: 'checking-versions', query, remaining }
+}
+
+const minorOf = (version: string): number => Number(version.split('.')[1])
+
+/**
+ * A member may join if some member has reported a cluster version and none has reported a newer one
+ * than its own. During a downgrade, the cluster must instead be one version ahead, so no member of
+ * the target version can join once the cluster version has been lowered.
+ *
+ * Source: etcd v3.5.30, etcdserver/cluster_util.go, isCompatibleWithVers and allowedVersionRange.
+ */
+function finishVersionCheck(
+  { plan, versions }: Progress,
+  isDowngrading: boolean,
+  system: System,
+): VersionCheck {
+  const { release } = profileOf(system)
+  const refused = versions.find((version) =>
+    isDowngrading ? minorOf(version) !== minorOf(release) + 1 : isOlder(release, version),
+  )
+  if (refused !== undefined)
+    emitVersionRefused(isDowngrading ? 'downgrade-enabled' : 'cluster-newer', refused, system)
+  return { kind: 'checked', plan, isCompatible: versions.length > 0 && refused === undefined }
 }

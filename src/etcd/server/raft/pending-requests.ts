@@ -20,6 +20,8 @@ interface RequestContexts {
   readonly health: unknown
   /** A request to `/livez` or `/readyz`. */
   readonly probe: { readonly checks: readonly string[]; readonly isVerbose: boolean }
+  /** A peer's request to `/downgrade/enabled`. */
+  readonly 'downgrade-status': unknown
   readonly publish: unknown
   readonly 'cluster-version': unknown
   /** A v3 API call whose response reports only success or failure. */

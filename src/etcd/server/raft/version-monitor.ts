@@ -1,7 +1,6 @@
-import { type Micros, NEVER, seconds } from '../../../base/time.ts'
+import { type Micros, seconds } from '../../../base/time.ts'
 import type { ProgramInput } from '../../../sim/host/program.ts'
 import type { System } from '../../../sim/host/system.ts'
-import type { ExchangeId } from '../../../sim/network/http.ts'
 import type { ClusterRequest } from '../apply/cluster-request.ts'
 import {
   isOlder,
@@ -13,10 +12,13 @@ import {
 import { VERSION_MONITOR_TIMER } from '../apply/membership.ts'
 import type { HexId } from '../ids.ts'
 import { logEvent, logLine } from '../logger.ts'
-import { type Member, sortedMembers } from '../member.ts'
+import { sortedMembers } from '../member.ts'
 import { profileOf } from '../profile.ts'
-import { formatRequestFailure } from '../transport/failure.ts'
-import { EMPTY_PEER_BODY, sendPeerRequest } from '../transport/request.ts'
+import {
+  advanceMemberQuery,
+  type MemberQuery,
+  startMemberQuery,
+} from '../transport/member-query.ts'
 import { proposeClusterRequest, requestTimeoutUs } from './propose.ts'
 import type { RaftMember } from './state.ts'
 
@@ -27,14 +29,7 @@ export interface VersionMonitorMember extends RaftMember {
 
 /** The leader's periodic round of `GET /version` requests, sent to one member at a time. */
 export interface VersionMonitor {
-  /** The request in progress, or null. `position` is an index into the member's peer URLs. */
-  inFlight: {
-    readonly member: Member
-    readonly position: number
-    readonly exchange: ExchangeId
-    /** The part of the response that has arrived. */
-    readonly body: string
-  } | null
+  inFlight: MemberQuery | null
   /** The release of each member queried in this round, or null if it did not answer. */
   results: readonly (string | null)[]
   /** Members that have not been queried in this round. */
@@ -45,13 +40,6 @@ export interface VersionMonitor {
 
 /** Source: etcd v3.4.23, etcdserver/server.go, monitorVersionInterval. */
 const INTERVAL_US = seconds(4)
-
-/**
- * These requests use their own HTTP client, not the Raft transport's.
- *
- * Source: etcd v3.4.23, etcdserver/server.go, peerRt.
- */
-const HTTP_CLIENT = { client: 1, hasKeepAlive: true } as const
 
 /**
  * Delays the storage migration by one monitor interval. A member that joins a running cluster keeps
@@ -84,34 +72,12 @@ function queryNextMember(server: VersionMonitorMember, system: System): void {
     const member = membership.members.get(id)
     if (id === server.id) monitor.results = [...monitor.results, profileOf(system).release]
     else if (member !== undefined) {
-      requestVersion(server, { member, position: 0 }, system)
+      const limits = { dialer: server.config.peerDialer, timeoutUs: requestTimeoutUs(server) }
+      monitor.inFlight = startMemberQuery({ member, path: '/version', ...limits }, system)
       return
     }
   }
   decideVersion(server, system)
-}
-
-function requestVersion(
-  server: VersionMonitorMember,
-  { member, position }: { readonly member: Member; readonly position: number },
-  system: System,
-): void {
-  const { monitor, config } = server
-  const request = { method: 'GET', path: '/version', body: EMPTY_PEER_BODY } as const
-  const peer = { url: member.peerUrls[position] ?? '', dialer: config.peerDialer }
-  const total = profileOf(system).limitsVersionRequests ? requestTimeoutUs(server) : NEVER
-  const exchange = sendPeerRequest(peer, request, { ...HTTP_CLIENT, total }, system)
-  monitor.inFlight = { member, position, exchange, body: '' }
-}
-
-/** Returns true if the input belongs to the monitor's current request. */
-export function isVersionMonitorInput(
-  { monitor }: VersionMonitorMember,
-  input: ProgramInput,
-): boolean {
-  return (
-    'exchange' in input && input.kind !== 'request' && input.exchange === monitor.inFlight?.exchange
-  )
 }
 
 /** Handles a response or failure. A member's version is unknown if all of its peer URLs fail. */
@@ -122,38 +88,11 @@ export function handleVersionMonitorInput(
 ): void {
   const { monitor } = server
   if (monitor.inFlight === null) return
-  if ('body' in input && typeof input.body === 'string') {
-    monitor.inFlight = { ...monitor.inFlight, body: monitor.inFlight.body + input.body }
-  }
-  const { member, position, body } = monitor.inFlight
-  if (input.kind === 'failed') {
-    const url = member.peerUrls[position] ?? ''
-    const reason = formatRequestFailure(
-      'GET',
-      `${url}/version`,
-      input.failure,
-      server.config.peerDialer,
-    )
-    const message = `failed to reach the peerURL(${url}) of member ${member.id}`
-    logEvent(system, {
-      level: 'warn',
-      msg: 'failed to reach the peer URL',
-      fields: { address: `${url}/version`, 'remote-member-id': member.id, error: reason },
-      capnslog: [['W', 'etcdserver', `${message} (${reason})`]],
-    })
-    if (position + 1 < member.peerUrls.length) {
-      requestVersion(server, { member, position: position + 1 }, system)
-      return
-    }
-    logEvent(system, {
-      level: 'warn',
-      msg: 'failed to get version',
-      fields: { 'remote-member-id': member.id, error: reason },
-      capnslog: [['W', 'etcdserver', `cannot get the version of member ${member.id} (${reason})`]],
-    })
-  } else if (input.kind !== 'ended' && input.kind !== 'response') return
-  monitor.inFlight = null
-  const release = /"etcdserver":"([\d.]+)"/.exec(body)?.[1] ?? null
+  const { member } = monitor.inFlight
+  const query = advanceMemberQuery(monitor.inFlight, input, system)
+  monitor.inFlight = query.kind === 'pending' ? query : null
+  if (query.kind === 'pending') return
+  const release = /"etcdserver":"([\d.]+)"/.exec(query.body)?.[1] ?? null
   if (release !== null) warnIfNewer(member.id, release, system)
   monitor.results = [...monitor.results, release]
   queryNextMember(server, system)

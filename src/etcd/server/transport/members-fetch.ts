@@ -31,18 +31,9 @@ export type MembersFetchResult =
       readonly kind: 'found'
       readonly clusterId: HexId
       readonly members: readonly Member[]
-      readonly clusterVersion: string | null
-      readonly downgradeTarget: string | null
     }
   /** `reason` is etcd's error message. */
   | { readonly kind: 'failed'; readonly reason: string }
-
-/**
- * Departure: before it joins, upstream asks the members for `/version` and `/downgrade/enabled`.
- * Here the `/members` response carries the answers in these headers.
- */
-export const CLUSTER_VERSION_HEADER = 'X-Etcd-Cluster-Version'
-export const DOWNGRADE_TARGET_HEADER = 'X-Etcd-Downgrade-Target'
 
 const ALL_URLS_FAILED = 'could not retrieve cluster information from the given URLs'
 
@@ -123,10 +114,7 @@ function handleResponse(fetch: MembersFetch, system: System): MembersFetchResult
   if (!/^[0-9a-f]{1,16}$/.test(clusterId)) {
     return tryNextUrl(fetch, `could not parse the cluster ID from cluster res`, system)
   }
-  const clusterVersion = getHeader(fetch.head?.headers ?? [], CLUSTER_VERSION_HEADER) ?? null
-  const downgradeTarget = getHeader(fetch.head?.headers ?? [], DOWNGRADE_TARGET_HEADER) ?? null
-  if (members.length > 0)
-    return { kind: 'found', clusterId, members, clusterVersion, downgradeTarget }
+  if (members.length > 0) return { kind: 'found', clusterId, members }
   return { kind: 'failed', reason: 'failed to get raft cluster member(s) from the given URLs' }
 }
 

@@ -34,7 +34,7 @@ it('gives up dialling a silent peer after 1 s plus the election timeout, and joi
       { at: '10s', crash: 'm1' },
       { at: '11s', ...start('m4', [...ALL, 'm4'], { args }) },
     ],
-    duration: '15s',
+    duration: '18s',
   })
   expect(journalOf(run, 'm4')).toMatch(/00:00:13\.50\d+ .*10\.10\.10\.1:2380: i\/o timeout/)
   expect(journalOf(run, 'm4')).toContain('ready to serve client requests')
