@@ -14,16 +14,17 @@ Membership and bootstrap:
     etcd: Keeps the connection open, and the client reaches its own timeout
     simulator: Closes the connection, and the call fails at once
     evidence: measured
-  stop-with-silent-peer:
-    when: SIGTERM to a member that, as the leader, has asked a silent peer for its version
-    etcd: Exits only when that request has ended. It has no timeout on 3.4 and 3.5, where the process was still running 28 s later
-    simulator: Exits without waiting. Only a removed member waits
-    evidence: measured
+  unit-stop-timeout:
+    releases: ["3.4", "3.5"]
+    when: systemd stops or restarts a former leader that is waiting for the version of a silent peer
+    etcd: Is killed after `TimeoutStopSec`, by default 90 s
+    simulator: Is killed after 90 s only if the machine is shutting down
+    evidence: source
   version-request-to-silent-peer:
     releases: ["3.4", "3.5"]
     when: The leader asks a peer that stays silent for its version
     etcd: Waits until TCP gives up retransmitting. A removed leader was still running 178 s after the peer had lost power
-    simulator: Gives up after 165 s, as TCP keep-alive would, and a removed leader then exits
+    simulator: Gives up after 165 s, as TCP keep-alive would, and a leader that was removed or got SIGTERM then exits
     evidence: measured
   exit-code-before-ready:
     releases: ["3.5"]

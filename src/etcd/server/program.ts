@@ -54,7 +54,7 @@ import { handleBootInput, startEtcd } from './boot/boot.ts'
 import { RAFT_START_TIMER } from './boot/create-wal.ts'
 import { DATABASE_LOCK_TIMER } from './boot/data-dir.ts'
 import { logRejectedHandshake } from './boot/listeners.ts'
-import { continueRemoval, onShutdownTimer, onSignal } from './boot/shutdown.ts'
+import { continueShutdown, onShutdownTimer, onSignal } from './boot/shutdown.ts'
 import type { Boot } from './boot/state.ts'
 import type { EtcdServerRules } from './bug-hooks.ts'
 import { inspectEtcdServer } from './inspect.ts'
@@ -219,7 +219,7 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
       handleResponse(server, input, system)
   }
   respondToCompleted(server, system)
-  if (server.leaving !== null) continueRemoval(server, system)
+  if (server.leaving !== null) continueShutdown(server, system)
   if (!server.driver.isStopped) updateV2SyncTimer(server, system)
 }
 

@@ -74,6 +74,8 @@ export interface System {
    * @param tls The TLS mode of the listener. Default: accept clients with and without TLS.
    */
   listen(port: number, address?: string, tls?: ListenerTls): ListenResult
+  /** Stops listening on a port, and resets the connections that were accepted on it. */
+  closePort(port: number): void
   /** Returns the IP address of a host name or address, or undefined if it does not resolve. */
   lookUpAddress(host: string): string | undefined
   /** Returns the targets of the SRV records with this name, in the order of their declaration. */

@@ -29,6 +29,19 @@ export function closeProcessConnections(
   network.pools.delete(process)
 }
 
+/** Resets the connections that a process has accepted on a port. */
+export function closeAcceptedConnections(
+  network: Network,
+  env: NetworkEnv,
+  process: number,
+  port: number,
+): void {
+  const accepted = network.connections.matching(
+    (each) => each.server === process && each.port === port,
+  )
+  for (const connection of accepted) closeAsServer(network, env, connection)
+}
+
 /** Returns a process's active and idle outbound connections, in ID order. */
 function outboundConnections({ connections, exchanges, pools }: Network, process: number) {
   const inUse = exchanges.matching(({ client }) => client === process)

@@ -32,6 +32,7 @@ import {
   sendResponseChunk,
   sendResponseHead,
 } from '../../sim/network/server.ts'
+import { closeAcceptedConnections } from '../../sim/network/teardown.ts'
 import type { ListenerTls } from '../../sim/network/tls.ts'
 import { type Core, timerSerial } from '../core.ts'
 import { OPERATOR } from '../hosts.ts'
@@ -141,6 +142,12 @@ export class ProcessHost implements InitSystem, ToolSystem {
     if (isTaken) return 'address-in-use'
     this.host.listeners = [...listeners, { port, address, process: this.process, tls }]
     return 'listening'
+  }
+
+  closePort(port: number): void {
+    const { host, core, process } = this
+    host.listeners = host.listeners.filter((each) => each.process !== process || each.port !== port)
+    closeAcceptedConnections(core.network, core, process, port)
   }
 
   lookUpAddress(host: string): string | undefined {

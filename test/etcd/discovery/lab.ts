@@ -144,6 +144,7 @@ export class Lab {
       send: unsupported,
       lookUpAddress: unsupported,
       lookUpSrv: unsupported,
+      closePort: unsupported,
       hasAddress: () => true,
       listen: (port) => {
         process.ports.add(port)

@@ -52,8 +52,11 @@ export type ShutdownState =
   | { readonly kind: 'removed' }
   /** A peer reported that this member has been removed, so it stops immediately. */
   | { readonly kind: 'removed-by-peer'; readonly isLogged: boolean }
-  /** The removed member has stopped Raft, and waits for its version monitor to finish a round. */
-  | { readonly kind: 'lingering' }
+  /**
+   * The member has stopped Raft, and waits for its version monitor to finish a round. `signal` is
+   * null if it stops because it was removed.
+   */
+  | { readonly kind: 'lingering'; readonly signal: 'SIGTERM' | 'SIGINT' | null }
   /** The process crashed while applying an entry. */
   | { readonly kind: 'broken' }
 

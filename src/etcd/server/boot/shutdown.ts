@@ -26,9 +26,13 @@ const SHUTDOWN_DELAY_US = ms(5)
  * Starts the shutdown after a peer has reported that this member was removed from the cluster, or
  * resumes a shutdown that has waited for the version monitor.
  */
-export function continueRemoval(server: Server, system: System): void {
+export function continueShutdown(server: Server, system: System): void {
   const { leaving } = server
   if (leaving?.kind === 'lingering' && server.monitor.inFlight === null) {
+    if (leaving.signal !== null) {
+      stopAndExit(server, leaving.signal, system)
+      return
+    }
     server.leaving = { kind: 'removed-by-peer', isLogged: true }
     system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)
   }
@@ -86,12 +90,14 @@ function stopServer(server: ApiMember, system: System): void {
  *
  * Source: etcd v3.4.23, pkg/osutil, HandleInterrupts; etcdserver/server.go, TransferLeadership.
  */
-export function onSignal(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+export function onSignal(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   // etcd installs its signal handler only once the member is ready to serve clients.
   if (!server.serving.isReady) {
     system.exitBySignal(signal)
     return
   }
+  // etcd handles only the first signal.
+  if (server.leaving?.kind === 'lingering' && server.leaving.signal !== null) return
   logInterrupt(signal, system)
   const voters = [...server.membership.members.values()].filter(({ isLearner }) => !isLearner)
   if (!server.leadership.isLeader || server.leaving?.kind === 'lingering') {
@@ -107,7 +113,7 @@ export function onSignal(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system
   stopAndExit(server, signal, system)
 }
 
-function transferLeadership(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+function transferLeadership(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   const to = longestConnected(server)
   if (to === undefined) {
     const reason = 'etcdserver: unhealthy cluster'
@@ -139,24 +145,35 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
 }
 
 /**
- * Continues a shutdown: exits after a removal, or polls for the end of a leadership transfer.
+ * Stops Raft and returns true if the exit has to wait for the version monitor. On a former leader,
+ * the monitor may be waiting for the `/version` response of an unresponsive peer, a request that has
+ * no timeout before 3.6. Meanwhile a removed member serves serializable reads, and requests that
+ * need Raft time out. After a signal, only the peer port stays open.
  *
- * A removed member exits only when its background tasks have ended. If it was the leader, its
- * version monitor may be waiting for the `/version` response of an unresponsive peer, a request
- * that has no timeout before 3.6. While it waits, the member serves serializable reads, and
- * requests that need Raft time out.
- *
- * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured.
+ * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured on 3.4 to 3.7.
  */
+function waitForMonitor(
+  server: Server,
+  signal: 'SIGTERM' | 'SIGINT' | null,
+  system: System,
+): boolean {
+  if (server.monitor.inFlight === null) return false
+  server.leaving = { kind: 'lingering', signal }
+  if (signal !== null) {
+    const { clientListen, httpListen, metricsListen } = server.config
+    for (const { port } of [...clientListen, ...httpListen, ...metricsListen])
+      system.closePort(port)
+  }
+  return true
+}
+
+/** Continues a shutdown: exits after a removal, or polls for the end of a leadership transfer. */
 export function onShutdownTimer(server: Server, system: System): void {
   const { leaving } = server
-  if (leaving === null) return
+  if (leaving === null || leaving.kind === 'lingering') return
   if (leaving.kind !== 'transferring') {
     if (leaving.kind === 'removed') reportRemoval(server, system)
-    if (server.monitor.inFlight !== null) {
-      server.leaving = { kind: 'lingering' }
-      return
-    }
+    if (waitForMonitor(server, null, system)) return
     if (rejectPendingRequests(server, system) && leaving.kind === 'removed') {
       server.leaving = { kind: 'removed-by-peer', isLogged: true }
       system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)
@@ -178,7 +195,8 @@ export function onShutdownTimer(server: Server, system: System): void {
   } else system.setTimer(SHUTDOWN_TIMER, 0, TRANSFER_POLL_US)
 }
 
-function stopAndExit(server: ApiMember, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+function stopAndExit(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+  if (waitForMonitor(server, signal, system)) return
   stopServer(server, system)
   logServerClosed(server.config, system)
   system.exitBySignal(signal)
