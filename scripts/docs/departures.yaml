@@ -60,6 +60,11 @@ Membership and bootstrap:
     etcd: Raft may drop it, and the call hangs until its deadline
     simulator: Accepts it, as 3.6 does
     evidence: source
+  wal-after-failed-start:
+    when: A first start is killed just after it has created the WAL, or fails on `--listen-metrics-urls` or `--v2-deprecation`
+    etcd: Can leave a WAL without entries (`wal-without-members`)
+    simulator: Leaves such a WAL only after a power failure or an invalid `--auth-token`
+    evidence: source
   ipv6-peer-url-spelling:
     releases: ["3.5", "3.6", "3.7"]
     when: The flags or the member list spell one IPv6 peer URL in two ways

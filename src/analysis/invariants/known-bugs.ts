@@ -12,7 +12,7 @@ export const KNOWN_BUGS = {
   'registered-but-never-started':
     'a member that fails between registering for discovery and its first start is rejected as a duplicate from then on',
   'wal-without-members':
-    'a member that loses power between creating its WAL and syncing the first entries restarts without a member list, and waits for a leader that cannot be elected without it',
+    'a member that fails between creating its WAL and syncing the first entries restarts without a member list, and waits for a leader that cannot be elected without it',
   'removed-before-commit-spread':
     'a removed member stops before the others learn that its removal is committed, and they still need its vote',
   'read-from-removed-leader':

@@ -36,7 +36,7 @@ import { printOutputLines } from '../options/output-line.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
 import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
-import { inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
+import { createWal, inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
 import {
   advanceMembersFetch,
   type MembersFetchResult,
@@ -224,8 +224,7 @@ function bootMember(member: MemberBoot, system: System): NonMemberPhase | undefi
   const error = validateCompactionRetention(config)
   if (error !== undefined) return failStart(config, 'listeners', error, system)
   logSettings(config, branch === 'restart', system)
-  const serverError =
-    validatePeerTls(config, member.hasAllFiles ? files : undefined) ?? validateAuthToken(config)
+  const serverError = validatePeerTls(config, member.hasAllFiles ? files : undefined)
   if (serverError !== undefined) return failStart(config, 'server', serverError, system)
   printOutputLines(config.notices, system)
   ensureDataDir(config, files, system)
@@ -456,16 +455,30 @@ export function handleBootInput(
       return undefined
     }
     case 'starting':
-      if (input.kind === 'timer' && input.timer === RAFT_START_TIMER) {
-        // Departure: etcd finds errors in `--v2-deprecation` and `--listen-metrics-urls` just after
-        // it has created the WAL.
-        const error = validateV2Stage(boot.config) ?? bindMetrics(boot.config, system)
-        if (error !== undefined) return failStart(boot.config, 'listeners', error, system)
-        return { kind: 'member', plan: step.plan }
-      }
+      if (input.kind === 'timer' && input.timer === RAFT_START_TIMER)
+        return finishBoot(boot.config, step.plan, system)
       boot.step = advanceStartingStep(step, input, system)
       return undefined
   }
+}
+
+/**
+ * Checks the settings that etcd reads only after it has created the WAL. A first start with an
+ * invalid `--auth-token` leaves a WAL without entries, so the next start has no member list.
+ *
+ * Source: etcd v3.5.30, etcdserver/server.go, NewServer.
+ */
+function finishBoot(config: Config, plan: RaftPlan, system: System): BootResult | undefined {
+  const authError = validateAuthToken(config)
+  if (authError !== undefined) {
+    if (plan.kind !== 'restart')
+      createWal(config, { id: plan.id, clusterId: plan.clusterId }, system)
+    return failStart(config, 'server', authError, system)
+  }
+  // Departure: etcd has already started Raft when it finds these errors, and so leaves a WAL.
+  const error = validateV2Stage(config) ?? bindMetrics(config, system)
+  if (error !== undefined) return failStart(config, 'listeners', error, system)
+  return { kind: 'member', plan }
 }
 
 /**

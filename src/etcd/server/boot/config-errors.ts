@@ -35,16 +35,15 @@ export function validateCompactionRetention({
     : undefined
 }
 
+export const INVALID_AUTH_OPTIONS = 'auth: invalid auth options'
+
 /**
- * Departure: valid JWT options are accepted, but simple tokens are issued instead of JWTs. Real
- * etcd reports invalid options only after it has created the WAL.
+ * Departure: valid JWT options are accepted, but simple tokens are issued instead of JWTs.
  *
  * Source: etcd v3.5.16, auth/store.go, NewTokenProvider.
  */
 export const validateAuthToken = ({ authToken }: Config): string | undefined =>
-  /^(?:$|simple(?:,|$)|jwt,(?:.*,)?sign-method=)/.test(authToken)
-    ? undefined
-    : 'auth: invalid auth options'
+  /^(?:$|simple(?:,|$)|jwt,(?:.*,)?sign-method=)/.test(authToken) ? undefined : INVALID_AUTH_OPTIONS
 
 /** Source: etcd v3.5.16, embed/etcd.go, serveClients. */
 export const validateV2Stage = ({ isV2Enabled, v2Deprecation }: Config): string | undefined =>

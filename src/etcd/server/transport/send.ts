@@ -270,6 +270,15 @@ function checkPostResponse(
   if (status !== 412) return `unexpected http status ${status} while posting to ${link.id}`
   if (body !== 'cluster ID mismatch') return `unhandled error "${body}" when precondition failed`
   const ids = `remote[${link.id}]=${clusterId}, local=${view.clusterId}`
-  logLine(system, 'E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`)
+  logEvent(system, {
+    level: 'error',
+    msg: 'request sent was ignored due to cluster ID mismatch',
+    fields: {
+      'remote-peer-id': link.id,
+      'remote-peer-cluster-id': clusterId,
+      'local-member-cluster-id': view.clusterId,
+    },
+    capnslog: [['E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`]],
+  })
   return body
 }

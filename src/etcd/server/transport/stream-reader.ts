@@ -3,7 +3,7 @@ import type { System } from '../../../sim/host/system.ts'
 import type { NetworkInput } from '../../../sim/network/environment.ts'
 import { type Headers, peerMessageOf, type Timeouts } from '../../../sim/network/http.ts'
 import type { Message } from '../../raft/message.ts'
-import { logLine } from '../logger.ts'
+import { logEvent, logLine } from '../logger.ts'
 import { routeToPeer } from '../options/peer-dialer.ts'
 import { profileOf } from '../profile.ts'
 import { formatPeerFailure, formatReadTimeout } from './failure.ts'
@@ -277,7 +277,18 @@ function logClusterIdMismatch(
 ): void {
   if (response.text.trimEnd() !== MISMATCH) return
   const ids = `peer[${link.id}]=${response.clusterId}, local=${view.clusterId}`
-  logLine(system, 'E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`)
+  logEvent(system, {
+    level: 'warn',
+    msg: 'request sent was ignored by remote peer due to cluster ID mismatch',
+    fields: {
+      'remote-peer-id': link.id,
+      'remote-peer-cluster-id': response.clusterId,
+      'local-member-id': view.localId,
+      'local-member-cluster-id': view.clusterId,
+      error: MISMATCH,
+    },
+    capnslog: [['E', RAFTHTTP, `request sent was ignored (cluster ID mismatch: ${ids})`]],
+  })
 }
 
 /** Lets the dials in flight to a peer continue after the peer has been removed. */

@@ -5,6 +5,7 @@ import { type SimTime, seconds } from '../../../base/time.ts'
 import { hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
+import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
 import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
@@ -135,25 +136,32 @@ function findRejectedMembers(run: Simulation): readonly string[] {
 }
 
 /**
- * A member bootstraps, and loses its unsynced writes before it has applied its first entries, which
- * follows their fsync. It restarts without a member list, and no leader is elected afterwards.
+ * A member creates its WAL, and its first entries never get there: it loses its unsynced writes
+ * before it has applied them, which follows their fsync, or it rejects `--auth-token`. It restarts
+ * without a member list, and no leader is elected afterwards.
  *
- * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode. Not compared with a run of
- * real etcd.
+ * Source: etcd v3.4.23, etcdserver/raft.go, startNode and restartNode; measured on 3.4.23 and 3.5.30.
  */
 function findMembersWithoutLog(run: Simulation): readonly string[] {
-  const victims = recordsOf(run, 'cluster.bootstrapped').filter((bootstrap) => {
-    const { machine, seq, event } = bootstrap
+  const crashes = recordsOf(run, 'cluster.bootstrapped').flatMap(({ machine, seq }) => {
     const crash = recordsOf(run, 'machine.crashed', machine).find(between(seq))
-    const view = run.members().find((member) => member.machine === machine)?.view
-    return (
+    const losesEntries =
       crash !== undefined &&
       crash.event.disk !== 'kept' &&
       !recordsOf(run, 'member.added', machine).some(between(seq, crash.seq)) &&
-      !recordsOf(run, 'raft.leader-changed', machine).some(between(seq)) &&
+      !recordsOf(run, 'raft.leader-changed', machine).some(between(seq))
+    return losesEntries ? [crash] : []
+  })
+  const failedStarts = recordsOf(run, 'etcd.failed').filter(
+    ({ event }) => event.error === INVALID_AUTH_OPTIONS,
+  )
+  const victims = [...crashes, ...failedStarts].filter(({ machine, seq }) => {
+    const view = run.members().find((member) => member.machine === machine)?.view
+    return (
       view?.lastIndex === 0 &&
+      view.clusterId !== null &&
       !recordsOf(run, 'raft.became-leader').some(
-        (election) => election.event.clusterId === event.clusterId && election.seq > crash.seq,
+        (election) => election.event.clusterId === view.clusterId && election.seq > seq,
       )
     )
   })

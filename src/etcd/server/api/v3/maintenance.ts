@@ -102,7 +102,10 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
     }
   },
   'etcdserverpb.Maintenance/Downgrade': (server, call, request, system) => {
-    if (!rejectNonAdmin(server, call, system)) startDowngradeCall(server, call, request, system)
+    // Unlike the older maintenance calls, Downgrade has gRPC error codes in every release.
+    const error = checkAdminToken(server, call.token, system)
+    if (error === undefined) startDowngradeCall(server, call, request, system)
+    else failCall(server, call, error, system)
   },
   'etcdserverpb.Maintenance/MoveLeader': (server, call, { targetId }, system) =>
     moveLeader(server, call, parseDecimalId(targetId) ?? '', system),
