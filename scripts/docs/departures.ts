@@ -7,7 +7,16 @@ import { z } from 'zod'
 import { ETCD_VERSIONS, type EtcdVersion } from '../../src/base/version.ts'
 import { code, table } from './markdown.ts'
 
+const directionSchema = z.enum(['safer', 'stricter', 'neutral'])
+
+const HEADINGS: Readonly<Record<z.infer<typeof directionSchema>, string>> = {
+  safer: 'Safer than etcd: a scenario can pass where etcd fails',
+  stricter: 'Stricter than etcd: a scenario can fail where etcd works',
+  neutral: 'Neutral: wording, counts and details of timing',
+}
+
 const departureSchema = z.strictObject({
+  direction: directionSchema,
   releases: z.array(z.enum(ETCD_VERSIONS)).min(1).optional(),
   when: z.string(),
   etcd: z.string(),
@@ -36,20 +45,28 @@ export function isKnownDeparture(id: string, version: EtcdVersion): boolean {
 const MARKER =
   '<!-- The rest is generated from scripts/docs/departures.yaml by `npm run golden`. Do not edit. -->'
 
-/** Returns the fidelity guide with its generated part brought up to date. */
-export function fidelityGuide(): string {
-  const [handwritten] = read('../../docs/guide/fidelity.md').split(MARKER)
-  const sections = Object.entries(AREAS).flatMap(([area, rows]) => [
-    `### ${area}`,
-    table(
-      ['Departure', 'Releases', 'etcd', 'etcdsim'],
-      Object.entries(rows).map(([id, { releases, when, etcd, simulator, evidence }]) => [
+/** Returns a heading and a table for each area that has departures in a direction. */
+function areaSections(direction: keyof typeof HEADINGS): readonly string[] {
+  return Object.entries(AREAS).flatMap(([area, departures]) => {
+    const rows = Object.entries(departures)
+      .filter(([, row]) => row.direction === direction)
+      .map(([id, { releases, when, etcd, simulator, evidence }]) => [
         `${when} (${code(id)})`,
         releases?.join(', ') ?? 'All',
         evidence === 'measured' ? `**Measured:** ${etcd}` : etcd,
         simulator,
-      ]),
-    ),
+      ])
+    if (rows.length === 0) return []
+    return [`#### ${area}`, table(['Departure', 'Releases', 'etcd', 'etcdsim'], rows)]
+  })
+}
+
+/** Returns the fidelity guide with its generated part brought up to date. */
+export function fidelityGuide(): string {
+  const [handwritten] = read('../../docs/guide/fidelity.md').split(MARKER)
+  const sections = directionSchema.options.flatMap((direction) => [
+    `### ${HEADINGS[direction]}`,
+    ...areaSections(direction),
   ])
   return `${handwritten}${[MARKER, ...sections].join('\n\n')}\n`
 }

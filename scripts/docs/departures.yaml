@@ -1,6 +1,7 @@
 # The known departures from real etcd, by area and ID. `npm run golden` generates the end of
 # docs/guide/fidelity.md from this file, and the differential tests excuse a difference only by an ID.
 #
+# direction: "safer" if a scenario can pass where etcd fails, else "stricter" if it can fail where etcd works, else "neutral"
 # releases:  the simulated versions that are affected, such as ["3.4", "3.5"]; omitted if all from 3.4 on
 # when:      the situation
 # etcd:      what the real release does
@@ -9,30 +10,35 @@
 
 Membership and bootstrap:
   stop-with-pending-call:
+    direction: safer
     releases: ["3.4", "3.5"]
     when: SIGTERM while a gRPC call waits for a quorum
     etcd: Keeps the connection open, and the client reaches its own timeout
     simulator: Closes the connection, and the call fails at once
     evidence: measured
   unit-stop-timeout:
+    direction: stricter
     releases: ["3.4", "3.5"]
     when: systemd stops or restarts a former leader that is waiting for the version of a silent peer
     etcd: Is killed after `TimeoutStopSec`, by default 90 s
     simulator: Is killed after 90 s only if the machine is shutting down
     evidence: source
   version-request-to-silent-peer:
+    direction: safer
     releases: ["3.4", "3.5"]
     when: The leader asks a peer that stays silent for its version
     etcd: Waits until TCP gives up retransmitting. A removed leader was still running 178 s after the peer had lost power
     simulator: Gives up after 165 s, as TCP keep-alive would, and a leader that was removed or got SIGTERM then exits
     evidence: measured
   exit-code-before-ready:
+    direction: safer
     releases: ["3.5"]
     when: A server stops before it was ready, such as a removed member that is started again
     etcd: Exits with code 0, or with code 1 and `listener failed`, depending on a race
     simulator: Exits with code 0
     evidence: measured
   force-new-cluster-after-crash:
+    direction: safer
     releases: ["3.4"]
     when: "`--force-new-cluster` after a crash, when the commit index in the WAL lags behind the database"
     etcd: >-
@@ -42,11 +48,13 @@ Membership and bootstrap:
     simulator: Keeps those entries, as 3.5.30 does
     evidence: measured
   force-new-cluster-replay-race:
+    direction: neutral
     when: Two members of one cluster are restarted with `--force-new-cluster`
     etcd: While it replays its log, the second dials the first, and exits as a removed member if the answer arrives in time
     simulator: The seed decides; the member exits in two of three runs
     evidence: measured
   members-at-restart:
+    direction: safer
     releases: ["3.6", "3.7"]
     when: A member restarts
     etcd: >-
@@ -55,17 +63,20 @@ Membership and bootstrap:
     simulator: Rebuilds the members from the snapshot and the log, and takes only the number of learners from the database
     evidence: source
   consecutive-member-changes:
+    direction: safer
     releases: ["3.4", "3.5"]
     when: A membership change is sent the moment that the previous one is answered
     etcd: Raft may drop it, and the call hangs until its deadline
     simulator: Accepts it, as 3.6 does
     evidence: source
   wal-after-failed-start:
+    direction: safer
     when: A first start is killed just after it has created the WAL, or fails on `--listen-metrics-urls` or `--v2-deprecation`
     etcd: Can leave a WAL without entries (`wal-without-members`)
     simulator: Leaves such a WAL only after a power failure or an invalid `--auth-token`
     evidence: source
   ipv6-peer-url-spelling:
+    direction: stricter
     releases: ["3.5", "3.6", "3.7"]
     when: The flags or the member list spell one IPv6 peer URL in two ways
     etcd: Treats them as equal
@@ -74,48 +85,68 @@ Membership and bootstrap:
 
 Upgrades and storage:
   storage-schema:
+    direction: safer
     releases: ["3.6", "3.7"]
     when: Start on the data of another version
     etcd: Migrates the schema
     simulator: Tracks only the version of the schema
     evidence: source
   v2-keys-in-later-snapshots:
+    direction: stricter
     releases: ["3.6", "3.7"]
     when: A member has started on a snapshot with v2 keys, and takes another
     etcd: Leaves the keys out
     simulator: Keeps them, so 3.6 still refuses the data without `write-only-skip-check`
     evidence: source
   snap-files-unread:
+    direction: stricter
     releases: ["3.7"]
     when: The `.snap` files are missing or damaged
     etcd: Starts from the database and the last snapshot record of the WAL
     simulator: Reads its snapshot file, as 3.6 does
     evidence: source
   password-in-mixed-cluster:
+    direction: safer
     releases: ["3.4", "3.5"]
     when: A 3.5 member receives `UserAdd` or `UserChangePassword` while a 3.4 member remains
     etcd: The 3.4 member stores an empty password
     simulator: Every member stores the password
     evidence: source
   batched-database-commit:
+    direction: safer
     when: A member is killed within 100 ms of a write, and a new cluster is made from its data
     etcd: >-
       Commits its database in batches, so the new cluster can lack acknowledged writes
       ([measurements](../runbooks/recover-from-quorum-loss.md#what-can-be-lost))
     simulator: Commits each write at once and keeps them all, so such a recovery looks safer than it is
     evidence: measured
+  apply-duration:
+    direction: safer
+    when: Committed entries are applied, also on a slow disk
+    etcd: Takes time, during which later entries and linearizable reads wait
+    simulator: Takes no time. On a slow disk, it logs a slow apply without delaying anything
+    evidence: source
+  defragment-duration:
+    direction: safer
+    when: Defragmentation
+    etcd: Blocks the member's writes and even its serializable reads, for 1.1 to 1.4 s with a database of 203 MB
+    simulator: Takes no time, also on a slow disk
+    evidence: measured
   large-wal-entry:
+    direction: safer
     releases: ["3.4"]
     when: A member restarts with an entry of 10 MiB or more in its WAL
     etcd: "Fails with `wal: max entry size limit exceeded`"
     simulator: Starts
     evidence: source
   no-cluster-version-codes:
+    direction: safer
     when: A v3 call arrives before the cluster version is decided
     etcd: "May fail with `not capable` or `cluster version not found during downgrade`: code 14, or 9 from 3.6 on"
     simulator: Returns neither error
     evidence: source
   go-version:
+    direction: neutral
     releases: ["3.5", "3.6", "3.7"]
     when: "`--version` and the log"
     etcd: Upstream's builds report Go 1.25.9, 1.25.12 and 1.26.5
@@ -124,17 +155,20 @@ Upgrades and storage:
 
 Peer transport:
   stream-to-paused-peer:
+    direction: neutral
     releases: ["3.5", "3.6", "3.7"]
     when: A member is paused for several minutes
     etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
     simulator: The same happens once 4,096 packets and timers are waiting, whatever their size, and without the wait for the timeout
     evidence: source
   packets-to-paused-machine:
+    direction: safer
     when: A link fails or heals while the receiving machine is paused
     etcd: The kernel has kept the packets that arrived while the link worked, and only those
     simulator: The state of the link when the machine resumes decides for all packets that are waiting
     evidence: measured
   resume-after-partition:
+    direction: safer
     when: A partition heals
     etcd: >-
       If the packets were lost on the way, every connection resumes at its next TCP retransmission. If a filter on the sender
@@ -142,6 +176,7 @@ Peer transport:
     simulator: The peer streams of 3.5 and later wait for the retransmission. Client connections and the streams of 3.4 resume at the next write
     evidence: measured
   tls-certificates:
+    direction: safer
     when: TLS
     etcd: Reads and verifies certificates
     simulator: "[Assumes that they are valid](clusters.md#tls)"
@@ -149,122 +184,143 @@ Peer transport:
 
 Keys, watches and leases:
   unknown-sort-target:
+    direction: safer
     releases: ["3.4", "3.5"]
     when: A range of two or more keys is sorted by an unknown target
     etcd: The member panics with a nil pointer
     simulator: Returns the keys
     evidence: measured
   read-at-leader-change:
+    direction: stricter
     releases: ["3.4"]
     when: A read index arrives together with a leader change
     etcd: May serve the read
     simulator: Fails it with `leader changed`, as 3.5 does
     evidence: source
   read-resent-in-new-term:
+    direction: stricter
     when: A read index is pending at the first commit of a term
     etcd: Sends it again at once
     simulator: Sends it again after 500 ms
     evidence: source
   abandoned-range:
+    direction: neutral
     releases: ["3.5", "3.6", "3.7"]
     when: The caller of a long range disconnects
     etcd: Stops reading
     simulator: Reads take no time
     evidence: source
   range-stream:
+    direction: stricter
     releases: ["3.7"]
     when: "`KV/RangeStream`"
     etcd: Sends the range in chunks
     simulator: Code 12, `unknown method`
     evidence: source
   priority-request:
+    direction: stricter
     releases: ["3.7"]
     when: With the gate `PriorityRequest`, over 5,000 entries wait to be applied
     etcd: Still admits LeaseRevoke, up to 10,000
     simulator: Answers `too many requests`
     evidence: source
   revision-after-interrupted-compaction:
+    direction: safer
     releases: ["3.4"]
     when: A crash during a compaction that removes the newest deletions
     etcd: The revision can go down
     simulator: Compaction is atomic
     evidence: source
   slow-watcher-at-compaction:
+    direction: safer
     releases: ["3.4"]
     when: A watcher's buffer is full when its next revision is compacted
     etcd: Skips the lost events without cancelling it
     simulator: Cancels it, as 3.5 does
     evidence: source
   negative-watch-revision:
+    direction: safer
     releases: ["3.4"]
     when: A watch starts at revision -1
     etcd: It misses the events of up to 100 ms, and watchers that catch up with it lose their past events
     simulator: It gets all later events, and other watchers are not affected
     evidence: source
   renewal-waits-for-apply:
+    direction: safer
     when: A lease is renewed on a leader that lags in applying
     etcd: Waits up to 1 s for the applied index, and then fails. With `FastLeaseKeepAlive`, 3.7 does not wait for a lease that it knows
     simulator: Never waits
     evidence: source
   renewal-at-revocation:
+    direction: safer
     releases: ["3.4"]
     when: A renewal races with the revocation
     etcd: Can report success for a revoked lease
     simulator: TTL 0, as on 3.5
     evidence: source
   ttl-at-step-down:
+    direction: safer
     releases: ["3.4"]
     when: LeaseTimeToLive races with the loss of leadership
     etcd: Can report a TTL of centuries
     simulator: Asks the new leader
     evidence: source
   lease-expiry-wall-clock:
+    direction: safer
     releases: ["3.4"]
     when: The wall clock of the leader steps back
     etcd: Leases expire late
     simulator: Uses the monotonic clock, as 3.5 does
     evidence: source
   cancelled-call-codes:
+    direction: neutral
     when: A client cancels a call or a keep-alive stream
     etcd: Ends it with code 2 or `no leader`, and on 3.7 with code 1
     simulator: Sends nothing
     evidence: source
   lease-at-stalled-leader:
+    direction: safer
     releases: ["3.5", "3.6", "3.7"]
     when: A lease is renewed on a deposed leader whose disk is stalled
     etcd: Waits for the disk, and then fails with `not a primary lessor`
     simulator: Forwards the renewal to the new leader
     evidence: source
   lease-at-paused-leader:
+    direction: safer
     when: A paused leader resumes after a lease has expired by its own clock
-    etcd: In a race, it can revoke the lease although the new leader has renewed it
+    etcd: In a race, it can revoke the lease although the new leader has renewed it (6 of 30 runs on 3.5.30), so a lock can be lost within its TTL
     simulator: The revocation is always lost with the old term
-    evidence: source
+    evidence: measured
 
 Authentication:
   jwt:
+    direction: stricter
     when: "`--auth-token=jwt`"
     etcd: Issues signed tokens
     simulator: Issues simple tokens
     evidence: source
   token-ahead:
+    direction: stricter
     when: A call other than KV, Watch, LeaseGrant or LeaseRevoke has a token whose login the member has not applied yet
     etcd: Waits for the member to catch up
     simulator: Rejects the token
     evidence: source
   v2-auth:
+    direction: stricter
     releases: ["3.4", "3.5"]
     when: A valid request creates a v2 user or role
     etcd: Creates it
     simulator: Answers 500, so v2 authentication cannot be enabled
     evidence: source
   hashed-password:
+    direction: stricter
     releases: ["3.5", "3.6", "3.7"]
     when: "`hashedPassword` in UserAdd or UserChangePassword"
     etcd: Stores the hash if the password is empty
     simulator: Ignores the field
     evidence: source
   empty-range-permission:
+    direction: safer
     when: A user accesses a range whose end is not after its key
     etcd: Permits or denies it, depending on the shape of a tree of the user's permissions
     simulator: Permits it if the permissions cover its key
@@ -272,63 +328,74 @@ Authentication:
 
 Maintenance and HTTP endpoints:
   metrics:
+    direction: neutral
     when: "`/metrics`"
     etcd: Each release has its own metrics
     simulator: A subset of those of 3.4
     evidence: source
   debug-endpoints:
+    direction: stricter
     when: "`/debug`"
     etcd: Answers
     simulator: "404"
     evidence: source
   gateway-proto-errors:
+    direction: neutral
     releases: ["3.6", "3.7"]
     when: The JSON gateway cannot decode a request
     etcd: The error of Go's protobuf library
     simulator: Other wording after `proto:`
     evidence: source
   unknown-alarm-type:
+    direction: safer
     releases: ["3.5"]
     when: An alarm of an unknown type is activated
     etcd: Every member panics, `unimplemented alarm activation`
     simulator: Stores the alarm
     evidence: measured
   alarm-order:
+    direction: neutral
     releases: ["3.5", "3.6", "3.7"]
     when: "`/health` with alarms of two types"
     etcd: Names either one as the reason, because it iterates over a Go map
     simulator: Names the one that was raised first
     evidence: measured
   v2-read-statistics:
+    direction: neutral
     releases: ["3.4", "3.5"]
     when: "`getsSuccess` and `getsFail` in `/v2/stats/store`"
     etcd: Also counts the member's own reads of the membership, at each change and on 3.5 at the start
     simulator: Counts only the reads of requests
     evidence: measured
   defragment-at-snapshot:
+    direction: safer
     releases: ["3.4"]
     when: Defragment races with a snapshot from the leader
     etcd: Can corrupt the database
     simulator: Both are atomic
     evidence: source
   alarm-text:
+    direction: neutral
     releases: ["3.7"]
     when: Alarms in `Status.errors`
     etcd: No trailing space, and the spacing varies between builds
     simulator: The text of 3.6
     evidence: source
   client-api-version:
+    direction: safer
     when: The metadata `client-api-version` is not UTF-8
     etcd: "3.4 and 3.5 panic. Later releases answer code 3"
     simulator: Ignores the metadata
     evidence: source
   request-limits:
+    direction: safer
     releases: ["3.6", "3.7"]
     when: Request headers take over 5 minutes, a forwarded lease request has over 64 KiB, or the envelope of a snapshot over 64 MiB
     etcd: Refuses the request
     simulator: Has no such limits
     evidence: source
   database-size:
+    direction: safer
     when: "`dbSize`, the write at which the quota is exceeded, and how many members raise the alarm"
     etcd: Allocates pages, also for the copies that each commit makes
     simulator: "Estimates it from keys and values: 1.18 times the real size for 1,500 values of 100 bytes, 0.56 for 300 of 2,100 bytes, and 0.99 for 300 of 10,000 bytes. Quotas below 1 MB fill later than in etcd: `database-full` accepts nine writes, and 3.4.23 two or three, so its `compaction 11` names a future revision there"
@@ -336,11 +403,13 @@ Maintenance and HTTP endpoints:
 
 Flags:
   flags-without-effect:
+    direction: safer
     when: A flag or feature gate that the [reference](../reference/flags.md) does not list as simulated
     etcd: Validates and applies it
     simulator: Ignores it, with a warning if it could matter. May accept invalid values for tracing and log rotation
     evidence: source
   unix-socket-paths:
+    direction: stricter
     releases: ["3.5", "3.6", "3.7"]
     when: "`unix:///path` URLs"
     etcd: Listens on the socket, and accepts such URLs in `--initial-cluster`, `--cors` and MemberAdd
@@ -349,6 +418,7 @@ Flags:
 
 Log:
   json-log:
+    direction: neutral
     releases: ["3.5", "3.6", "3.7"]
     when: The JSON log
     etcd: Every line has a `caller`, and errors have a `stacktrace`
@@ -357,6 +427,7 @@ Log:
       without those fields. Other informational lines are left out, and other warnings keep the wording of 3.4
     evidence: measured
   log-flags:
+    direction: neutral
     when: "`--log-level`, `--log-format`, `--log-outputs`, and `--logger=zap` on 3.4"
     etcd: Changes the output
     simulator: Does not
@@ -364,27 +435,38 @@ Log:
 
 etcdctl:
   etcdctl-output:
+    direction: stricter
     when: Output formats, and the commands and flags that the error for an unknown one does not list
     etcd: "Has `json`, `fields` and `table`, `make-mirror`, `check`, `migrate`, `ETCDCTL_API=2` and more"
     simulator: Only `simple`, with stdout before stderr and an abridged usage. A command or flag that is not simulated is an input error
     evidence: measured
+  etcdctl-endpoint-choice:
+    direction: safer
+    when: One of several endpoints accepts connections, but is cut off from its peers
+    etcd: The choice of endpoint varies. With one of three members isolated, 42 of 90 reads timed out
+    simulator: Takes the first reachable endpoint, so the command succeeds with every seed unless that member is the first
+    evidence: measured
   etcdutl-on-3-4:
+    direction: safer
     releases: ["3.4"]
     when: An `etcdutl` step
     etcd: Has no such program
     simulator: Runs the same command of etcdctl, and also accepts `--bump-revision`
     evidence: measured
   snapshot-status:
+    direction: neutral
     when: "`snapshot status`"
     etcd: Counts the entries of all buckets. From 3.6 on, counts the live keys and prints the version
     simulator: Counts the revisions of keys, and prints another hash and no version
     evidence: source
   txn-lease-comparison:
+    direction: safer
     when: "`etcdctl txn` compares a `lease`"
     etcd: "`panic: bad value`, exit 2"
     simulator: Sends the comparison
     evidence: measured
   etcdctl-login:
+    direction: safer
     when: "`--user`"
     etcd: >-
       May log in once for each endpoint. 3.4 omits the credentials when it lists the members for `--cluster`, which a later
@@ -392,17 +474,20 @@ etcdctl:
     simulator: Logs in once, and uses the token for every call
     evidence: source
   etcdctl-retries:
+    direction: stricter
     when: LeaseGrant, LeaseRevoke, Alarm or MoveLeader fails with code 14
     etcd: The client retries
     simulator: The command fails
     evidence: source
   watch-after-progress:
+    direction: safer
     releases: ["3.4"]
     when: The Go client resumes a watch after a progress notification
     etcd: Can repeat the events of that revision
     simulator: etcdctl requests no notifications
     evidence: source
   lock-after-expiry:
+    direction: safer
     releases: ["3.4"]
     when: The session of `lock NAME COMMAND` expires while it waits
     etcd: Runs the command without the lock
@@ -412,76 +497,91 @@ etcdctl:
 # coreos-cloudinit, Butane and etcd read YAML with go-yaml. etcdsim converts the errors of js-yaml.
 YAML errors of etcd, coreos-cloudinit and Butane:
   yaml-second-error:
+    direction: neutral
     when: A second error in the next two tokens, or right after `---` (Butane, etcd)
     etcd: The later error, often `mapping values are not allowed in this context`
     simulator: The first error; none after `---`
     evidence: source
   yaml-stray-indicator:
+    direction: neutral
     when: A stray quote, bracket, `|`, `>`, `*`, `&` or `:` where a key or value should start; a bare word in the column of a list's dashes
     etcd: The error of that token, such as `found unexpected end of stream`, `did not find expected comment or line break` or `could not find expected ':'`
     simulator: May be another syntax error, usually `did not find expected key`, `'-' indicator` or `<document start>`, and another line
     evidence: source
   yaml-error-order:
+    direction: neutral
     when: A syntax error after an unknown alias, an indenting tab, or `:` or `?` in an unquoted value in brackets
     etcd: The first error
     simulator: May be the later error
     evidence: source
   yaml-unclosed-brace:
+    direction: neutral
     when: An unclosed `{` above further keys
     etcd: "`did not find expected ',' or '}'`"
     simulator: The same, possibly a line later
     evidence: source
   yaml-quoted-document-marker:
+    direction: neutral
     when: "`---` or `...` inside quotes"
     etcd: "`found unexpected document indicator`"
     simulator: "`found unexpected end of stream`"
     evidence: source
   yaml-tab-in-block-scalar:
+    direction: neutral
     when: A line of only whitespace with a tab, in a block scalar
     etcd: "`found a tab character where an indentation space is expected`"
     simulator: "`found character that cannot start any token`"
     evidence: source
   yaml-directive:
+    direction: neutral
     when: A malformed directive
     etcd: "`could not find expected directive name`, `found unexpected non-alphabetical character`, `did not find expected version number`, `did not find expected digit or '.' character`, `did not find expected '!'`, `did not find expected whitespace`, `found duplicate %YAML directive`, `found incompatible YAML document`"
     simulator: "`found unknown directive name` or `found character that cannot start any token`"
     evidence: source
   yaml-tag:
+    direction: neutral
     when: A malformed tag
     etcd: "`did not find expected tag URI`, `did not find the expected '>'`"
     simulator: "`did not find expected whitespace or line break`"
     evidence: source
   yaml-utf-8:
+    direction: neutral
     when: An overlong or surrogate UTF-8 sequence
     etcd: "`invalid length of a UTF-8 sequence`, `invalid Unicode character`"
     simulator: "`invalid trailing UTF-8 octet`"
     evidence: source
   yaml-lenient:
+    direction: safer
     when: A tab after `-` or on the line after `]` or `}`; `%YAML 1.2`; an unknown directive; `#` in a tag; a quoted key over two lines in brackets; a key over 1024 characters; an escaped surrogate
     etcd: Rejected
     simulator: May be accepted
     evidence: source
   yaml-strict:
+    direction: stricter
     when: "`#` directly after a quote, a bracket or a block scalar header; `:` directly after an alias; text after a quoted root value (Butane, etcd)"
     etcd: Accepted
     simulator: Rejected
     evidence: source
   yaml-empty-flow-value:
+    direction: safer
     when: "`{name:, ...}`"
     etcd: Rejected by coreos-cloudinit; otherwise the key `name:`
     simulator: The key `name`
     evidence: source
   yaml-line-breaks:
+    direction: neutral
     when: U+0085, U+2028, U+2029
     etcd: Line breaks
     simulator: Ordinary characters
     evidence: source
   yaml-depth:
+    direction: stricter
     when: Nesting or a chain of aliases over 1000 levels deep
     etcd: Depends on the release
     simulator: "`exceeded max depth of 1000`, `document contains excessive aliasing`"
     evidence: source
   yaml-unindented-lines:
+    direction: stricter
     when: Hundreds of unindented lines inside quotes or brackets in a large file
     etcd: Accepted
     simulator: Rejected, to bound the parsing time
