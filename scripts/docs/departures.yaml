@@ -16,6 +16,12 @@ Membership and bootstrap:
     etcd: Keeps the connection open, and the client reaches its own timeout
     simulator: Closes the connection, and the call fails at once
     evidence: measured
+  clients-during-shutdown:
+    direction: safer
+    when: A leader transfers its leadership after SIGTERM, which takes 7 s if it chooses a silent peer
+    etcd: Has already closed its client ports
+    simulator: Closes them when the transfer has ended
+    evidence: source
   unit-stop-timeout:
     direction: stricter
     releases: ["3.4", "3.5"]
@@ -160,6 +166,12 @@ Peer transport:
     when: A member is paused for several minutes
     etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
     simulator: The same happens once 4,096 packets and timers are waiting, whatever their size, and without the wait for the timeout
+    evidence: source
+  dial-to-paused-machine:
+    direction: safer
+    when: A connection is opened to a paused member, as by a member that joins
+    etcd: After SIGSTOP, the kernel accepts it. A join then waits 7 s for each request, and before 3.6 until the member resumes
+    simulator: The dial times out, as to a frozen virtual machine, so a join waits 2 s for each request. A `hanging` host accepts the connection
     evidence: source
   packets-to-paused-machine:
     direction: safer

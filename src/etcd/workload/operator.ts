@@ -31,8 +31,26 @@ export interface MemberStart {
 const listMembers = (hosts: readonly Host[]) =>
   hosts.flatMap(({ member }) => (member ? { view: member } : []))
 
+/**
+ * Returns the command for the next joiner, unless one is still starting. Two members that start
+ * together wait for each other's version, before 3.6 for ever.
+ *
+ * @param round - Counts the operator's rounds. The joiners take turns, so that one that keeps failing
+ *   does not hold up the others.
+ */
+export function nextJoinerStart(
+  config: WorkloadConfig,
+  hosts: readonly Host[],
+  round: number,
+): MemberStart | undefined {
+  const isStarting = ({ name, member }: Host) =>
+    member?.role === 'initialized' && config.joiners.some(({ machine }) => machine === name)
+  const starts = hosts.some(isStarting) ? [] : listJoinerStarts(config, hosts)
+  return starts.length === 0 ? undefined : starts[round % starts.length]
+}
+
 /** Returns the commands for the joiners that are in the member list but not running. */
-export function listJoinerStarts(
+function listJoinerStarts(
   { joiners }: WorkloadConfig,
   hosts: readonly Host[],
 ): readonly MemberStart[] {

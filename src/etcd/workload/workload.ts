@@ -35,9 +35,9 @@ import { ELECTION_CALLS, LEASE_CALLS, LOCK_CALLS } from './leases.ts'
 import {
   auditCalls,
   type Host,
-  listJoinerStarts,
   listSettledMembers,
   type MemberStart,
+  nextJoinerStart,
 } from './operator.ts'
 import { isError, reactToError, reactToResponse } from './reactions.ts'
 import { learnFromKeysResponse, V2_CALLS, V2_TTL_CALLS, V2_WATCH_CALLS } from './v2.ts'
@@ -320,7 +320,9 @@ function react(
 /** Runs every `OPERATOR_INTERVAL_US`: starts added members and, at the end, drives the audit. */
 export function runOperator(workload: Workload, env: WorkloadEnv): void {
   const { config, known } = workload
-  if (known.added > 0) for (const member of listJoinerStarts(config, env.hosts())) env.start(member)
+  const round = Math.floor(env.now / OPERATOR_INTERVAL_US)
+  const joiner = known.added > 0 ? nextJoinerStart(config, env.hosts(), round) : undefined
+  if (joiner !== undefined) env.start(joiner)
   if (env.now >= workload.endsAt) continueAudit(workload, env)
 }
 
