@@ -41,7 +41,8 @@ test('a join takes 18 s while one of three members is down', () => {
 
 test.each([
   ['3.5', undefined],
-  ['3.6', 28],
+  // The open Raft streams of m3 preserve the quorum, so only its `/version` times out.
+  ['3.6', 7],
 ] as const)(
   'a member that never answers blocks a join only if requests have no timeout: %s',
   (version, delay) => {
