@@ -49,7 +49,7 @@ describe('never and always expectations', () => {
       reasonsOf([{ never: { on: 'm1', 'exit-code': 1 } }], {}, ['--name=m1', CLUSTER]),
     ).toMatchInlineSnapshot(`
       [
-        "etcd is not running on m1: --initial-cluster has m1=http://10.10.10.1:2380 but missing from --initial-advertise-peer-urls=http://localhost:2380 (resolved urls: "http://localhost:2380" != "http://10.10.10.1:2380"). If that is intended, assert \`exit-code: 1\`, or add \`allow-etcd-failure: true\` to the scenario.",
+        "etcd is not running on m1: --initial-cluster has m1=http://10.10.10.1:2380 but missing from --initial-advertise-peer-urls=http://localhost:2380 (resolved urls: "http://localhost:2380" != "http://10.10.10.1:2380"). If that is intended, assert \`'exit-code': 1\`, or add \`'allow-etcd-failure': true\` to the scenario.",
         "Expected { never: { on: m1, exit-code: 1 } }, but etcd on m1 exited with code 1 at 1.004s.",
       ]
     `)
@@ -61,12 +61,14 @@ describe('never and always expectations', () => {
     ])
   })
 
-  test('fails if the journal source wrote nothing, and lists the existing sources', () => {
+  test('fails a strict run if the journal source wrote nothing, and lists the existing sources', () => {
     expect(
-      reasonsOf([{ never: { source: 'etdc', journal: { contains: 'became leader' } } }]),
+      reasonsOf([{ never: { source: 'etdc', journal: { contains: 'became leader' } } }], {
+        strict: true,
+      }),
     ).toMatchInlineSnapshot(`
       [
-        "Expected { never: { source: etdc, journal: { contains: became leader } } }, but no journal line has the source "etdc"; the sources are etcd.",
+        "The assertion { never: { source: etdc, journal: { contains: became leader } } } had nothing to look at: no journal line has the source "etdc"; the sources are etcd.",
       ]
     `)
   })
@@ -146,7 +148,7 @@ describe('a step that targets the leader', () => {
   test('fails the run if there is no leader', () => {
     expect(reasonsOf([], { steps: [{ at: '5s', crash: 'leader' }] })).toMatchInlineSnapshot(`
       [
-        "A step at 5s was skipped because there was no leader. Change the step, or add \`allow-failure: true\` to it.",
+        "A step at 5s was skipped because there was no leader. Change the step, or add \`'allow-failure': true\` to it.",
       ]
     `)
   })
@@ -216,7 +218,7 @@ describe('the message of a failed expectation', () => {
 
     expect(reasons).toMatchInlineSnapshot(`
       [
-        "etcd is not running on m1: flag provided but not defined: -name m1. If that is intended, assert \`exit-code: 2\`, or add \`allow-etcd-failure: true\` to the scenario.",
+        "etcd is not running on m1: flag provided but not defined: -name m1. If that is intended, assert \`'exit-code': 2\`, or add \`'allow-etcd-failure': true\` to the scenario.",
         "Expected { by: 9s, leader: m1 }, but etcd is not running on m1: flag provided but not defined: -name m1.",
       ]
     `)

@@ -74,10 +74,8 @@ duration: 10s
 
 describe('the failures of a dead cluster', () => {
   const text = `etcd-version: "3.5"
-cluster: { size: 3, bootstrap: discovery }
+cluster: { size: 3, flags: [--prevote] }
 steps:
-  - { at: 5s, wipe: [m1, m2, m3] }
-  - { at: 6s, reboot: [m1, m2, m3] }
   - { at: 20s, etcdctl: put /a 1 }
   - { at: 21s, etcdctl: get /a }
 expect:
@@ -88,17 +86,15 @@ duration: 30s
 
   test('name the error of etcd once, and are condensed', () => {
     expect(report(text)).toMatchInlineSnapshot(`
-      "etcd is not running on m1 to m3: member has been registered with discovery service (discovery: found duplicate id).
+      "etcd is not running on m1 to m3: flag provided but not defined: -prevote.
         Expected: etcd to keep running
-        Received: exit code 1, 8 times, first at 6.986s
-        Events:   5.000s  wipe m1 to m3
-                  6.000s  reboot m1 to m3
-        Hint:     If that is intended, assert \`exit-code: 1\`, or add \`allow-etcd-failure: true\` to the scenario.
+        Received: exit code 2, 9 times, first at 957ms
+        Hint:     If that is intended, assert \`exit-code: 2\`, or add \`allow-etcd-failure: true\` to the scenario.
       For the same reason, this expectation fails.
         Expected: leader: "any"
         Received: leader: "none"
-        Source:   c.yaml:9:5
-      3 more failures (lines 6, 7, 10)."
+        Source:   c.yaml:7:5
+      3 more failures (lines 4, 5, 8)."
     `)
   })
 
@@ -113,6 +109,7 @@ cluster: { size: 5, bootstrap: discovery }
 steps:
   - { at: 10s, crash: [m1, m2, m3, m4, m5], duration: 2s }
   - { at: 11s, wipe: [m1, m2, m3, m4, m5] }
+expect: [{ at: 20s, healthy: true }]
 duration: 20s
 `
 
@@ -185,7 +182,7 @@ expect: [{ at: 40s, leader: m4 }]
 duration: 40s
 `)
 
-  expect(text).toMatch(/^etcd exited on m4: .*\nm4 is joining\.\n/s)
+  expect(text).toMatch(/^m4 is joining\.\n/)
 })
 
 test('adds no full stop to an error that ends with a question mark', () => {
