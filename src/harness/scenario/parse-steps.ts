@@ -122,7 +122,7 @@ export function parseAssertions(assertions: object, scope: StepScope): readonly 
     steps: earlier.steps.map((step) => ({
       step,
       response: responseNameOf(step) ?? null,
-      name: null,
+      name: undefined,
       isTriggered: false,
     })),
     programs: findStartablePrograms(
