@@ -10,5 +10,4 @@ steps:
       method: POST
       path: /v3/watch
       body: '{"create_request":{"key":"aw==","start_revision":2}}{"progress_request":{}}'
-    allow-failure: true
 duration: 11s

@@ -8,5 +8,5 @@ steps:
   - { at: 9.5s, etcdctl: put k v --lease=1 }
   - { at: 10s, slow-disk: { machine: m1, by: 12s }, duration: 1s }
   - { at: 10.1s, etcdctl: { run: put x 1, to: m1 }, allow-failure: true }
-  - { at: 14s, etcdctl: { run: lease keep-alive 1, to: m2 }, allow-failure: true }
+  - { at: 14s, etcdctl: { run: lease keep-alive 1, to: m2 } }
 duration: 30s

@@ -257,6 +257,13 @@ function updateIncidents(
     if (effectsPersist(incident, reported)) continue
     // The problem has spread to more machines and is reported once, for all of them.
     if (reported.some(({ cause }) => isSuperset(cause, incident.cause))) continue
+    // The problem persists on all of its machines that are still on.
+    const machines = incident.cause.machines.filter((machine) => !facts.down.has(machine))
+    if (
+      machines.length > 0 &&
+      reported.some(({ cause }) => isSuperset(cause, { ...incident.cause, machines }))
+    )
+      continue
     // An injected fault ends when it is healed. Report it as first detected, before any attempt to
     // fix it.
     const resolvedAt = incident.cause.isInjectedFault === true ? lastActionAt : now

@@ -8,7 +8,7 @@ import { stallsEndAt } from '../../sim/network/transmit.ts'
 import { checkRunLinearizability } from '../run/assertions/linearizable.ts'
 import type { CompileOptions } from '../run/compile.ts'
 import { addFaultCounts, markGenerated, NO_FAULTS } from '../run/evidence/faults.ts'
-import type { FailureFacts } from '../run/failure.ts'
+import type { FailureFacts, RunWarning } from '../run/failure.ts'
 import { explainStuckCluster } from '../run/known-bugs/explain.ts'
 import { withoutChecks } from '../run/recording.ts'
 import { Simulation } from '../run/simulation.ts'
@@ -138,6 +138,11 @@ export class ScenarioSearch {
     return this.subject.ownFailure !== undefined
   }
 
+  /** The warnings about the scenario as it is written. */
+  get warnings(): readonly RunWarning[] {
+    return this.subject.ownWarnings
+  }
+
   /** Returns true if an invariant had nothing to check in any run of the last `try`. */
   isIdle(invariant: string): boolean {
     return !this.subject.activeInvariants.has(invariant)
@@ -189,6 +194,7 @@ interface Prefix {
 class ScenarioSubject implements EnumerationSubject {
   /** The reason why `etcdsim run` fails the scenario, if it does. */
   readonly ownFailure: FailureFacts | undefined
+  readonly ownWarnings: readonly RunWarning[]
   /** The invariants that have checked something since `ScenarioSearch.try` began. */
   readonly activeInvariants = new Set<string>()
   private readonly scenario: Scenario
@@ -218,7 +224,10 @@ class ScenarioSubject implements EnumerationSubject {
       ...startOptions,
       strict: options.strict === true,
     })
-    const { verdict, failures, evidence } = decideVerdict(original, { end: original.runToEnd() })
+    const { verdict, failures, warnings, evidence } = decideVerdict(original, {
+      end: original.runToEnd(),
+    })
+    this.ownWarnings = warnings
     this.ownFailure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
     this.scenario = {
       ...withoutChecks(scenario),

@@ -53,7 +53,22 @@ export function listChanges(
   view: Events,
 ): readonly TimelineEvent[] {
   const { changes, steps } = collectChanges(assertions, at, view)
-  return selectEvents(changes.slice(-MAX_CHANGES), steps.toReversed())
+  return selectEvents(
+    [...listFatalErrors(at, view), ...changes.slice(-MAX_CHANGES)],
+    steps.toReversed(),
+  )
+}
+
+/**
+ * Returns each machine's first fatal error before `at`. An exit after a fault does not fail a run,
+ * but it is often the cause of what does.
+ */
+function listFatalErrors(at: SimTime, view: Events): readonly TraceRecord[] {
+  const first = new Map<string | null, TraceRecord>()
+  for (const record of recordsOf(view, 'etcd.failed')) {
+    if (record.t < at && !first.has(record.machine)) first.set(record.machine, record)
+  }
+  return [...first.values()]
 }
 
 const RESULT_KINDS = new Set<EventKind>(['client.responded', 'client.failed', 'etcdctl.exited'])
@@ -65,7 +80,8 @@ export function listTestEvents(at: SimTime, view: Events): readonly TimelineEven
     .slice(-MAX_CHANGES)
   const requests = listActions(view).filter(isRequestAction)
   // A test's requests have generated IDs, so each result names its request instead.
-  return selectEvents(results, collectChanges([], at, view).steps.toReversed()).map((row) => {
+  const causes = [...listFatalErrors(at, view), ...results]
+  return selectEvents(causes, collectChanges([], at, view).steps.toReversed()).map((row) => {
     const result = results.find(({ seq }) => seq === row.seq)
     const request = result && requests.find(({ id }) => id === fieldOf(result, 'id'))
     return request === undefined

@@ -296,7 +296,9 @@ const assertionFields = {
     .describe('The journal source: etcd, or etcd-wrapper if a Flatcar unit runs it.'),
   journal: textMatcher
     .optional()
-    .describe('Searches the journal for a line. A plain string is a substring, as in grep.'),
+    .describe(
+      'Searches the journal for a line. A plain string is a substring, as in grep. Under `never`, write `{ contains: text }`.',
+    ),
   'exit-code': z
     .int()
     .min(0)

@@ -151,3 +151,12 @@ longTest('no single fault gives the three-machine timeline a second cluster', as
     out: expect.stringMatching(/^ok .* [1-9]\d+ of \d+ as expected/m),
   })
 })
+
+test('prints the warnings about the scenario as it is written', async () => {
+  const file = writeTempFile(
+    'unwritten.yaml',
+    'cluster: 1\nexpect: [{ at: 5s, store: { /a: null }, on: m1 }]\nduration: 5s',
+  )
+
+  expect((await run(`fuzz ${file} --kind pause`)).out).toMatch(/warning.*unwritten: .*\/a/i)
+})

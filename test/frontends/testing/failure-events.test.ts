@@ -38,3 +38,19 @@ test('no fault is cut from a report', async () => {
   expect(failure?.events.filter(({ text }) => text.includes('for 200ms'))).toHaveLength(12)
   expect(String(error).match(/for 200ms/g)).toHaveLength(12)
 })
+
+test('the report of a failed request lists the error with which etcd exited after a fault', () => {
+  const { failures } = runScenario(
+    scenario({
+      'etcd-version': '3.5',
+      cluster: { size: 1, bootstrap: 'discovery' },
+      steps: [
+        { at: '8s', crash: { machine: 'm1', disk: 'wiped' }, duration: '1s' },
+        { at: '15s', etcdctl: 'put a 1' },
+      ],
+      duration: '25s',
+    }),
+  )
+
+  expect(failures[0]?.events.map(({ text }) => text).join()).toMatch(/m1 etcd fails: .*registered/)
+})

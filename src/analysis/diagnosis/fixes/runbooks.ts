@@ -57,9 +57,14 @@ export function chooseRunbook(facts: RunFacts, machine: string): Fix {
   )
   if (others.size >= quorum.needed) return runbook('replace-member', machine)
   const newest = findNewestLog(facts, [...new Set(holders.map((start) => start.machine))])
-  return newest === undefined
-    ? runbook('restore-snapshot', machine)
-    : runbook('recover-from-quorum-loss', newest)
+  if (newest === undefined) return runbook('restore-snapshot', machine)
+  const fix = runbook('recover-from-quorum-loss', newest)
+  const isLearner = holders.some(
+    (start) => start.machine === newest && facts.learners.has(start.id),
+  )
+  return isLearner
+    ? { ...fix, text: `${fix.text} It is a learner, so --force-new-cluster would fail there.` }
+    : fix
 }
 
 /** Whether a process served clients from a disk that has been neither lost nor altered. */

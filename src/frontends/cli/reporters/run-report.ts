@@ -210,7 +210,7 @@ export class CheckTally {
   /** The first occurrence of each warning, and the number of runs that had it. */
   private readonly warned = new Map<
     string,
-    { name: string; file: string; warning: RunWarning; count: number }
+    { name: string; file: string; warning: RunWarning; count: number; varies?: boolean }
   >()
   /** The invariants of `--module` by name, with their results over all runs. */
   private readonly custom = new Map<string, RunCheck>()
@@ -239,7 +239,8 @@ export class CheckTally {
     )
     for (const [subject, warning] of new Map(unreported.map((one) => [one.subject, one]))) {
       const entry = this.warned.get(`${file} ${subject}`) ?? { name, file, warning, count: 0 }
-      this.warned.set(`${file} ${subject}`, { ...entry, count: entry.count + 1 })
+      const varies = entry.varies === true || warning.message !== entry.warning.message
+      this.warned.set(`${file} ${subject}`, { ...entry, count: entry.count + 1, varies })
     }
     if (totals === null) return
     const { assertions, operations, invariants, idleInvariants } = totals
@@ -252,10 +253,10 @@ export class CheckTally {
 
   /** One line for each distinct warning. An idle fault counts only if it was idle in every run. */
   get warnings(): readonly string[] {
-    return [...this.warned.values()].flatMap(({ name, file, warning, count }) => {
+    return [...this.warned.values()].flatMap(({ name, file, warning, count, varies }) => {
       const runs = this.runs.get(file) ?? count
       if (warning.kind === 'idle-fault' && count < runs) return []
-      return `${name}: ${warning.message}${runs === 1 ? '' : ` (${count} of ${runs} seeds)`}`
+      return `${name}: ${warning.message}${runs === 1 ? '' : ` (${count} of ${runs} seeds${varies ? '; details vary' : ''})`}`
     })
   }
 

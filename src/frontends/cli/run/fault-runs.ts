@@ -72,7 +72,13 @@ export class FaultRunner {
     const injected = faults.map(describeFault).join(', then ') || 'none'
     const names = this.options.invariants?.map(({ name }) => name) ?? []
     const idleInvariants = names.filter((name) => this.latest?.search.isIdle(name))
-    const counted = { injected, generatedFaults, ...(names.length > 0 && { idleInvariants }) }
+    const warnings = this.latest?.search.warnings ?? []
+    const counted = {
+      injected,
+      warnings,
+      generatedFaults,
+      ...(names.length > 0 && { idleInvariants }),
+    }
     if (outcome.kind === 'passed') return counted
     const steps = faults
       .flatMap((fault) => fault.steps)

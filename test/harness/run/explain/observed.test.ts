@@ -198,3 +198,38 @@ duration: 40s
 `).explain(),
   ).toMatchObject([{ name: 'bootstrap-mismatch', cause: expect.stringContaining('SRV records') }])
 })
+
+test('does not advise restarting a member whose WAL is corrupt', () => {
+  expect(
+    run(`
+cluster: 3
+steps: [{ at: 10s, crash: [m2, m3], duration: 3s }, { at: 11s, corrupt-disk: m2 }, { at: 11s, wipe: m3 }]
+duration: 40s
+`).explain(),
+  ).toMatchObject([
+    {
+      cause: expect.stringContaining('m2 exited unexpectedly at 14'),
+      fix: { runbook: 'recover-from-quorum-loss', machine: 'm1' },
+    },
+  ])
+})
+
+test('does not call a wrong flag resolved because some of its machines are off', () => {
+  expect(
+    run(`
+cluster: { size: 3, flags: [--electon-timeout=500] }
+steps: [{ at: 20s, crash: [m1, m2] }]
+duration: 40s
+`).explain(),
+  ).toMatchObject([{ resolvedAt: null }])
+})
+
+test('names every slow disk', () => {
+  expect(
+    explain(`
+cluster: 3
+steps: [{ at: 10s, slow-disk: { machine: [m1, m2, m3], by: 12s } }, { at: 11s, etcdctl: put a 1 }]
+duration: 40s
+`),
+  ).toContain('Give m1 to m3 a fast')
+})

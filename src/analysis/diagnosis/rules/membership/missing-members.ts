@@ -65,7 +65,7 @@ function classifyAbsence(facts: RunFacts, { machine, listed, reason, at }: Missi
     (other) => other.machine === machine && other.id === listed.id,
   )
   if (reason === 'stopped' && start?.exit?.isExpected === false && start.errorMessage !== '')
-    return { reason: 'exited', since, errorMessage: start.errorMessage }
+    return { reason: 'exited', since: formatTime(start.exit.at), errorMessage: start.errorMessage }
   return { reason: isUpWithoutEtcd(facts, machine) ? 'idle' : 'down', since }
 }
 

@@ -55,8 +55,9 @@ function formatAvailability(facts: RunFacts, { members, present, missing }: Quor
 }
 
 function chooseFix(facts: RunFacts, { present, missing, needed }: Quorum, machine: string): Fix {
-  const back = missing.filter(({ reason }) =>
-    isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned'),
+  const back = missing.filter(
+    ({ reason, machine: own = '' }) =>
+      isOneOf(reason, 'off', 'stopped', 'paused', 'partitioned') && !facts.alteredDisks.has(own),
   )
   if (back.length > 0 && present.length + back.length >= needed) {
     const names = formatNameList(back.map(({ machine = '' }) => machine))
