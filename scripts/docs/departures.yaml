@@ -173,6 +173,12 @@ Peer transport:
     etcd: After SIGSTOP, the kernel accepts it. A join then waits 7 s for each request, and before 3.6 until the member resumes
     simulator: The dial times out, as to a frozen virtual machine, so a join waits 2 s for each request. A `hanging` host accepts the connection
     evidence: source
+  retransmission-after-power-loss:
+    direction: safer
+    when: A machine loses power while its packets are being dropped, and the link heals soon afterwards
+    etcd: Its unsent data is lost
+    simulator: The retransmission that was already scheduled arrives, so a member can still receive entries from the dead machine
+    evidence: source
   packets-to-paused-machine:
     direction: safer
     when: A link fails or heals while the receiving machine is paused

@@ -106,7 +106,8 @@ function withoutImpossibleSteps(scenario: Scenario): Scenario {
 /**
  * Restores the checks for failed steps and failures of etcd, which shrinking has turned off. A
  * check stays off if it reports a failure other than `failure` in the shrunk scenario, with or
- * without the injected bugs.
+ * without the injected bugs. Custom invariants are left out, because their violation would hide that
+ * the scenario ends before its cluster is up.
  */
 function withChecks(scenario: Scenario, failure: FailureFacts, extensions: Extensions): Scenario {
   if (failure.kind === 'system') return scenario
@@ -116,7 +117,7 @@ function withChecks(scenario: Scenario, failure: FailureFacts, extensions: Exten
         (control) =>
           attempt(
             { ...scenario, steps, allowsEtcdFailure: false, ...control },
-            { ...extensions, ...control },
+            { ...extensions, invariants: [], ...control },
           ).failures,
       )
       .filter((other) => signatureOf(other) !== signatureOf(failure))

@@ -117,11 +117,18 @@ test.each(sampleCases(ETCD_VERSIONS.filter(hasV3Api)))(
     }
     expect(check({ ...input, steps })).toEqual([])
     // Without the removal, only 3.4 refuses the join: later releases still count the dead member as
-    // connected.
-    expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toEqual([
-      ...(version === '3.4' ? [expect.stringContaining('unhealthy cluster')] : []),
-      expect.stringMatching(/^the scenario leaves m\d stopped/),
-    ])
+    // connected, and have no quorum while m4 waits for its peers.
+    expect(check({ ...input, steps: steps.filter((step) => !('etcdctl' in step)) })).toEqual(
+      version === '3.4'
+        ? [
+            expect.stringContaining('unhealthy cluster'),
+            expect.stringMatching(/^the scenario leaves m\d stopped/),
+          ]
+        : [
+            expect.stringContaining('had not finished'),
+            expect.stringMatching(/^there is no leader/),
+          ],
+    )
   },
 )
 

@@ -13,14 +13,14 @@ import { type Symptom, stalledSymptoms, timingSymptoms } from '../../symptom.ts'
 export const slowNetwork: DiagnosisRule = {
   names: ['slow-network'],
   detect(facts, symptoms) {
-    const affected = [...timingSymptoms(symptoms), ...stalledSymptoms(facts, symptoms)].flatMap(
-      (symptom) => {
-        const link = findSlowestLink(facts, symptom)
-        return link !== undefined && link.us >= minRoundTripUs(facts, symptom, link.from)
-          ? { symptom, ...link }
-          : []
-      },
-    )
+    // Latency does not explain why members wait for a peer that they cannot dial at all.
+    const stalled = facts.blocked.size > 0 ? [] : stalledSymptoms(facts, symptoms)
+    const affected = [...timingSymptoms(symptoms), ...stalled].flatMap((symptom) => {
+      const link = findSlowestLink(facts, symptom)
+      return link !== undefined && link.us >= minRoundTripUs(facts, symptom, link.from)
+        ? { symptom, ...link }
+        : []
+    })
     const [slowest] = affected.toSorted((a, b) => b.us - a.us)
     if (slowest === undefined) return []
     const { from, to, us } = slowest
