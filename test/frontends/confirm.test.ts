@@ -1,8 +1,12 @@
 // The parts of `etcdsim confirm` that need no real etcd. test/interop has the rest.
 
 import { describe, expect, test } from 'vitest'
-import { compare, type Row } from '../../src/frontends/confirm/compare.ts'
+import { compare, differs, type Row } from '../../src/frontends/confirm/compare.ts'
 import { conclude, prepare } from '../../src/frontends/confirm/confirm.ts'
+import { findExitReason } from '../../src/frontends/confirm/exit-reason.ts'
+import { explainRun } from '../../src/frontends/confirm/other-seeds.ts'
+import { createPlan, type Plan } from '../../src/frontends/confirm/plan.ts'
+import type { RealRun } from '../../src/frontends/confirm/replay.ts'
 import { type Step, scenario } from '../../src/index.ts'
 import { runCli } from './cli/run-cli.ts'
 
@@ -17,6 +21,16 @@ function planSteps(...steps: TimedStep[]) {
   const prepared = prepareSteps(...steps)
   if ('reason' in prepared) throw new Error(prepared.reason)
   return prepared.plan
+}
+
+const EMPTY_RUN: RealRun = { responses: new Map(), measurements: [], ids: new Map() }
+
+/** Returns a real run in which the first request with `label` in its label printed a text. */
+function respond({ subjects }: Plan, label: string, text: string): RealRun {
+  const subject = subjects.find((one) => one.label.includes(label))
+  if (subject?.kind !== 'request') throw new Error(`There is no request "${label}".`)
+  const status = subject.outcome.exitCode ?? subject.outcome.status ?? 0
+  return { ...EMPTY_RUN, responses: new Map([[subject, { status, text }]]) }
 }
 
 describe('a scenario cannot run', () => {
@@ -95,6 +109,7 @@ describe('the comparison ignores', () => {
   // Each row has a step, an output, an equivalent output and a different one.
   test.for<[string, Step, string, string, string]>([
     ['a hash', url('/'), '{"hash":1,"a":1}', '{"hash":2,"a":1}', '{"hash":1,"a":2}'],
+    ['the time of a defragmentation', url('/'), '[a]. took 1s', '[a]. took 2s', '[b]. took 1s'],
     [
       'the repeated message of a gateway error',
       url('/'),
@@ -119,19 +134,96 @@ describe('the comparison ignores', () => {
       `Error: a\n${usage}Error: b`,
     ],
   ])('%s', ([, step, simulated, same, other]) => {
-    const planned = planSteps({ ...step, at: '6s' }).subjects[0]
-    if (planned?.kind !== 'request') throw new Error('The request ends first.')
-    const { exitCode, status } = planned.outcome
-    const normalFormOf = (text: string) =>
-      compare(new Map([[planned, { status: exitCode ?? status ?? 0, text }]]))[0]?.real
+    const plan = planSteps({ ...step, at: '6s' })
+    const normalFormOf = (text: string) => compare(plan, respond(plan, '6.0s', text))[0]?.real
 
     expect(normalFormOf(same)).toBe(normalFormOf(simulated))
     expect(normalFormOf(other)).not.toBe(normalFormOf(simulated))
   })
 })
 
+test.for([
+  ['1700000000001', '1700000000002'],
+  ['2024-01-01T10:00:00Z', '2024-01-01T11:00:00Z'],
+  ['694d77aa9e38260f', '694d77aa9e382610'],
+])('the value %s is not masked', ([old, current]) => {
+  const plan = planSteps(
+    { at: '6s', etcdctl: `put a ${old}` },
+    { at: '7s', etcdctl: `put a ${current}` },
+    { at: '8s', etcdctl: 'get a' },
+  )
+
+  const rows = [old, current].flatMap((value) =>
+    compare(plan, respond(plan, 'get a', `a\n${value}\n`)),
+  )
+
+  expect(rows.map(differs)).toEqual([true, false])
+})
+
+test.for([
+  ['ready', 2, 0],
+  ['ready', 7, 1],
+  ['leader', 2, 0],
+  ['leader', 7, 1],
+  ['end', 7, 1],
+  ['end', 12, 0],
+] as const)('a real wait for "%s" of %i s gives %i differences', ([kind, took, count]) => {
+  const plan = planSteps({ at: '15s', kill: 'm1' })
+  const [subject] = plan.subjects
+  const about = kind === 'leader' || subject === undefined ? {} : { subject }
+  const measurements = [{ kind, ...about, at: 0, tookUs: took * 1e6, hasHappened: true }]
+
+  expect(compare(plan, { ...EMPTY_RUN, measurements }).filter(differs)).toHaveLength(count)
+})
+
+test.for([
+  ['{"level":"fatal","msg":"failed","error":"a"}\n{"level":"warn","error":"b"}', 'a'],
+  ['{"level":"warn","error":"a"}\n{"level":"warn","error":"b"}\n{"level":"warn","msg":"c"}', 'b'],
+  ['10:00:00 C | etcdmain: a\n10:00:00 I | rafthttp: b', 'a'],
+  ['panic: tocommit(12) is out of range\n\ngoroutine 1', 'panic: tocommit(N) is out of range'],
+  ['flag provided but not defined: -x\nUsage:', 'flag provided but not defined: -x'],
+])('the reason for an exit is found in %j', ([log = '', reason]) => {
+  expect(findExitReason(log)).toBe(reason)
+})
+
+test('an assertion is probed at its time, or named as skipped', () => {
+  const plan = createPlan(
+    scenario({
+      cluster: 1,
+      steps: [
+        { at: '6s', etcdctl: 'put a 1' },
+        { at: '10s', etcdctl: 'del a' },
+      ],
+      expect: [
+        { at: '8s', store: { a: '1' }, on: 'm1' },
+        { at: '9s', leader: 'm1' },
+      ],
+      duration: '12s',
+    }),
+  )
+  if ('reason' in plan) throw new Error(plan.reason)
+
+  expect(compare(plan, respond(plan, '8.0s key a on m1', 'a\n2'))).toMatchObject([
+    { simulated: 'a\n1', real: 'a\n2', caveat: undefined },
+  ])
+  expect(plan.skipped).toEqual(['leader at 9.0s'])
+})
+
+test('another seed explains the outcomes of a race, and no other', () => {
+  const plan = planSteps(
+    { at: '6s', etcdctl: { run: 'put a 1', to: 'm1' } },
+    { at: '6s', etcdctl: { run: 'put a 2', to: 'm1' } },
+    { at: '7s', etcdctl: { run: 'get a', to: 'm1' } },
+  )
+
+  const rows = [1, 2, 3].flatMap((value) => explainRun(plan, respond(plan, 'get a', `a\n${value}`)))
+
+  expect(rows.map(differs)).toEqual([false, false, true])
+  expect(rows.filter(({ withOwnSeed }) => withOwnSeed !== undefined)).toHaveLength(1)
+})
+
 describe('the answer', () => {
-  const SAME: Row = { label: 'put', simulated: 'OK', real: 'OK', caveat: undefined }
+  const SAME: Row = { label: 'put', at: 0, simulated: 'OK', real: 'OK', caveat: undefined }
   const OTHER: Row = { ...SAME, real: 'timed out' }
   const RACING: Row = { ...OTHER, caveat: 'the request races with an election' }
 
@@ -145,14 +237,14 @@ describe('the answer', () => {
         [SAME, OTHER],
       ],
     ],
-    ['inconclusive', 'one run of two agrees', [[OTHER], [SAME]]],
-    ['inconclusive', 'the only run differs', [[OTHER]]],
+    ['intermittent', 'one run of two agrees', [[OTHER], [SAME]]],
+    ['differs', 'the only run differs', [[OTHER]]],
     [
-      'inconclusive',
+      'intermittent',
       'the runs differ in different rows',
       [
         [SAME, OTHER],
-        [OTHER, SAME],
+        [{ ...OTHER, label: 'get' }, SAME],
       ],
     ],
     [

@@ -14,6 +14,8 @@ export interface MemberOptions {
   readonly flags: readonly string[]
   /** The path of the server binary. Default: the installed etcd 3.4. */
   readonly binary?: string
+  /** Must be false from 3.6 on. Default: true. */
+  readonly hasV2Api?: boolean
 }
 
 /** A real etcd process with a temporary data directory, which is removed when it exits. */
@@ -22,7 +24,7 @@ export class RealMember {
   readonly client: string
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcdsim-interop-'))
 
-  constructor({ name, ip, flags, binary = 'etcd' }: MemberOptions) {
+  constructor({ name, ip, flags, binary = 'etcd', hasV2Api = true }: MemberOptions) {
     this.client = `http://${ip}:2379`
     const peer = `http://${ip}:2380`
     const urlFlags = [
@@ -34,7 +36,7 @@ export class RealMember {
     const baseFlags = [
       `--name=${name}`,
       `--data-dir=${join(this.folder, 'data')}`,
-      '--enable-v2=true',
+      ...(hasV2Api ? ['--enable-v2=true'] : []),
     ]
     this.process = new Child([binary, ...baseFlags, ...urlFlags, ...flags])
     this.process.ended.then(() => rmSync(this.folder, { recursive: true, force: true }))

@@ -7,7 +7,7 @@ import { type Installation, readInstallation } from '../../src/frontends/confirm
 import { requireInput } from '../support/required-input.ts'
 
 /** Test titles include the patch release. */
-export type Release = Installation & { readonly version: '3.4' | '3.5' }
+export type Release = Installation & { readonly version: '3.4' | '3.5' | '3.6' | '3.7' }
 
 function inspect(version: Release['version'], directory: string): Release {
   const found = readInstallation(directory)
@@ -32,4 +32,13 @@ export const ETCD_35 = requireInput({
   ? inspect('3.5', DIRECTORY_35)
   : undefined
 
-export const RELEASES: readonly Release[] = ETCD_35 === undefined ? [ETCD_34] : [ETCD_34, ETCD_35]
+/** Debian has no build of 3.6 or 3.7, so they are tested only if the environment names them. */
+const inspectOptional = (version: Release['version'], directory = '') =>
+  directory === '' ? undefined : inspect(version, directory)
+
+export const RELEASES: readonly Release[] = [
+  ETCD_34,
+  ETCD_35,
+  inspectOptional('3.6', process.env.ETCDSIM_ETCD_36),
+  inspectOptional('3.7', process.env.ETCDSIM_ETCD_37),
+].filter((release) => release !== undefined)

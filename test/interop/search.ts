@@ -1,44 +1,42 @@
 // `npm run search -- KIND COUNT [SEED]` compares the simulator with each real release on random
 // inputs, for longer than the test suite does. Without SEED, it takes seeds that it has not used before.
-// It needs both releases; see releases.ts.
+// releases.ts says where it finds the releases.
 
 import { writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { prepare } from '../../src/frontends/confirm/confirm.ts'
+import type { Scenario } from '../../src/harness/scenario/scenario.ts'
 import { serializeScenario } from '../../src/harness/scenario/serialize/serialize.ts'
 import { check } from './differential/check.ts'
-import { generateOperatorSequence } from './differential/operator-sequences.ts'
+import { generateHandoff, generateOperatorSequence } from './differential/operator-sequences.ts'
 import { RELEASES } from './releases.ts'
 import { searchRequests } from './request-fuzzer/search.ts'
 
-/** A real run takes little CPU time. */
-const CONCURRENT_RUNS = Number(process.env.ETCDSIM_SEARCH_JOBS ?? 16)
-
-/** Returns the number of sequences with a repeatable difference, and saves each as a scenario. */
+/** Returns the number of sequences with a difference, and saves each. Every second one is a handoff. */
 async function searchOperators(count: number, seed: string): Promise<number> {
   const queue = Array.from({ length: count }, (_, index) =>
-    RELEASES.map(({ version }) => generateOperatorSequence(version, `${seed}-${index + 1}`)),
+    RELEASES.map(({ version }) =>
+      (index % 2 === 0 ? generateHandoff : generateOperatorSequence)(
+        version,
+        `${seed}-${index + 1}`,
+      ),
+    ),
   ).flat()
   const totals = new Map<string, number>()
-  const work = async () => {
-    for (let sequence = queue.shift(); sequence !== undefined; sequence = queue.shift()) {
-      const prepared = prepare(sequence, RELEASES)
-      if ('reason' in prepared) throw new Error(prepared.reason)
-      const { answer, runCount, departures, report } = await check(prepared)
-      const result = [
-        answer === 'confirmed' && runCount > 1 ? 'confirmed when repeated' : answer,
-        ...departures.map((id) => `apart from ${id}`),
-      ].join(' ')
-      totals.set(result, (totals.get(result) ?? 0) + 1)
-      console.log(`${sequence.seed} on ${prepared.releases}: ${result} ${report}`)
-      if (answer !== 'differs') continue
-      const file = join(tmpdir(), `operators-${sequence.etcdVersion}-${sequence.seed}.yaml`)
-      writeFileSync(file, serializeScenario(sequence).yaml)
-      console.log(`  Saved as ${file}, for etcdsim confirm.`)
-    }
+  const work = async (sequence: Scenario) => {
+    const prepared = prepare(sequence, RELEASES)
+    if ('reason' in prepared) throw new Error(prepared.reason)
+    const { answer, departures, report } = await check(prepared)
+    const result = [answer, ...departures.map((id) => `apart from ${id}`)].join(' ')
+    totals.set(result, (totals.get(result) ?? 0) + 1)
+    console.log(`${sequence.seed} on ${prepared.releases}: ${result} ${report}`)
+    if (answer !== 'differs') return
+    const file = join(tmpdir(), `operators-${sequence.etcdVersion}-${sequence.seed}.yaml`)
+    writeFileSync(file, serializeScenario(sequence).yaml)
+    console.log(`  Saved as ${file}, for etcdsim confirm.`)
   }
-  await Promise.all(Array.from({ length: CONCURRENT_RUNS }, work))
+  await Promise.all(queue.map(work))
   console.log([...totals].map(([result, total]) => `${total} ${result}`).join(', '))
   return totals.get('differs') ?? 0
 }

@@ -38,7 +38,8 @@ export default defineConfig({
           ...SHARED,
           name: 'differential',
           include: [DIFFERENTIAL],
-          maxConcurrency: 16,
+          // check.ts limits the number of real runs.
+          maxConcurrency: 1000,
           sequence: { groupOrder: 2 },
         },
       },

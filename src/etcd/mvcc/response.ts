@@ -10,6 +10,7 @@ export type KvError =
   | 'value-provided'
   | 'lease-provided'
   | 'too-many-operations'
+  | 'invalid-sort-option'
   | 'duplicate-key'
 
 /** Returned instead of a response when a request is rejected. */

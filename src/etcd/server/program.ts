@@ -19,6 +19,7 @@ import { V2_DISCOVERY_TIMERS } from '../discovery/v2/client.ts'
 import { V3_DISCOVERY_TIMERS } from '../discovery/v3/client.ts'
 import { cancelV2Watches } from '../shared/v2-watch.ts'
 import { MERGE_LOG_TIMER, onMergeLogTimer } from './api/merge-logger.ts'
+import { DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer } from './api/peer.ts'
 import { handlePromotionRelayInput, isPromotionRelayInput } from './api/promotion.ts'
 import { respondToCompleted, routeRequest } from './api/router.ts'
 import { COMPACTOR_TIMER, onCompactorTimer } from './api/v3/compactor.ts'
@@ -53,7 +54,7 @@ import { handleBootInput, startEtcd } from './boot/boot.ts'
 import { RAFT_START_TIMER } from './boot/create-wal.ts'
 import { DATABASE_LOCK_TIMER } from './boot/data-dir.ts'
 import { logRejectedHandshake } from './boot/listeners.ts'
-import { continueRemoval, onShutdownTimer, onSignal } from './boot/shutdown.ts'
+import { continueShutdown, onShutdownTimer, onSignal } from './boot/shutdown.ts'
 import type { Boot } from './boot/state.ts'
 import type { EtcdServerRules } from './bug-hooks.ts'
 import { inspectEtcdServer } from './inspect.ts'
@@ -71,14 +72,11 @@ import {
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
 import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
-import {
-  handleVersionMonitorInput,
-  isVersionMonitorInput,
-  onVersionTimer,
-} from './raft/version-monitor.ts'
+import { handleVersionMonitorInput, onVersionTimer } from './raft/version-monitor.ts'
 import { cloneEtcdServer } from './server.ts'
 import { ACTIVE_PEERS_TIMER, onActivePeersTimer, startMember } from './start-member.ts'
 import type { EtcdServer, Server } from './state.ts'
+import { isMemberQueryInput } from './transport/member-query.ts'
 import { readStreamChunk } from './transport/stream-reader.ts'
 import { handleTransportInput, isTransportInput, TRANSPORT_TIMERS } from './transport/transport.ts'
 
@@ -108,6 +106,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [WATCH_PROGRESS_TIMER, (server, system, key) => onWatchProgressTimer(server, key, system)],
   [CALL_DEADLINE_TIMER, onCallDeadline],
   [CORRUPTION_TIMER, onCorruptionTimer],
+  [DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer],
 ])
 
 type V3TimerHandler = (server: Server, system: System, key: number) => void
@@ -220,7 +219,7 @@ function handleMember(server: Server, input: ProgramInput, system: System): void
       handleResponse(server, input, system)
   }
   respondToCompleted(server, system)
-  if (server.leaving !== null) continueRemoval(server, system)
+  if (server.leaving !== null) continueShutdown(server, system)
   if (!server.driver.isStopped) updateV2SyncTimer(server, system)
 }
 
@@ -239,7 +238,8 @@ function fastForwardLimits(
 
 function handleResponse(server: Server, input: ProgramInput, system: System): void {
   if (isTransportInput(server.transport, input)) dispatchToTransport(server, input, system)
-  else if (isVersionMonitorInput(server, input)) handleVersionMonitorInput(server, input, system)
+  else if (isMemberQueryInput(server.monitor.inFlight, input))
+    handleVersionMonitorInput(server, input, system)
   else if (isPromotionRelayInput(server.serving, input))
     handlePromotionRelayInput(server, input, system)
   else if (isForwardedInput(server, input)) handleForwardedInput(server, input, system)

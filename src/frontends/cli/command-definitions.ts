@@ -522,7 +522,10 @@ function defineConfirm({ program, terminal, setExitCode }: CommandContext): void
     )
     .option('--exact-timeouts', 'give no extra time to requests that succeed in the simulator')
     .option('--logs <DIR>', 'write the logs of the real members to this directory')
-    .addHelpText('after', '\nExit codes: 0 confirmed, 1 differs or inconclusive, 2 cannot run.')
+    .addHelpText(
+      'after',
+      '\nExit codes: 0 confirmed, 1 differs, intermittent or inconclusive, 2 cannot run.',
+    )
     .action(async (files: string[], options) => {
       const { confirmCommand } = await import('./commands/confirm.ts')
       setExitCode(await confirmCommand(files, options, terminal))

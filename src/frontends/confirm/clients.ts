@@ -21,7 +21,7 @@ export interface Response {
   readonly status: number | string
   readonly text: string
   /** Why the request could not be sent as in the simulator, if it could not. */
-  readonly caveat?: string
+  readonly caveat?: string | undefined
 }
 
 /** Added to the timeout of a request that succeeded in the simulator, because a real host is noisy. */
@@ -57,7 +57,7 @@ export interface ClientContext {
 export class Clients {
   private readonly context: ClientContext
   /** The real ID of each lease and added member, by its simulated ID. */
-  private readonly ids = new Map<string, string>()
+  readonly ids = new Map<string, string>()
   /** The number of the sandbox directory that holds a copy of each saved snapshot. */
   private readonly storage: number
 

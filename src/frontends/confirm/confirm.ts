@@ -2,16 +2,17 @@
 //
 // plan.ts simulates the scenario and lists what happened to the machines. replay.ts repeats that with
 // real processes in a sandbox (sandbox.ts), and compare.ts pairs the outcomes that clients and
-// operators can observe. This file repeats real runs and draws the conclusion. A scenario's `expect`
-// plays no part, because most assertions read internal events.
+// operators can observe. departures.ts and other-seeds.ts explain differences. This file repeats
+// real runs and draws the conclusion.
 
 import type { SimTime } from '../../base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { isV3Registry } from '../../world/config.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
-import { compare, differs, type Row } from './compare.ts'
+import { differs, type Row } from './compare.ts'
 import type { Installation } from './installations.ts'
+import { explainRun } from './other-seeds.ts'
 import { type CannotRun, createPlan, type Plan, type PlanOptions } from './plan.ts'
 import { type RealRun, replay } from './replay.ts'
 import { requireSandbox } from './sandbox.ts'
@@ -63,12 +64,16 @@ export interface ConfirmOptions {
 }
 
 export type Confirmation = {
-  /** The rows of each real run. All runs have the same labels, in the same order. */
+  /** The rows of each real run. */
   readonly runs: readonly (readonly Row[])[]
 } & (
   | { readonly answer: 'confirmed' }
   | { readonly answer: 'differs'; readonly difference: Row }
-  | { readonly answer: 'inconclusive'; readonly difference: Row; readonly reason: string }
+  | {
+      readonly answer: 'intermittent' | 'inconclusive'
+      readonly difference: Row
+      readonly reason: string
+    }
 )
 
 /** @throws {SimError} CONFIRM_NO_SANDBOX. */
@@ -83,35 +88,28 @@ export async function confirm(
     const report = (at: SimTime) => onProgress?.(number, at)
     const result = await replay(plan, { installations, hasExactTimeouts, onProgress: report })
     onRun?.(number, result)
-    runs.push(compare(result))
+    runs.push(explainRun(plan, result))
   }
   return conclude(runs)
 }
 
-/** A difference counts only if every run has it, and if it cannot be the result of a race. */
+/**
+ * A run is evidence of a difference unless its first difference has a caveat, because all later ones
+ * may follow from that. Runs that agree do not outweigh such evidence.
+ */
 export function conclude(runs: Confirmation['runs']): Confirmation {
-  const firsts = runs.flatMap((rows) => rows.find(differs) ?? [])
-  const [first] = firsts
+  const differences = runs.map((rows) => rows.filter(differs))
+  const firsts = differences.flatMap(([row]) => row ?? [])
+  const first = firsts.find(({ caveat }) => caveat === undefined) ?? firsts[0]
   if (first === undefined) return { answer: 'confirmed', runs }
-  const inconclusive = (difference: Row, reason: string): Confirmation => ({
-    answer: 'inconclusive',
-    runs,
-    difference,
-    reason,
-  })
-  if (firsts.length < runs.length)
-    return inconclusive(
-      first,
-      `${runs.length - firsts.length} of ${runs.length} real runs agree with the simulator`,
-    )
-  const doubtful = firsts.find(({ caveat }) => caveat !== undefined)
-  if (doubtful?.caveat !== undefined) return inconclusive(doubtful, doubtful.caveat)
-  if (runs.length === 1)
-    return inconclusive(first, 'one run cannot show that the difference repeats')
-  const difference = runs[0]?.find((_, index) =>
-    runs.every((rows) => rows[index] !== undefined && differs(rows[index])),
+  if (first.caveat !== undefined)
+    return { answer: 'inconclusive', runs, difference: first, reason: first.caveat }
+  const countRuns = ({ label }: Row) =>
+    differences.filter((rows) => rows.some((row) => row.label === label)).length
+  const difference = [first, ...differences.flat()].find(
+    (row) => row.caveat === undefined && countRuns(row) === runs.length,
   )
-  if (difference === undefined)
-    return inconclusive(first, 'the real runs differ in different places')
-  return { answer: 'differs', runs, difference }
+  if (difference !== undefined) return { answer: 'differs', runs, difference }
+  const reason = `${countRuns(first)} of ${runs.length} real runs had an outcome for which no seed was found`
+  return { answer: 'intermittent', runs, difference: first, reason }
 }

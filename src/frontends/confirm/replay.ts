@@ -3,14 +3,15 @@
 // Steps at fixed wall-clock times would give false differences on a busy host. The replay therefore
 // keeps the order of the simulated run: it waits for every start, exit and response that came
 // before an operation, lets the same time pass after them as in the simulation, and moves the
-// leadership to the simulated leader.
+// leadership to the simulated leader. It reports how long each wait took, so that waiting hides no
+// outage.
 
 import { existsSync } from 'node:fs'
 import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { assertDefined } from '../../base/assert.ts'
-import type { SimTime } from '../../base/time.ts'
+import type { Micros, SimTime } from '../../base/time.ts'
 import { unreachable } from '../../base/unreachable.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { DiscoveryConfig } from '../../world/config.ts'
@@ -32,6 +33,10 @@ import { type Command, ignoreFileError, Sandbox, type SandboxProcess } from './s
 /** How long the replay waits for something that has already happened in the simulated run. */
 const WAIT_TIMEOUT_MS = 15_000
 const POLL_INTERVAL_MS = 10
+/** A host that delays a timer or the first output of etcd by this much can cause an election. */
+const STALL_MS = 1000
+/** A cluster has recovered from a stall after this time. */
+const STALL_EFFECT_MS = 5000
 
 const READY_MESSAGE = 'ready to serve client requests'
 const ROLE_CHANGE = /([0-9a-f]+) became ([a-z-]+) at term (\d+)/g
@@ -45,8 +50,27 @@ export interface ReplayOptions {
   readonly onProgress?: ((at: SimTime) => void) | undefined
 }
 
-/** The real outcome of each request and process. The text of a process is its log. */
-export type RealRun = ReadonlyMap<Subject, Response>
+/** How long real etcd took for something that the replay waits for. */
+export interface Measurement {
+  /** `ready` and `end` count from the start of the subject, and `leader` from `at`. */
+  readonly kind: 'ready' | 'end' | 'leader'
+  readonly subject?: Subject
+  /** When it happened in the simulated run. */
+  readonly at: SimTime
+  /** Without the time for which the replay waited for something else. */
+  readonly tookUs: Micros
+  /** False if the replay gave up. */
+  readonly hasHappened: boolean
+  readonly caveat?: string | undefined
+}
+
+export interface RealRun {
+  /** The real outcome of each request and process. The text of a process is its log. */
+  readonly responses: ReadonlyMap<Subject, Response>
+  readonly measurements: readonly Measurement[]
+  /** The real ID of each lease and added member, by its simulated ID. */
+  readonly ids: ReadonlyMap<string, string>
+}
 
 /** @throws {SimError} CONFIRM_NO_SANDBOX. */
 export async function replay(plan: Plan, options: ReplayOptions): Promise<RealRun> {
@@ -62,10 +86,45 @@ export async function replay(plan: Plan, options: ReplayOptions): Promise<RealRu
     hosts: plan.hosts.map(({ addresses }) => addresses),
     programs,
   })
+  const stalls = new Stalls()
   try {
-    return await new Replay(plan, sandbox, options).run()
+    return await new Replay(plan, sandbox, options, stalls).run()
   } finally {
+    stalls.stop()
     await sandbox.close()
+  }
+}
+
+/** Records when this host was too slow for a run to prove anything. Times are `performance.now()`. */
+class Stalls {
+  private readonly intervals: { readonly fromMs: number; readonly toMs: number }[] = []
+  private tickMs = performance.now()
+  private readonly timer = setInterval(() => this.tick(), STALL_MS / 10)
+
+  /** Notes the end of something that takes no time on an idle host. */
+  record(fromMs: number): void {
+    const toMs = performance.now()
+    if (toMs - fromMs > STALL_MS) this.intervals.push({ fromMs, toMs })
+  }
+
+  /** Returns a caveat if a stall can have affected an interval. */
+  describe(fromMs: number, toMs = performance.now()): string | undefined {
+    this.tick()
+    const stall = this.intervals.find(
+      (one) => one.fromMs < toMs && one.toMs + STALL_EFFECT_MS > fromMs,
+    )
+    return (
+      stall && `this host is too busy: it stalled for ${Math.round(stall.toMs - stall.fromMs)} ms`
+    )
+  }
+
+  stop(): void {
+    clearInterval(this.timer)
+  }
+
+  private tick(): void {
+    this.record(this.tickMs)
+    this.tickMs = performance.now()
   }
 }
 
@@ -89,8 +148,17 @@ class Replay {
   private failedTransfer = ''
   /** The first error that a request has thrown. Requests run in the background. */
   private clientError: unknown
+  private readonly stalls: Stalls
+  private readonly measurements: Measurement[] = []
+  /** The wall-clock times at which each subject started, became ready and ended. */
+  private readonly timesMs = {
+    start: new Map<Subject, number>(),
+    ready: new Map<Subject, number>(),
+    end: new Map<Subject, number>(),
+  }
 
-  constructor(plan: Plan, sandbox: Sandbox, options: ReplayOptions) {
+  constructor(plan: Plan, sandbox: Sandbox, options: ReplayOptions, stalls: Stalls) {
+    this.stalls = stalls
     this.plan = plan
     this.sandbox = sandbox
     this.options = options
@@ -114,7 +182,49 @@ class Replay {
       if (this.clientError !== undefined) throw this.clientError
       originMs = Math.max(originMs, performance.now() - operation.at / 1000)
     }
-    return new Map(this.plan.subjects.map((subject) => [subject, this.resultOf(subject)]))
+    const responses = new Map<Subject, Response>()
+    for (const subject of this.plan.subjects) {
+      const response = this.resultOf(subject)
+      const stall = this.stalls.describe(
+        this.timesMs.start.get(subject) ?? 0,
+        this.timesMs.end.get(subject),
+      )
+      responses.set(subject, { ...response, caveat: response.caveat ?? stall })
+      // The replay has not waited for a member that became ready only in the real run.
+      if (
+        subject.kind === 'process' &&
+        subject.readyAt === undefined &&
+        this.timesMs.ready.has(subject)
+      )
+        await this.measure('ready', subject, subject.endedAt ?? this.plan.endsAt)
+    }
+    return { responses, measurements: this.measurements, ids: this.clients.ids }
+  }
+
+  /** Waits until a subject is ready or has ended, which its simulated counterpart did at `at`. */
+  private async measure(kind: 'ready' | 'end', subject: Subject, at: SimTime): Promise<void> {
+    const { start, end, [kind]: times } = this.timesMs
+    const dueMs = performance.now()
+    await waitFor(() => times.has(subject) || end.has(subject))
+    const hasHappened = times.has(subject)
+    // An end that is missing or unexpected shows in the outcome of the subject.
+    if (!hasHappened && (kind === 'end' || end.has(subject))) return
+    const startMs = start.get(subject) ?? dueMs
+    const doneMs = times.get(subject) ?? performance.now()
+    const waitedUs = 1000 * Math.max(0, doneMs - dueMs)
+    const tookUs = Math.min(1000 * (doneMs - startMs), at - subject.startedAt + waitedUs)
+    const caveat =
+      this.stalls.describe(startMs, doneMs) ?? (hasHappened ? undefined : this.describeQuietLog())
+    this.measurements.push({ kind, subject, at, tookUs, hasHappened, caveat })
+  }
+
+  /** Returns a caveat if the replay cannot see starts and elections, which it reads from the logs. */
+  private describeQuietLog(): string | undefined {
+    const isQuiet = [...this.processes].some(
+      ([{ kind }, { exit, output }]) =>
+        kind === 'process' && exit === undefined && !/etcd.version/i.test(output),
+    )
+    return isQuiet ? 'a member does not log to standard error at the level info' : undefined
   }
 
   private resultOf(subject: Subject): Response {
@@ -130,11 +240,12 @@ class Replay {
     return this.plan.hosts.length + (owner === 'snapshots' ? 0 : 1 + owner)
   }
 
-  private async perform(operation: Operation): Promise<unknown> {
+  private async perform(operation: Operation & { readonly at: SimTime }): Promise<unknown> {
     const { sandbox } = this
     switch (operation.kind) {
       case 'start': {
         const { subject } = operation
+        this.timesMs.start.set(subject, performance.now())
         return subject.kind === 'process' ? this.startEtcd(subject) : this.startRequest(subject)
       }
       case 'signal':
@@ -160,13 +271,13 @@ class Replay {
         return done.catch(ignoreFileError)
       }
       case 'await-ready':
-        return this.awaitOutput(operation.subject, READY_MESSAGE)
+        return this.measure('ready', operation.subject, operation.at)
       case 'await-output':
         return this.awaitOutput(operation.subject, '\n')
       case 'await-end':
-        return this.awaitEnd(operation.subject)
+        return this.awaitEnd(operation.subject, operation.at)
       case 'await-leader':
-        return this.awaitLeader(operation)
+        return this.awaitLeader(operation, operation.at)
       case 'await-time':
         return undefined
       default:
@@ -194,11 +305,19 @@ class Replay {
     for (const [path, text] of files)
       await this.sandbox.writeFile(host, path, text).catch(ignoreFileError)
     await this.writeHostsFile(host)
+    const { ready, end } = this.timesMs
+    const spawnedMs = performance.now()
+    let previous = ''
     const onOutput = (text: string) => {
+      if (previous === '') this.stalls.record(spawnedMs)
+      if (!ready.has(subject) && (previous + text).includes(READY_MESSAGE))
+        ready.set(subject, performance.now())
+      previous = text
       for (const [, id = '', role = '', term] of text.matchAll(ROLE_CHANGE))
         this.raft.set(subject, { id, role, term: Number(term) })
     }
-    this.start(subject, { program: `${version}/etcd`, args, env, onOutput })
+    const process = this.start(subject, { program: `${version}/etcd`, args, env, onOutput })
+    void process.ended.then(() => end.set(subject, performance.now()))
     if (isBackend) await this.createTokens(discovery)
   }
 
@@ -229,7 +348,10 @@ class Replay {
     if (![...this.processes.keys()].some(({ host }) => host === request.host))
       await this.writeHostsFile(request.host)
     this.send(request).then(
-      (response) => this.results.set(request, response),
+      (response) => {
+        this.results.set(request, response)
+        this.timesMs.end.set(request, performance.now())
+      },
       (error) => {
         this.clientError ??= error
       },
@@ -263,12 +385,9 @@ class Replay {
    * Waits for a response or an exit. An etcd that outlives its simulated counterpart is recorded as
    * running and then killed, so that a restart can proceed.
    */
-  private async awaitEnd(subject: Subject): Promise<void> {
-    const hasEnded = () =>
-      subject.kind === 'request'
-        ? this.results.has(subject)
-        : this.resultOf(subject).status !== 'running'
-    if ((await waitFor(hasEnded)) || subject.kind === 'request') return
+  private async awaitEnd(subject: Subject, at: SimTime): Promise<void> {
+    await this.measure('end', subject, at)
+    if (this.timesMs.end.has(subject) || subject.kind === 'request') return
     this.results.set(subject, this.resultOf(subject))
     const process = assertDefined(this.processes.get(subject), 'a running subject has a process')
     await process.signal('SIGKILL')
@@ -276,7 +395,7 @@ class Replay {
   }
 
   /** Waits until the members have a leader, and moves the leadership to the simulated leader. */
-  private async awaitLeader({ leader, members }: Leadership): Promise<void> {
+  private async awaitLeader({ leader, members }: Leadership, at: SimTime): Promise<void> {
     const listStates = () =>
       [...this.raft]
         .filter(
@@ -289,7 +408,11 @@ class Replay {
       )
     const attempt = `${leader} of ${[...members.keys()]}`
     if (findLeader()?.host === leader || attempt === this.failedTransfer) return
-    await waitFor(() => findLeader() !== undefined)
+    const dueMs = performance.now()
+    const hasHappened = await waitFor(() => findLeader() !== undefined)
+    const tookUs = 1000 * (performance.now() - dueMs)
+    const caveat = this.stalls.describe(dueMs) ?? this.describeQuietLog()
+    this.measurements.push({ kind: 'leader', at, tookUs, hasHappened, caveat })
     const current = findLeader()
     const target = listStates().find(({ host }) => host === leader)
     if (current !== undefined && target !== undefined && current.host !== leader) {

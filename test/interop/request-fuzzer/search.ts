@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { isKnownDeparture } from '../../../scripts/docs/departures.ts'
+import { capabilitiesOf } from '../../../src/base/version.ts'
 import { type ServedCluster, serve } from '../../../src/node.ts'
 import { RealMember } from '../real-member.ts'
 import type { Release } from '../releases.ts'
@@ -26,7 +27,6 @@ const FLAGS = [
   `--initial-advertise-peer-urls=${PEER_URL}`,
   `--initial-cluster=m1=${PEER_URL}`,
   '--initial-cluster-token=requests',
-  '--enable-v2=true',
   '--heartbeat-interval=20',
   '--election-timeout=100',
   '--bcrypt-cost=4',
@@ -49,6 +49,9 @@ const DEPARTURES: Readonly<Record<string, (seen: Observation) => boolean>> = {
   'alarm-order': ({ responses, realLog }) =>
     responses.every((text) => text.includes('"reason":"ALARM ')) &&
     ['NOSPACE', 'CORRUPT'].every((type) => realLog.includes(`"alarm":"${type}"`)),
+  'alarm-text': ({ request, responses }) =>
+    request.includes('Maintenance/Status') &&
+    new Set(responses.map((text) => text.replaceAll(' ', ''))).size === 1,
   'empty-range-permission': ({ request, responses }) =>
     hasEmptyRange(request) &&
     responses.filter((text) => text.includes('permission denied')).length === 1,
@@ -103,9 +106,10 @@ export async function searchRequests(
   options: SearchOptions,
 ): Promise<SearchResult> {
   const { ip, bugs = [], maxDifferences = 5, sequenceLength = 200 } = options
+  const { hasV2Api } = capabilitiesOf(release.version)
   const served = await serve({
     'etcd-version': release.version,
-    cluster: { size: 1, flags: FLAGS },
+    cluster: { size: 1, flags: hasV2Api ? [...FLAGS, '--enable-v2=true'] : FLAGS },
     bugs: [...bugs],
   })
   const run = (sequence: readonly RequestFactory[]) =>
@@ -114,7 +118,7 @@ export async function searchRequests(
   try {
     for (let number = 1; result.count < options.requests; number += 1) {
       const seed = `${options.seed}-${number}`
-      const sequence = generateSequence(seed, sequenceLength)
+      const sequence = generateSequence(seed, sequenceLength, hasV2Api)
       const { count, difference, departure } = await run(sequence)
       result.count += count
       if (departure !== undefined)
@@ -160,9 +164,13 @@ async function runSequence(
   { release, ip, served }: { release: Release; ip: string; served: ServedCluster },
 ): Promise<SequenceResult> {
   const binary = join(release.directory, 'etcd')
-  const member = new RealMember({ name: 'm1', ip, flags: FLAGS, binary })
+  const { hasV2Api } = capabilitiesOf(release.version)
+  const member = new RealMember({ name: 'm1', ip, flags: FLAGS, binary, hasV2Api })
   await Promise.all([member.ready(), served.reset()])
   const sessions = [new Session(member.client), new Session(served.endpoints[0] ?? '')] as const
+  if (isKnownDeparture('storage-version-delay', release.version)) {
+    for (const session of sessions) session.masked = ['storage', 'storageVersion']
+  }
   const requests: Request[] = []
   try {
     await awaitClusterVersion(member)

@@ -148,7 +148,8 @@ export class Session {
 
   private normalize(response: unknown, isSorted = false): unknown {
     return JSON.parse(JSON.stringify(response), (name, value) => {
-      if (MASKED.test(name) || this.masked.includes(name)) return 'masked'
+      if (this.masked.includes(name)) return undefined
+      if (MASKED.test(name)) return 'masked'
       // Generated TTLs are 50 s above a multiple of 100 s.
       if (name === 'ttl' && value > 0) return Math.floor(value / 100)
       if (this.addedMembers.includes(value)) return `added ${this.addedMembers.indexOf(value)}`

@@ -4,8 +4,9 @@
 // `startEtcd` runs the synchronous part: it binds the listeners (`listeners.ts`), opens the data
 // directory (`data-dir.ts`) and decides whether to bootstrap, join, restart or proxy
 // (`bootstrap-mode.ts`). Each wait after that is a `BootStep` (`state.ts`) that `handleBootInput`
-// advances: the database lock, discovery, a peer's member list, or the fsyncs that create the
-// WAL (`create-wal.ts`). The result is a `RaftPlan` for `../start-member.ts`.
+// advances: the database lock, discovery, a peer's member list, the peers' versions
+// (`version-check.ts`), or the fsyncs that create the WAL (`create-wal.ts`). The result
+// is a `RaftPlan` for `../start-member.ts`.
 //
 // Functions here return undefined after they have made the process exit. `shutdown.ts` handles
 // signals and removal from the cluster.
@@ -35,7 +36,7 @@ import { printOutputLines } from '../options/output-line.ts'
 import { countMemberNames, parseUrlsMap } from '../options/urls-map.ts'
 import { profileOf } from '../profile.ts'
 import { logProxyBanner, startProxy } from '../proxy/proxy.ts'
-import { inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
+import { createWal, inspectDataDir, isWalCorrupt, readLearnerCount } from '../raft/storage.ts'
 import {
   advanceMembersFetch,
   type MembersFetchResult,
@@ -76,7 +77,12 @@ import {
 import { exitWithError, failStart, logServerClosed } from './exit.ts'
 import { bindListeners, bindMetrics } from './listeners.ts'
 import type { Boot, BootStep, MemberBootstrapMode, NonMemberPhase, RaftPlan } from './state.ts'
-import { exitIfDataIsUnsupported, validateClusterVersion } from './version-check.ts'
+import {
+  advanceVersionCheck,
+  exitIfDataIsUnsupported,
+  startVersionCheck,
+  type VersionCheck,
+} from './version-check.ts'
 
 /**
  * Timeouts for fetching the member list from peers.
@@ -218,8 +224,7 @@ function bootMember(member: MemberBoot, system: System): NonMemberPhase | undefi
   const error = validateCompactionRetention(config)
   if (error !== undefined) return failStart(config, 'listeners', error, system)
   logSettings(config, branch === 'restart', system)
-  const serverError =
-    validatePeerTls(config, member.hasAllFiles ? files : undefined) ?? validateAuthToken(config)
+  const serverError = validatePeerTls(config, member.hasAllFiles ? files : undefined)
   if (serverError !== undefined) return failStart(config, 'server', serverError, system)
   printOutputLines(config.notices, system)
   ensureDataDir(config, files, system)
@@ -426,6 +431,8 @@ export function handleBootInput(
       const fetched = advanceMembersFetch(step.fetch, input, system)
       return fetched && handleFetchedCluster(boot, fetched, system)
     }
+    case 'checking-versions':
+      return handleVersionCheck(boot, advanceVersionCheck(boot.config, step, input, system), system)
     case 'discovering': {
       if (!isV2DiscoveryInput(step.client, input)) return undefined
       const outcome = advanceV2Discovery(step.client, input, {
@@ -448,16 +455,30 @@ export function handleBootInput(
       return undefined
     }
     case 'starting':
-      if (input.kind === 'timer' && input.timer === RAFT_START_TIMER) {
-        // Departure: etcd finds errors in `--v2-deprecation` and `--listen-metrics-urls` just after
-        // it has created the WAL.
-        const error = validateV2Stage(boot.config) ?? bindMetrics(boot.config, system)
-        if (error !== undefined) return failStart(boot.config, 'listeners', error, system)
-        return { kind: 'member', plan: step.plan }
-      }
+      if (input.kind === 'timer' && input.timer === RAFT_START_TIMER)
+        return finishBoot(boot.config, step.plan, system)
       boot.step = advanceStartingStep(step, input, system)
       return undefined
   }
+}
+
+/**
+ * Checks the settings that etcd reads only after it has created the WAL. A first start with an
+ * invalid `--auth-token` leaves a WAL without entries, so the next start has no member list.
+ *
+ * Source: etcd v3.5.30, etcdserver/server.go, NewServer.
+ */
+function finishBoot(config: Config, plan: RaftPlan, system: System): BootResult | undefined {
+  const authError = validateAuthToken(config)
+  if (authError !== undefined) {
+    if (plan.kind !== 'restart')
+      createWal(config, { id: plan.id, clusterId: plan.clusterId }, system)
+    return failStart(config, 'server', authError, system)
+  }
+  // Departure: etcd has already started Raft when it finds these errors, and so leaves a WAL.
+  const error = validateV2Stage(config) ?? bindMetrics(config, system)
+  if (error !== undefined) return failStart(config, 'listeners', error, system)
+  return { kind: 'member', plan }
 }
 
 /**
@@ -505,10 +526,20 @@ function handleFetchedCluster(boot: Boot, fetched: MembersFetchResult, system: S
   )
   if (match.kind === 'mismatch') return failStart(config, 'server', match.reason, system)
   const { clusterId, members } = fetched
-  const error =
-    validateClusterVersion(fetched, system) ?? validateLearnerCount(config, countLearners(members))
-  if (error !== undefined) return failStart(config, 'server', error, system)
-  return prepareRaftStart(boot, { kind: 'join', id: match.id, clusterId, members }, system)
+  const check = startVersionCheck(config, { id: match.id, clusterId, members }, system)
+  return handleVersionCheck(boot, check, system)
+}
+
+function handleVersionCheck(boot: Boot, check: VersionCheck, system: System): undefined {
+  if (check.kind === 'checking-versions') {
+    boot.step = check
+    return undefined
+  }
+  const error = check.isCompatible
+    ? validateLearnerCount(boot.config, countLearners(check.plan.members))
+    : 'incompatible with current running cluster'
+  if (error !== undefined) return failStart(boot.config, 'server', error, system)
+  return prepareRaftStart(boot, { kind: 'join', ...check.plan }, system)
 }
 
 function handleDiscoveryOutcome(

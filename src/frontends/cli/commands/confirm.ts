@@ -3,9 +3,12 @@ import { formatDuration } from '../../../base/text/duration.ts'
 import { formatCount } from '../../../base/text/format-count.ts'
 import { type SimTime, seconds } from '../../../base/time.ts'
 import type { EtcdVersion } from '../../../base/version.ts'
+import { runScenario } from '../../../harness/run/explain/library.ts'
+import { formatReason } from '../../../harness/run/format-failures.ts'
 import { differs, type Row } from '../../confirm/compare.ts'
 import { type Confirmation, confirm, type Prepared, prepare } from '../../confirm/confirm.ts'
 import { findInstallations, readInstallation } from '../../confirm/installations.ts'
+import type { Plan } from '../../confirm/plan.ts'
 import type { RealRun } from '../../confirm/replay.ts'
 import { formatWarnings, renderIssues } from '../error-handler.ts'
 import { openScenarios } from '../open-scenario.ts'
@@ -79,7 +82,7 @@ async function runWithProgress(
   }
   const onRun = (run: number, result: RealRun) => {
     if (logs === undefined) return
-    const processes = [...result].filter(([{ kind }]) => kind === 'process')
+    const processes = [...result.responses].filter(([{ kind }]) => kind === 'process')
     for (const [number, { name }] of hosts.entries()) {
       const own = processes.filter(([{ host }]) => host === number)
       const text = own.map(([{ label }, log]) => `-- ${label} --\n${log.text}`).join('')
@@ -108,16 +111,28 @@ function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirma
       ? [`${answer}: ${count}.`]
       : [
           confirmation.answer === 'differs'
-            ? `${answer}, in each of ${runs.length} real runs.`
+            ? `${answer}, in ${runs.length === 1 ? 'the only real run' : `each of ${runs.length} real runs`}.`
             : `${answer}: ${confirmation.reason}.`,
           formatRow(confirmation.difference),
           'To keep the logs of the real members, pass --logs DIR.',
         ]
-  return `${[...rows.map(formatRow), ...ending].join('\n')}\n`
+  return `${[...rows.map(formatRow), ...listRemarks(plan), ...ending].join('\n')}\n`
+}
+
+/** Lists what agreement with real etcd does not show: that the scenario passes, and all that it expects. */
+function listRemarks({ scenario, options, skipped }: Plan): readonly string[] {
+  const { seed = scenario.seed, bugs = [] } = options
+  const { failures } = runScenario(scenario, { seed, bugs })
+  return [
+    ...(skipped.length === 0
+      ? []
+      : [`Assertions not checked on real etcd: ${skipped.join(', ')}.`]),
+    ...failures.map((failure) => `The simulated run fails: ${formatReason(failure)}`),
+  ]
 }
 
 function formatRow(row: Row): string {
-  if (!differs(row)) {
+  if (!differs(row) && row.withOwnSeed === undefined) {
     const summary = row.real.replaceAll('\n', ' ')
     const isLong = summary.length > MAX_SUMMARY_LENGTH
     return `  same     ${row.label}: ${isLong ? `${summary.slice(0, MAX_SUMMARY_LENGTH)}...` : summary}`
@@ -125,8 +140,13 @@ function formatRow(row: Row): string {
   const side = (name: string, text: string) =>
     `           ${name} ${text.replaceAll('\n', `\n${' '.repeat(22)}`)}`
   return [
-    `  DIFFERS  ${row.label}`,
-    side('simulated:', row.simulated),
+    differs(row)
+      ? `  DIFFERS  ${row.label}`
+      : `  race     ${row.label}: another seed gives the real outcome`,
+    side('simulated:', row.withOwnSeed ?? row.simulated),
     side('real:     ', row.real),
+    ...(row.departure === undefined
+      ? []
+      : [side('departure:', `${row.departure}, listed in the fidelity guide`)]),
   ].join('\n')
 }

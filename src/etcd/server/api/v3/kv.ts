@@ -1,11 +1,10 @@
 import type { System } from '../../../../sim/host/system.ts'
-import type { RpcErrorName } from '../../../api/errors.ts'
 import { ENUMS, type Message } from '../../../api/schema.ts'
 import { type RpcResult, typedMessage } from '../../../api/typed-message.ts'
 import { checkKeyPermission } from '../../../auth/permission.ts'
 import { readRange } from '../../../mvcc/range.ts'
-import type { TxnRequest } from '../../../mvcc/request.ts'
-import { isRejected } from '../../../mvcc/response.ts'
+import type { RangeRequest, TxnRequest } from '../../../mvcc/request.ts'
+import { isRejected, type KvError } from '../../../mvcc/response.ts'
 import { applyTransaction } from '../../../mvcc/transaction.ts'
 import {
   validatePutRequest,
@@ -93,24 +92,13 @@ export function isLinearizableRead({ method }: V3Call, message: object): boolean
   return method === 'etcdserverpb.KV/Txn' && isReadOnly(txn) && !isSerializable(txn)
 }
 
-function* rangesOf({ success, failure }: Message<'TxnRequest'>): Iterable<Message<'RangeRequest'>> {
-  for (const { requestRange, requestTxn } of [...success, ...failure]) {
-    if (requestRange !== undefined) yield requestRange
-    else if (requestTxn !== undefined) yield* rangesOf(requestTxn)
-  }
-}
-
 /** Source: etcd v3.6.14, etcdserver/api/v3rpc/key.go, checkRangeRequest. */
-function validateSorting(
-  ranges: Iterable<Message<'RangeRequest'>>,
-  system: System,
-): RpcErrorName | undefined {
-  if (!profileOf(system).validatesSortOptions) return undefined
-  for (const { sortOrder, sortTarget } of ranges) {
-    if (!(sortOrder in ENUMS.SortOrder.names && sortTarget in ENUMS.SortTarget.names))
-      return 'invalid-sort-option'
-  }
-  return undefined
+function validateRange(request: RangeRequest, system: System): KvError | undefined {
+  const error = validateRangeRequest(request)
+  if (error !== undefined || !profileOf(system).validatesSortOptions) return error
+  const isKnown =
+    request.sortOrder in ENUMS.SortOrder.names && request.sortTarget in ENUMS.SortTarget.names
+  return isKnown ? undefined : 'invalid-sort-option'
 }
 
 function handleTxn(
@@ -121,9 +109,9 @@ function handleTxn(
 ): void {
   const operation = { kind: 'txn', request } as const
   if (rejectOverQuota(server, call, operation, system)) return
-  const error =
-    validateTxnRequest(request, server.config.v3.maxTxnOps) ??
-    validateSorting(rangesOf(request), system)
+  const error = validateTxnRequest(request, server.config.v3.maxTxnOps, (range) =>
+    validateRange(range, system),
+  )
   if (error !== undefined) failCall(server, call, error, system)
   else if (!isReadOnly(request)) {
     const logged = server.rules.member.txnToPropose(request, server.backend.keys)
@@ -144,7 +132,7 @@ function handleTxn(
 /** Source: etcd v3.4.23, etcdserver/api/v3rpc/key.go. */
 export const KV_HANDLERS: RpcHandlers<'etcdserverpb.KV/'> = {
   'etcdserverpb.KV/Range': (server, call, request, system) => {
-    const error = validateRangeRequest(request) ?? validateSorting([request], system)
+    const error = validateRange(request, system)
     if (error !== undefined) failCall(server, call, error, system)
     else if (request.serializable) {
       sendRpcResult(server, call, rangeLocally(server, call, request, system), system)

@@ -1,0 +1,52 @@
+import { assert, expect, test } from 'vitest'
+import { seconds } from '../../../../src/base/time.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
+import { etcdctl } from '../bare-cluster.ts'
+
+const SINGLE = { size: 1, spares: 3 }
+
+/** Joins m4 at 12 s, and returns the whole seconds between the start of etcd and that of Raft. */
+function joinSeconds({ steps = [], ...input }: Partial<ScenarioInput>): number | undefined {
+  const join = { at: '12s', join: 'm4' }
+  const run = runScenario(
+    scenario({ cluster: 3, duration: '35s', ...input, steps: [...steps, join] }),
+  )
+  expect(run.violations).toEqual([])
+  const records = [...run.trace.from(1)].filter(({ machine }) => machine === 'm4')
+  const start = records.find(({ event }) => event.kind === 'etcd.configured')
+  const end = records.find(
+    ({ event }) => event.kind === 'journal.line' && /starting (local )?member/.test(event.text),
+  )
+  assert(start !== undefined)
+  return end && Math.floor((end.t - start.t) / seconds(1))
+}
+
+test.each([
+  ['3.4', 0],
+  ['3.5', 7],
+  ['3.6', 7],
+  ['3.7', 7],
+] as const)('on %s, the second voter starts after %d s', (version, delay) => {
+  expect(joinSeconds({ 'etcd-version': version, cluster: SINGLE })).toBe(delay)
+})
+
+test('a learner starts at once, because the cluster keeps its quorum', () => {
+  const steps = [etcdctl('11s', 'member add m4 --learner --peer-urls=http://10.10.10.4:2380')]
+  expect(joinSeconds({ cluster: SINGLE, steps })).toBe(0)
+})
+
+test('a join takes 18 s while one of three members is down', () => {
+  expect(joinSeconds({ 'etcd-version': '3.5', steps: [{ at: '9s', crash: 'm3' }] })).toBe(18)
+})
+
+test.each([
+  ['3.5', undefined],
+  // The open Raft streams of m3 preserve the quorum, so only its `/version` times out.
+  ['3.6', 7],
+] as const)(
+  'a member that never answers blocks a join only if requests have no timeout: %s',
+  (version, delay) => {
+    const steps = [{ at: '9s', host: { host: 'm3', state: 'hanging' } } as const]
+    expect(joinSeconds({ 'etcd-version': version, steps, duration: '45s' })).toBe(delay)
+  },
+)
