@@ -36,6 +36,12 @@ Membership and bootstrap:
     etcd: Waits until TCP gives up retransmitting. A removed leader was still running 178 s after the peer had lost power
     simulator: Gives up after 165 s, as TCP keep-alive would, and a leader that was removed or got SIGTERM then exits
     evidence: measured
+  lost-publish:
+    direction: safer
+    when: A joining member receives a snapshot while it publishes its name and client URLs
+    etcd: Restarts its peer connections, which often loses the proposal. It then serves clients only after the retry, 7 s later
+    simulator: The seed decides, but some joins are spared. The second one in the runbook for quorum loss was delayed with none of 14 seeds, and in three of five real runs
+    evidence: measured
   exit-code-before-ready:
     direction: safer
     releases: ["3.5"]
@@ -90,6 +96,13 @@ Membership and bootstrap:
     evidence: source
 
 Upgrades and storage:
+  storage-version-delay:
+    releases: ["3.6", "3.7"]
+    direction: neutral
+    when: "`Status` or `/version` in the first seconds of a new cluster"
+    etcd: May report no storage version, or 3.5.0
+    simulator: Reports the final storage version
+    evidence: measured
   storage-schema:
     direction: safer
     releases: ["3.6", "3.7"]

@@ -1,6 +1,12 @@
 import { partitionPoint } from '../../base/sorted.ts'
 import { NO_ID } from './event.ts'
-import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from './request.ts'
+import type {
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+} from './request.ts'
 import type { KvError } from './response.ts'
 
 // Request validation that does not depend on the stored keys.
@@ -20,14 +26,22 @@ export function validateRangeRequest({
   return key === '' ? 'key-not-provided' : undefined
 }
 
+type RangeValidator = (request: RangeRequest) => KvError | undefined
+
 /**
  * Returns the first error of a transaction in request order. Duplicate keys are reported only if
  * there is no other error.
  *
+ * @param validateRange Replaces the validation of ranges, which depends on the release.
+ *
  * Source: etcd v3.4.23, v3rpc/key.go.
  */
-export function validateTxnRequest(request: TxnRequest, maxOps: number): KvError | undefined {
-  const error = findError({ requestTxn: request }, maxOps)
+export function validateTxnRequest(
+  request: TxnRequest,
+  maxOps: number,
+  validateRange: RangeValidator = validateRangeRequest,
+): KvError | undefined {
+  const error = findError({ requestTxn: request }, maxOps, validateRange)
   if (error !== undefined) return error
   const isUnique = [request.success, request.failure].every(
     (ops) => collectWrites(ops) !== undefined,
@@ -44,16 +58,20 @@ const sizeOf = ({ compare, success, failure }: TxnRequest): number =>
  * @param maxOps `--max-txn-ops` minus the sizes of the enclosing transactions, which also limits
  *   the nesting depth.
  */
-function findError(op: RequestOp, maxOps: number): KvError | undefined {
+function findError(
+  op: RequestOp,
+  maxOps: number,
+  validateRange: RangeValidator,
+): KvError | undefined {
   if (op.requestPut !== undefined) return validatePutRequest(op.requestPut)
-  const keyed = op.requestRange ?? op.requestDeleteRange
-  if (keyed !== undefined) return validateRangeRequest(keyed)
+  if (op.requestRange !== undefined) return validateRange(op.requestRange)
+  if (op.requestDeleteRange !== undefined) return validateRangeRequest(op.requestDeleteRange)
   const txn = op.requestTxn
   if (txn === undefined) return 'key-not-found'
   if (sizeOf(txn) > maxOps) return 'too-many-operations'
   if (txn.compare.some(({ key }) => key === '')) return 'key-not-provided'
   for (const inner of [...txn.success, ...txn.failure]) {
-    const error = findError(inner, maxOps - sizeOf(txn))
+    const error = findError(inner, maxOps - sizeOf(txn), validateRange)
     if (error !== undefined) return error
   }
   return undefined

@@ -1,49 +1,101 @@
 // Compares the outcomes of a simulated and a real run. IDs, times and other values that also vary
-// between two real runs are masked first.
+// between two real runs are masked first, unless the scenario itself wrote them.
 
+import { unescape as decodeQuery } from 'node:querystring'
 import { readOutput } from '../../analysis/requests/outcome.ts'
+import { type SimTime, seconds } from '../../base/time.ts'
 import type { Response } from './clients.ts'
-import type { PlannedRequest, Subject } from './plan.ts'
-import type { RealRun } from './replay.ts'
+import { findExitReason } from './exit-reason.ts'
+import { formatTime, type Plan, type PlannedRequest, type Subject } from './plan.ts'
+import type { Measurement, RealRun } from './replay.ts'
+
+/** Durations that are closer together agree. An election with a split vote can take this much longer. */
+const TOLERANCE_US = seconds(3)
 
 /**
  * The simulated and the real outcome of one request or etcd process, with varying values masked.
  */
 export interface Row {
   readonly label: string
+  /** When the outcome was known in the planned run. */
+  readonly at: SimTime
   readonly simulated: string
   readonly real: string
   /** Why a difference would prove nothing, such as a race that a real run cannot repeat. */
   readonly caveat: string | undefined
+  /** For a duration, the output of the real process. */
+  readonly realLog?: string | undefined
+  /** The ID of the known departure that explains the difference. */
+  readonly departure?: string
+  /** The outcome of the planned run, if it took another seed to produce the real one. */
+  readonly withOwnSeed?: string
 }
 
 export const differs = ({ simulated, real }: Row): boolean => simulated !== real
 
-export function compare(run: RealRun): readonly Row[] {
-  return [...run].map(([subject, real]) => ({
+/**
+ * Returns a row for each subject and for each duration that differs, in the order of time.
+ * @param variant A run with another seed, whose outcomes replace those of the plan.
+ */
+export function compare(plan: Plan, run: RealRun, variant: Plan = plan): readonly Row[] {
+  const mask = createMask(plan, run)
+  const others = new Map(variant === plan ? [] : variant.subjects.map((one) => [one.key, one]))
+  const outcomes = [...run.responses].map(([subject, real]) => ({
     label: subject.label,
-    simulated: describe(subject, simulatedResponse(subject)),
-    real: describe(subject, real),
+    at: subject.endedAt ?? plan.endsAt,
+    simulated: describe(subject, simulatedResponse(others.get(subject.key) ?? subject), mask),
+    real: describe(subject, real, mask),
     caveat: subject.race ?? real.caveat,
   }))
+  const durations = run.measurements.flatMap((measurement) => {
+    const { subject } = measurement
+    const planned = compareDuration(measurement, subject, plan)
+    const other = subject && others.get(subject.key)
+    if (!differs(planned)) return []
+    const row = other === undefined ? planned : compareDuration(measurement, other, variant)
+    return { ...row, realLog: subject && run.responses.get(subject)?.text }
+  })
+  return [...outcomes, ...durations].sort((a, b) => a.at - b.at)
+}
+
+function compareDuration(
+  { kind, subject, at, tookUs, hasHappened, caveat }: Measurement,
+  counterpart: Subject | undefined,
+  { endsAt }: Plan,
+): Row {
+  const { startedAt, endedAt } = counterpart ?? { startedAt: at, endedAt: at }
+  const doneAt = kind === 'ready' && counterpart?.kind === 'process' ? counterpart.readyAt : endedAt
+  const simulatedUs = (doneAt ?? endedAt ?? endsAt) - startedAt
+  const real = `${hasHappened ? '' : 'more than '}${formatTime(tookUs)}`
+  const simulated = `${doneAt === undefined ? 'more than ' : ''}${formatTime(simulatedUs)}`
+  const labels = {
+    ready: `time until ready of ${subject?.label}`,
+    end: `duration of ${subject?.label}`,
+    leader: `time without a leader from ${formatTime(at)}`,
+  }
+  return {
+    label: labels[kind],
+    at,
+    simulated: Math.abs(tookUs - simulatedUs) < TOLERANCE_US ? real : simulated,
+    real,
+    caveat: subject?.race ?? caveat,
+  }
 }
 
 function simulatedResponse(subject: Subject): Response {
-  if (subject.kind === 'process') return { status: subject.exit ?? 'running', text: '' }
+  if (subject.kind === 'process') return { status: subject.exit ?? 'running', text: subject.log }
   const { exitCode, status, failure } = subject.outcome
   const reason = failure?.replace(/.*-timeout/, 'timeout').replace('no-route', 'refused')
   return { status: exitCode ?? status ?? reason ?? 'running', text: readOutput(subject.outcome) }
 }
 
-function describe(subject: Subject, { status, text }: Response): string {
+function describe(subject: Subject, { status, text }: Response, mask: Mask): string {
   if (subject.kind === 'process') {
     if (status === 'running') return 'still running'
-    // A server that stops before it is ready exits with 0 or 1, depending on a race between
-    // goroutines.
-    if (status === 1 && /"listener failed".*server is stopping/.test(text)) return 'exit code 0'
-    return typeof status === 'number' ? `exit code ${status}` : `ended by ${status}`
+    if (typeof status === 'string') return `ended by ${status}`
+    return status === 0 ? 'exit code 0' : `exit code ${status}: ${mask(findExitReason(text))}`
   }
-  const output = normalize(subject, text)
+  const output = normalize(subject, mask(text))
   // A client that was interrupted, or whose machine lost power, has no exit code to compare.
   if (typeof status === 'string')
     return [/^SIG|running/.test(status) ? 'unfinished' : status, output].join('\n').trim()
@@ -61,7 +113,7 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   ],
   // IDs of members, clusters and leases, which can depend on the time.
   [/ *\b(?=\d*[a-f])[0-9a-f]{13,16}\b| *\b\d{13,20}\b/g, ' ID'],
-  [/took = \S+/g, 'took = TIME'],
+  [/(took =|\]\. took) \S+/g, '$1 TIME'],
   [/remaining\(\d+s\)/g, 'remaining(TIME)'],
   [/"(expiration|startTime|uptime)":"[^"]*"/g, '"$1":TIME'],
   [/"(ttl|raft_term|raftTerm|raftIndex|raftAppliedIndex|hash)":"?\d+"?/g, '"$1":N'],
@@ -73,13 +125,36 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/("etcdserver":"\d\.\d+)\.\d+/g, '$1'],
 ]
 
+type Mask = (text: string) => string
+
+/** Returns a function that applies `REPLACEMENTS`, except to text that a request has sent. */
+function createMask({ subjects }: Plan, { ids }: RealRun): Mask {
+  const sent = subjects
+    .filter((subject) => subject.kind === 'request')
+    .flatMap(({ action }) =>
+      action.kind === 'etcdctl'
+        ? [...action.args, action.input]
+        : [action.body, decodeQuery(`${action.url} ${action.body}`.replaceAll('+', ' '))],
+    )
+    .join('\n')
+  // A request also names the leases and members that the run created.
+  const isOwn = (text: string) => sent.includes(text) && !ids.has(text)
+  return (text) =>
+    REPLACEMENTS.reduce(
+      (result, [pattern, replacement]) =>
+        result.replace(pattern, (match, group) =>
+          isOwn(match.trim()) ? match : replacement.replace('$1', group),
+        ),
+      text,
+    )
+}
+
 /** Commands whose lines are ordered by ID or by arrival. */
 const UNORDERED = /^(member (list|add)|endpoint|lease list|alarm)/
 
 function normalize({ action }: PlannedRequest, text: string): string {
   const command = action.kind === 'etcdctl' ? action.args.join(' ') : ''
   let result = text
-  for (const [pattern, replacement] of REPLACEMENTS) result = result.replace(pattern, replacement)
   // The checks of a health endpoint and the keys of a lease are listed in Go's random map order.
   if (action.kind === 'request' && /\/(readyz|livez)\b/.test(action.url))
     return result.trim().split('\n').sort().join('\n')

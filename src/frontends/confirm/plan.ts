@@ -2,7 +2,7 @@
 //
 // The plan follows the run and not the scenario file, so roles, triggers, joins, user-data and
 // systemd's restarts are already resolved. What remains are starts of etcd, signals, changes of the
-// network and of disks, and requests. The plan ends with the same probes for every member.
+// network and of disks, and requests. The plan also has probes of the members' state (probes.ts).
 
 import { formatAction } from '../../analysis/render/format-action.ts'
 import {
@@ -16,10 +16,10 @@ import { assertDefined } from '../../base/assert.ts'
 import { formatDuration } from '../../base/text/duration.ts'
 import { ms, type SimTime, seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import { curlRequest } from '../../etcd/client/v2-requests.ts'
 import { HEALTH_INTERVAL_US } from '../../etcd/server/api/strict-reconfig-check.ts'
 import { Simulation } from '../../harness/run/explain/library.ts'
-import type { Scenario } from '../../harness/scenario/scenario.ts'
+import type { Expectation, Scenario } from '../../harness/scenario/scenario.ts'
+import { deadlineOf } from '../../harness/scenario/timing.ts'
 import { clusterStatus, findLeader } from '../../sim/host/cluster-status.ts'
 import type { StartOptions } from '../../sim/host/process.ts'
 import type { Action } from '../../world/actions/action.ts'
@@ -31,17 +31,35 @@ import type { Process } from '../../world/processes/processes.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
 import { findActionLimit, findScenarioLimit } from './limits.ts'
 import { toNetworkRules } from './network-rules.ts'
+import {
+  listAssertionProbes,
+  listFinalProbes,
+  PROBE_LIMIT_US,
+  type ProbeTarget,
+  simulateProbes,
+} from './probes.ts'
 
 /** Events that are closer together than this can happen in either order on a real host. */
 const RESOLUTION_US = ms(100)
 /** Simulated and real elections can end this far apart. */
 const ELECTION_SPREAD_US = seconds(1)
-const PROBE_TIMEOUT_US = seconds(2)
+/** The assertions about responses and exits, all of which are compared. */
+const OUTCOME_ASSERTIONS: readonly string[] = ['response', 'command', 'exit']
 /** Matches the label of a request that adds or removes a member, with etcdctl or either HTTP API. */
 const MEMBER_CHANGE = /member[ /](add|remove)|(POST|DELETE) \S+\/v2\/members/
 
+interface Lifetime {
+  /**
+   * Identifies the subject in a run with another seed. It includes the faults before the subject's
+   * end, because runs in which a role stood for different machines cannot be compared.
+   */
+  key: string
+  readonly startedAt: SimTime
+  endedAt?: SimTime
+}
+
 /** A request of the simulated run. */
-export interface PlannedRequest {
+export interface PlannedRequest extends Lifetime {
   readonly kind: 'request'
   readonly action: Extract<Action, { readonly kind: 'etcdctl' | 'request' }>
   readonly host: number
@@ -62,7 +80,7 @@ export const isEarlyJoinAttempt = (request: PlannedRequest, output: string): boo
   request.isPartOfJoin && output.includes('unhealthy cluster')
 
 /** An etcd process of the simulated run. */
-export interface PlannedProcess {
+export interface PlannedProcess extends Lifetime {
   readonly kind: 'process'
   readonly host: number
   readonly version: EtcdVersion
@@ -70,6 +88,9 @@ export interface PlannedProcess {
   readonly label: string
   /** The exit code or the name of the fatal signal. Undefined if it still runs at the end. */
   exit?: number | string
+  /** When it began to serve clients. */
+  readyAt?: SimTime
+  log: string
   /** See `PlannedRequest.race`. */
   race?: string | undefined
 }
@@ -107,6 +128,10 @@ export type Operation =
 
 export interface Plan {
   readonly scenario: Scenario
+  readonly options: PlanOptions
+  readonly endsAt: SimTime
+  /** The parts of the scenario's `expect` that the real run does not examine. */
+  readonly skipped: readonly string[]
   readonly hosts: readonly { readonly name: string; readonly addresses: readonly string[] }[]
   /** The host of each DNS name and address. */
   readonly names: ReadonlyMap<string, number>
@@ -124,6 +149,8 @@ export interface PlanOptions {
   readonly seed?: string | undefined
   /** Bugs to inject into the simulated run, in addition to the scenario's. */
   readonly bugs?: readonly string[] | undefined
+  /** The times from which the run continues with another seed. */
+  readonly reseeds?: readonly { readonly at: SimTime; readonly seed: string }[]
 }
 
 /** Simulates a scenario and returns the plan of its real run. It starts no real process. */
@@ -131,7 +158,7 @@ export function createPlan(scenario: Scenario, options: PlanOptions = {}): Plan 
   const reason = findStepLimit(scenario) ?? findScenarioLimit(scenario)
   if (reason !== undefined) return { reason }
   const { seed = scenario.seed, bugs = [] } = options
-  return new Planner(Simulation.start(scenario, { seed, bugs })).run()
+  return new Planner(Simulation.start(scenario, { seed, bugs })).run(options)
 }
 
 function findStepLimit({ steps }: Scenario): string | undefined {
@@ -145,15 +172,21 @@ function findStepLimit({ steps }: Scenario): string | undefined {
   return undefined
 }
 
-const formatTime = (at: SimTime): string => `${(at / seconds(1)).toFixed(1)}s`
+export const formatTime = (at: SimTime): string => `${(at / seconds(1)).toFixed(1)}s`
 
 const listFiniteRequests = (subjects: Iterable<Subject>): readonly PlannedRequest[] =>
   [...subjects]
     .filter((subject) => subject.kind === 'request')
     .filter(({ action }) => getLifetime(action) === 'finite')
 
+/** A time at which the planner interrupts the simulation. */
+interface Stop {
+  readonly at: SimTime
+  readonly visit: () => void
+}
+
 class Planner {
-  private readonly simulation: Simulation
+  private simulation: Simulation
   private readonly operations: Plan['operations'][number][] = []
   /** The operations of the event that the simulator is handling, until `flush`. */
   private pending: Operation[] = []
@@ -164,8 +197,11 @@ class Planner {
   private readonly running = new Map<string | number, Subject>()
   private readonly ended: Subject[] = []
   private readonly clientUrls = new Map<string, string>()
-  /** The name of each probe, by request ID. */
-  private readonly probes = new Map<string, string>()
+  /** The request IDs of the final probes. */
+  private readonly probes = new Set<string>()
+  private readonly skipped = new Set<string>()
+  /** The faults so far, each with the leader at its time. */
+  private faults = ''
   /** The requests that were sent just before a fault. */
   private readonly interrupted = new Set<Subject>()
   /** The times at which a peer has been active for long enough to count as healthy. */
@@ -176,7 +212,10 @@ class Planner {
   private mayHaveChangedNetwork = false
 
   constructor(simulation: Simulation) {
-    this.simulation = simulation
+    this.simulation = this.observe(simulation)
+  }
+
+  private observe(simulation: Simulation): Simulation {
     simulation.on('*', (record) => this.onRecord(record))
     simulation.observeProcesses({
       onStart: (process, machine, options) => this.onStart(process, machine, options),
@@ -185,22 +224,51 @@ class Planner {
         if (subject !== undefined) this.pending.push({ kind: 'signal', subject, signal })
       },
     })
+    return simulation
   }
 
-  run(): Plan | CannotRun {
-    const { scenario, network } = this.simulation
+  run(options: PlanOptions): Plan | CannotRun {
+    const { scenario } = this.simulation
+    const deadlines = new Set(scenario.expect.map(({ timing }) => deadlineOf(timing)))
+    const stops = [...deadlines].flatMap((at) => this.planAssertionProbes(at))
+    for (const { at, seed } of options.reseeds ?? []) {
+      const visit = () => {
+        this.simulation = this.observe(this.simulation.fork({ seed }))
+      }
+      stops.push({ at, visit })
+    }
+    for (const { at, visit } of stops.sort((a, b) => a.at - b.at)) {
+      this.advance(Math.min(Math.max(at, 0), scenario.endsAt), () => false)
+      visit()
+    }
     this.advance(scenario.endsAt, () => false)
     this.probe()
     if (this.cannotRunReason !== undefined) return { reason: this.cannotRunReason }
-    for (const subject of this.running.values()) subject.race ??= this.race
+    for (const subject of this.running.values()) {
+      subject.race ??= this.race
+      subject.key += this.faults
+    }
+    this.ended.sort((a, b) => (a.endedAt ?? 0) - (b.endedAt ?? 0))
     // Join attempts that etcd rejected as too early are not subjects, so their operations are
     // dropped.
     const subjects = [...this.ended, ...this.running.values()]
     const isPlanned = (operation: Operation) =>
       !('subject' in operation) || subjects.includes(operation.subject)
     const operations = this.operations.filter(isPlanned)
-    operations.push({ kind: 'await-time', at: this.simulation.now })
-    return { scenario, hosts: network.hosts, names: network.names, operations, subjects }
+    const { network, now: endsAt } = this.simulation
+    operations.push({ kind: 'await-time', at: endsAt })
+    operations.sort((a, b) => a.at - b.at)
+    const { hosts, names } = network
+    return {
+      scenario,
+      options,
+      endsAt,
+      skipped: [...this.skipped],
+      hosts,
+      names,
+      operations,
+      subjects,
+    }
   }
 
   private advance(by: SimTime, isDone: () => boolean): void {
@@ -229,34 +297,98 @@ class Planner {
     this.mayHaveChangedNetwork = false
   }
 
-  /** Requests the member list, the keys and a linearizable read from every running member. */
-  private probe(): void {
-    const { simulation } = this
-    const hasV2Requests = [...this.outcomes.values()].some(
+  private listProbeTargets(): readonly ProbeTarget[] {
+    const hasV2Keys = [...this.outcomes.values()].some(
       ({ action }) => action.kind === 'request' && action.url.includes('/v2/keys'),
     )
-    const send = (name: string, action: PlannedRequest['action']) => {
-      this.probes.set(action.id, name)
-      simulation.applyAction(action)
-    }
-    for (const { machine: from } of simulation.members()) {
-      const url = this.clientUrls.get(from)
-      if (url === undefined || simulation.machine(from)?.paused === true) continue
-      const base = (name: string) => ({ id: `probe:${from}:${name}`, from })
-      const etcdctl = (name: string, ...args: readonly string[]) => {
-        const command = { args, input: '', endpoints: [url], limitUs: PROBE_TIMEOUT_US }
-        send(name, { kind: 'etcdctl', ...base(name), ...command })
-      }
-      etcdctl('member list', 'member', 'list')
-      etcdctl('keys', 'get', '', '--from-key', '--consistency=s')
-      etcdctl('quorum', 'get', 'quorum')
-      if (!hasV2Requests) continue
-      const keys = `${url}/v2/keys/?recursive=true&sorted=true`
-      const request = curlRequest({ url: keys, method: 'GET', timeoutUs: PROBE_TIMEOUT_US })
-      send('v2 keys', { kind: 'request', ...base('v2 keys'), ...request })
+    return this.simulation.members().flatMap(({ machine }) => {
+      const url = this.clientUrls.get(machine)
+      const isPaused = this.simulation.machine(machine)?.paused === true
+      return url === undefined || isPaused ? [] : { machine, url, hasV2Keys }
+    })
+  }
+
+  /** Requests the member list, the keys and a linearizable read from every running member. */
+  private probe(): void {
+    for (const probe of this.listProbeTargets().flatMap(listFinalProbes)) {
+      this.probes.add(probe.id)
+      this.simulation.applyAction(probe)
     }
     const isDone = () => listFiniteRequests(this.running.values()).length === 0
-    if (!isDone()) this.advance(simulation.now + 4 * PROBE_TIMEOUT_US, isDone)
+    if (!isDone()) this.advance(this.simulation.now + PROBE_LIMIT_US, isDone)
+  }
+
+  /**
+   * Returns the stops at which to probe the assertions with one deadline. The simulator is also
+   * probed shortly before and after it, because a state that is changing makes the probe a race.
+   */
+  private planAssertionProbes(at: SimTime): Stop[] {
+    const { expect, endsAt } = this.simulation.scenario
+    const due = expect.filter(({ timing }) => deadlineOf(timing) === at)
+    const sample = () => {
+      const targets = this.listProbeTargets()
+      const probes = due
+        .flatMap(({ assertions }) => assertions)
+        .flatMap((one) => listAssertionProbes(one, targets))
+      return simulateProbes(this.simulation, probes)
+    }
+    const samples: ReadonlyMap<string, RequestOutcome>[] = []
+    const requests: PlannedRequest[] = []
+    const atDeadline = () => {
+      const outcomes = sample()
+      for (const expectation of due) this.noteSkipped(expectation, outcomes)
+      if (at < endsAt) requests.push(...[...outcomes.values()].flatMap((one) => this.addProbe(one)))
+    }
+    // At the end of the run, the final probes read the same state.
+    if (at >= endsAt) return [{ at, visit: atDeadline }]
+    const nearby = () => {
+      samples.push(sample())
+      for (const request of requests) {
+        if (samples.some((one) => one.get(request.action.id)?.text !== request.outcome.text))
+          request.race ??= 'the simulated state changes within 1 s of the probe'
+      }
+    }
+    return [
+      { at: at - ELECTION_SPREAD_US, visit: nearby },
+      { at, visit: atDeadline },
+      { at: at + ELECTION_SPREAD_US, visit: nearby },
+    ]
+  }
+
+  private noteSkipped(
+    { assertions, timing }: Expectation,
+    outcomes: ReadonlyMap<string, RequestOutcome>,
+  ): void {
+    const at = formatTime(deadlineOf(timing))
+    for (const assertion of assertions) {
+      const { kind } = assertion
+      if (OUTCOME_ASSERTIONS.includes(kind)) continue
+      // A probe that fails says something about health, but nothing about keys or members.
+      const isShown = listAssertionProbes(assertion, this.listProbeTargets())
+        .flatMap(({ id }) => outcomes.get(id) ?? [])
+        .some((outcome) => kind === 'healthy' || !hasFailed(outcome))
+      if (!isShown) this.skipped.add(`${kind} at ${at}`)
+      else if (timing.kind !== 'at') this.skipped.add(`${kind} before ${at}`)
+    }
+  }
+
+  /** Adds a probe that was simulated in a fork to the plan. */
+  private addProbe(outcome: RequestOutcome): PlannedRequest[] {
+    const { action, sentAt, endedAt } = outcome
+    if (endedAt === null || (action.kind !== 'etcdctl' && action.kind !== 'request')) return []
+    const label = `${formatTime(sentAt)} ${action.id}`
+    const subject = {
+      ...this.toRequest(action, label, outcome),
+      key: label + this.faults,
+      endedAt,
+      race: this.race,
+    }
+    this.ended.push(subject)
+    this.operations.push(
+      { kind: 'start', subject, at: sentAt },
+      { kind: 'await-end', subject, at: endedAt },
+    )
+    return [subject]
   }
 
   private hostNumberOf(name: string | null): number {
@@ -270,7 +402,11 @@ class Planner {
       this.cannotRunReason ??= `${machine} runs ${program}, which is not supported`
     const host = this.hostNumberOf(machine)
     const start = { host, version: etcdVersion, options: options as StartOptions }
-    this.begin(id, { kind: 'process', label, ...start })
+    const earlier = [...this.ended, ...this.running.values()].filter(
+      (one) => one.kind === 'process' && one.host === host,
+    )
+    const lifetime = { key: `etcd ${earlier.length} on ${machine}`, startedAt: this.simulation.now }
+    this.begin(id, { kind: 'process', label, log: '', ...start, ...lifetime })
   }
 
   private begin(id: string | number, subject: Subject): void {
@@ -282,6 +418,8 @@ class Planner {
     const subject = this.running.get(id)
     if (subject === undefined) return
     this.running.delete(id)
+    subject.endedAt = this.simulation.now
+    subject.key += this.faults
     if (subject.kind === 'process') subject.exit = exit
     else if (isEarlyJoinAttempt(subject, subject.outcome.text)) return
     else if (this.interrupted.has(subject) && hasFailed(subject.outcome))
@@ -307,9 +445,12 @@ class Planner {
       case 'action.applied':
         this.onAction(event.action)
         return
-      case 'journal.line':
+      case 'journal.line': {
         if (event.text.includes('became active')) this.healthyAt.push(t + HEALTH_INTERVAL_US)
+        const process = event.source.startsWith('etcd') ? this.findProcess(host) : undefined
+        if (process !== undefined) process.log += `${event.text}\n`
         return
+      }
       case 'process.exited':
         this.end(event.process, event.code ?? event.signal ?? 0)
         return
@@ -339,18 +480,26 @@ class Planner {
 
   private onListening(machine: string, clientUrl: string): void {
     this.clientUrls.set(machine, clientUrl)
-    const host = this.hostNumberOf(machine)
-    const subject = [...this.running.values()].findLast(
-      (one) => one.kind === 'process' && one.host === host,
-    )
-    if (subject !== undefined) this.pending.push({ kind: 'await-ready', subject })
+    const subject = this.findProcess(this.hostNumberOf(machine))
+    if (subject === undefined || subject.readyAt !== undefined) return
+    subject.readyAt = this.simulation.now
+    this.pending.push({ kind: 'await-ready', subject })
+  }
+
+  private findProcess(host: number): PlannedProcess | undefined {
+    return [...this.running.values()]
+      .filter((one) => one.kind === 'process')
+      .findLast((one) => one.host === host)
   }
 
   private onAction(action: Action): void {
     if (action.kind === 'select' || action.kind === 'trigger') return
     const leadership = this.pending.length === 0 ? this.findLeadership() : undefined
     if (leadership !== undefined) this.pending.push({ kind: 'await-leader', ...leadership })
-    if (!isRequestAction(action) && isDisruptive(action)) this.onFault(action)
+    if (!isRequestAction(action) && isDisruptive(action)) {
+      this.faults += `; ${formatAction(action)} under ${leadership?.leader}`
+      this.onFault(action)
+    }
     switch (action.kind) {
       case 'etcdctl':
       case 'request':
@@ -409,33 +558,44 @@ class Planner {
   private onRequest(action: PlannedRequest['action']): void {
     const { simulation } = this
     const { scenario, now } = simulation
-    const probe = this.probes.get(action.id)
-    const label =
-      probe === undefined
-        ? `${formatTime(now)} ${formatAction(action)}`
-        : `${probe} on ${action.from}`
+    const label = this.probes.has(action.id)
+      ? action.id
+      : `${formatTime(now)} ${formatAction(action)}`
     const isPublic = scenario.discovery?.service?.kind !== 'registry'
     const target = action.kind === 'request' ? simulation.network.names.get(hostOf(action.url)) : -1
     if (isPublic && isDiscoveryHost(simulation.network.hosts[target ?? -1]?.name ?? null))
       this.cannotRunReason ??= `${label}: the front end of the public discovery service is not run`
     // A machine that is off runs no client.
     if (simulation.machine(action.from)?.power === 'off') return
-    const host = this.hostNumberOf(action.from)
+    const outcome = assertDefined(this.outcomes.get(action.id), 'an applied request has an outcome')
     const racesWithHealth =
       MEMBER_CHANGE.test(label) && this.healthyAt.some((at) => Math.abs(at - now) < RESOLUTION_US)
     this.begin(action.id, {
       race: racesWithHealth
         ? 'a peer has been connected for the required 5 s within 100 ms of the request'
         : undefined,
+      ...this.toRequest(action, label, outcome),
+    })
+  }
+
+  private toRequest(
+    action: PlannedRequest['action'],
+    label: string,
+    outcome: RequestOutcome,
+  ): PlannedRequest {
+    const { simulation } = this
+    return {
       kind: 'request',
+      key: `${action.id} ${formatAction(action)}`,
+      startedAt: simulation.now,
       action,
-      host,
+      host: this.hostNumberOf(action.from),
       version: this.findClientVersion(action.from),
       revision: findLeader(simulation.members())?.view.keys().v3?.revision ?? 0,
       label,
       isPartOfJoin: isPartOfJoin(action, new Set()),
-      outcome: assertDefined(this.outcomes.get(action.id), 'an applied request has an outcome'),
-    })
+      outcome,
+    }
   }
 
   private findClientVersion(machine: string): EtcdVersion {

@@ -1,53 +1,66 @@
 // Runs a scenario on real etcd for a differential test.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
+import type { Row } from '../../../src/frontends/confirm/compare.ts'
 import {
   type Confirmation,
   conclude,
-  confirm,
   type Prepared,
 } from '../../../src/frontends/confirm/confirm.ts'
-import { excuseDepartures } from './departures.ts'
+import { explainRun } from '../../../src/frontends/confirm/other-seeds.ts'
+import { type RealRun, replay } from '../../../src/frontends/confirm/replay.ts'
+import { requireSandbox } from '../../../src/frontends/confirm/sandbox.ts'
 
-/** A difference counts only if this many real runs have it. */
-const MAX_RUNS = 3
 /** Starting a cluster is the only part of a run that needs much CPU time, so starts are spread out. */
 const START_INTERVAL_MS = 800
+const CONCURRENT_RUNS = Number(process.env.ETCDSIM_SEARCH_JOBS ?? 16)
 
 let nextStart = Promise.resolve()
+let runningCount = 0
+const unfinished = new Set<Promise<RealRun>>()
+
+async function replayInTurn({ plan, installations }: Prepared): Promise<RealRun> {
+  nextStart = nextStart.then(async () => {
+    do await sleep(START_INTERVAL_MS)
+    while (runningCount >= CONCURRENT_RUNS)
+    runningCount += 1
+  })
+  await nextStart
+  try {
+    return await replay(plan, { installations })
+  } finally {
+    runningCount -= 1
+  }
+}
 
 export interface CheckResult {
-  /** `confirmed` if any run agreed with the simulator, apart from known departures. */
+  /** The answer apart from known departures. */
   readonly answer: Confirmation['answer']
-  /** The number of real runs. */
-  readonly runCount: number
-  /** The rows of the last run, including the differences that were excused. */
+  /** All rows, including the differences that were excused. */
   readonly rows: readonly Row[]
-  /** The IDs of the known departures in the last run. */
+  /** The IDs of the known departures in the run. */
   readonly departures: readonly string[]
-  /** Describes the first difference that was not excused, in any run. Empty if there was none. */
+  /** Describes the first difference that was not excused. Empty if there was none. */
   readonly report: string
 }
 
-/** Repeats the real run until it agrees with the simulated one, or the difference is settled. */
+/**
+ * Makes one real run. A second could not take back a difference, so there is none. Start all checks
+ * at once: they queue, and resolve together.
+ */
 export async function check(prepared: Prepared): Promise<CheckResult> {
-  const runs: (readonly Row[])[] = []
-  for (;;) {
-    const turn = nextStart
-    nextStart = turn.then(() => sleep(START_INTERVAL_MS))
-    await turn
-    const [rows = []] = (await confirm(prepared, { repeat: 1 })).runs
-    const excused = excuseDepartures(rows, prepared.plan.scenario)
-    const runCount = runs.push(excused.rows)
-    const confirmation = conclude(runs)
-    const report = formatReport(confirmation)
-    const result = { runCount, rows, departures: excused.departures, report }
-    const first = excused.rows.find(differs)
-    if (first === undefined) return { ...result, answer: 'confirmed' }
-    if (runCount === MAX_RUNS || first.caveat !== undefined)
-      return { ...result, answer: confirmation.answer }
-  }
+  requireSandbox()
+  const pending = replayInTurn(prepared)
+  unfinished.add(pending)
+  const run = await pending.finally(() => unfinished.delete(pending))
+  // Simulating other seeds blocks the event loop, which would delay the steps of real runs.
+  while (unfinished.size > 0) await Promise.allSettled(unfinished)
+  // Lets the test runner exchange messages between two searches.
+  await sleep(0)
+  const rows = explainRun(prepared.plan, run)
+  const confirmation = conclude([rows.filter(({ departure }) => departure === undefined)])
+  const departures = [...new Set(rows.flatMap(({ departure }) => departure ?? []))]
+  return { answer: confirmation.answer, rows, departures, report: formatReport(confirmation) }
 }
 
 function formatReport(confirmation: Confirmation): string {

@@ -1,7 +1,9 @@
 // Generates scenarios in which an operator does six random things to a cluster of three, whether or
-// not they are wise. A write, a read and a member list follow each of them.
+// not they are wise. A write, a read and a member list follow each of them. A handoff is a shorter
+// sequence: one change of the membership while a member is unavailable, with requests throughout.
 
 import { Random } from '../../../src/base/random.ts'
+import type { EtcdVersion } from '../../../src/base/version.ts'
 import { type Scenario, type Step, scenario } from '../../../src/index.ts'
 
 const OPERATIONS = 6
@@ -69,6 +71,26 @@ class Operator {
     this.etcdctl(8, `put key-${number} ${number}`)
     this.etcdctl(8.5, 'get key --prefix')
     this.etcdctl(8.5, 'member list')
+  }
+
+  /** Adds or removes a member while one is down, paused or cut off. */
+  handOff(): void {
+    this.now = 9
+    const target = this.random.pick(this.members)
+    this.random.pick([
+      () => this.stop(target),
+      () => this.crash(target),
+      () => this.add(0, { pause: target, duration: '31s' }),
+      () => this.add(0, { isolate: target, duration: '31s' }),
+    ])()
+    this.running.delete(target)
+    this.now += 4
+    if (this.random.chance(60)) this.addMember()
+    else this.remove(this.random.pick(this.members))
+    for (const after of [1, 6, 13, 24]) {
+      this.etcdctl(after, `put key-${after} ${after}`)
+      this.etcdctl(after + 0.5, 'get first')
+    }
   }
 
   private add(after: number, step: Step): void {
@@ -163,16 +185,32 @@ class Operator {
   }
 }
 
-export function generateOperatorSequence(version: '3.4' | '3.5', seed: string): Scenario {
+export function generateOperatorSequence(version: EtcdVersion, seed: string): Scenario {
   const operator = new Operator(seed)
   for (let number = 1; number <= OPERATIONS; number += 1) operator.operate(number)
+  return toScenario('operator sequence', operator, version, seed)
+}
+
+export function generateHandoff(version: EtcdVersion, seed: string): Scenario {
+  const operator = new Operator(seed)
+  operator.handOff()
+  return toScenario('handoff', operator, version, seed)
+}
+
+function toScenario(
+  name: string,
+  { steps }: Operator,
+  version: EtcdVersion,
+  seed: string,
+): Scenario {
+  const lastSeconds = Math.max(...steps.map(({ at }) => Number.parseFloat(at)))
   return scenario({
-    title: `operator sequence ${seed}`,
+    title: `${name} ${seed}`,
     'etcd-version': version,
     seed,
     machines: MACHINES.map((name) => ({ name, 'private-ipv4': addressOf(name), bare: true })),
-    steps: operator.steps.sort((a, b) => Number.parseFloat(a.at) - Number.parseFloat(b.at)),
+    steps: steps.sort((a, b) => Number.parseFloat(a.at) - Number.parseFloat(b.at)),
     // A member that joins can spend 10 s on each peer that does not answer, before it starts or exits.
-    duration: `${(OPERATIONS + 1) * INTERVAL_SECONDS + 20}s`,
+    duration: `${lastSeconds + 21.5}s`,
   })
 }

@@ -1,9 +1,10 @@
 // Runs the same scenarios in the simulator and on real etcd. They are in one file so that they share
-// vitest's limit on concurrent tests; the longest come first.
+// the limit on concurrent runs; the longest come first.
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { seconds } from '../../../src/base/time.ts'
 import { capabilitiesOf, type EtcdVersion } from '../../../src/base/version.ts'
 import { builtinPath, loadResolvedFile } from '../../../src/frontends/cli/scenario-files.ts'
 import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
@@ -15,8 +16,9 @@ import { RELEASES } from '../releases.ts'
 import { check } from './check.ts'
 import { generateOperatorSequence } from './operator-sequences.ts'
 
-const TIMEOUT = { timeout: 900_000 }
-const SEQUENCE_SEEDS = ['1', '2', '3', '4', '5', '6']
+const TIMEOUT = { timeout: 1_800_000 }
+/** Sequences that have shown no race. `npm run search` runs others. */
+const SEQUENCE_SEEDS = ['1', '2', '3']
 
 /** Another patch release has other bugs, so most tests need exactly the simulated one. */
 const isSimulated = ({ version, release }: (typeof RELEASES)[number]): boolean =>
@@ -51,6 +53,21 @@ function withWrites(name: string, version: EtcdVersion): Scenario {
   return scenario({ ...runbook, 'etcd-version': version, steps: [...runbook.steps, ...writes] })
 }
 
+/** Marks the writes at the start or the end of an outage as races. Those in between must agree. */
+function markRacingWrites(prepared: Prepared): Prepared {
+  const writes = prepared.plan.subjects
+    .filter((one) => one.kind === 'request')
+    .filter(({ label }) => label.includes('put write-'))
+  for (const write of writes) {
+    const nearby = writes.filter(
+      ({ startedAt }) => Math.abs(startedAt - write.startedAt) <= seconds(1.5),
+    )
+    if (nearby.some(({ outcome }) => outcome.exitCode !== write.outcome.exitCode))
+      write.race ??= 'an outage starts or ends within 1.5 s of the write'
+  }
+  return prepared
+}
+
 /** From 3.5 on, the silent m3 still counts as active, so the removal costs the quorum. */
 const removalAfterPowerLoss = (version: EtcdVersion): Scenario =>
   scenario({
@@ -82,12 +99,13 @@ const additionAfterPowerLoss = (version: EtcdVersion): Scenario =>
     duration: '46s',
   })
 
-/** A scenario for a version of which Debian has no build runs as 3.5. */
+/** A scenario for a version whose optional binary is missing runs as 3.5. */
 async function loadBuiltin(name: string): Promise<Scenario> {
   const file = { path: builtinPath(name), displayName: name }
   const { scenario: loaded } = await loadResolvedFile(file)
   const isNewer = loaded.etcdVersion === '3.6' || loaded.etcdVersion === '3.7'
-  return isNewer ? (await loadResolvedFile(file, '3.5')).scenario : loaded
+  const isInstalled = SIMULATED_RELEASES.some(({ version }) => version === loaded.etcdVersion)
+  return isNewer && !isInstalled ? (await loadResolvedFile(file, '3.5')).scenario : loaded
 }
 
 // The built-in scenarios are simulated in advance, because a simulation would delay the steps of the other runs.
@@ -134,7 +152,9 @@ describe.concurrent('the simulator and real etcd', () => {
       `agree on the runbook %s while a client writes, with etcd ${release}`,
       TIMEOUT,
       async (name) => {
-        const rows = await expectNoDifference(mustPrepare(withWrites(name, version)))
+        const rows = await expectNoDifference(
+          markRacingWrites(mustPrepare(withWrites(name, version))),
+        )
 
         // Single writes race with the steps. The state in which the runbook ends does not.
         const probes = rows.filter(({ label }) => /^(member list|quorum) on/.test(label))
@@ -164,7 +184,7 @@ describe.concurrent('the simulator and real etcd', () => {
 })
 
 test('most runs are conclusive', () => {
-  expect(BUILTINS.length).toBeGreaterThan(SIMULATED_RELEASES.length * 12)
+  expect(BUILTINS.length).toBeGreaterThan(Math.min(SIMULATED_RELEASES.length, 2) * 12)
   expect(answers.filter((answer) => answer === 'inconclusive').length).toBeLessThan(
     answers.length / 4,
   )

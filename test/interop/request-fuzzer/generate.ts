@@ -350,12 +350,16 @@ const ENABLE_AUTH: readonly RequestFactory[] = [
 ]
 
 /** Returns a sequence of requests to a random subset of the services. */
-export function generateSequence(seed: string, length: number): readonly RequestFactory[] {
+export function generateSequence(
+  seed: string,
+  length: number,
+  hasV2Api: boolean,
+): readonly RequestFactory[] {
   const random = new Random(seed)
   const mixes = [
     KV,
     ...[LEASE, WATCH, AUTH, MAINTENANCE, MEMBERSHIP, V2].filter(() => random.chance(45)),
-  ]
+  ].filter((mix) => hasV2Api || mix !== V2)
   const prelude = mixes.includes(AUTH) ? ENABLE_AUTH : []
   const requests = Array.from(
     { length: length - prelude.length },

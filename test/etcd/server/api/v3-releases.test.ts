@@ -444,3 +444,26 @@ describe.each(V3_VERSIONS)('a member of %s that has missed a login (source)', (v
     expect(readBehind(0).failure?.code).toBe(version === '3.4' ? undefined : 16)
   })
 })
+
+// Measured on 3.6.14 and 3.7.1.
+test.for(['3.6', '3.7'] as const)('%s reports the errors of a txn in request order', (version) => {
+  const { call } = start(version)
+  const range = { requestRange: { key: 'a', sortOrder: 3 } }
+  const put = (key: string) => ({ requestPut: { key } })
+
+  for (const success of [
+    [range, put('')],
+    [put('a'), put('a'), range],
+  ])
+    expect(call('etcdserverpb.KV/Txn', { success }).text).toBe('etcdserver: invalid sort option')
+})
+
+// Measured on 3.6.14 and 3.7.1.
+test.for(['3.6', '3.7'] as const)('%s names the revision of a cached hash, even 0', (version) => {
+  const { call } = start(version)
+  const hashRevision = () => call('etcdserverpb.Maintenance/HashKV', {}).response?.hashRevision ?? 0
+
+  expect(hashRevision()).toBe(1)
+  call('etcdserverpb.KV/Compact', { revision: 0, physical: true })
+  expect(hashRevision()).toBe(0)
+})

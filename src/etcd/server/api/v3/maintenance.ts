@@ -83,7 +83,9 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
     else {
       const header = { revision: keys.revision }
       const { hash, compactRevision } = result
-      const hashRevision = reportsHashRevision ? revision || keys.revision : 0
+      const hashRevision = reportsHashRevision
+        ? (cached?.revision ?? (revision || keys.revision))
+        : 0
       sendRpcResponse(
         server,
         call,

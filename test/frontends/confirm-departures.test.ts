@@ -1,14 +1,27 @@
 import { expect, test } from 'vitest'
-import { differs, type Row } from '../../../src/frontends/confirm/compare.ts'
-import { scenario } from '../../../src/index.ts'
-import { excuseDepartures } from './departures.ts'
+import { isKnownDeparture } from '../../scripts/docs/departures.ts'
+import type { Row } from '../../src/frontends/confirm/compare.ts'
+import { DEPARTURES, nameDepartures } from '../../src/frontends/confirm/departures.ts'
+import { scenario } from '../../src/index.ts'
 
 const row = (label: string, simulated: string, real: string): Row => ({
   label,
+  at: 0,
   simulated,
   real,
   caveat: undefined,
 })
+
+const isUnexplained = ({ departure }: Row) => departure === undefined
+
+test.for(Object.entries(DEPARTURES))(
+  'the table lists %s for the same releases',
+  ([id, { releases }]) => {
+    const all = ['3.4', '3.5', '3.6', '3.7'] as const
+
+    expect(all.filter((version) => isKnownDeparture(id, version))).toEqual(releases ?? all)
+  },
+)
 
 const startWith = (version: '3.4' | '3.5', flags: string[]) =>
   scenario({
@@ -35,15 +48,16 @@ test.for<[string, Row[], Row[], string[]]>([
   ['does not hide an unrelated exit', [FULL, EXIT], [EXIT], ['database-size']],
   ['does not hide unrelated keys', [STOP, KEYS], [KEYS], ['stop-with-pending-call']],
 ])('a known departure %s', ([, given, remaining, ids]) => {
-  const { rows, departures } = excuseDepartures(given, startWith('3.5', []))
+  const rows = nameDepartures(given, startWith('3.5', []))
+  const departures = [...new Set(rows.flatMap(({ departure }) => departure ?? []))]
 
-  expect([rows.filter(differs), departures]).toEqual([remaining, ids])
+  expect([rows.filter(isUnexplained), departures]).toEqual([remaining, ids])
 })
 
 test('missing keys are excused only on 3.4, after --force-new-cluster', () => {
   const missing = row('keys on m4', 'a\n1\nb\n2', 'b\n2')
   const remaining = (version: '3.4' | '3.5', flags: string[]) =>
-    excuseDepartures([missing, KEYS], startWith(version, flags)).rows.filter(differs)
+    nameDepartures([missing, KEYS], startWith(version, flags)).filter(isUnexplained)
 
   expect(remaining('3.4', ['--force-new-cluster'])).toEqual([KEYS])
   expect(remaining('3.5', ['--force-new-cluster'])).toEqual([missing, KEYS])
@@ -72,7 +86,7 @@ test('only the last batch before a SIGKILL may be missing from a restored databa
       ],
       duration: '8s',
     })
-    return excuseDepartures([lacksLate, ...others], recovery).rows.filter(differs)
+    return nameDepartures([lacksLate, ...others], recovery).filter(isUnexplained)
   }
 
   expect(remaining('SIGKILL', '/data/member/snap/db')).toEqual(others)
@@ -80,15 +94,15 @@ test('only the last batch before a SIGKILL may be missing from a restored databa
   expect(remaining('SIGKILL', '/backup.db')).toEqual([lacksLate, ...others])
 })
 
-test('a member that outlives SIGTERM is excused only if a machine has crashed', () => {
-  const hanging = row('etcd on m1, started at 0.0s', 'ended by SIGTERM', 'still running')
-  const crash = scenario({
-    'etcd-version': '3.5',
-    cluster: 3,
-    steps: [{ at: '10s', crash: 'm2' }],
-    duration: '20s',
-  })
+test('a late start is excused only by one timeout of the publish request', () => {
+  const timeout = 'publish error: etcdserver: request timed out'
+  const departureOf = (real: string, realLog: string) =>
+    nameDepartures(
+      [{ ...row('time until ready of m1', '0.1s', real), realLog }],
+      startWith('3.4', []),
+    )[0]?.departure
 
-  expect(excuseDepartures([EXIT, hanging, KEYS], crash).rows.filter(differs)).toEqual([EXIT])
-  expect(excuseDepartures([hanging], startWith('3.5', [])).rows.filter(differs)).toEqual([hanging])
+  expect(departureOf('7.0s', timeout)).toBe('lost-publish')
+  expect(departureOf('7.0s', '')).toBeUndefined()
+  expect(departureOf('14.0s', timeout)).toBeUndefined()
 })
