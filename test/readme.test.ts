@@ -75,7 +75,7 @@ function foldersIn(path: string): string[] {
 
 test('docs/architecture.md lists exactly the second-level folders of src', () => {
   const page = readFileSync(new URL('../docs/architecture.md', import.meta.url), 'utf8')
-  const listed = page.match(/(?<=^\| \[)[a-z0-9/]+(?=\])/gm) ?? []
+  const listed = page.match(/(?<=^\| \[)[a-z0-9/-]+(?=\])/gm) ?? []
 
   expect([...listed].sort()).toEqual(foldersIn('').flatMap(foldersIn).sort())
 })

@@ -3,4 +3,5 @@ description: "The scheme in --listen-peer-urls differs from the one in the membe
 cluster: { size: 2, flags: ["--listen-peer-urls=https://0.0.0.0:2380", --peer-auto-tls] }
 expect:
   - { by: 10s, on: m1, journal: "first record does not look like a TLS handshake" }
+  - { at: 10s, healthy: false }
 duration: 10s

@@ -12,4 +12,5 @@ steps:
   - { at: 6s, etcdctl: { run: "put orders 42", from: m1 } }
 expect:
   - { by: 10s, on: m1, journal: "cluster ID mismatch" }
+  - { at: 10s, healthy: false }
 duration: 10s

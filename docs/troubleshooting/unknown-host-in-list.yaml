@@ -9,4 +9,5 @@ steps:
   - { at: 0s, start: { machine: m2, env: *listen, flags: [--name=m2, --initial-advertise-peer-urls=http://10.0.0.2:2380, --advertise-client-urls=http://10.0.0.2:2379, "--initial-cluster=m1=http://10.0.0.256:2380,m2=http://10.0.0.2:2380"] } }
 expect:
   - { by: 10s, on: m2, journal: "cluster ID mismatch" }
+  - { at: 10s, healthy: false }
 duration: 10s

@@ -8,7 +8,7 @@ import {
 import { decodeUtf8 } from '../../base/text/utf8.ts'
 import { type SimTime, seconds } from '../../base/time.ts'
 import { hasV3Api } from '../../base/version.ts'
-import { leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'
+import { isHealthy, leaderOf, membersOf, valueOn } from '../../harness/run/assertions/state.ts'
 import { Simulation } from '../../harness/run/explain/library.ts'
 import { responseNameOf } from '../../harness/scenario/parse-steps.ts'
 import type { Assertion, Expectation, Scenario } from '../../harness/scenario/scenario.ts'
@@ -18,7 +18,7 @@ import { isRequestAction } from '../../world/actions/action-properties.ts'
 /**
  * Adds assertions that record a scenario's current behaviour, so that the scenario fails if the
  * behaviour changes. They cover the result of every request, the leader and the member list before
- * each step, and the keys of every running member at the end.
+ * each step, and the cluster's health and the keys of every running member at the end.
  */
 export function withObservedAssertions(scenario: Scenario): Scenario {
   const { steps, endsAt, etcdVersion } = scenario
@@ -36,6 +36,7 @@ export function withObservedAssertions(scenario: Scenario): Scenario {
     if (at === endsAt || JSON.stringify(cluster) !== previous) add(at, cluster)
     previous = JSON.stringify(cluster)
   }
+  add(endsAt, [{ kind: 'healthy', expected: isHealthy(simulation) }])
   const outcomes = collectOutcomes(simulation.trace.of(REQUEST_EVENT_KINDS))
   // Assert only the requests of request steps. A `join` also sends requests, but they have no name
   // in the scenario.

@@ -67,6 +67,7 @@ test('checks the history of etcd 0.4 too', async () => {
         curl: { url: `http://10.0.0.${n}:4001/v2/keys/a?value=${n}`, method: 'PUT' },
       },
     ]),
+    expect: [{ at: '3s', healthy: false }],
     duration: '3s',
   })
 

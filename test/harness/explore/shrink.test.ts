@@ -43,7 +43,7 @@ duration: 10s
 `)
 
   expect(runScenario(shrunk).failures).toMatchObject([{ received: 'leader: "none"' }])
-  expect(runScenario({ ...shrunk, steps: [] }).verdict).toEqual({ kind: 'passed' })
+  expect(runScenario({ ...shrunk, steps: [] }).expectations).toMatchObject([{ holds: true }])
 })
 
 test('shrinks a step that fails', () => {
