@@ -294,7 +294,7 @@ const withEnv = (env: object, ...flags: readonly string[]): Input =>
 
 const SPACED = TWO_MEMBERS.replace(',', ', ')
 
-/** Mistakes with exactly one diagnosis, and a pattern for its name, cause, effects and fix. */
+/** Misconfigurations with exactly one diagnosis, and a pattern for its name, cause, effects and fix. */
 export const MISTAKES: readonly (readonly [title: string, input: Input, text: RegExp])[] = [
   [
     'a replacement with the old token',
