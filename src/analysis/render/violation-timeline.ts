@@ -3,7 +3,7 @@ import { formatLeaseId } from '../../base/text/hex-id.ts'
 import { formatNameList } from '../../base/text/name-list.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { hasProperty, isDisruptive } from '../../world/actions/action-properties.ts'
+import { hasProperty, isHarmful } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { eventFieldsOf } from '../../world/trace/event-schema.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -110,7 +110,7 @@ export function selectEvents(
 ): readonly TimelineEvent[] {
   const required = new Set([
     ...causes,
-    ...others.filter(({ event }) => event.kind === 'action.applied' && isDisruptive(event.action)),
+    ...others.filter(({ event }) => event.kind === 'action.applied' && isHarmful(event.action)),
   ])
   const rows = toRows([...required])
   const optional = others.filter((record) => !required.has(record))
@@ -179,7 +179,7 @@ function scoreRelevance({ machine, event }: TraceRecord, data: ViolationData): n
     const { kind } = event.action
     if (kind === 'etcdctl' && requests.includes(event.action.id)) return 900
     if (lease !== undefined && findGrantedLease(event.action) === lease) return 900
-    if (isIgnored(event.action) && !isDisruptive(event.action)) return 0
+    if (isIgnored(event.action) && !isHarmful(event.action)) return 0
     const action = JSON.stringify(event.action)
     const isAbout = machines.some((name) => action.includes(JSON.stringify(name)))
     return base + (isAbout ? 15 : 0)

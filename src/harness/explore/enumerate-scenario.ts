@@ -231,7 +231,9 @@ class ScenarioSubject implements EnumerationSubject {
     this.ownFailure = verdict.kind === 'failed' ? findMainFailure(failures) : undefined
     this.scenario = {
       ...withoutChecks(scenario),
-      allowsEtcdFailure: scenario.allowsEtcdFailure === true || evidence.system.exits > 0,
+      // The expectations are dropped, including those that made an exit or an outage intended.
+      allowsEtcdFailure:
+        scenario.allowsEtcdFailure === true || evidence.system.exits > 0 || !original.wasHealthy,
       narration: { ...scenario.narration, steps: [] },
     }
     this.start = Simulation.start(this.scenario, startOptions)

@@ -7,7 +7,7 @@ import { summarizeLogLine } from '../../base/text/log-line.ts'
 import { truncate } from '../../base/text/truncate.ts'
 import type { SimTime } from '../../base/time.ts'
 import type { Action } from '../../world/actions/action.ts'
-import { hasProperty, isRequestAction } from '../../world/actions/action-properties.ts'
+import { hasProperty, isHarmful, isRequestAction } from '../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../world/host-roles.ts'
 import { fieldOf, matchesPattern } from '../../world/pattern.ts'
 import type { TraceRecord } from '../../world/trace-record.ts'
@@ -60,13 +60,16 @@ export function listChanges(
 }
 
 /**
- * Returns each machine's first fatal error before `at`. An exit after a fault does not fail a run,
- * but it is often the cause of what does.
+ * Returns each machine's first fatal error between the first fault and `at`. Such an exit does not
+ * fail a run, but it is often the cause of what does.
  */
 function listFatalErrors(at: SimTime, view: Events): readonly TraceRecord[] {
+  const fault = recordsOf(view, 'action.applied').find(({ event }) => isHarmful(event.action))
+  if (fault === undefined) return []
   const first = new Map<string | null, TraceRecord>()
   for (const record of recordsOf(view, 'etcd.failed')) {
-    if (record.t < at && !first.has(record.machine)) first.set(record.machine, record)
+    if (record.seq > fault.seq && record.t < at && !first.has(record.machine))
+      first.set(record.machine, record)
   }
   return [...first.values()]
 }

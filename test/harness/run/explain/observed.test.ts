@@ -208,7 +208,7 @@ duration: 40s
 `).explain(),
   ).toMatchObject([
     {
-      cause: expect.stringContaining('m2 exited unexpectedly at 14'),
+      cause: expect.stringContaining('m2 exited unexpectedly at 34'),
       fix: { runbook: 'recover-from-quorum-loss', machine: 'm1' },
     },
   ])
