@@ -105,11 +105,12 @@ export class Controller {
 
   /**
    * Runs a copy of the simulation to the end of its scenario, and checks it as `simulate` does.
+   * @returns The warnings of the verdict.
    * @throws {Error} With the failed expectations, and the failed steps that `apply` has not reported.
    */
-  async requireSuccess(): Promise<void> {
+  async requireSuccess(): Promise<readonly string[]> {
     const steps = await runToEnd(this.bridge.session.run.fork(), this.steps)
-    steps.requireSuccess()
+    return steps.requireSuccess().map(({ message }) => message)
   }
 
   /** @throws {SimError} CONTROL_TOO_MANY_FORKS. */

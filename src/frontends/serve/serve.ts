@@ -31,5 +31,7 @@ export async function serve(
   // Loaded on demand, so that other users of `etcdsim/node` do not pay for HTTP/2 and TLS.
   const { rejectOptionsInScenario, startServer } = await import('./server.ts')
   rejectOptionsInScenario(cluster)
-  return startServer(loadScenarioArgument(cluster), options, true)
+  return startServer(loadScenarioArgument(cluster), options, true, (message) =>
+    console.error(`etcdsim: ${message}`),
+  )
 }

@@ -67,11 +67,13 @@ export function rejectOptionsInScenario(cluster: unknown): void {
 /**
  * Starts a simulated cluster on real ports, with its control API. This implements `serve`.
  * @param isChecked Whether `close` checks the steps and expectations.
+ * @param warn Receives each warning of that check.
  */
 export async function startServer(
   original: Scenario,
   options: ServeOptions,
   isChecked: boolean,
+  warn: (message: string) => unknown,
 ): Promise<ServedCluster> {
   validateOptions('serve', options, OPTIONS)
   validateOptions('tls', options.tls ?? {}, TLS_OPTIONS)
@@ -109,7 +111,7 @@ export async function startServer(
     if (firstError !== undefined) throw firstError
     if (!needsCheck) return
     needsCheck = false
-    await controller.requireSuccess()
+    for (const warning of await controller.requireSuccess()) warn(warning)
   }
   const apply = async (step: unknown, ...extra: unknown[]) => {
     rejectExtraArguments(extra)

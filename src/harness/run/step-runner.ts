@@ -9,7 +9,12 @@ import { responseNameOf } from '../scenario/parse-steps.ts'
 import type { ScenarioStep } from '../scenario/scenario.ts'
 import type { Step } from '../scenario/schema.ts'
 import { deadlineOf } from '../scenario/timing.ts'
-import { addLeadingEvents, type FailureFacts, withTypeScriptHint } from './failure.ts'
+import {
+  addLeadingEvents,
+  type FailureFacts,
+  type RunWarning,
+  withTypeScriptHint,
+} from './failure.ts'
 import { formatFailures } from './format-failures.ts'
 import type { Simulation } from './simulation.ts'
 import { decideVerdict } from './verdict.ts'
@@ -111,14 +116,14 @@ export class StepRunner {
   }
 
   /**
-   * Ends the run, with the verdict of `etcdsim run`.
+   * Ends the run, with the verdict of `etcdsim run`, and returns its warnings.
    * @throws {FailedRunError} With the reasons, if the run has failed.
    */
-  requireSuccess(): void {
+  requireSuccess(): readonly RunWarning[] {
     const { simulation } = this.clock
     simulation.decideExpectations()
-    const { verdict, failures } = decideVerdict(simulation)
-    if (verdict.kind !== 'failed') return
+    const { verdict, failures, warnings } = decideVerdict(simulation)
+    if (verdict.kind !== 'failed') return warnings
     const lines =
       failures.length === 0
         ? verdict.reasons

@@ -4,7 +4,7 @@ import { get as httpsGet, type RequestOptions } from 'node:https'
 import { createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { Etcd3 } from 'etcd3'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createSelfSignedCertificate } from '../../../src/frontends/serve/certificate.ts'
 import { parseScenario } from '../../../src/harness/scenario/parse.ts'
 import { runScenario } from '../../../src/index.ts'
@@ -395,4 +395,18 @@ test('changes its speed and its seed while it runs', async () => {
   expect(etcd.simulation).toMatchObject({ seed: '7', fingerprint: reseeded, now })
   await expect(etcd.setSpeed(0)).rejects.toThrow('Invalid speed 0')
   await expect(etcd.reset({ seed: '' })).rejects.toThrow('Invalid seed')
+})
+
+test('close prints the warnings of the verdict, and fails for them if the scenario is strict', async () => {
+  const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined)
+  onTestFinished(() => printed.mockRestore())
+  const closeUnhealthy = async (strict: boolean) => {
+    const cluster = await start({}, { cluster: 3, strict })
+    await cluster.apply({ crash: 'm3' })
+    await cluster.close()
+  }
+
+  await closeUnhealthy(false)
+  expect(printed).toHaveBeenCalledWith(expect.stringContaining('ends unhealthy'))
+  await expect(closeUnhealthy(true)).rejects.toThrow('ends unhealthy')
 })

@@ -126,7 +126,7 @@ describe('the token exists before the run starts', () => {
     (version, discovery, fault) => {
       const hosts = `discovery: ${discovery}
 cluster: { size: 3, bootstrap: discovery, boot-at: [5s, 6s, 7s] }
-steps: [{ at: 0s, ${fault}, duration: 1s, allow-failure: true }]`
+steps: [{ at: 0s, ${fault}, duration: 1s }]`
       expectPass(declare(version, `${hosts}\n${FORMED}`))
     },
   )

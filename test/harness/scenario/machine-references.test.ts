@@ -102,8 +102,8 @@ describe('`heal`', () => {
   const faults = [
     '{ at: 10s, crash: m1 }',
     '{ at: 10s, pause: m2, as: nap }',
-    '{ at: 10s, firewall: { to: m3 }, as: wall, allow-failure: true }',
-    '{ at: 10s, host: { host: m3, state: silent }, allow-failure: true }',
+    '{ at: 10s, firewall: { to: m3 }, as: wall }',
+    '{ at: 10s, host: { host: m3, state: silent } }',
   ]
   const healthy = ['{ at: 40s, healthy: true }']
 

@@ -73,7 +73,9 @@ export async function serveCommand(
     onError: (error) => void handleCommandError(error, terminal),
   }
   // Without `expect`, a session is not a test, and its user may leave the cluster in any state.
-  const cluster = await startServer(scenario, serveOptions, scenario.expect.length > 0)
+  const cluster = await startServer(scenario, serveOptions, scenario.expect.length > 0, (message) =>
+    terminal.err(`warning: ${message}\n`),
+  )
   tuneV8ForServer()
   terminal.out(options.json === true ? formatJson(cluster) : formatBanner(cluster, options))
   await interrupted
