@@ -24,6 +24,7 @@ export type Addressing =
 
 /** The default client ports of etcd 2 and later, and of 0.4. */
 const CLIENT_PORTS = [2379, 4001]
+const FIRST_UNPRIVILEGED_PORT = 1024
 const ORIGIN = /\bhttps?:\/\/([\w.-]+)(?::(\d+))?/g
 
 /** Maps real ports to simulated ports, and simulated client URLs to real URLs. */
@@ -47,6 +48,9 @@ export class Router {
       const isClientPort = port === findClientPort(run, open, host)
       const tls = this.chooseTlsMode(run, host, listener, isClientPort)
       if (addressing.kind === 'loopback') {
+        // Only root may open the ports of the discovery service's front end, and no relocated URL
+        // uses them.
+        if (host === DISCOVERY_HOST && !isClientPort && port < FIRST_UNPRIVILEGED_PORT) return []
         return addresses
           .filter(isLoopbackAddress)
           .map((address) => ({ from: { address, port }, to: { host, address, port }, tls }))

@@ -144,3 +144,10 @@ test('holds its IP prefix even while all of its hosts are down', async () => {
 
   await expect(serve(scenario, { ipPrefix })).rejects.toThrow('SERVE_ADDRESS_IN_USE')
 })
+
+test('serves discovery without the ports that only root may open', async () => {
+  await start()
+
+  expect((await fetch(`http://${ipPrefix}.10:8087/new`)).status).toBe(200)
+  await expect(fetch(`http://${ipPrefix}.10:443/new`)).rejects.toThrow()
+})
