@@ -180,24 +180,12 @@ Peer transport:
     etcd: Its receive buffer fills up. The leader's write then times out, and the peer becomes inactive
     simulator: The same happens once 4,096 packets and timers are waiting, whatever their size, and without the wait for the timeout
     evidence: source
-  dial-to-paused-machine:
+  tls-dial-to-paused-member:
     direction: safer
-    when: A connection is opened to a paused member, as by a member that joins
-    etcd: After SIGSTOP, the kernel accepts it. A join then waits 7 s for each request, and before 3.6 until the member resumes
-    simulator: The dial times out, as to a frozen virtual machine, so a join waits 2 s for each request. A `hanging` host accepts the connection
+    when: A member opens a TLS connection to a paused peer, as when it joins
+    etcd: Waits up to 10 s for the handshake
+    simulator: The handshake is part of the dial, which times out after 2 s
     evidence: source
-  retransmission-after-power-loss:
-    direction: safer
-    when: A machine loses power while its packets are being dropped, and the link heals soon afterwards
-    etcd: Its unsent data is lost
-    simulator: The retransmission that was already scheduled arrives, so a member can still receive entries from the dead machine
-    evidence: source
-  packets-to-paused-machine:
-    direction: safer
-    when: A link fails or heals while the receiving machine is paused
-    etcd: The kernel has kept the packets that arrived while the link worked, and only those
-    simulator: The state of the link when the machine resumes decides for all packets that are waiting
-    evidence: measured
   resume-after-partition:
     direction: safer
     when: A partition heals

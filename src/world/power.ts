@@ -88,6 +88,7 @@ export function connectMachine(core: Core, machine: Machine): void {
   const host = core.network.hosts[machine.number]
   assert(host !== undefined, 'every machine must have a network host')
   host.powered = true
+  host.poweredAt = core.now
 }
 
 /** Shuts a machine down cleanly: init stops the units, then the machine powers off. */

@@ -4,28 +4,67 @@ import { RequestWorld } from '../sim/network/request-world.ts'
 import { longTest } from '../support/long-suite.ts'
 import { eventsOfKind, RecordingSink, toyWorld } from './toy.ts'
 
-longTest('a long pause keeps the number of deferred packets bounded', () => {
-  const sim = new RequestWorld().startServer().startClient()
-  sim.run(seconds(1))
+/** Returns a world whose server is listening, and paused. */
+function withPausedServer(): RequestWorld {
+  const sim = new RequestWorld().startServer()
+  sim.run(ms(100))
+  return sim.do({ kind: 'pause', machine: 'a' })
+}
 
-  sim.do({ kind: 'pause', machine: 'a' }).run(hours(1))
-  const { deferred, connections } = sim.world.load()
+const CUT = { kind: 'partition', groups: [['a'], ['b']] } as const
+
+longTest('a long pause keeps the number of deferred packets bounded', () => {
+  const sim = withPausedServer().startClient()
+
+  sim.run(hours(1))
+  const { deferred } = sim.world.load()
   const after = sim.do({ kind: 'resume', machine: 'a' }).run(seconds(2))
 
   expect(deferred).toBeLessThan(4200)
-  expect(connections).toBeLessThan(30)
+  expect(sim.world.load().connections).toBeLessThan(30)
   expect(after.at(-1)?.outcome).toBe('ok')
 })
 
-test('packets deferred by a pause are retransmitted if the machine crashes', () => {
-  const sim = new RequestWorld().startServer().startClient('10.0.0.1', 'no-timeout')
-  sim.do({ kind: 'pause', machine: 'a' }).run(ms(500))
+test('a paused machine accepts a dial to an open port, and refuses one to a closed port', () => {
+  const closed = new RequestWorld().do({ kind: 'pause', machine: 'a' })
+
+  expect(withPausedServer().startClient().run(seconds(2))[0]?.outcome).toBe('header-timeout')
+  expect(closed.startClient().run(seconds(2))[0]?.outcome).toBe('refused')
+})
+
+test('a paused machine keeps a request that arrived before the link failed', () => {
+  const sim = withPausedServer().startClient('10.0.0.1', 'no-timeout')
+  sim.run(ms(500))
+  expect(sim.count('toy.request-received')).toBe(0)
+
+  sim.do(CUT, { kind: 'resume', machine: 'a' }).run(ms(10))
+
+  expect(sim.count('toy.request-received')).toBe(1)
+})
+
+test('a request that a paused machine has not read is lost in a crash', () => {
+  const sim = withPausedServer().startClient('10.0.0.1', 'no-timeout')
+  sim.run(ms(500))
 
   sim.do({ kind: 'crash', machine: 'a', disk: 'kept' }).run(ms(500))
-  // The server is listening again before the SYN is retransmitted at about 1.1 s.
   const results = sim.startServer().run(seconds(10))
 
-  expect(results.map(({ outcome }) => outcome)).toEqual(['ok'])
+  expect(results.map(({ outcome }) => outcome)).toEqual(['reset'])
+})
+
+test.each([
+  ['stays on', ['ok']],
+  ['loses power', []],
+  ['loses power and boots', []],
+])('a dropped response is sent again only if the server stays on: it %s', (fate, outcomes) => {
+  const sim = withPausedServer().startClient('10.0.0.1', 'no-timeout')
+  sim.run(ms(500))
+  sim.do({ ...CUT, durationUs: ms(100) }, { kind: 'resume', machine: 'a' }).run(ms(50))
+
+  if (fate !== 'stays on') sim.do({ kind: 'crash', machine: 'a', disk: 'kept' })
+  if (fate === 'loses power and boots') sim.startServer()
+
+  expect(sim.run(seconds(5)).map(({ outcome }) => outcome)).toEqual(outcomes)
 })
 
 test('a paused machine defers SIGTERM until it resumes, but not SIGKILL', () => {

@@ -27,7 +27,11 @@ const MAX_TRACED_BODY_LENGTH = 65_536
 
 /** Handles the arrival of a packet: drops it, buffers it if it is out of order, or delivers it. */
 export function handlePacketArrival(network: Network, env: NetworkEnv, packet: Packet): void {
-  if (!admitPacket(network, env, packet)) return
+  if (admitPacket(network, env, packet)) deliverPacket(network, env, packet)
+}
+
+/** Passes a packet that has reached its host to its connection. */
+export function deliverPacket(network: Network, env: NetworkEnv, packet: Packet): void {
   const connection = network.connections.get(packet.connection)
   if (connection === undefined) {
     if (packet.kind === 'request' || packet.kind === 'chunk') sendReset(network, env, packet)

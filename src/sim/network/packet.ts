@@ -33,6 +33,8 @@ export interface Packet {
   readonly request: HttpRequest | null
   readonly head: ResponseHead | null
   readonly body: Body | null
+  /** Set on the copy in a paused host's receive buffer, which faults of the link no longer affect. */
+  readonly isReceived?: true
 }
 
 /** Whether a packet was delivered, or why it was dropped. */

@@ -38,6 +38,8 @@ export interface NetworkHost {
   mode: HostMode
   /** A host that is powered off drops all packets. */
   powered: boolean
+  /** When the host last came up. Its kernel knows nothing of the packets that it sent earlier. */
+  poweredAt: SimTime
 }
 
 /** Both ends of a TCP connection. `server` is 0 until a process accepts it. */
@@ -210,6 +212,7 @@ export function createNetwork(
       serviceStream: prng.stream(`service ${name}`),
       mode: 'up',
       powered: false,
+      poweredAt: 0,
     })),
     names,
     links: hosts.map(() => []),

@@ -226,6 +226,12 @@ export function nextSerial(link: Link): number {
  * retransmission, as in TCP. Consecutive drops produce a single trace event.
  */
 export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): boolean {
+  if (packet.attempt > 0 && hasSenderLostPower(network, packet)) {
+    // A retransmission is scheduled in advance, so this one was never sent.
+    const connection = network.connections.get(packet.connection)
+    if (connection !== undefined) removeIfOrphaned(network, connection)
+    return false
+  }
   const link = getOrCreateLink(network, env.prng, packet.from, packet.to)
   if (network.forgotten.length > 0 && isForgotten(network, packet.connection)) {
     // Only this connection's packets are dropped, so do not record the link as dropping packets.
@@ -242,6 +248,12 @@ export function admitPacket(network: Network, env: NetworkEnv, packet: Packet): 
   }
   dropPacket(network, env, packet, reason)
   return false
+}
+
+/** Returns true if the sender has been off at any time since it first sent the packet. */
+function hasSenderLostPower({ hosts }: Network, { from, sentAt }: Packet): boolean {
+  const host = hosts[from]
+  return host?.powered !== true || host.poweredAt > sentAt
 }
 
 /** Records that a packet was dropped, and schedules its retransmission. */
@@ -325,7 +337,7 @@ export function firewallActionFor(
 function retransmit(network: Network, env: NetworkEnv, packet: Packet, link: Link): void {
   const connection = network.connections.get(packet.connection)
   if (connection === undefined) return
-  if (!network.hosts[packet.from]?.powered) {
+  if (hasSenderLostPower(network, packet)) {
     removeIfOrphaned(network, connection)
     return
   }

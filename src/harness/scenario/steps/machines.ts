@@ -232,7 +232,7 @@ export const MACHINE_STEPS = {
         }),
       ])
       .describe(
-        'Freezes all processes of machines, as a long garbage collection or a suspended VM would.',
+        'Freezes all processes of machines, as SIGSTOP would. The kernel still accepts connections, and keeps the data that arrives.',
       ),
     resolve(step, input) {
       if (typeof input === 'string' || Array.isArray(input)) {

@@ -40,13 +40,14 @@ test('a join takes 18 s while one of three members is down', () => {
 })
 
 test.each([
+  ['3.4', undefined],
   ['3.5', undefined],
-  // The open Raft streams of m3 preserve the quorum, so only its `/version` times out.
-  ['3.6', 7],
+  ['3.6', 28],
+  ['3.7', 28],
 ] as const)(
-  'a member that never answers blocks a join only if requests have no timeout: %s',
+  'a paused member blocks a join only if requests have no timeout: %s',
   (version, delay) => {
-    const steps = [{ at: '9s', host: { host: 'm3', state: 'hanging' } } as const]
+    const steps = [{ at: '9s', pause: 'm3' }]
     expect(joinSeconds({ 'etcd-version': version, steps, duration: '45s' })).toBe(delay)
   },
 )
