@@ -13,6 +13,8 @@ export const KNOWN_BUGS = {
     'a member that fails between registering for discovery and its first start is rejected as a duplicate from then on',
   'wal-without-members':
     'a member that fails between creating its WAL and syncing the first entries restarts without a member list, and waits for a leader that cannot be elected without it',
+  'joiners-wait-for-each-other':
+    'members that join at the same moment ask each other for their version without a timeout, and none answers before it has an answer itself',
   'removed-before-commit-spread':
     'a removed member stops before the others learn that its removal is committed, and they still need its vote',
   'read-from-removed-leader':

@@ -1,3 +1,4 @@
+import { NEVER } from '../../base/time.ts'
 import { type MemberView, NO_MEMBER } from '../../sim/host/member-view.ts'
 import { indexAfterRevision } from '../mvcc/compaction.ts'
 import { countKeys, keyAt } from '../mvcc/range.ts'
@@ -16,10 +17,13 @@ import type { EtcdServer, Server } from './state.ts'
 export function inspectEtcdServer({ phase }: EtcdServer): MemberView {
   switch (phase.kind) {
     case 'booting': {
-      const { config, step } = phase.boot
+      const { config, step, held } = phase.boot
       const isDiscovering = step.kind === 'discovering' || step.kind === 'discovering-v3'
       const role = isDiscovering ? 'discovering' : 'initialized'
-      return { ...NO_MEMBER, name: config.name, role }
+      const view = { ...NO_MEMBER, name: config.name, role } as const
+      if (step.kind !== 'checking-versions' || step.query.timeoutUs !== NEVER) return view
+      const unanswered = held.map(({ exchange }) => exchange)
+      return { ...view, joinWait: { request: step.query.exchange, unanswered } }
     }
     case 'member':
       return inspectServer(phase.server)

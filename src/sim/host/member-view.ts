@@ -65,6 +65,13 @@ export interface MemberView {
   readonly isLearner: boolean
   /** 3.x only: true while the member refuses writes because of an alarm. */
   readonly hasAlarm?: boolean
+  /**
+   * Set while a joining member waits for a peer without a timeout: the exchange ID of its request,
+   * and those of the requests that it will answer only afterwards.
+   *
+   * @internal
+   */
+  readonly joinWait?: { readonly request: number; readonly unanswered: readonly number[] }
   /** The current Raft term. */
   readonly term: number
   /** Name of the leader according to this member; empty if it has none. */

@@ -60,6 +60,14 @@ test('registered-but-never-started: a member may also give up because the servic
   expect(runEdited('registered-but-never-started', [edit]).verdict.kind).toBe('expected-failure')
 })
 
+test.each<[string, Edit, string]>([
+  ['3.4 has it too', onVersion('3.4'), 'failed'],
+  ['the requests of 3.6 time out', onVersion('3.6'), 'passed'],
+  ['one member starts earlier', ['at: 14s', 'at: 13.5s'], 'passed'],
+])('joiners-wait-for-each-other: %s', (_, edit, kind) => {
+  expect(runEdited('joiners-wait-for-each-other', [NOT_EXPECTED, edit]).verdict.kind).toBe(kind)
+})
+
 test('removed-before-commit-spread: the removed member may restart, and refuse its vote', () => {
   const options = { etcdVersion: '3.4', allowQuorumLoss: false, kinds: ['membership'] } as const
 
@@ -216,6 +224,11 @@ describe('another cause with the same symptom is not excused', () => {
       'the other members cannot elect a leader either',
       [],
       [defect('raft', { grantsVote: () => false })],
+    ],
+    [
+      'joiners-wait-for-each-other',
+      'the joiners wait for a member that reads no requests',
+      [['at: 14s', 'at: 15s'], addStep('{ at: 13.5s, host: { host: m3, state: hanging } }')],
     ],
     [
       'wal-without-members',

@@ -27,6 +27,8 @@ interface Question {
 /** A query in progress, which tries the member's peer URLs in order. */
 export interface MemberQuery extends Question {
   readonly kind: 'pending'
+  /** The timeout in effect, which is `NEVER` before 3.6. */
+  readonly timeoutUs: Micros
   /** Index of the peer URL that is being tried. */
   readonly position: number
   readonly exchange: ExchangeId
@@ -53,7 +55,7 @@ export function startMemberQuery(question: Question, system: System, position = 
   const peer = { url: member.peerUrls[position] ?? '', dialer }
   const total = profileOf(system).limitsVersionRequests ? timeoutUs : NEVER
   const exchange = sendPeerRequest(peer, request, { ...HTTP_CLIENT, total }, system)
-  return { kind: 'pending', member, path, dialer, timeoutUs, position, exchange, body: '' }
+  return { kind: 'pending', member, path, dialer, timeoutUs: total, position, exchange, body: '' }
 }
 
 /** Returns true if the input belongs to the query's current request. */

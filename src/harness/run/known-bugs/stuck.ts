@@ -6,6 +6,7 @@ import { hasV3Api } from '../../../base/version.ts'
 import { REAL_GORAFT_RULES } from '../../../etcd/goraft/bug-hooks.ts'
 import { REMOVED_TERM } from '../../../etcd/goraft/message.ts'
 import { INVALID_AUTH_OPTIONS } from '../../../etcd/server/boot/config-errors.ts'
+import { profileOf } from '../../../etcd/server/profile.ts'
 import type { MemberView } from '../../../sim/host/member-view.ts'
 import { isDisruptive, isFault } from '../../../world/actions/action-properties.ts'
 import { isDiscoveryHost } from '../../../world/host-roles.ts'
@@ -25,6 +26,12 @@ export const STUCK_RULES: readonly KnownBugRule[] = [
     name: 'wal-without-members',
     affects: hasV3Api,
     findVictims: findMembersWithoutLog,
+  },
+  {
+    name: 'joiners-wait-for-each-other',
+    affects: (etcdVersion) =>
+      hasV3Api(etcdVersion) && !profileOf({ etcdVersion }).limitsVersionRequests,
+    findVictims: findDeadlockedJoiners,
   },
   {
     name: 'removed-before-commit-spread',
@@ -166,6 +173,24 @@ function findMembersWithoutLog(run: Simulation): readonly string[] {
     )
   })
   return machinesOf(victims)
+}
+
+/**
+ * A joining member binds its peer port, asks every member for its version, and only then serves the
+ * port. The victims are the joiners whose requests form a cycle, and those that wait for them.
+ *
+ * Source: etcd v3.5.30, embed/etcd.go, StartEtcd; etcdserver/cluster_util.go, getVersion; measured.
+ */
+function findDeadlockedJoiners(run: Simulation): readonly string[] {
+  const joiners = run
+    .members()
+    .flatMap(({ machine, view }) => (view.joinWait ? { machine, ...view.joinWait } : []))
+  const leadsToCycle = (request: number, seen: readonly number[]): boolean => {
+    if (seen.includes(request)) return true
+    const peer = joiners.find(({ unanswered }) => unanswered.includes(request))
+    return peer !== undefined && leadsToCycle(peer.request, [...seen, request])
+  }
+  return joiners.filter(({ request }) => leadsToCycle(request, [])).map(({ machine }) => machine)
 }
 
 /**
