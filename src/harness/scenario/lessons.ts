@@ -81,6 +81,7 @@ export const LESSONS: readonly Lesson[] = [
     title: 'Replacing members, and disaster recovery',
     scenarios: [
       'replace-a-dead-member',
+      'add-before-remove',
       'reconfigure-by-discovery',
       'promote-a-proxy',
       'learner-too-early',
