@@ -9,19 +9,13 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
-  stop-with-pending-call:
+  stop-with-open-stream:
     direction: safer
-    releases: ["3.4", "3.5"]
-    when: SIGTERM while a gRPC call waits for a quorum
-    etcd: Keeps the connection open, and the client reaches its own timeout
-    simulator: Closes the connection, and the call fails at once
+    releases: ["3.5", "3.6", "3.7"]
+    when: SIGTERM while a client has a stream open, such as a watch
+    etcd: Refuses new clients, and waits 7 s for the stream before it stops
+    simulator: Waits only for other requests, and then closes the stream
     evidence: measured
-  clients-during-shutdown:
-    direction: safer
-    when: A leader transfers its leadership after SIGTERM, which takes 7 s if it chooses a silent peer
-    etcd: Has already closed its client ports
-    simulator: Closes them when the transfer has ended
-    evidence: source
   unit-stop-timeout:
     direction: stricter
     releases: ["3.4", "3.5"]
@@ -78,7 +72,7 @@ Membership and bootstrap:
     direction: safer
     releases: ["3.4", "3.5"]
     when: A membership change is sent the moment that the previous one is answered
-    etcd: Raft may drop it, and the call hangs until its deadline
+    etcd: Raft may drop it, and the call hangs until its deadline. This is rare; 100 changes in a row through the leader's JSON gateway succeeded on each release
     simulator: Accepts it, as 3.6 does
     evidence: source
   wal-after-failed-start:
@@ -87,6 +81,12 @@ Membership and bootstrap:
     etcd: Can leave a WAL without entries (`wal-without-members`)
     simulator: Leaves such a WAL only after a power failure or an invalid `--auth-token`
     evidence: source
+  simultaneous-joins:
+    direction: stricter
+    when: Two joining members are started at the same moment
+    etcd: Their start-up times vary, so only in some runs do they wait for each other (`joiners-wait-for-each-other`)
+    simulator: Both bind their ports at once, so they always do
+    evidence: measured
   ipv6-peer-url-spelling:
     direction: stricter
     releases: ["3.5", "3.6", "3.7"]

@@ -31,7 +31,7 @@ const startWith = (version: '3.4' | '3.5', flags: string[]) =>
     duration: '1s',
   })
 
-const STOP = row('1.0s etcdctl put a 1 on m1', 'code = Unavailable', 'Error: timed out')
+const STOP = row('etcd on m2, started at 0.0s', 'exit code 0', 'exit code 1: server is stopping')
 const FULL = row('2.0s etcdctl put a 2 on m1', 'OK', 'Error: database space exceeded')
 const KEYS = row('keys on m1', 'a\n2', 'a\n1')
 const ALARM = 'memberID: ID alarm:NOSPACE'
@@ -40,13 +40,13 @@ const NO_ALARM = { ...MORE_ALARMS, real: 'exit code 0' }
 const EXIT = row('etcd on m1, started at 0.0s', 'still running', 'exit code 2')
 
 test.for<[string, Row[], Row[], string[]]>([
-  ['excuses each of its kind', [STOP, FULL], [], ['stop-with-pending-call', 'database-size']],
+  ['excuses each of its kind', [STOP, FULL], [], ['exit-code-before-ready', 'database-size']],
   ['excuses what follows from it', [FULL, KEYS], [], ['database-size']],
   ['excuses the number of alarms', [FULL, MORE_ALARMS], [], ['database-size']],
   ['does not hide that there is no alarm', [FULL, NO_ALARM], [NO_ALARM], ['database-size']],
   ['does not hide an earlier difference', [KEYS, FULL], [KEYS], ['database-size']],
   ['does not hide an unrelated exit', [FULL, EXIT], [EXIT], ['database-size']],
-  ['does not hide unrelated keys', [STOP, KEYS], [KEYS], ['stop-with-pending-call']],
+  ['does not hide unrelated keys', [STOP, KEYS], [KEYS], ['exit-code-before-ready']],
 ])('a known departure %s', ([, given, remaining, ids]) => {
   const rows = nameDepartures(given, startWith('3.5', []))
   const departures = [...new Set(rows.flatMap(({ departure }) => departure ?? []))]

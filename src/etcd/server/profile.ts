@@ -113,6 +113,8 @@ interface VersionRules {
   readonly runsOnlyDowngradeTarget: boolean
   /** Whether the peer port serves `/downgrade/enabled`, and a joining member requests it. */
   readonly checksDowngradeOnJoin: boolean
+  /** Whether a shutdown waits for pending client requests, for up to the request timeout. */
+  readonly drainsClients: boolean
   /** How a binary that is older than the cluster version exits. */
   readonly downgradeCrash: 'fatal' | 'panic'
   /** Whether requests for a peer's version or downgrade status fail after the request timeout. */
@@ -256,6 +258,7 @@ const V3_4: ServerProfile = {
   servesGrpcOnPeerPort: true,
   runsOnlyDowngradeTarget: false,
   checksDowngradeOnJoin: false,
+  drainsClients: false,
   downgradeCrash: 'fatal',
   limitsVersionRequests: false,
   v2Requests: 'all',
@@ -321,6 +324,7 @@ const V3_5: ServerProfile = {
   checksMessageRecipient: true,
   runsOnlyDowngradeTarget: true,
   checksDowngradeOnJoin: true,
+  drainsClients: true,
   checksV2Keys: true,
   gateway: '1.16',
   missingCalls: [],

@@ -76,6 +76,11 @@ export interface System {
   listen(port: number, address?: string, tls?: ListenerTls): ListenResult
   /** Stops listening on a port, and resets the connections that were accepted on it. */
   closePort(port: number): void
+  /**
+   * Stops listening on a port, and resets its idle connections. Returns true while a request on that
+   * port waits for its response. Streams stay open, but do not count.
+   */
+  drainPort(port: number): boolean
   /** Returns the IP address of a host name or address, or undefined if it does not resolve. */
   lookUpAddress(host: string): string | undefined
   /** Returns the targets of the SRV records with this name, in the order of their declaration. */

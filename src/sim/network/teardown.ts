@@ -36,11 +36,32 @@ export function closeAcceptedConnections(
   process: number,
   port: number,
 ): void {
-  const accepted = network.connections.matching(
-    (each) => each.server === process && each.port === port,
-  )
+  const accepted = acceptedConnections(network, process, port)
   for (const connection of accepted) closeAsServer(network, env, connection)
 }
+
+/**
+ * Resets the idle connections that a process has accepted on a port. Returns true if one of the
+ * others has a complete request whose response has not begun.
+ */
+export function drainAcceptedConnections(
+  network: Network,
+  env: NetworkEnv,
+  process: number,
+  port: number,
+): boolean {
+  const accepted = acceptedConnections(network, process, port)
+  for (const connection of accepted) {
+    if (connection.serving === 0) closeAsServer(network, env, connection)
+  }
+  return accepted.some(({ serving }) => {
+    const exchange = network.exchanges.get(serving)
+    return exchange?.serving === 'seen' && exchange.request.isOpen !== true
+  })
+}
+
+const acceptedConnections = ({ connections }: Network, process: number, port: number) =>
+  connections.matching((each) => each.server === process && each.port === port)
 
 /** Returns a process's active and idle outbound connections, in ID order. */
 function outboundConnections({ connections, exchanges, pools }: Network, process: number) {

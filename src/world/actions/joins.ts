@@ -331,6 +331,7 @@ export class Joins {
     const followers = listRunningMembers(this.core).filter(
       ({ machine, view }) =>
         machine !== task.action.machine &&
+        !this.core.machineByName(machine).paused &&
         view.role === 'follower' &&
         view.leader === leader.view.name &&
         !view.isLearner,

@@ -32,7 +32,7 @@ import {
   sendResponseChunk,
   sendResponseHead,
 } from '../../sim/network/server.ts'
-import { closeAcceptedConnections } from '../../sim/network/teardown.ts'
+import { closeAcceptedConnections, drainAcceptedConnections } from '../../sim/network/teardown.ts'
 import type { ListenerTls } from '../../sim/network/tls.ts'
 import { type Core, timerSerial } from '../core.ts'
 import { OPERATOR } from '../hosts.ts'
@@ -145,9 +145,14 @@ export class ProcessHost implements InitSystem, ToolSystem {
   }
 
   closePort(port: number): void {
+    this.drainPort(port)
+    closeAcceptedConnections(this.core.network, this.core, this.process, port)
+  }
+
+  drainPort(port: number): boolean {
     const { host, core, process } = this
     host.listeners = host.listeners.filter((each) => each.process !== process || each.port !== port)
-    closeAcceptedConnections(core.network, core, process, port)
+    return drainAcceptedConnections(core.network, core, process, port)
   }
 
   lookUpAddress(host: string): string | undefined {

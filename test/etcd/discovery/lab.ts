@@ -145,6 +145,7 @@ export class Lab {
       lookUpAddress: unsupported,
       lookUpSrv: unsupported,
       closePort: unsupported,
+      drainPort: unsupported,
       hasAddress: () => true,
       listen: (port) => {
         process.ports.add(port)

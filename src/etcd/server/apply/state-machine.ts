@@ -42,6 +42,8 @@ export interface Replica {
 
 /** The reason for a shutdown in progress. */
 export type ShutdownState =
+  /** The member accepts no more clients, and finishes their pending requests. */
+  | { readonly kind: 'draining'; readonly signal: 'SIGTERM' | 'SIGINT' }
   | {
       readonly kind: 'transferring'
       readonly to: HexId

@@ -6,6 +6,7 @@ import type { ApiMember } from '../api/state.ts'
 import { SHUTDOWN_TIMER } from '../apply/conf-change.ts'
 import { type HexId, toRaftId } from '../ids.ts'
 import { logEvent, logInterrupt, logLine } from '../logger.ts'
+import { profileOf } from '../profile.ts'
 import { logTransferFinished } from '../raft/events.ts'
 import { requestTimeoutUs } from '../raft/propose.ts'
 import { runRaftAction } from '../raft/raft-node.ts'
@@ -24,10 +25,12 @@ const SHUTDOWN_DELAY_US = ms(5)
 
 /**
  * Starts the shutdown after a peer has reported that this member was removed from the cluster, or
- * resumes a shutdown that has waited for the version monitor.
+ * resumes a shutdown that has waited for clients or for the version monitor.
  */
 export function continueShutdown(server: Server, system: System): void {
   const { leaving } = server
+  if (leaving?.kind === 'draining' && !drainClients(server, system))
+    stopServing(server, leaving.signal, system)
   if (leaving?.kind === 'lingering' && server.monitor.inFlight === null) {
     if (leaving.signal !== null) {
       stopAndExit(server, leaving.signal, system)
@@ -86,9 +89,11 @@ function stopServer(server: ApiMember, system: System): void {
 }
 
 /**
- * Handles SIGTERM or SIGINT. A leader transfers leadership before it exits.
+ * Handles SIGTERM or SIGINT. The member closes its client ports, and a leader then transfers
+ * leadership before it exits.
  *
- * Source: etcd v3.4.23, pkg/osutil, HandleInterrupts; etcdserver/server.go, TransferLeadership.
+ * Source: etcd v3.4.23, pkg/osutil, HandleInterrupts; etcdserver/server.go, TransferLeadership;
+ * v3.5.30, embed/etcd.go, Close; measured on 3.4 to 3.7.
  */
 export function onSignal(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
   // etcd installs its signal handler only once the member is ready to serve clients.
@@ -97,8 +102,31 @@ export function onSignal(server: Server, signal: 'SIGTERM' | 'SIGINT', system: S
     return
   }
   // etcd handles only the first signal.
-  if (server.leaving?.kind === 'lingering' && server.leaving.signal !== null) return
+  const { leaving } = server
+  if (leaving !== null && 'signal' in leaving && leaving.signal !== null) return
   logInterrupt(signal, system)
+  if (leaving === null && profileOf(system).drainsClients && drainClients(server, system)) {
+    server.leaving = { kind: 'draining', signal }
+    system.setTimer(SHUTDOWN_TIMER, 0, requestTimeoutUs(server))
+  } else stopServing(server, signal, system)
+}
+
+const clientPorts = ({ config }: Server): readonly number[] =>
+  [...config.clientListen, ...config.httpListen, ...config.metricsListen].map(({ port }) => port)
+
+/**
+ * Refuses new clients, and returns true while requests are pending.
+ *
+ * Departure: etcd also waits for streams, such as watches.
+ */
+const drainClients = (server: Server, system: System): boolean =>
+  clientPorts(server)
+    .map((port) => system.drainPort(port))
+    .includes(true)
+
+function stopServing(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
+  if (server.leaving?.kind === 'draining') server.leaving = null
+  for (const port of clientPorts(server)) system.closePort(port)
   const voters = [...server.membership.members.values()].filter(({ isLearner }) => !isLearner)
   if (!server.leadership.isLeader || server.leaving?.kind === 'lingering') {
     const message = 'skipped leadership transfer for stopping non-leader member'
@@ -152,28 +180,23 @@ function longestConnected({ id: ownId, membership, transport }: ApiMember): HexI
  *
  * Source: etcd v3.5.30, etcdserver/server.go, run and monitorVersions; measured on 3.4 to 3.7.
  */
-function waitForMonitor(
-  server: Server,
-  signal: 'SIGTERM' | 'SIGINT' | null,
-  system: System,
-): boolean {
+function waitForMonitor(server: Server, signal: 'SIGTERM' | 'SIGINT' | null): boolean {
   if (server.monitor.inFlight === null) return false
   server.leaving = { kind: 'lingering', signal }
-  if (signal !== null) {
-    const { clientListen, httpListen, metricsListen } = server.config
-    for (const { port } of [...clientListen, ...httpListen, ...metricsListen])
-      system.closePort(port)
-  }
   return true
 }
 
-/** Continues a shutdown: exits after a removal, or polls for the end of a leadership transfer. */
+/** Gives up on pending requests, exits after a removal, or polls for the end of a transfer. */
 export function onShutdownTimer(server: Server, system: System): void {
   const { leaving } = server
   if (leaving === null || leaving.kind === 'lingering') return
+  if (leaving.kind === 'draining') {
+    stopServing(server, leaving.signal, system)
+    return
+  }
   if (leaving.kind !== 'transferring') {
     if (leaving.kind === 'removed') reportRemoval(server, system)
-    if (waitForMonitor(server, null, system)) return
+    if (waitForMonitor(server, null)) return
     if (rejectPendingRequests(server, system) && leaving.kind === 'removed') {
       server.leaving = { kind: 'removed-by-peer', isLogged: true }
       system.setTimer(SHUTDOWN_TIMER, 0, SHUTDOWN_DELAY_US)
@@ -196,7 +219,7 @@ export function onShutdownTimer(server: Server, system: System): void {
 }
 
 function stopAndExit(server: Server, signal: 'SIGTERM' | 'SIGINT', system: System): void {
-  if (waitForMonitor(server, signal, system)) return
+  if (waitForMonitor(server, signal)) return
   stopServer(server, system)
   logServerClosed(server.config, system)
   system.exitBySignal(signal)

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../../src/base/time.ts'
+import { runScenario, type ScenarioInput, scenario } from '../../../../src/index.ts'
 import { addressOf, runOnBareMachines, start } from '../bare-cluster.ts'
 
 const ALL = ['m1', 'm2', 'm3']
@@ -38,3 +39,48 @@ test.each([
     expect(run.violations).toEqual([])
   },
 )
+
+/** Sends SIGTERM to `head` at 13 s. Returns the whole seconds at which it exits and a call ends. */
+function stopLeader(version: string, steps: NonNullable<ScenarioInput['steps']>) {
+  const { trace } = runScenario(
+    scenario({
+      'etcd-version': version,
+      cluster: 3,
+      steps: [
+        { at: '11s', select: { role: 'leader', as: 'head' } },
+        ...steps,
+        { at: '13s', kill: { machine: 'head', signal: 'SIGTERM' } },
+      ],
+      duration: '22s',
+    }),
+  )
+  const records = [...trace.from(1)].filter(({ t }) => t >= seconds(13))
+  return [
+    records.find(({ event }) => event.kind === 'process.exited' && event.signal === 'SIGTERM'),
+    records.find(({ event }) => event.kind === 'etcdctl.exited' || event.kind === 'client.failed'),
+  ].map((record) => record && Math.floor(record.t / seconds(1)))
+}
+
+test.each([
+  ['3.4', 13],
+  ['3.5', 17],
+  ['3.6', 17],
+  ['3.7', 17],
+])('on %s, a shutdown and a call that waits for a quorum both end at %d s', (version, end) => {
+  const times = stopLeader(version, [
+    { at: '11s', kill: { machine: 'followers', signal: 'SIGTERM' } },
+    { at: '12s', etcdctl: { run: 'put a 1', to: 'head', from: 'operator' } },
+  ])
+
+  expect(times).toEqual([end, end])
+})
+
+test('a leader refuses clients while it transfers its leadership to a silent peer', () => {
+  const [exit, refusal] = stopLeader('3.6', [
+    { at: '12.9s', pause: 'followers' },
+    { at: '13.3s', curl: { url: 'http://127.0.0.1:2379/version', from: 'head' } },
+  ])
+
+  expect(exit ?? Number.POSITIVE_INFINITY).toBeGreaterThanOrEqual(20)
+  expect(refusal).toBe(13)
+})

@@ -47,7 +47,26 @@ test.each([
 ] as const)(
   'a paused member blocks a join only if requests have no timeout: %s',
   (version, delay) => {
-    const steps = [{ at: '9s', pause: 'm3' }]
+    const steps = [{ at: '12s', pause: 'm3' }]
     expect(joinSeconds({ 'etcd-version': version, steps, duration: '45s' })).toBe(delay)
   },
 )
+
+test('a paused member that is asked first for the member list adds 10 s', () => {
+  expect(joinSeconds({ steps: [{ at: '9s', pause: 'm1' }], duration: '55s' })).toBe(38)
+})
+
+test('a join that is refused does not try again on a paused machine', () => {
+  const steps = [
+    { at: '5s', pause: 'm3' },
+    { at: '12s', join: 'm4' },
+  ]
+  const { trace } = runScenario(
+    scenario({ 'etcd-version': '3.4', cluster: 3, steps, duration: '25s' }),
+  )
+  const machines = [...trace.from(1)].flatMap(({ event }) =>
+    event.kind === 'action.applied' && event.action.kind === 'etcdctl' ? event.action.from : [],
+  )
+
+  expect(new Set(machines)).toEqual(new Set(['m1', 'm2']))
+})
