@@ -64,10 +64,10 @@ Membership and bootstrap:
     releases: ["3.6", "3.7"]
     when: A member restarts
     etcd: >-
-      Reads the latest members from its database before it replays the log. 3.7 also takes Raft's voters from there, so a
-      learner that `update-unlists-learner` has affected gets a vote
-    simulator: Rebuilds the members from the snapshot and the log, and takes only the number of learners from the database
-    evidence: source
+      Reads the latest members from its database before it replays the log, so it lists a member that was added just before
+      a crash even without a quorum. By its source, 3.7 also takes Raft's voters from there, so a learner that `update-unlists-learner` has affected gets a vote
+    simulator: Rebuilds the members from the snapshot and the log, and takes only the number of learners from the database. Lists the new member once there is a leader
+    evidence: measured
   consecutive-member-changes:
     direction: safer
     releases: ["3.4", "3.5"]
