@@ -39,7 +39,12 @@ const MOVE = { machine: 'm1', path: 'm1.etcd', 'new-path': 'old' }
 describe('a fault is reported unless it touches something', () => {
   it.each<[Step, idle: Step[], effective: Step[], reason: string]>([
     [{ isolate: 'm2' }, [CRASH], [], 'no packet crossed it while the fault was active (m2 was'],
-    [{ 'partition-oneway': LINK, duration: '2s' }, [{ at: '7s', pause: 'm2' }], [], 'was paused'],
+    [
+      { 'partition-oneway': LINK, duration: '2s' },
+      [{ at: '7s', pause: ['m1', 'm2'] }],
+      [],
+      'was paused',
+    ],
     [{ delay: { ...LINK, by: '1ms' } }, [{ at: '7s', isolate: 'm2' }], [], 'no packet got from'],
     [{ 'packet-loss': { ...LINK, rate: '0.0001%' } }, [CRASH], [], 'from m1 to m2'],
     [{ hold: LINK, duration: '1s' }, [CRASH], [], 'from m1 to m2'],
