@@ -316,12 +316,6 @@ Keys, watches and leases:
     etcd: Waits for the disk, and then fails with `not a primary lessor`
     simulator: Forwards the renewal to the new leader
     evidence: source
-  lease-at-paused-leader:
-    direction: safer
-    when: A paused leader resumes after a lease has expired by its own clock
-    etcd: In a race, it can revoke the lease although the new leader has renewed it (6 of 30 runs on 3.5.30), so a lock can be lost within its TTL
-    simulator: The revocation is always lost with the old term
-    evidence: measured
 
 Authentication:
   jwt:

@@ -42,6 +42,8 @@ export const KNOWN_BUGS = {
     'when its member receives a snapshot, a watcher whose start revision is in the future gets earlier events (etcd issue 20221)',
   'stalled-leader-keeps-leases':
     'a deposed leader that has not handled its step-down yet, as after a disk stall or a pause, still renews and revokes leases (etcd issue 15247)',
+  'resumed-leader-revokes-lease':
+    'a leader that was deposed during a pause finds a lease expired by its own clock, and forwards the revocation to the new leader, which has renewed that lease',
   'txn-read-splits-members':
     'a transaction with a compacted, future or forbidden read fails on the member that answers it, while the others apply its writes (etcd issue 18667)',
   'told-it-was-removed':

@@ -115,6 +115,8 @@ type ApiEventDetails =
   | { readonly kind: 'lease.checkpointed'; readonly lease: string; readonly seconds: number }
   /** The member scanned for expired leases, and proposes to revoke these. */
   | { readonly kind: 'lease.scanned'; readonly leases: readonly string[] }
+  /** The revokes of a scan reach Raft only now, after the messages that arrived during a pause. */
+  | { readonly kind: 'lease.scan-overtaken'; readonly leases: readonly string[] }
 
 interface Source {
   readonly member: HexId

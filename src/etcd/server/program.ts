@@ -37,7 +37,7 @@ import {
   isForwardedInput,
   onForwardRetryTimer,
 } from './api/v3/forward-to-leader.ts'
-import { LEASE_EXPIRY_TIMER, onLeaseExpiryTimer } from './api/v3/lease-expiry.ts'
+import { LEASE_EXPIRY_TIMER, onLeaseExpiryTimer, raceOverdueScan } from './api/v3/lease-expiry.ts'
 import { LEADER_TRANSFER_TIMER, onLeaderTransferTimer } from './api/v3/maintenance.ts'
 import { cancelClientCalls, handleStreamInput } from './api/v3/serve.ts'
 import { LEADER_MONITOR_TIMER, onLeaderMonitorTimer } from './api/v3/stream.ts'
@@ -178,6 +178,7 @@ function handleBooting(etcd: EtcdServer, boot: Boot, input: ProgramInput, system
 
 function handleMember(server: Server, input: ProgramInput, system: System): void {
   if (server.calls.streams.size > 0) emitApiEvent(server, { kind: 'api.running' }, system)
+  raceOverdueScan(server, system)
   switch (input.kind) {
     case 'chunk': {
       const streamed = readStreamChunk(server.transport, input, system)

@@ -437,6 +437,33 @@ describe.each([
   })
 })
 
+describe('a leader that resumes after a lease has expired by its clock', () => {
+  const name = 'resumed-leader-revokes-lease'
+  const outcomeOf = (...edits: readonly Edit[]) => {
+    const run = runEdited(name, [NOT_EXPECTED, ...edits])
+    const outputs = [...run.trace].flatMap(({ event }) =>
+      event.kind === 'etcdctl.exited' ? event.output : [],
+    )
+    return { read: outputs.at(-1), verdict: run.verdict }
+  }
+
+  test.each(V3_VERSIONS)('revokes it despite a renewal with some seeds, on %s', (version) => {
+    const outcomes = Array.from({ length: 20 }, (_, seed) =>
+      outcomeOf(onVersion(version), [/^seed:.*/m, `seed: ${seed}`]),
+    )
+    const lost = outcomes.filter(({ read }) => read === '')
+
+    expect(lost.length).toBeGreaterThan(0)
+    expect(lost.length).toBeLessThan(10)
+    for (const { read, verdict } of outcomes)
+      expect(verdict).toEqual({ kind: 'passed', knownBugs: read === '' ? [name] : undefined })
+  })
+
+  test('shows no bug if the lease was not renewed', () => {
+    expect(outcomeOf([/.*keep-alive.*\n/, '']).verdict).toEqual({ kind: 'passed' })
+  })
+})
+
 type Event = CheckerEvent['event']
 
 /** Runs the scenario of a known bug, and gives the v3 invariants an altered copy of its events. */

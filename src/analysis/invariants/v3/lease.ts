@@ -129,6 +129,19 @@ export function checkExpirations(context: Context, ids: readonly string[]): void
   for (const id of ids) checkExpiration(context, id)
 }
 
+/** Checks that a member that was deposed during a pause revokes no lease that has been renewed. */
+export function checkOvertakenScan(context: Context, ids: readonly string[]): void {
+  const { state, source, now } = context
+  if (source.leaderTerm !== 0) return
+  for (const id of ids) {
+    const renewal = state.renewals.get(id)
+    if (renewal === undefined || renewal.at + seconds(renewal.ttlSeconds) <= now) continue
+    const lease = formatLeaseId(id)
+    const problem = `a member that no longer leads proposed to revoke the renewed lease ${lease}`
+    context.report('lease-never-early', problem, { lease }, 'resumed-leader-revokes-lease')
+  }
+}
+
 /**
  * Returns the known bug `stalled-leader-keeps-leases` if the member's release has it, and the
  * member has stepped down since it last handled a `Ready`.

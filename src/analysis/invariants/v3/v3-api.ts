@@ -52,6 +52,7 @@ import {
   checkExpirations,
   checkLeaseDeadlines,
   checkLeaseResponse,
+  checkOvertakenScan,
   checkOwedEntries,
   checkRenewal,
   planCheckpoint,
@@ -162,6 +163,7 @@ export const v3Api: InvariantGroup<V3State> = {
     'api.running',
     'lease.renewed',
     'lease.scanned',
+    'lease.scan-overtaken',
     'lease.checkpointed',
     'raft.ready',
     'raft.messages-sent',
@@ -330,6 +332,7 @@ function check(context: Context, call: Call | undefined, event: ApiEvent): void 
   else if (event.kind === 'lease.renewed') checkRenewal(context, event.lease)
   else if (event.kind === 'lease.checkpointed') checkCheckpoint(context, event)
   else if (event.kind === 'lease.scanned') checkExpirations(context, event.leases)
+  else if (event.kind === 'lease.scan-overtaken') checkOvertakenScan(context, event.leases)
   else if (call !== undefined && event.kind === 'api.paused') call.isPaused = event.isPaused
   else if (call !== undefined && event.kind === 'api.failed') checkOutcome(context, call, event)
   else if (call !== undefined && event.kind === 'api.sent') checkResponse(context, call, event)

@@ -1,6 +1,6 @@
 import { formatLeaseId } from '../../../../base/text/hex-id.ts'
 import { decodeUtf8 } from '../../../../base/text/utf8.ts'
-import { type Micros, ms, seconds } from '../../../../base/time.ts'
+import { type Micros, ms, NEVER, seconds } from '../../../../base/time.ts'
 import type { System } from '../../../../sim/host/system.ts'
 import type { Message } from '../../../api/schema.ts'
 import { ANONYMOUS } from '../../../auth/permission.ts'
@@ -28,6 +28,9 @@ export const LEASE_EXPIRY_TIMER = 'lease-expiry'
 const SCAN_INTERVAL_US = ms(500)
 const REVOKE_RETRY_US = seconds(3)
 const MAX_REVOKES_PER_SCAN = 500
+
+/** The key of the `LEASE_EXPIRY_TIMER` for `overtakenRevokes`. Scans have key 0. */
+const OVERTAKEN_KEY = 1
 
 /**
  * Renews a lease on the primary lessor and returns its TTL in seconds. Returns 0 for an unknown
@@ -82,6 +85,7 @@ export function syncLessorWithLeadership(server: ApiMember, system: System): voi
   const isCounting = leadership.isLeader && (applied.term === raft.term || isUnaware)
   if (!isCounting) {
     calls.revoking.clear()
+    calls.scanDueUs = NEVER
     if (leases.isPrimary) demoteLessor(leases)
   }
   // A renewal that postpones the next expiry needs no new timer. The scan that is already scheduled
@@ -103,19 +107,53 @@ function scheduleScan({ backend, serving, calls }: ApiMember, system: System): v
     soonestUs = Math.min(soonestUs, dueUs, nextCheckpointUs)
   }
   if (soonestUs === Number.POSITIVE_INFINITY) {
+    calls.scanDueUs = NEVER
     system.clearTimer(LEASE_EXPIRY_TIMER, 0)
     return
   }
   const atUs = Math.max(soonestUs, now)
-  system.setTimer(
-    LEASE_EXPIRY_TIMER,
-    0,
-    atUs - now + timeToNextPeriod(atUs - serving.processStartUs, SCAN_INTERVAL_US),
-  )
+  calls.scanDueUs = atUs + timeToNextPeriod(atUs - serving.processStartUs, SCAN_INTERVAL_US)
+  system.setTimer(LEASE_EXPIRY_TIMER, 0, calls.scanDueUs - now)
 }
 
-/** Proposes a revoke for each expired lease, without waiting for earlier revokes to be applied. */
-export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
+export function onLeaseExpiryTimer(server: ApiMember, system: System, key: number): void {
+  if (key === OVERTAKEN_KEY) proposeOvertakenRevokes(server, system)
+  else scanLeases(server, (id) => proposeRevoke(server, id, system), system)
+}
+
+/** Measured with SIGSTOP: 22 of 230 rounds, with losses on each of 3.4 to 3.7. */
+const OVERTAKEN_PERCENT = 10
+
+/**
+ * Decides the race between a scan that a pause has delayed and the messages that arrived meanwhile.
+ * Call it before each input. Usually the messages come first, and a deposed leader does not scan.
+ * Sometimes it scans first, but the messages overtake its revokes on the way to Raft. Raft then
+ * forwards the revokes to the new leader, which may have renewed the leases. The leadership check of
+ * 3.5 and later does not prevent that, since one tick after the pause counts as being active.
+ *
+ * Source: etcd v3.7.1, etcdserver/server.go, revokeExpiredLeases, ensureLeadership and isActive.
+ */
+export function raceOverdueScan(server: ApiMember, system: System): void {
+  const { calls, config } = server
+  if (calls.scanDueUs === NEVER || system.monotonic() - calls.scanDueUs <= config.tickUs) return
+  calls.scanDueUs = NEVER
+  if (system.randomInt('revoke-race', 1, 100) > OVERTAKEN_PERCENT) return
+  const expired: string[] = []
+  scanLeases(server, (id) => expired.push(id), system)
+  calls.overtakenRevokes = expired
+  // The inputs that the pause has deferred are all handled at the current instant.
+  system.setTimer(LEASE_EXPIRY_TIMER, OVERTAKEN_KEY, 1)
+}
+
+function proposeOvertakenRevokes(server: ApiMember, system: System): void {
+  const { overtakenRevokes: leases } = server.calls
+  server.calls.overtakenRevokes = []
+  emitApiEvent(server, { kind: 'lease.scan-overtaken', leases }, system)
+  for (const id of leases) proposeRevoke(server, id, system)
+}
+
+/** Calls `revoke` for each expired lease, without waiting for earlier revokes to be applied. */
+function scanLeases(server: ApiMember, revoke: (id: string) => void, system: System): void {
   const { backend, calls, config } = server
   const { leases } = backend
   if (!leases.isPrimary) return
@@ -131,7 +169,7 @@ export function onLeaseExpiryTimer(server: ApiMember, system: System): void {
   for (const id of expired) {
     if (!calls.revoking.has(id)) emitLeaseExpired(server, id, system)
     calls.revoking.set(id, now)
-    proposeRevoke(server, id, system)
+    revoke(id)
   }
   if (config.v3.checkpoints !== 'none') checkpointDueLeases(server, now, system)
   scheduleScan(server, system)

@@ -137,6 +137,10 @@ export interface V3ApiState {
   >
   /** Expired leases with a pending revoke, and the monotonic time of each proposal. */
   readonly revoking: Map<string, Micros>
+  /** Monotonic time of the next scan for expired leases, or Infinity. */
+  scanDueUs: Micros
+  /** Expired leases whose revokes have not reached Raft yet. See `raceOverdueScan`. */
+  overtakenRevokes: readonly string[]
   transfers: readonly LeaderTransfer[]
   /** Number of consecutive leader checks that found no leader. */
   leaderlessCount: number
@@ -173,6 +177,8 @@ export function createV3ApiState(nowUs: Micros): V3ApiState {
     awaitingLeader: [],
     awaitingToken: new Map(),
     revoking: new Map(),
+    scanDueUs: Number.POSITIVE_INFINITY,
+    overtakenRevokes: [],
     transfers: [],
     leaderlessCount: 0,
     compactor: { revisions: [], lastUs: nowUs, isFirst: true, lastRevision: 0 },
