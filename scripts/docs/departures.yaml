@@ -131,14 +131,6 @@ Upgrades and storage:
     etcd: The 3.4 member stores an empty password
     simulator: Every member stores the password
     evidence: source
-  batched-database-commit:
-    direction: safer
-    when: A member is killed within 100 ms of a write, and a new cluster is made from its data
-    etcd: >-
-      Commits its database in batches, so the new cluster can lack acknowledged writes
-      ([measurements](../runbooks/recover-from-quorum-loss.md#what-can-be-lost))
-    simulator: Commits each write at once and keeps them all, so such a recovery looks safer than it is
-    evidence: measured
   apply-duration:
     direction: safer
     when: Committed entries are applied, also on a slow disk

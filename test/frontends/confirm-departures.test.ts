@@ -64,36 +64,6 @@ test('missing keys are excused only on 3.4, after --force-new-cluster', () => {
   expect(remaining('3.4', [])).toEqual([missing, KEYS])
 })
 
-test('only the last batch before a SIGKILL may be missing from a restored database', () => {
-  const keys = (real: string) => row('keys on m1', 'early\n1\nlate\n2', real)
-  const lacksLate = keys('early\n1')
-  const lacksEmptyValue = row('keys on m1', 'early\n1\nempty', 'early\n1')
-  const others = [
-    lacksEmptyValue,
-    keys('late\n2'),
-    keys('early\n1\nlate\n3'),
-    keys('Error: timed out'),
-  ]
-  const remaining = (signal: 'SIGKILL' | 'SIGTERM', file: string) => {
-    const recovery = scenario({
-      'etcd-version': '3.5',
-      cluster: 1,
-      steps: [
-        { at: '5.8s', etcdctl: 'put early 1' },
-        { at: '5.95s', etcdctl: 'put late 2' },
-        { at: '6s', kill: { machine: 'm1', signal } },
-        { at: '7s', etcdutl: { run: `snapshot restore ${file}`, from: 'm1' } },
-      ],
-      duration: '8s',
-    })
-    return nameDepartures([lacksLate, ...others], recovery).filter(isUnexplained)
-  }
-
-  expect(remaining('SIGKILL', '/data/member/snap/db')).toEqual(others)
-  expect(remaining('SIGTERM', '/data/member/snap/db')).toEqual([lacksLate, ...others])
-  expect(remaining('SIGKILL', '/backup.db')).toEqual([lacksLate, ...others])
-})
-
 test('a late start is excused only by one timeout of the publish request', () => {
   const timeout = 'publish error: etcdserver: request timed out'
   const departureOf = (real: string, realLog: string) =>

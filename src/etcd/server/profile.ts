@@ -218,6 +218,11 @@ interface ClientApi {
    */
   readonly confirmsLeadershipForLeases: boolean
   /**
+   * Whether the backend database commits as soon as a record is deleted from it, such as a lease or
+   * a member. Deleting a key does not count, since that adds a tombstone.
+   */
+  readonly commitsDeletionsAtOnce: boolean
+  /**
    * Whether all members check the reads of a transaction, or only the one that answers it (etcd
    * issue 18667).
    */
@@ -298,6 +303,7 @@ const V3_4: ServerProfile = {
   checksOpenWatchRange: false,
   resumesWatchersAfterSnapshot: false,
   confirmsLeadershipForLeases: false,
+  commitsDeletionsAtOnce: false,
   appliesTxnReadsEverywhere: false,
 }
 
@@ -345,6 +351,7 @@ const V3_5: ServerProfile = {
   txnPanic: 'unexpected error during txn with writes',
   resumesWatchersAfterSnapshot: true,
   confirmsLeadershipForLeases: true,
+  commitsDeletionsAtOnce: true,
 }
 
 const V3_6: ServerProfile = {

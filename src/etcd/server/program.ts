@@ -70,7 +70,12 @@ import {
   TICK_TIMER,
 } from './raft/raft-node.ts'
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
-import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
+import {
+  closeDatabase,
+  commitDatabase,
+  DATABASE_COMMIT_TIMER,
+  snapshotCountOf,
+} from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
 import { handleVersionMonitorInput, onVersionTimer } from './raft/version-monitor.ts'
 import { cloneEtcdServer } from './server.ts'
@@ -107,6 +112,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [CALL_DEADLINE_TIMER, onCallDeadline],
   [CORRUPTION_TIMER, onCorruptionTimer],
   [DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer],
+  [DATABASE_COMMIT_TIMER, commitDatabase],
 ])
 
 type V3TimerHandler = (server: Server, system: System, key: number) => void

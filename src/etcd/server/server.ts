@@ -102,14 +102,17 @@ function createDriver(
   raftContext: ServerRaftContext,
   snapshotIndex: number,
 ): RaftDriver {
+  const nowUs = raftContext.system?.monotonic() ?? 0
   return {
     storage,
     raftContext,
-    ticker: { startUs: raftContext.system?.monotonic() ?? 0, ...INITIAL_TICKER },
+    ticker: { startUs: nowUs, ...INITIAL_TICKER },
     isDriving: false,
     isStopped: false,
     pendingSync: null,
     walBuffer: [],
+    batch: null,
+    batchDueUs: nowUs,
     snapshotIndex,
     heartbeats: new Map(),
     proposals: [],
@@ -184,6 +187,7 @@ function cloneDriver(driver: RaftDriver): RaftDriver {
     raftContext,
     ticker: { ...ticker },
     walBuffer: [...walBuffer],
+    batch: driver.batch && { ...driver.batch },
     heartbeats: new Map(driver.heartbeats),
   }
 }

@@ -1,6 +1,5 @@
 // Recognizes the rows of scripts/docs/departures.yaml that scenarios can reach.
 
-import { ms } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
 import type { Scenario } from '../../harness/scenario/scenario.ts'
 import { differs, type Row } from './compare.ts'
@@ -25,35 +24,6 @@ const forcesNewCluster = (scenario: Scenario): boolean =>
 const lacksKeys = ({ label, simulated, real }: Row): boolean =>
   /^keys on |^\S+ key |^\S+ etcdctl get /.test(label) &&
   real.split('\n').every((line) => line === '' || simulated.split('\n').includes(line))
-
-const restoresMemberDatabase = (scenario: Scenario): boolean =>
-  actionsOf(scenario).some(
-    (action) =>
-      action.kind === 'etcdctl' &&
-      /^snapshot restore .*\/member\/snap\/db/.test(action.args.join(' ')),
-  )
-
-/** Returns the keys that are put at most one batch interval before a SIGKILL or a power loss. */
-function listKeysOfLastBatch({ steps }: Scenario): readonly string[] {
-  const kills = steps.filter(({ actions }) =>
-    actions.some(
-      (one) => one.kind === 'crash' || (one.kind === 'kill' && one.signal === 'SIGKILL'),
-    ),
-  )
-  return steps
-    .filter(({ at }) => kills.some((kill) => at <= kill.at && kill.at - at <= ms(100)))
-    .flatMap(({ actions }) => actions)
-    .flatMap((one) => (one.kind === 'etcdctl' && one.args[0] === 'put' ? one.args.slice(1, 2) : []))
-}
-
-/** Returns true if the real member lists what the simulated one does, except some of these keys. */
-function lacksOnly(keys: readonly string[], row: Row): boolean {
-  const others = (listing: string) =>
-    (listing.match(/^.+(\n.*)?$/gm) ?? [])
-      .filter((pair) => !keys.some((key) => pair.startsWith(`${key}\n`)))
-      .join('\n')
-  return lacksKeys(row) && others(row.simulated) === others(row.real)
-}
 
 /** Returns true if both sides list NOSPACE alarms and nothing else. */
 const listsSpaceAlarms = ({ simulated, real }: Row): boolean =>
@@ -85,10 +55,6 @@ export const DEPARTURES: Readonly<Record<string, Departure>> = {
   'force-new-cluster-after-crash': {
     releases: ['3.4'],
     isShownBy: (row, scenario) => forcesNewCluster(scenario) && lacksKeys(row),
-  },
-  'batched-database-commit': {
-    isShownBy: (row, scenario) =>
-      restoresMemberDatabase(scenario) && lacksOnly(listKeysOfLastBatch(scenario), row),
   },
   'database-size': {
     isShownBy: ({ simulated, real }) =>

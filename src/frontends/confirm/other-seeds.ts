@@ -5,6 +5,7 @@
 // it also agrees on all earlier ones, so that one seed's acknowledged write and another's missing
 // key cannot add up to a lost write.
 
+import { seconds } from '../../base/time.ts'
 import { compare, differs, type Row } from './compare.ts'
 import { nameDepartures } from './departures.ts'
 import { createPlan, type Plan } from './plan.ts'
@@ -22,6 +23,22 @@ const evaluate = (plan: Plan, run: RealRun, variant: Plan): Variant => ({
   rows: nameDepartures(compare(plan, run, variant), plan.scenario),
 })
 
+/**
+ * Returns a time shortly before each SIGKILL, power loss and pause. What the last database commit
+ * held, or what a resumed leader revoked, may show only many steps later.
+ */
+const listTimesBeforeInterruptions = ({ scenario }: Plan): readonly number[] =>
+  scenario.steps
+    .filter(({ actions }) =>
+      actions.some(
+        (one) =>
+          one.kind === 'crash' ||
+          one.kind === 'pause' ||
+          (one.kind === 'kill' && one.signal === 'SIGKILL'),
+      ),
+    )
+    .map(({ at }) => at - seconds(1))
+
 /** Returns the variant whose first unexplained row comes last. */
 function search(
   plan: Plan,
@@ -33,11 +50,14 @@ function search(
   const agreesUntil = ({ rows }: Variant) =>
     rows.find(isUnexplained)?.at ?? Number.POSITIVE_INFINITY
   const stepTimes = [...new Set([0, ...scenario.steps.map(({ at }) => at)])].sort((a, b) => b - a)
+  // The variants start from these lists in turn.
+  const lists = [stepTimes, listTimesBeforeInterruptions(plan)].filter(({ length }) => length > 0)
+  const limit = MAX_VARIANTS * lists.length
   let best = start
-  for (let number = 0; number < MAX_VARIANTS && best.rows.some(isUnexplained); number += 1) {
+  for (let number = 0; number < limit && best.rows.some(isUnexplained); number += 1) {
     const until = agreesUntil(best)
-    const earlier = stepTimes.filter((at) => at <= until)
-    const at = Math.max(0, (earlier[number % earlier.length] ?? 0) - 1)
+    const earlier = lists[number % lists.length]?.filter((at) => at <= until) ?? []
+    const at = Math.max(0, (earlier[Math.floor(number / lists.length) % earlier.length] ?? 0) - 1)
     const kept = best.options.reseeds?.filter((reseed) => reseed.at < at) ?? []
     const reseeds = [...kept, { at, seed: `variant ${number}` }]
     const variant = createPlan(scenario, { ...best.options, reseeds })

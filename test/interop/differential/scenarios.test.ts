@@ -165,7 +165,7 @@ describe.concurrent('the simulator and real etcd', () => {
         )
         expect(others).toEqual([keys, keys])
         expect(keys).toContain('orders\n42')
-        // `batched-database-commit` excuses the whole last batch, but this runbook may lose only one write.
+        // The database can lack its whole last batch, but this runbook may lose only one write.
         if (name === 'recover-from-quorum-loss') expect(keys).toContain('recent\n1')
         const acknowledged = rows.flatMap(
           ({ label, real }) => (real === 'OK' && /write-\d+/.exec(label)) || [],

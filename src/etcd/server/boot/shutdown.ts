@@ -9,7 +9,7 @@ import { logEvent, logInterrupt, logLine } from '../logger.ts'
 import { logTransferFinished } from '../raft/events.ts'
 import { requestTimeoutUs } from '../raft/propose.ts'
 import { runRaftAction } from '../raft/raft-node.ts'
-import { flushWal } from '../raft/storage.ts'
+import { commitDatabase, flushWal } from '../raft/storage.ts'
 import type { Server } from '../state.ts'
 import { activeSince, stopTransport } from '../transport/transport.ts'
 import { logServerClosed } from './exit.ts'
@@ -80,6 +80,7 @@ function rejectPendingRequests(server: ApiMember, system: System): boolean {
 
 function stopServer(server: ApiMember, system: System): void {
   server.driver.isStopped = true
+  commitDatabase(server, system)
   flushWal(server, system)
   system.disk.flush()
   stopTransport(server.transport, system)

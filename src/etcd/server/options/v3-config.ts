@@ -11,6 +11,10 @@ export interface V3Config {
   readonly maxTxnOps: number
   /** Backend quota, or Infinity if it is disabled. */
   readonly quotaBytes: number
+  /** Interval between the commits of the backend database. */
+  readonly batchIntervalUs: Micros
+  /** Number of writes at which the backend database commits early. */
+  readonly batchLimit: number
   /** Interval between progress notifications, for watchers that request them. */
   readonly watchProgressUs: Micros
   /** Interval between the leader's KV hash checks, or 0 if they are disabled. */
@@ -36,6 +40,9 @@ const DEFAULT_QUOTA = 2 * 1024 ** 3
 const HOUR_US = minutes(60)
 const MIN_PROGRESS_INTERVAL_US = ms(100)
 const DEFAULT_PROGRESS_INTERVAL_US = minutes(10)
+/** Source: etcd v3.4.23, mvcc/backend/backend.go, defaultBatchInterval and defaultBatchLimit. */
+const DEFAULT_BATCH_INTERVAL_US = ms(100)
+const DEFAULT_BATCH_LIMIT = 10_000
 
 /**
  * Returns the size of the largest gRPC message that a member accepts.
@@ -53,6 +60,11 @@ export function parseV3Config(settings: Settings): V3Config {
     maxRequestBytes: Number(get('max-request-bytes')),
     maxTxnOps: Number(get('max-txn-ops')),
     quotaBytes: quota < 0 ? Number.POSITIVE_INFINITY : quota || DEFAULT_QUOTA,
+    batchIntervalUs: Math.max(
+      1,
+      parseGoDuration(get('backend-batch-interval')) || DEFAULT_BATCH_INTERVAL_US,
+    ),
+    batchLimit: Number(get('backend-batch-limit')) || DEFAULT_BATCH_LIMIT,
     watchProgressUs: Math.max(
       MIN_PROGRESS_INTERVAL_US,
       parseGoDuration(progress) ?? DEFAULT_PROGRESS_INTERVAL_US,

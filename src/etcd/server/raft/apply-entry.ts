@@ -12,6 +12,7 @@ import { digestBackend } from '../apply/v3/backend.ts'
 import { promoteLeases } from '../apply/v3/leases.ts'
 import { skipNeedlessReads } from '../apply/v3/skipped-reads.ts'
 import { profileOf } from '../profile.ts'
+import { addToBatch, commitBatchIfDue } from './database-batch.ts'
 import { completeRequest, isAwaited } from './pending-requests.ts'
 import { logSlowApply } from './slow-disk.ts'
 import type { RaftMember } from './state.ts'
@@ -38,6 +39,7 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
           logged: skipNeedlessReads(server, decoded.logged, isAwaited(server.requests, id), system),
         }
       : decoded
+  if (command.api === 'v3') addToBatch(server, command.logged.operation, system)
   const applied = applyCommand(server, command, system)
   const exchange = completeRequest(server.requests, id, applied, system)?.exchange ?? 0
   if (command.api !== 'v2') {
@@ -59,8 +61,12 @@ export function applyEntry(server: RaftMember, entry: Entry, system: System): vo
   if (command.api === 'v3' && rules.member.appliesAgain(index, replayEndIndex)) {
     applyCommand(server, command, system)
   }
-  if (command.api === 'v3' && index > replayEndIndex) commitDatabase(server, system)
-  if (command.api === 'members') commitMembers(server, system)
+  if (command.api === 'v3') commitBatchIfDue(server, command.logged.operation, applied, system)
+  if (command.api === 'members') {
+    commitMembers(server, system)
+    const isRemoval = command.memberChange.kind === 'remove' && applied.kind !== 'rejected'
+    if (isRemoval && profileOf(system).commitsDeletionsAtOnce) commitDatabase(server, system)
+  }
   if (command.api === 'v3') logSlowApply(server, command.logged, applied, system)
   // A member that crashed partway through the entry has not applied it.
   if (server.leaving?.kind === 'broken') return

@@ -51,7 +51,13 @@ import { formatRaftPanic } from './log-line.ts'
 import { completeAppliedReads, handleReadStates } from './read-index.ts'
 import { recordWalSync } from './slow-disk.ts'
 import type { Proposal, RaftMember } from './state.ts'
-import { captureSnapshot, commitMembers, persistReady, snapshotIfDue } from './storage.ts'
+import {
+  captureSnapshot,
+  commitDatabase,
+  commitMembers,
+  persistReady,
+  snapshotIfDue,
+} from './storage.ts'
 
 /** Timer for the next tick on which Raft will act. */
 export const TICK_TIMER = 'raft-tick'
@@ -292,6 +298,7 @@ function handleReady(server: RaftMember, rd: Ready, system: System): void {
   emitReady(server, rd, system)
   handleSoftState(server, rd, system)
   if (rd.snapshot !== undefined && rd.snapshot.index > server.applied.index) {
+    commitDatabase(server, system)
     applySnapshot(server, rd.snapshot, system)
     if (server.leaving?.kind === 'broken') {
       server.driver.isStopped = true
@@ -404,6 +411,7 @@ function sendRaftMessages(
  */
 function withCurrentSnapshot(server: RaftMember, message: Message, system: System): Message {
   if (message.kind !== 'snap') return message
+  commitDatabase(server, system)
   const snapshot = captureSnapshot(server)
   emitStateSaved(server, true, system)
   emitEvent(system, {

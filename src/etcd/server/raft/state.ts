@@ -5,6 +5,7 @@ import type { Message } from '../../raft/message.ts'
 import type { HardState } from '../../raft/ready.ts'
 import type { MemberChange } from '../apply/membership.ts'
 import type { Replica } from '../apply/state-machine.ts'
+import type { Savepoint } from '../apply/v3/backend.ts'
 import type { HexId } from '../ids.ts'
 import type { ServerMetrics } from './metrics.ts'
 import type { PendingRequests } from './pending-requests.ts'
@@ -33,12 +34,23 @@ export interface RaftDriver {
   pendingSync: PendingSync | null
   /** WAL records that are buffered in the process and not yet written. */
   walBuffer: WalRecord[]
+  /** Null if the backend database has committed every applied request. */
+  batch: DatabaseBatch | null
+  /** Monotonic time of the periodic commit that was scheduled last, or else of the start. */
+  batchDueUs: Micros
   /** Index of the most recent snapshot. */
   snapshotIndex: number
   /** Monotonic time of the last heartbeat to each peer. See `recordHeartbeatSent`. */
   readonly heartbeats: Map<number, Micros>
   /** Proposals that are queued until a leader is known. */
   proposals: readonly Proposal[]
+}
+
+/** The v3 requests that have been applied since the last commit of the backend database. */
+interface DatabaseBatch {
+  before: Savepoint
+  lastIndex: number
+  requests: number
 }
 
 /** Tracks Raft's logical clock. */

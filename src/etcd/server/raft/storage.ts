@@ -119,7 +119,7 @@ export function createDatabase(config: Config, system: System): void {
  */
 interface DatabaseFile {
   readonly compacted: number
-  /** Index of the last v3 request that was applied. */
+  /** Index of the last v3 request that the database has committed. */
   readonly consistentIndex: number
   /** The number of learners in the member list. Default: 0. */
   readonly learners?: number
@@ -127,7 +127,7 @@ interface DatabaseFile {
   readonly isRestored: boolean
   /**
    * The database content, for `snapshot restore` to read. It is stored when the member exits, and
-   * removed when the member next applies a v3 request.
+   * removed when the member next commits the database.
    */
   readonly content?: DatabaseSnapshot
 }
@@ -137,17 +137,20 @@ const EMPTY_DATABASE: DatabaseFile = { compacted: -1, consistentIndex: 0, isRest
 const readDatabase = (config: Config, disk: Disk): DatabaseFile =>
   (disk.value(databaseFile(config)) as DatabaseFile | undefined) ?? EMPTY_DATABASE
 
-/**
- * Records in the backend database that a v3 request has been applied.
- *
- * Departure: etcd commits the database in batches, up to 100 ms later.
- */
-export function commitDatabase({ config, backend, applied }: RaftMember, system: System): void {
+/** Timer for the next periodic commit of the backend database. It is set only during a batch. */
+export const DATABASE_COMMIT_TIMER = 'database-commit'
+
+/** Commits the open batch of the backend database, if there is one. See database-batch.ts. */
+export function commitDatabase({ config, backend, driver }: RaftMember, system: System): void {
+  const { batch } = driver
+  if (batch === null) return
+  driver.batch = null
+  system.clearTimer(DATABASE_COMMIT_TIMER, 0)
   const { compacted } = backend.keys
   const learners = readLearnerCount(config, system)
   const file: DatabaseFile = {
     compacted,
-    consistentIndex: applied.index,
+    consistentIndex: batch.lastIndex,
     learners,
     isRestored: false,
   }
@@ -155,20 +158,21 @@ export function commitDatabase({ config, backend, applied }: RaftMember, system:
 }
 
 /**
- * Stores the backend's content in the database file when the member exits. Does nothing if WAL
+ * Stores the committed content in the database file when the member exits. Does nothing if WAL
  * replay has not yet reached the stored consistent index.
  */
 export function closeDatabase(server: RaftMember, disk: Disk): void {
   const stored = readDatabase(server.config, disk)
   if (server.applied.index < stored.consistentIndex) return
-  const file: DatabaseFile = { ...stored, content: saveDatabase(server) }
+  const content = saveDatabase(server, server.driver.batch?.before)
+  const file: DatabaseFile = { ...stored, content }
   disk.commit(databaseFile(server.config), file)
 }
 
 /**
  * Returns the content of a member's backend database, or undefined if there is no such file.
  *
- * Departure: the content is stored only when the member exits. Once the member has applied another
+ * Departure: the content is stored only when the member exits. Once the member has committed another
  * v3 request, this returns `in-use` until it exits again.
  */
 export function readDatabaseContent(
@@ -354,6 +358,7 @@ export function snapshotIfDue(server: RaftMember, system: System): void {
     system.exit(1)
     return
   }
+  commitDatabase(server, system)
   const data = encodeState(server)
   const snapshot = storage.createSnapshot(applied.index, raft.members.configuration, data)
   if (typeof snapshot === 'string') return
@@ -415,7 +420,7 @@ export function captureSnapshot(server: RaftMember): Snapshot {
  * that remove all other members.
  *
  * The commit index in the WAL can lag behind the backend, because it is written without an fsync.
- * A v3 request that the backend has applied survives even if its entry is discarded.
+ * A v3 request that the backend has committed survives even if its entry is discarded.
  *
  * Departure: such entries are kept in every version, as in 3.5.30 and 3.6.14. etcd 3.4.23 discards
  * them, so members that join later never get those writes (etcd issue 14009).

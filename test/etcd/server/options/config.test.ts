@@ -96,6 +96,8 @@ test('defaults to a single-member cluster named "default" on localhost', () => {
       quotaBytes: 2 * 1024 ** 3,
       watchProgressUs: 600_000_000,
       checkpoints: 'none',
+      batchIntervalUs: 100_000,
+      batchLimit: 10_000,
       compaction: null,
       corruptCheckUs: 0,
       isInitialCorruptCheckEnabled: false,

@@ -18,6 +18,7 @@ import { profileOf } from '../../profile.ts'
 import type { V3Call } from '../../raft/continuation.ts'
 import { logTransferFinished } from '../../raft/events.ts'
 import { runRaftAction } from '../../raft/raft-node.ts'
+import { commitDatabase } from '../../raft/storage.ts'
 import type { ApiMember } from '../state.ts'
 import { startDowngradeCall } from './downgrade.ts'
 import type { RpcHandlers } from './handler.ts'
@@ -63,12 +64,14 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
     if (rejectNonAdmin(server, call, system)) return
     const { backend } = server
     logLine(system, 'N', RPC, 'starting to defragment the storage backend...')
+    commitDatabase(server, system)
     backend.size = { used: backend.size.used, file: backend.size.used }
     logLine(system, 'N', RPC, 'finished defragmenting the storage backend')
     sendRpcResponse(server, call, typedMessage('HeaderResponse', {}), system)
   },
   'etcdserverpb.Maintenance/Hash': (server, call, _, system) => {
     if (rejectNonAdmin(server, call, system)) return
+    commitDatabase(server, system)
     const header = { revision: server.backend.keys.revision }
     const hash = digestBackend(server.backend) >>> 0 || 1
     sendRpcResponse(server, call, typedMessage('HashResponse', { header, hash }), system)
@@ -96,6 +99,7 @@ export const MAINTENANCE_HANDLERS: RpcHandlers<'etcdserverpb.Maintenance/'> = {
   },
   'etcdserverpb.Maintenance/Snapshot': (server, call, _, system) => {
     if (rejectNonAdmin(server, call, system)) return
+    commitDatabase(server, system)
     if (call.wantsPlainSnapshot !== true) sendSnapshot(server, call, system)
     else {
       const blob = encodeUtf8(JSON.stringify(saveDatabase(server)))

@@ -9,6 +9,7 @@ import {
   saveAuthStore,
 } from '../../../auth/store.ts'
 import {
+  attachKey,
   cloneLessor,
   createLessor,
   type Lessor,
@@ -145,6 +146,26 @@ export function saveBackend(backend: Backend): SavedBackend | undefined {
     alarms,
     size,
   }
+}
+
+/** Describes an earlier v3 state without copying the keys. A compaction invalidates it. */
+export interface Savepoint
+  extends Pick<SavedBackend, 'users' | 'alarms' | 'size'>,
+    Pick<SavedMvcc, 'revision' | 'digest'> {
+  readonly changeCount: number
+  /** Null if no lease has been granted, checkpointed or revoked since. */
+  readonly leases: SavedLeases | null
+}
+
+/** Returns the v3 state as it was at a savepoint. */
+export function saveBackendAt(backend: Backend, savepoint: Savepoint): SavedBackend {
+  const { revision, digest, changeCount, users, alarms, size } = savepoint
+  const changes = backend.keys.changes.slice(0, changeCount)
+  const lessor = recoverLeases(savepoint.leases ?? saveLeases(backend.leases))
+  for (const { key } of backend.keys.changes.slice(changeCount)) attachKey(lessor, key, '0')
+  for (const { key, lease, isDelete } of changes) attachKey(lessor, key, isDelete ? '0' : lease)
+  const keys = { revision, compacted: backend.keys.compacted, changes, digest }
+  return { keys, leases: saveLeases(lessor), users, alarms, size }
 }
 
 /**

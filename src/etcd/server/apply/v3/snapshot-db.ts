@@ -10,7 +10,13 @@ import type { Mvcc } from '../../../mvcc/mvcc.ts'
 import { formatDecimalId } from '../../ids.ts'
 import type { Member } from '../../member.ts'
 import type { Replica } from '../state-machine.ts'
-import { type Alarm, type SavedBackend, saveBackend } from './backend.ts'
+import {
+  type Alarm,
+  type SavedBackend,
+  type Savepoint,
+  saveBackend,
+  saveBackendAt,
+} from './backend.ts'
 import { type Bucket, buildBoltFile } from './bolt-file.ts'
 
 type Entries = Bucket['entries']
@@ -29,9 +35,10 @@ export interface DatabaseSnapshot {
   readonly sizeBytes: number
 }
 
-export function saveDatabase({ backend, membership }: Replica): DatabaseSnapshot {
-  const { version: clusterVersion } = membership
-  return { v3: saveBackend(backend), clusterVersion, sizeBytes: backend.size.file }
+/** Returns the content of the database at a savepoint. Default: the current content. */
+export function saveDatabase({ backend, membership }: Replica, at?: Savepoint): DatabaseSnapshot {
+  const v3 = at === undefined ? saveBackend(backend) : saveBackendAt(backend, at)
+  return { v3, clusterVersion: membership.version, sizeBytes: (at ?? backend).size.file }
 }
 
 /**
