@@ -457,12 +457,6 @@ etcdctl:
     etcd: "Has `json`, `fields` and `table`, `make-mirror`, `check`, `migrate`, `ETCDCTL_API=2` and more"
     simulator: Only `simple`, with stdout before stderr and an abridged usage. A command or flag that is not simulated is an input error
     evidence: measured
-  etcdctl-endpoint-choice:
-    direction: safer
-    when: One of several endpoints accepts connections, but is cut off from its peers
-    etcd: The choice of endpoint varies. With one of three members isolated, 42 of 90 reads timed out
-    simulator: Takes the first reachable endpoint, so the command succeeds with every seed unless that member is the first
-    evidence: measured
   etcdutl-on-3-4:
     direction: safer
     releases: ["3.4"]

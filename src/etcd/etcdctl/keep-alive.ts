@@ -1,9 +1,9 @@
 import { type Micros, ms, seconds } from '../../base/time.ts'
 import type { ProgramInput } from '../../sim/host/program.ts'
-import type { System } from '../../sim/host/system.ts'
+import type { System, ToolSystem } from '../../sim/host/system.ts'
 import { toRequestBody } from '../client/v3-call.ts'
 import { exitWithError, type Session, type Task } from './command-step.ts'
-import { currentEndpoint, currentTask, type EtcdctlState, exitIfEnded } from './process-io.ts'
+import { chooseEndpoint, currentTask, type EtcdctlState, exitIfEnded } from './process-io.ts'
 import { type PendingRpc, startRpc, takeMessages, withChunk } from './rpc.ts'
 
 /**
@@ -67,19 +67,19 @@ export const keepAliveTtl = (message: object): number =>
   'ttl' in message ? Number(message.ttl) : 0
 
 /** Starts keeping the session's lease alive. */
-export function beginSession(state: EtcdctlState, session: Session, system: System): void {
+export function beginSession(state: EtcdctlState, session: Session, system: ToolSystem): void {
   state.session = session
   system.setTimer('session-expiry', 0, FIRST_KEEP_ALIVE_TIMEOUT_US)
   renewSession(state, session, system)
 }
 
 /** Sends a keep-alive for the session, opening a stream if necessary. */
-export function renewSession(state: EtcdctlState, session: Session, system: System): void {
+export function renewSession(state: EtcdctlState, session: Session, system: ToolSystem): void {
   if (state.keepAliveStream !== null) sendKeepAlive(state.keepAliveStream, session, system)
   else
     state.keepAliveStream = startRpc(
       keepAliveRequest(session),
-      currentEndpoint(state),
+      chooseEndpoint(state, system),
       state.token,
       system,
     )
@@ -93,7 +93,7 @@ export function handleKeepAliveInput(
   system: System,
 ): void {
   if (input.kind === 'ended' || input.kind === 'failed') {
-    if (input.kind === 'failed') state.endpointIndex += 1
+    state.endpointIndex += 1
     state.keepAliveStream = null
     system.setTimer('renew', 0, STREAM_RETRY_US)
   }

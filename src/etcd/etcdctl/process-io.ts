@@ -4,7 +4,7 @@ import { decodeUtf8, encodeUtf8 } from '../../base/text/utf8.ts'
 import type { Micros } from '../../base/time.ts'
 import { seconds } from '../../base/time.ts'
 import type { EtcdVersion } from '../../base/version.ts'
-import type { System } from '../../sim/host/system.ts'
+import type { System, ToolSystem } from '../../sim/host/system.ts'
 import type { Endpoint } from '../../sim/network/http.ts'
 import { parseGrpcEndpoint, readTlsFlags } from '../client/grpc-endpoint.ts'
 import type { KeyRequest } from '../client/key-request.ts'
@@ -56,7 +56,9 @@ export interface EtcdctlState {
   rpcStartUs: Micros
   /** How many attempts of the current RPC have had a response. */
   attempts: number
-  /** Number of connection failures, which selects the endpoint round-robin. */
+  /** The position of the first endpoint to use among those that serve. Null until it is drawn. */
+  firstEndpoint: number | null
+  /** Number of retries, each of which moves on to the next endpoint. */
   endpointIndex: number
   session: Session | null
   /** The session's keep-alive stream. */
@@ -189,24 +191,37 @@ export function exitIfEnded(state: EtcdctlState, task: Task, system: System): vo
   if (task.kind === 'end') exitEtcdctl(state, task, system)
 }
 
+/** Measured: etcdctl never began with the last two of five endpoints, which it dials later. */
+const MAX_RACING_ENDPOINTS = 3
+
 /**
- * Returns the endpoint for the next RPC: `chosen` if it is given, and otherwise the command's
- * endpoint at `endpointIndex`.
+ * Returns the endpoint for the next attempt. etcdctl dials all endpoints at once, and begins with
+ * the one whose handshake completes first, even if that member has no leader. The seed decides this
+ * race. While no endpoint serves, they are tried in order.
  *
- * A command with neither `--endpoints` nor TLS flags gets its endpoints from the scenario, and uses
- * the TLS mode that the member requires.
+ * Departure: the real client moves on with every call, and not only with a retry.
  */
-export function currentEndpoint(
-  { options, endpointIndex }: EtcdctlState,
-  chosen?: string,
-): Endpoint {
+export function chooseEndpoint(state: EtcdctlState, system: ToolSystem): Endpoint {
+  const { options, endpointIndex } = state
+  const all = endpointsOf(options)
+  const serving = all.filter((url) => system.isServing(resolveEndpoint(options, url)))
+  if (serving.length > 1) {
+    const racing = Math.min(serving.length, MAX_RACING_ENDPOINTS)
+    state.firstEndpoint ??= system.randomInt('endpoint-choice', 0, racing - 1)
+  }
+  const urls = serving.length > 0 ? serving : all
+  const index = ((state.firstEndpoint ?? 0) + endpointIndex) % urls.length
+  return resolveEndpoint(options, urls[index] ?? '')
+}
+
+/**
+ * Parses an endpoint's URL. A command with neither `--endpoints` nor TLS flags gets its endpoints
+ * from the scenario, and uses the TLS mode that the member requires.
+ */
+export function resolveEndpoint(options: EtcdctlOptions, url: string): Endpoint {
   const flags = flagsOf(options)
-  const endpoints = endpointsOf(options)
   const tls = readTlsFlags((flag) => flags.get(flag) ?? '')
-  const endpoint = parseGrpcEndpoint(
-    chosen ?? endpoints[endpointIndex % endpoints.length] ?? '',
-    tls,
-  )
+  const endpoint = parseGrpcEndpoint(url, tls)
   const isFromScenario = tls === 'none' && !flags.has('endpoints')
   return isFromScenario ? { host: endpoint.host, port: endpoint.port } : endpoint
 }

@@ -33,7 +33,7 @@ import {
 } from './keep-alive.ts'
 import {
   applyStreamUpdate,
-  currentEndpoint,
+  chooseEndpoint,
   currentTask,
   type EtcdctlOptions,
   type EtcdctlState,
@@ -42,6 +42,7 @@ import {
   exitEtcdctl,
   exitIfEnded,
   printOutput,
+  resolveEndpoint,
 } from './process-io.ts'
 import {
   connectionFailureToStatus,
@@ -81,6 +82,7 @@ export const etcdctl: Program<EtcdctlState, EtcdctlOptions, ToolSystem> = {
       call: null,
       rpcStartUs: 0,
       attempts: 0,
+      firstEndpoint: null,
       endpointIndex: 0,
       session: null,
       keepAliveStream: null,
@@ -140,10 +142,14 @@ function send(state: EtcdctlState, task: Task, system: ToolSystem): void {
       ? keepAliveRequest(task)
       : { method: task.method, message: task.kind === 'rpc' ? task.message : task.message(next) }
   const taskEndpoint = task.kind === 'rpc' ? task.endpoint : undefined
-  const endpoint = currentEndpoint(state, taskEndpoint)
+  const endpoint =
+    taskEndpoint === undefined
+      ? chooseEndpoint(state, system)
+      : resolveEndpoint(state.options, taskEndpoint)
   const hasUntriedEndpoint =
     taskEndpoint === undefined && state.endpointIndex < endpointsOf(state.options).length - 1
-  const dialTimeoutUs = hasUntriedEndpoint ? FIRST_DIAL_TIMEOUT_US : undefined
+  const dialTimeoutUs =
+    hasUntriedEndpoint && !system.isServing(endpoint) ? FIRST_DIAL_TIMEOUT_US : undefined
   state.call = startRpc(request, endpoint, token, system, dialTimeoutUs)
 }
 
@@ -166,8 +172,7 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
     const status = connectionFailureToStatus(input.failure)
     const task = currentTask(state)
     if (status === undefined || task.kind !== 'rpc' || isRetryable(pending, status)) {
-      state.endpointIndex += 1
-      const triedAllEndpoints = state.endpointIndex % endpointsOf(state.options).length === 0
+      const triedAllEndpoints = (state.endpointIndex + 1) % endpointsOf(state.options).length === 0
       scheduleRetry(state, triedAllEndpoints ? RECONNECT_BACKOFF_US : RETRY_BACKOFF_US, system)
     } else failTask(state, formatEtcdctlError(status), system)
   }
@@ -175,6 +180,7 @@ function handleNetworkInput(state: EtcdctlState, input: NetworkInput, system: To
 
 function scheduleRetry(state: EtcdctlState, inUs: Micros, system: ToolSystem): void {
   state.call = null
+  state.endpointIndex += 1
   system.setTimer('resend', 0, inUs)
 }
 
@@ -211,7 +217,6 @@ function handleResponse(state: EtcdctlState, pending: PendingRpc, system: ToolSy
     if (failure === undefined) scheduleRetry(state, RECONNECT_BACKOFF_US, system)
     else exitIfEnded(state, task.fail(formatEtcdctlError(failure)), system)
   } else if (failure !== undefined && shouldRetry(state, pending, failure)) {
-    if (failure.text === LEARNER_ERROR) state.endpointIndex += 1
     scheduleRetry(state, RETRY_BACKOFF_US, system)
   } else if (message === undefined) {
     const status = failure ?? { code: 14, text: 'transport is closing' }

@@ -32,11 +32,8 @@ export interface PendingRpc {
 const DIAL_TIMEOUT_US = seconds(2)
 
 /**
- * The short dial timeout that applies as long as another endpoint remains to be tried.
- *
- * Departure: real etcdctl dials all endpoints at once and uses any that completes the HTTP/2
- * handshake, so a dead one costs no time. Here they are tried in order, and a paused member, whose
- * kernel still accepts connections, receives the call.
+ * The short dial timeout that applies while no endpoint serves and another remains to be tried. Real
+ * etcdctl dials them all at once.
  */
 export const FIRST_DIAL_TIMEOUT_US = ms(100)
 

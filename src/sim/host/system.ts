@@ -135,6 +135,11 @@ export interface ToolSystem extends System {
   diskOf(program: string): Disk
   /** Returns the backup storage, which all hosts share and no fault affects. */
   backupStorage(): Disk
+  /**
+   * Returns true if a handshake with the endpoint would complete now: it is reachable, and its
+   * process is ready and not paused. Sends no packets.
+   */
+  isServing(target: Endpoint): boolean
 }
 
 /** The additional privileges of init: starting and killing other processes on its machine. */

@@ -23,6 +23,7 @@ import type {
   ResponseHead,
   Timeouts,
 } from '../../sim/network/http.ts'
+import { checkReachability } from '../../sim/network/reachability.ts'
 import { writeRequestChunk } from '../../sim/network/request-stream.ts'
 import {
   closeWithoutResponse,
@@ -229,6 +230,7 @@ export class ProcessHost implements InitSystem, ToolSystem {
   }
 
   notifyReady(): void {
+    this.self.isReady = true
     if (this.self.status !== 'ended') this.core.queueProcess(this.process, this.core.now, 'ready')
   }
 
@@ -246,6 +248,19 @@ export class ProcessHost implements InitSystem, ToolSystem {
 
   backupStorage(): Disk {
     return new ProcessDisk(this.core, this.core.machine(OPERATOR), this.self)
+  }
+
+  isServing(target: Endpoint): boolean {
+    const { core } = this
+    const servedAddresses = (host: number, port: number) => {
+      const { paused, listeners } = core.machine(host)
+      return listeners
+        .filter((one) => !paused && one.port === port && core.processes.get(one.process)?.isReady)
+        .map(({ address }) => address)
+    }
+    return (
+      checkReachability(core.network, this.host.number, target, servedAddresses).kind === 'open'
+    )
   }
 
   spawn(

@@ -40,6 +40,7 @@ export function spawnProcess(core: Core, machine: Machine, spawn: SpawnOptions):
     options: spawn.options,
     restartsOnExit: false,
     status: 'starting',
+    isReady: false,
     state: undefined,
     code: null,
     signal: null,

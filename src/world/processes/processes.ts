@@ -22,6 +22,8 @@ export interface Process {
    */
   restartsOnExit: boolean
   status: 'starting' | 'running' | 'ended'
+  /** True once the program has called `notifyReady`. */
+  isReady: boolean
   /** Undefined before the program starts and after it exits. */
   state: unknown
   code: number | null
