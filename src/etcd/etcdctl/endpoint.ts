@@ -1,5 +1,6 @@
 import { formatGoDuration } from '../../base/go/duration.ts'
 import { formatHexId } from '../../base/text/hex-id.ts'
+import { encodeUtf8 } from '../../base/text/utf8.ts'
 import type { Message } from '../api/schema.ts'
 import { type Command, type Invocation, isFlagSet } from './args.ts'
 import {
@@ -81,7 +82,7 @@ function checkHealth(invocation: Invocation): EndpointVisitor {
         ),
       )
     const afterRead = (tookUs: number): Task => {
-      const line = `${endpoint} is healthy: successfully committed proposal: took = ${formatGoDuration(tookUs)}\n`
+      const line = `${endpoint} is healthy: successfully committed proposal: took = ${encodeUtf8(formatGoDuration(tookUs))}\n`
       const healthy = () => next({ ...output, [healthyStream]: output[healthyStream] + line })
       if (!checksAlarms) return healthy()
       return unaryRpc(
@@ -206,7 +207,7 @@ const ENDPOINT_COMMANDS = {
         const member = `etcd member[${endpoint}]`
         const { hasDetailedOutput } = etcdctlProfileOf(invocation)
         const took = (us: number, end = '') =>
-          hasDetailedOutput ? `. took ${formatGoDuration(us)}${end}` : ''
+          hasDetailedOutput ? `. took ${encodeUtf8(formatGoDuration(us))}${end}` : ''
         return unaryRpc(
           'etcdserverpb.Maintenance/Defragment',
           {},

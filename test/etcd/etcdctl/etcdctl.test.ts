@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { runScenario, Simulation, scenario } from '../../../src/index.ts'
 import { startMembers } from '../server/api/v3-world.ts'
+import { resultsOf } from '../server/bare-cluster.ts'
 import { Player, type Session } from './sessions.ts'
 
 const loadSession = (name: string): Session =>
@@ -85,4 +86,11 @@ test.each([
   run.runUntil('15s')
 
   expect(run.members()[0]?.view.getV3?.('a') ?? null).toBe(value)
+})
+
+test.each(['defrag', 'endpoint health'])('%s prints microseconds in UTF-8', (run) => {
+  const steps = [{ at: '5s', etcdctl: { run, to: 'm1' }, as: 'command' }]
+  const results = resultsOf(runScenario(scenario({ cluster: 1, steps, duration: '6s' })))
+
+  expect(results.command).toMatch(/took (= )?\d+µs$/)
 })
