@@ -271,9 +271,9 @@ Keys, watches and leases:
   renewal-waits-for-apply:
     direction: safer
     when: A lease is renewed on a leader that lags in applying
-    etcd: Waits up to 1 s for the applied index, and then fails. With `FastLeaseKeepAlive`, 3.7 does not wait for a lease that it knows
+    etcd: While a commit of the database was stalled, a renewal waited the remaining 3.8 s and then succeeded (3.4, 3.6 and 3.7). By the source, it can also fail after waiting for the applied index
     simulator: Never waits
-    evidence: source
+    evidence: measured
   renewal-at-revocation:
     direction: safer
     releases: ["3.4"]
@@ -285,9 +285,9 @@ Keys, watches and leases:
     direction: safer
     releases: ["3.4"]
     when: LeaseTimeToLive races with the loss of leadership
-    etcd: Can report a TTL of centuries
+    etcd: Can report a TTL of centuries. With a client polling each member during 50 transfers, 3 of 225 answers exceeded the granted TTL
     simulator: Asks the new leader
-    evidence: source
+    evidence: measured
   lease-expiry-wall-clock:
     direction: safer
     releases: ["3.4"]
@@ -300,13 +300,6 @@ Keys, watches and leases:
     when: A client cancels a call or a keep-alive stream
     etcd: Ends it with code 2 or `no leader`, and on 3.7 with code 1
     simulator: Sends nothing
-    evidence: source
-  lease-at-stalled-leader:
-    direction: safer
-    releases: ["3.5", "3.6", "3.7"]
-    when: A lease is renewed on a deposed leader whose disk is stalled
-    etcd: Waits for the disk, and then fails with `not a primary lessor`
-    simulator: Forwards the renewal to the new leader
     evidence: source
 
 Authentication:
@@ -496,13 +489,6 @@ etcdctl:
     when: The Go client resumes a watch after a progress notification
     etcd: Can repeat the events of that revision
     simulator: etcdctl requests no notifications
-    evidence: source
-  lock-after-expiry:
-    direction: safer
-    releases: ["3.4"]
-    when: The session of `lock NAME COMMAND` expires while it waits
-    etcd: Runs the command without the lock
-    simulator: Fails with `lock lost on init`
     evidence: source
 
 # coreos-cloudinit, Butane and etcd read YAML with go-yaml. etcdsim converts the errors of js-yaml.

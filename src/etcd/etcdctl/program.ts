@@ -185,7 +185,11 @@ function scheduleRetry(state: EtcdctlState, inUs: Micros, system: ToolSystem): v
 }
 
 function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: ToolSystem): void {
-  if (state.isSessionExpired) {
+  state.outcomes = [...state.outcomes, outcome]
+  // etcdctl 3.4 looks at its key only to print it, so it runs a command without the lock. Measured.
+  const runsCommand = () =>
+    !profileOf(state.options).checksLockKey && currentTask(state).kind !== 'hold'
+  if (state.isSessionExpired && (outcome.kind === 'failed' || !runsCommand())) {
     exitIfEnded(
       state,
       sessionExpiredExit(state, etcdctlProfileOf(state.options).lostLockError),
@@ -193,9 +197,9 @@ function completeTask(state: EtcdctlState, outcome: RpcOutcome, system: ToolSyst
     )
     return
   }
+  state.isSessionExpired = false
   state.call = null
   system.clearTimer('limit', 0)
-  state.outcomes = [...state.outcomes, outcome]
   advance(state, system)
 }
 

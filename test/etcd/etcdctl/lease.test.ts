@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
 import { seconds } from '../../../src/base/time.ts'
 import type { Simulation } from '../../../src/harness/run/simulation.ts'
+import { runScenario, scenario } from '../../../src/index.ts'
 import { startMembers } from '../server/api/v3-world.ts'
+import { resultsOf } from '../server/bare-cluster.ts'
 
 /** Runs `etcdctl lease ...` against the only member. */
 function lease(run: Simulation, id: string, ...args: readonly string[]): void {
@@ -64,3 +66,24 @@ test('keep-alive exits after 3 s if the first response never arrives', () => {
   expect(codes).toEqual([0])
   expect(Math.round((run.now - before) / 1_000_000)).toBe(3)
 })
+
+/** Measured on 3.4.23 to 3.7.1, by delaying the leader's fdatasync. */
+test.each([
+  ['3.4', '14s', /keepalived with TTL\(60\)/],
+  ['3.6', '15.9s', /^waiting$/],
+  ['3.6', '17s', /Error: rpc error: code = Unknown desc = not a primary lessor/],
+] as const)(
+  'a renewal on a deposed leader of %s whose disk stalls until 16s, seen at %s',
+  (version, duration, result) => {
+    const steps = [
+      { at: '8s', etcdctl: 'move-leader $m1' },
+      { at: '9s', etcdctl: 'lease grant 60', as: 'l' },
+      { at: '10s', 'slow-disk': { machine: 'm1', by: '6s' }, duration: '1s' },
+      { at: '10.1s', etcdctl: { run: 'put a 1', to: 'm1' } },
+      { at: '13.5s', etcdctl: { run: 'lease keep-alive --once $l', to: 'm1' }, as: 'renewal' },
+    ]
+    const run = runScenario(scenario({ 'etcd-version': version, cluster: 3, steps, duration }))
+
+    expect(resultsOf(run).renewal ?? 'waiting').toMatch(result)
+  },
+)

@@ -58,21 +58,23 @@ test('a watch on a partitioned member violates no invariant', () => {
   expect(run.violations()).toEqual([])
 })
 
-for (const [version, error] of [
-  ['3.4', 'lock lost on init'],
-  ['3.5', 'mutex: session is expired'],
+for (const [version, command, result] of [
+  ['3.4', 'lock l', '1 Error: lock lost on init'],
+  ['3.4', 'lock l echo ran', '0 ran'],
+  ['3.5', 'lock l', '1 Error: mutex: session is expired'],
+  ['3.5', 'lock l echo ran', '1 Error: mutex: session is expired'],
 ] as const) {
   longTest(
-    `a lock waiter of ${version} notices its expired session only when its turn comes`,
+    `on ${version}, "${command}" with an expired session waits for its turn, and ends with ${result}`,
     () => {
-      const { run, ended } = startThenPartition(['lock', 'l'], version)
+      const { run, ended } = startThenPartition(command.split(' '), version)
       run.runUntil(run.now + seconds(90))
       expect(ended).toEqual(['put 0 OK'])
       run.applyAction({ kind: 'disconnect', id: 'holder' })
       run.applyAction({ kind: 'heal' })
       run.runUntil(run.now + seconds(30))
 
-      expect(ended.at(-1)).toBe(`cut 1 Error: ${error}`)
+      expect(ended.at(-1)).toBe(`cut ${result}`)
       expect(run.violations()).toEqual([])
     },
   )

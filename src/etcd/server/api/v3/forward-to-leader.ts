@@ -4,6 +4,7 @@ import { type ExchangeId, type HttpRequest, peerMessageOf } from '../../../../si
 import { typedMessage } from '../../../api/typed-message.ts'
 import { toMemberId } from '../../apply/membership.ts'
 import { formatDecimalId } from '../../ids.ts'
+import { profileOf } from '../../profile.ts'
 import { requestTimeoutUs } from '../../raft/propose.ts'
 import { sendPeerRequest } from '../../transport/request.ts'
 import { promotionHeaders } from '../promotion.ts'
@@ -42,6 +43,10 @@ export function forwardToLeader(
 
 function attemptForward(server: ApiMember, forwarded: ForwardedRequest, system: System): void {
   const { membership, raft, calls, config } = server
+  if (forwarded.kind === 'renew' && isDeposedDuringStall(server, system)) {
+    scheduleRetry(server, { ...forwarded, isCheckingLeadership: true }, system)
+    return
+  }
   if (tryLocally(server, forwarded, system)) return
   const leader = membership.members.get(toMemberId(membership, raft.leader))
   if (leader !== undefined && leader.id !== server.id) {
@@ -54,6 +59,25 @@ function attemptForward(server: ApiMember, forwarded: ForwardedRequest, system: 
   if (calls.awaitingLeader.length === 1) {
     system.setTimer(FORWARD_RETRY_TIMER, 0, Math.max(0, Math.min(remainingUs, electionTimeoutUs)))
   }
+}
+
+/** A member counts as active for this many heartbeat intervals after its last tick. */
+const ACTIVE_TICKS = 3
+const NOT_PRIMARY = 'not a primary lessor'
+
+/**
+ * Returns true if the server takes itself for the leader only because its Raft loop is waiting for
+ * the disk. It checks its leadership before a renewal, which waits for the disk too, and then fails.
+ *
+ * Source: etcd v3.5.30, etcdserver/server.go, ensureLeadership; measured on 3.5 to 3.7.
+ */
+function isDeposedDuringStall(
+  { leadership, raft, driver, config }: ApiMember,
+  system: System,
+): boolean {
+  if (!leadership.isLeader || raft.role === 'leader' || driver.pendingSync === null) return false
+  const stallUs = system.monotonic() - driver.pendingSync.sinceUs
+  return profileOf(system).confirmsLeadershipForLeases && stallUs > ACTIVE_TICKS * config.tickUs
 }
 
 /** Handles the request if this member is the leader. Returns whether it did. */
@@ -91,7 +115,10 @@ export function onForwardRetryTimer(server: ApiMember, system: System): void {
   const { awaitingLeader } = calls
   calls.awaitingLeader = []
   for (const forwarded of awaitingLeader) {
-    if (forwarded.deadlineUs > system.monotonic()) attemptForward(server, forwarded, system)
+    const hasTime = forwarded.deadlineUs > system.monotonic()
+    if (forwarded.isCheckingLeadership && !(hasTime && isDeposedDuringStall(server, system)))
+      failCall(server, forwarded.call, { code: 2, text: NOT_PRIMARY }, system)
+    else if (hasTime) attemptForward(server, forwarded, system)
     else
       failCall(server, forwarded.call, server.raft.leader === 0 ? 'no-leader' : 'timed-out', system)
   }
@@ -207,7 +234,7 @@ export function handlePeerLeaseRequest(
   const message = peerMessageOf(body) ?? {}
   const { id = '0', withKeys = false } = message as { id?: string; withKeys?: boolean }
   if (!server.backend.leases.isPrimary) {
-    sendResponse(system, recipient, textError(400, 'not a primary lessor'))
+    sendResponse(system, recipient, textError(400, NOT_PRIMARY))
   } else if (path === LEASE_TTL_PATH) {
     sendResponse(
       system,

@@ -60,6 +60,8 @@ export interface ForwardedRequest {
   readonly revision: number
   /** Deadline on the monotonic clock. */
   readonly deadlineUs: Micros
+  /** True for a renewal that waits on a deposed leader. See `isDeposedDuringStall`. */
+  readonly isCheckingLeadership?: boolean
   /** The leader's peer URLs, tried in order. */
   readonly urls: readonly string[]
   readonly urlIndex: number
