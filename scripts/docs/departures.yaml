@@ -131,14 +131,6 @@ Upgrades and storage:
     etcd: The 3.4 member stores an empty password
     simulator: Every member stores the password
     evidence: source
-  batched-database-commit:
-    direction: safer
-    when: A member is killed within 100 ms of a write, and a new cluster is made from its data
-    etcd: >-
-      Commits its database in batches, so the new cluster can lack acknowledged writes
-      ([measurements](../runbooks/recover-from-quorum-loss.md#what-can-be-lost))
-    simulator: Commits each write at once and keeps them all, so such a recovery looks safer than it is
-    evidence: measured
   apply-duration:
     direction: safer
     when: Committed entries are applied, also on a slow disk
@@ -267,9 +259,9 @@ Keys, watches and leases:
   renewal-waits-for-apply:
     direction: safer
     when: A lease is renewed on a leader that lags in applying
-    etcd: Waits up to 1 s for the applied index, and then fails. With `FastLeaseKeepAlive`, 3.7 does not wait for a lease that it knows
+    etcd: While a commit of the database was stalled, a renewal waited the remaining 3.8 s and then succeeded (3.4, 3.6 and 3.7). By the source, it can also fail after waiting for the applied index
     simulator: Never waits
-    evidence: source
+    evidence: measured
   renewal-at-revocation:
     direction: safer
     releases: ["3.4"]
@@ -281,9 +273,9 @@ Keys, watches and leases:
     direction: safer
     releases: ["3.4"]
     when: LeaseTimeToLive races with the loss of leadership
-    etcd: Can report a TTL of centuries
+    etcd: Can report a TTL of centuries. With a client polling each member during 50 transfers, 3 of 225 answers exceeded the granted TTL
     simulator: Asks the new leader
-    evidence: source
+    evidence: measured
   lease-expiry-wall-clock:
     direction: safer
     releases: ["3.4"]
@@ -297,19 +289,6 @@ Keys, watches and leases:
     etcd: Ends it with code 2 or `no leader`, and on 3.7 with code 1
     simulator: Sends nothing
     evidence: source
-  lease-at-stalled-leader:
-    direction: safer
-    releases: ["3.5", "3.6", "3.7"]
-    when: A lease is renewed on a deposed leader whose disk is stalled
-    etcd: Waits for the disk, and then fails with `not a primary lessor`
-    simulator: Forwards the renewal to the new leader
-    evidence: source
-  lease-at-paused-leader:
-    direction: safer
-    when: A paused leader resumes after a lease has expired by its own clock
-    etcd: In a race, it can revoke the lease although the new leader has renewed it (6 of 30 runs on 3.5.30), so a lock can be lost within its TTL
-    simulator: The revocation is always lost with the old term
-    evidence: measured
 
 Authentication:
   jwt:
@@ -459,12 +438,6 @@ etcdctl:
     etcd: "Has `json`, `fields` and `table`, `make-mirror`, `check`, `migrate`, `ETCDCTL_API=2` and more"
     simulator: Only `simple`, with stdout before stderr and an abridged usage. A command or flag that is not simulated is an input error
     evidence: measured
-  etcdctl-endpoint-choice:
-    direction: safer
-    when: One of several endpoints accepts connections, but is cut off from its peers
-    etcd: The choice of endpoint varies. With one of three members isolated, 42 of 90 reads timed out
-    simulator: Takes the first reachable endpoint, so the command succeeds with every seed unless that member is the first
-    evidence: measured
   etcdutl-on-3-4:
     direction: safer
     releases: ["3.4"]
@@ -504,13 +477,6 @@ etcdctl:
     when: The Go client resumes a watch after a progress notification
     etcd: Can repeat the events of that revision
     simulator: etcdctl requests no notifications
-    evidence: source
-  lock-after-expiry:
-    direction: safer
-    releases: ["3.4"]
-    when: The session of `lock NAME COMMAND` expires while it waits
-    etcd: Runs the command without the lock
-    simulator: Fails with `lock lost on init`
     evidence: source
 
 # coreos-cloudinit, Butane and etcd read YAML with go-yaml. etcdsim converts the errors of js-yaml.

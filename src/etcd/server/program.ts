@@ -37,7 +37,7 @@ import {
   isForwardedInput,
   onForwardRetryTimer,
 } from './api/v3/forward-to-leader.ts'
-import { LEASE_EXPIRY_TIMER, onLeaseExpiryTimer } from './api/v3/lease-expiry.ts'
+import { LEASE_EXPIRY_TIMER, onLeaseExpiryTimer, raceOverdueScan } from './api/v3/lease-expiry.ts'
 import { LEADER_TRANSFER_TIMER, onLeaderTransferTimer } from './api/v3/maintenance.ts'
 import { cancelClientCalls, handleStreamInput } from './api/v3/serve.ts'
 import { LEADER_MONITOR_TIMER, onLeaderMonitorTimer } from './api/v3/stream.ts'
@@ -70,7 +70,12 @@ import {
   TICK_TIMER,
 } from './raft/raft-node.ts'
 import { READ_INDEX_TIMER } from './raft/read-index.ts'
-import { closeDatabase, snapshotCountOf } from './raft/storage.ts'
+import {
+  closeDatabase,
+  commitDatabase,
+  DATABASE_COMMIT_TIMER,
+  snapshotCountOf,
+} from './raft/storage.ts'
 import { onV2SyncTimer, updateV2SyncTimer, V2_SYNC_TIMER } from './raft/v2-sync.ts'
 import { handleVersionMonitorInput, onVersionTimer } from './raft/version-monitor.ts'
 import { cloneEtcdServer } from './server.ts'
@@ -107,6 +112,7 @@ const V3_TIMER_HANDLERS: ReadonlyMap<string, V3TimerHandler> = new Map<string, V
   [CALL_DEADLINE_TIMER, onCallDeadline],
   [CORRUPTION_TIMER, onCorruptionTimer],
   [DOWNGRADE_STATUS_TIMER, onDowngradeStatusTimer],
+  [DATABASE_COMMIT_TIMER, commitDatabase],
 ])
 
 type V3TimerHandler = (server: Server, system: System, key: number) => void
@@ -178,6 +184,7 @@ function handleBooting(etcd: EtcdServer, boot: Boot, input: ProgramInput, system
 
 function handleMember(server: Server, input: ProgramInput, system: System): void {
   if (server.calls.streams.size > 0) emitApiEvent(server, { kind: 'api.running' }, system)
+  raceOverdueScan(server, system)
   switch (input.kind) {
     case 'chunk': {
       const streamed = readStreamChunk(server.transport, input, system)

@@ -60,6 +60,8 @@ export interface ForwardedRequest {
   readonly revision: number
   /** Deadline on the monotonic clock. */
   readonly deadlineUs: Micros
+  /** True for a renewal that waits on a deposed leader. See `isDeposedDuringStall`. */
+  readonly isCheckingLeadership?: boolean
   /** The leader's peer URLs, tried in order. */
   readonly urls: readonly string[]
   readonly urlIndex: number
@@ -137,6 +139,10 @@ export interface V3ApiState {
   >
   /** Expired leases with a pending revoke, and the monotonic time of each proposal. */
   readonly revoking: Map<string, Micros>
+  /** Monotonic time of the next scan for expired leases, or Infinity. */
+  scanDueUs: Micros
+  /** Expired leases whose revokes have not reached Raft yet. See `raceOverdueScan`. */
+  overtakenRevokes: readonly string[]
   transfers: readonly LeaderTransfer[]
   /** Number of consecutive leader checks that found no leader. */
   leaderlessCount: number
@@ -173,6 +179,8 @@ export function createV3ApiState(nowUs: Micros): V3ApiState {
     awaitingLeader: [],
     awaitingToken: new Map(),
     revoking: new Map(),
+    scanDueUs: Number.POSITIVE_INFINITY,
+    overtakenRevokes: [],
     transfers: [],
     leaderlessCount: 0,
     compactor: { revisions: [], lastUs: nowUs, isFirst: true, lastRevision: 0 },
