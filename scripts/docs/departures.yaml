@@ -9,12 +9,32 @@
 # evidence:  "measured" on a real release, or read in the "source"
 
 Membership and bootstrap:
-  stop-with-open-stream:
+  peer-inactivity-phase:
     direction: safer
-    releases: ["3.5", "3.6", "3.7"]
-    when: SIGTERM while a client has a stream open, such as a watch
-    etcd: Refuses new clients, and waits 7 s for the stream before it stops
-    simulator: Waits only for other requests, and then closes the stream
+    when: A membership change arrives 3.3 to 5 s after a member has fallen silent
+    etcd: Refuses it as `unhealthy cluster` if the silent peer's last link heartbeat is 5 s old, which varies between runs
+    simulator: Applies the same rule, but the phase of the heartbeats follows from the start times, so members that start at fixed times can give one outcome with every seed
+    evidence: measured
+  removal-with-silent-peer:
+    direction: neutral
+    releases: ["3.6", "3.7"]
+    when: A member is removed while another is paused or cut off
+    etcd: In some runs, the removed member exits about 4 s later. The cause is not known
+    simulator: Exits earlier
+    evidence: measured
+  rejoin-without-quorum:
+    direction: stricter
+    releases: ["3.6", "3.7"]
+    when: A wiped member starts again while another is down, so that there is no quorum without it
+    etcd: Served a write within 18 s of the start, in one run of each version
+    simulator: Takes just over 18 s to start the member, and then holds an election
+    evidence: measured
+  publish-before-panic:
+    direction: safer
+    releases: ["3.6"]
+    when: A member of a 3.4 cluster is upgraded straight to 3.6, and its peers panic
+    etcd: In two of four runs, the upgraded member was not ready after 15 s
+    simulator: The upgraded member is ready at once
     evidence: measured
   unit-stop-timeout:
     direction: stricter

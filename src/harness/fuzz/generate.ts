@@ -267,7 +267,9 @@ function generateUpgrade(random: Random, options: FuzzOptions): FuzzPlan {
     }),
   )
   const machines = plan.machines.map((machine) => ({ ...machine, etcdVersion: previous }))
-  return { ...plan, machines, steps: [...plan.steps, ...upgrades] }
+  // No member is lost for good, because before 3.6 a leader's shutdown waits minutes for a dead peer.
+  const steps = plan.steps.filter(({ action }) => action.kind !== 'crash' || 'durationUs' in action)
+  return { ...plan, machines, steps: [...steps, ...upgrades] }
 }
 
 function generateCanary(random: Random, options: FuzzOptions): FuzzPlan {

@@ -194,8 +194,8 @@ function describeKnownBugs(names: readonly string[], failures: readonly FailureF
     return names.map((name) => describeKnownBug(name))
   const checks = [...new Set(unexplained.map(formatCheckName))].join(', ')
   return [
-    `No known upstream bug explains the failure of: ${checks}.`,
-    ...names.map((name) => describeKnownBug(name, 'Apart from that, the run hit')),
+    `No rule attributes the failure of ${checks} to a known upstream bug.`,
+    ...names.map((name) => describeKnownBug(name, 'The run also hit')),
   ]
 }
 

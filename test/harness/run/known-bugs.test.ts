@@ -190,10 +190,8 @@ test('a known bug is not presented as the cause of a failure that it does not ex
   const { verdict } = runEdited('lock-without-lease', [NOT_EXPECTED, edit])
 
   expect(verdict.kind === 'failed' && verdict.reasons.slice(-2)).toEqual([
-    expect.stringMatching(/^No known upstream bug explains the failure of: \S/),
-    expect.stringMatching(
-      /^Apart from that, the run hit the known upstream bug lock-without-lease/,
-    ),
+    expect.stringMatching(/^No rule attributes the failure of \S/),
+    expect.stringMatching(/^The run also hit the known upstream bug lock-without-lease/),
   ])
 })
 

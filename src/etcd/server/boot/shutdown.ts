@@ -115,11 +115,7 @@ export function onSignal(server: Server, signal: 'SIGTERM' | 'SIGINT', system: S
 const clientPorts = ({ config }: Server): readonly number[] =>
   [...config.clientListen, ...config.httpListen, ...config.metricsListen].map(({ port }) => port)
 
-/**
- * Refuses new clients, and returns true while requests are pending.
- *
- * Departure: etcd also waits for streams, such as watches.
- */
+/** Refuses new clients, and returns true while requests are pending or streams are open. */
 const drainClients = (server: Server, system: System): boolean =>
   clientPorts(server)
     .map((port) => system.drainPort(port))

@@ -56,6 +56,8 @@ export async function confirmCommand(
   for (const prepared of runnable) {
     const confirmation = await runWithProgress(prepared, options, terminal)
     terminal.out(formatConfirmation(prepared, confirmation))
+    if (confirmation.answer !== 'confirmed' && options.logs === undefined)
+      terminal.out('To keep the logs of the real members, pass --logs DIR.\n')
     if (confirmation.answer !== 'confirmed' && code === 0) code = 1
   }
   return code
@@ -114,7 +116,6 @@ function formatConfirmation({ plan, releases }: Prepared, confirmation: Confirma
             ? `${answer}, in ${runs.length === 1 ? 'the only real run' : `each of ${runs.length} real runs`}.`
             : `${answer}: ${confirmation.reason}.`,
           formatRow(confirmation.difference),
-          'To keep the logs of the real members, pass --logs DIR.',
         ]
   return `${[...rows.map(formatRow), ...listRemarks(plan), ...ending].join('\n')}\n`
 }

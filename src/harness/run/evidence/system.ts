@@ -16,6 +16,7 @@ import { matchesEvent } from '../assertions/history.ts'
 import { describeHealth, isHealthy } from '../assertions/state.ts'
 import { findEtcdError, formatEtcdErrors } from '../etcd-errors.ts'
 import { endSentence, type FailureFacts, type RunWarning } from '../failure.ts'
+import { explainStuckCluster } from '../known-bugs/explain.ts'
 import type { Simulation } from '../simulation.ts'
 import type { EvidenceInput } from './finding.ts'
 
@@ -223,7 +224,9 @@ function examineHealth(
   const asserted = listAssertedOutages(input)
   // A generated fault may still be active at the end.
   if (asserted.includes('diagnosis') || (hasGeneratedFaults && hasFault)) return none
-  const reason = describeHealth(simulation)
+  const bug = explainStuckCluster(simulation)
+  const cause = bug === undefined ? '' : `, because of the known upstream bug ${bug}`
+  const reason = describeHealth(simulation) + cause
   const warn = (subject: string) => {
     const message = `The cluster ${subject}: ${reason}.`
     return { ...none, warnings: [{ kind: 'unhealthy', subject, message, location: null } as const] }

@@ -34,13 +34,15 @@ export function explainFailure(run: Simulation, failure: FailureFacts): FailureF
   return knownBug === undefined ? failure : { ...failure, knownBug }
 }
 
+const needsWorkingCluster = (assertion: Assertion): boolean =>
+  (assertion.kind === 'healthy' && assertion.expected) ||
+  (assertion.kind === 'leader' && assertion.machine === 'any')
+
 function findCause(run: Simulation, failure: FailureFacts): string | undefined {
   const { expectation, data, at } = failure
   const asserts = (test: (assertion: Assertion) => boolean) => expectation?.assertions.every(test)
   if (asserts(isRecoveryAssertion)) return explainStuckCluster(run)
-  if (at === run.now && asserts((one) => one.kind === 'healthy' && one.expected)) {
-    return explainStuckCluster(run)
-  }
+  if (at === run.now && asserts(needsWorkingCluster)) return explainStuckCluster(run)
   // A v3 history that is not linearizable has the cause of the violation that showed it.
   const anomaly =
     asserts(({ kind }) => kind === 'linearizable') &&

@@ -35,6 +35,7 @@ type Absence =
   | {
       readonly reason:
         | 'other-cluster'
+        | 'joining'
         | 'disk-lost'
         | 'partitioned'
         | 'moved'
@@ -52,7 +53,14 @@ function classifyAbsence(facts: RunFacts, { machine, listed, reason, at }: Missi
     const errorMessage =
       tried?.errorMessage ??
       facts.startupFailures.findLast((failure) => failure.machine === machine)?.errorMessage
-    if (tried?.exit === null && tried.clusterId !== '') return { reason: 'other-cluster', since }
+    if (tried?.exit === null && tried.clusterId !== '') {
+      const isJoining =
+        reason === 'never-started' &&
+        facts.starts.some(
+          (other) => other.machine !== machine && other.clusterId === tried.clusterId,
+        )
+      return { reason: isJoining ? 'joining' : 'other-cluster', since }
+    }
     if (errorMessage && tried?.exit?.isExpected !== true)
       return { reason: 'exited', since: formatTime(tried?.exit?.at ?? at), errorMessage }
     if (tried !== undefined || machine === undefined)
@@ -77,6 +85,8 @@ function formatAbsence(absence: Absence, isPlural: boolean): string {
   switch (absence.reason) {
     case 'other-cluster':
       return `${isPlural ? 'run' : 'runs'} another cluster`
+    case 'joining':
+      return `${was} added at ${since}, and ${has} not finished joining`
     case 'never-started':
       return `${was} added at ${since}, but nothing has responded at ${absence.url} yet`
     case 'disk-lost':

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import { runScenario, scenario } from '../../../src/index.ts'
+
+test('a member that is still joining is not diagnosed as running another cluster', () => {
+  const steps = [{ at: '8s', join: 'm2' }]
+  const run = runScenario(scenario({ 'etcd-version': '3.5', cluster: 1, steps, duration: '16.2s' }))
+
+  expect(JSON.stringify(run.diagnoses)).toContain('has not finished joining')
+})
+
+test('a first start that leaves a WAL without members is named in the warning and the failure', () => {
+  const run = runScenario(
+    scenario({
+      machines: [{ name: 'm1', 'private-ipv4': '10.10.10.1', bare: true }],
+      steps: [
+        { at: '0s', start: { machine: 'm1', flags: ['--auth-token=jwt'] } },
+        { at: '5s', start: { machine: 'm1' } },
+      ],
+      expect: [
+        { by: '5s', 'exit-code': 1 },
+        { at: '15s', leader: 'any' },
+      ],
+      duration: '15s',
+    }),
+  )
+
+  expect(run.failures).toMatchObject([{ knownBug: 'wal-without-members' }])
+  expect(run.warnings[0]?.message).toContain('known upstream bug wal-without-members')
+})
